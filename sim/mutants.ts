@@ -7,6 +7,7 @@ import { type SessionRules, sessionRules } from "../device/machine/sessions.ts";
 import { type LogIndex, type MemberId, type Rules, rules } from "../device/raft/index.ts";
 import { type MemberRules, memberRules } from "../device/replica/members.ts";
 import type { Replication } from "../hardware/model.ts";
+import { cardMutants } from "./card-mutants.ts";
 import { appliesTo, consensus, type Laws, lawful, type Mutant } from "./laws.ts";
 import { pullMutants } from "./pull-mutants.ts";
 import { simServices } from "./services/services.ts";
@@ -421,6 +422,7 @@ export const mutants: readonly Mutant[] = [
     decision: "used its lease again after an abandoned transfer, although its request to campaign could still arrive",
     laws: consensus({ mayResumeLease: (isTransferOver) => isTransferOver }),
   },
+  ...cardMutants,
   ...pullMutants,
   ...simServices.flatMap((service) => service.mutants.map((mutant) => ({ ...mutant, service: service.name }))),
 ];

@@ -2,7 +2,10 @@
 
 import fc from "fast-check";
 
-fc.configureGlobal({ seed: parseSeed(process.env["ADRIFT_TEST_SEED"]) });
+/** The seed, for tests that draw their cases without fast-check. */
+export const testSeed = parseSeed(process.env["ADRIFT_TEST_SEED"]);
+
+fc.configureGlobal({ seed: testSeed });
 
 function parseSeed(text = "1"): number {
   if (/^-?\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);

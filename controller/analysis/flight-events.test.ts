@@ -40,6 +40,12 @@ describe("the flight recorders of all boards", () => {
     expect(summaryOf(records)).toEqual(["10 pi-1 1", "50 pi-1 2"]);
   });
 
+  it("given a new card with a lower boot number, then its events keep their times", () => {
+    const records = [record("pi-1", 1, 0, committed(1), 900), record("pi-1", 1, 0, committed(2), 5)];
+    const place: PlaceMoment = (_board, { boot }) => ({ atUs: boot === 5 ? 550 : 510, uncertaintyUs: 0 });
+    expect(flightEvents(records, { ...time, place }).map(({ atUs }) => atUs)).toEqual([10, 50]);
+  });
+
   it("given records from before the run, then only the latest of each kind is kept, at its start", () => {
     const records = [record("pi-1", 1, -7, committed(1)), record("pi-1", 2, -5, committed(2))];
     expect(summaryOf([...records, record("pi-2", 1, -9, committed(1))])).toEqual(["0 pi-1 2", "0 pi-2 1"]);

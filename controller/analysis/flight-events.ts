@@ -29,7 +29,9 @@ export function flightEvents(
   time: RunTime,
   statuses: ReadonlyMap<string, BoardStatus> = new Map(),
 ): readonly RunEvent[] {
-  const events = [...byBoard(records)].flatMap(([board, each]) => eventsOf(board, each, time));
+  const events = [...byBoard(records)].flatMap(([board, each]) =>
+    eventsOf(board, inOrderOfBoots(board, each, time), time),
+  );
   const past = events.filter(({ atUs }) => atUs <= 0);
   const own = events.filter(({ atUs }) => atUs > 0).toSorted(byTime);
   return [
@@ -61,6 +63,19 @@ function byBoard(records: readonly BoardRecord[]): ReadonlyMap<string, readonly 
     ] as const;
   });
   return new Map(boards);
+}
+
+/** A new card may have lower boot numbers than the old one. So clock samples order the boots, where they leave no doubt. */
+function inOrderOfBoots(board: string, records: readonly FlightRecord[], { place }: RunTime): readonly FlightRecord[] {
+  const boots = Array.from(groupBy(records, ({ boot }) => boot).values(), (own) => {
+    return { own, start: (own[0] && place?.(board, own[0])) ?? null };
+  });
+  const sampled = boots.flatMap(({ own, start }) => (start === null ? [] : { own, ...start }));
+  sampled.sort((one, other) => {
+    const laterUs = one.atUs - other.atUs;
+    return Math.abs(laterUs) > one.uncertaintyUs + other.uncertaintyUs ? laterUs : 0;
+  });
+  return boots.flatMap((boot) => (boot.start === null ? boot : (sampled.shift() ?? boot)).own);
 }
 
 /** Events from before the run have negative times. */

@@ -3,6 +3,7 @@
 import type { ConnectedClient } from "../../device/mqtt/client.ts";
 import type { BoardStatus, StatusEnvelope } from "../../device/transport/envelope.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
+import { isSameProcess } from "../../device/transport/status-codec.ts";
 import { readHappening } from "../analysis/flight-events.ts";
 import type { BrokerAddress } from "./access.ts";
 import { askStatus } from "./questions.ts";
@@ -35,11 +36,8 @@ export type BoardTableSettings = {
 
 type Entry = {
   status: BoardStatus | null;
-  /** The boot and sequence number of the payload with `status`. */
-  boot: number;
-  seq: number;
-  /** Whether a broker had retained that payload. */
-  isRetained: boolean;
+  /** The latest payload with a status. */
+  envelope: StatusEnvelope | null;
   seenAtMs: number | null;
   readonly knownSinceMs: number;
 };
@@ -140,13 +138,15 @@ export class BoardTable {
     else if (!this.#reached.has(url)) this.#reached.set(url, { sinceMs: this.#nowMs(), connected: new Map() });
   }
 
-  #onStatus({ from, boot, seq, online, status }: StatusEnvelope, brokerUrl: string, isRetained: boolean): void {
+  #onStatus(envelope: StatusEnvelope, brokerUrl: string, isRetained: boolean): void {
+    const { from, boot, seq, online, status } = envelope;
     const entry = this.#entry(from);
     this.#reached.get(brokerUrl)?.connected.set(from, online);
-    if (status === null || (boot === entry.boot && seq < entry.seq)) return;
-    // A broker may retain a status from before the board got a new card, with which its boot numbers can be lower.
-    if (boot < entry.boot && (isRetained || !entry.isRetained)) return;
-    Object.assign(entry, { boot, seq, isRetained });
+    const latest = entry.envelope ?? envelope;
+    // A new card may have lower boot numbers, so they decide only against a retained status.
+    const isOld = isSameProcess(envelope, latest) ? seq < latest.seq : isRetained && boot < latest.boot;
+    if (status === null || isOld) return;
+    entry.envelope = envelope;
     // A retained status does not show when the board was last alive.
     if (!isRetained) entry.seenAtMs = this.#nowMs();
     this.#take(entry, status);
@@ -167,9 +167,7 @@ export class BoardTable {
     if (known !== undefined) return known;
     const entry: Entry = {
       status: null,
-      boot: 0,
-      seq: 0,
-      isRetained: false,
+      envelope: null,
       seenAtMs: null,
       knownSinceMs: this.#nowMs(),
     };

@@ -8,6 +8,7 @@ import type { RaftOptions } from "../../device/raft/index.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/model.ts";
+import { type BadCard, demandSurvivalOfBadCard } from "../../sim/checks/cards/bad-card.ts";
 import { chooseSufficientPart, demandLiveness, healPart } from "../../sim/checks/liveness.ts";
 import { demandProgressUnderLoad, type SlowMember } from "../../sim/checks/slow-member.ts";
 import type { LivenessFailure } from "../../sim/checks/violation.ts";
@@ -35,7 +36,14 @@ import { Triggers } from "./triggers.ts";
 
 type WorldConditions = Pick<
   WorldSettings,
-  "network" | "disk" | "pendingPerClientMax" | "diskErrorPpm" | "turnUs" | "differences" | "serviceSettings"
+  | "network"
+  | "disk"
+  | "pendingPerClientMax"
+  | "diskErrorPpm"
+  | "turnUs"
+  | "differences"
+  | "serviceSettings"
+  | "founding"
 >;
 
 /** The conditions of a simulation that experiments cannot express. Plain data. */
@@ -46,13 +54,16 @@ export type Conditions = WorldConditions & {
   readonly raft?: Partial<RaftOptions>;
   /** After the healed bench has met the demands of liveness, it must also meet them under load, with this slow member. */
   readonly slowMember?: SlowMember;
+  /** The whole bench is healed, and must survive this before the demands of liveness. */
+  readonly badCard?: BadCard;
 };
 
 type Observers = Pick<WorldSettings, "checkDisk" | "watchLimits" | "watch" | "onTurn">;
 
 /** Settings of the simulation that experiments do not have. */
 export type SimulationSettings = Conditions &
-  Observers & {
+  Observers &
+  Pick<WorldSettings, "createLinks"> & {
     readonly seed: string | number;
     /** The laws that boards follow, for instance those of a mutant; lawful by default. */
     readonly laws?: Laws;
@@ -329,10 +340,12 @@ export class Session {
     if (!sparesQuorum) for (const action of this.#injector.endAll()) carryOut(world, action, this.#options);
     const part = sparesQuorum ? chooseSufficientPart(world, this.#random.fork("part")) : world.boards;
     if (part === null) return null;
-    healPart(world, part);
-    const { slowMember, demandMore } = this.#settings;
+    const { badCard, slowMember, demandMore } = this.#settings;
+    const healed = badCard === undefined ? part : world.boards;
+    healPart(world, healed);
+    const withBadCard = badCard && demandSurvivalOfBadCard(world, badCard);
     const underLoad = () => slowMember && demandProgressUnderLoad(world, slowMember);
-    return demandLiveness(world, part) ?? underLoad() ?? demandMore?.(world) ?? null;
+    return withBadCard ?? demandLiveness(world, healed) ?? underLoad() ?? demandMore?.(world) ?? null;
   }
 
   #result(liveness: LivenessFailure | null, interrupted: boolean): SimulatedRun {

@@ -8,11 +8,13 @@ import { hangTimeoutUs } from "../../device/raft/options.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import type { Replication } from "../../hardware/model.ts";
+import type { BadCard } from "../../sim/checks/cards/bad-card.ts";
 import type { Differences } from "../../sim/cluster/differences.ts";
 import type { Workload } from "../../sim/cluster/workload.ts";
 import { type ListedService, simServices } from "../../sim/services/services.ts";
 import type { Experiment, ScheduledFault } from "../experiment/model.ts";
 import { isRoleName } from "../services/services.ts";
+import { drawBadCard, drawSlowLinks } from "./bad-hardware.ts";
 import { campaignBench } from "./benches.ts";
 import { drawWrongClocks } from "./clocks.ts";
 import { drawDifferences } from "./differences.ts";
@@ -39,6 +41,11 @@ export type Scenario = Omit<Settings, "workload" | "written"> & {
   readonly differences: Differences;
   /** The service whose clients use the boards' gateways; `null` in most scenarios. */
   readonly service: DrawnService | null;
+  /** Whether the first leader draws the cluster's identity, among the faults. */
+  readonly drawsIdentity: boolean;
+  readonly badCard: BadCard | null;
+  /** The machines with a slow link. */
+  readonly slowLinks: readonly string[] | null;
 };
 
 type DrawnService = Pick<ListedService, "name"> & ReturnType<ListedService["draw"]>;
@@ -84,7 +91,13 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
   };
   const replica: Settings["replica"] = service?.needsRoom === true ? withoutQuota : conditions.replica;
   const differences = drawDifferences(random.fork("differences"), bench, replica.quotaBytes, durationUs);
-  return { seed, bench, experiment, ...conditions, replica, differences, service };
+  const isPlain = !endsUnderLoad && !isPaper;
+  const hardware = {
+    drawsIdentity: random.fork("identity").chance(1, 4),
+    badCard: isPlain ? drawBadCard(random.fork("card"), service) : null,
+    slowLinks: isPlain ? drawSlowLinks(random.fork("links"), bench, conditions.network) : null,
+  };
+  return { seed, bench, experiment, ...conditions, replica, differences, service, ...hardware };
 }
 
 /** Later services take only seeds without a subject, so a new service changes no seed that has one. */

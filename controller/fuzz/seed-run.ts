@@ -1,8 +1,10 @@
 /** Runs one seed of a campaign and checks invariants, liveness and the history. */
 
+import { defaultRaftOptions } from "../../device/raft/index.ts";
 import type { Replication } from "../../hardware/model.ts";
 import { createDiskTrials } from "../../sim/checks/disks/disk-trials.ts";
 import { watchLimits } from "../../sim/checks/limit-watch.ts";
+import { demandLargeEntry, slowLinksOf } from "../../sim/checks/slow-links.ts";
 import { demandRepairOfLoss } from "../../sim/cluster/unnoticed-loss.ts";
 import { type History, historyOf } from "../check/history/operations.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
@@ -48,7 +50,11 @@ export function runSeed(seed: number, { onlyFaults, replication, ...settings }: 
 /** The settings of one run of a seed. They have state, so each run needs its own. */
 export function settingsOfSeed(seed: number, scenario: Scenario): SimulationSettings {
   const checkDisk = createDiskTrials(seed, scenario.bench.cluster);
-  return { seed, ...conditionsOf(scenario), checkDisk, watchLimits, demandMore: demandRepairOfLoss };
+  const settings = { seed, ...conditionsOf(scenario), checkDisk, watchLimits, demandMore: demandRepairOfLoss };
+  if (scenario.slowLinks === null) return settings;
+  const { entryBytesMax = defaultRaftOptions.entryBytesMax } = scenario.raft;
+  const createLinks = slowLinksOf(scenario.slowLinks);
+  return { ...settings, createLinks, demandMore: (world) => demandLargeEntry(world, entryBytesMax) };
 }
 
 /** The conditions that a scenario adds to its experiment. */
@@ -56,7 +62,9 @@ export function conditionsOf(scenario: Scenario): Conditions {
   const { network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax, service, slowMember } = scenario;
   const conditions = { adversarial: true, network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax };
   const settings = service === null ? {} : { serviceSettings: { [service.name]: service.settings } };
-  return { ...conditions, differences: scenario.differences, ...settings, ...(slowMember && { slowMember }) };
+  const { differences, drawsIdentity, badCard } = scenario;
+  const endings = { ...(slowMember && { slowMember }), ...(badCard && { badCard }) };
+  return { ...conditions, differences, ...settings, ...(drawsIdentity && { founding: null }), ...endings };
 }
 
 /** The scenario with only the faults of these numbers. */

@@ -1,10 +1,13 @@
 /** Draws the settings of a scenario that ends under load, with one slow member (`sim/checks/slow-member.ts`). */
 
 import { defaultRaftOptions } from "../../device/raft/index.ts";
+import { hangTimeoutUs } from "../../device/raft/options.ts";
 import type { Random } from "../../device/random.ts";
 import type { Settings } from "./settings.ts";
 
 const second = 1_000_000;
+/** More would make a seed too expensive. */
+const keysMax = 220;
 
 /**
  * Adapts `settings`: short logs and small parts, so that the leader compacts several times during a transfer, and no
@@ -21,6 +24,9 @@ export function withSlowMember(random: Random, settings: Settings): Settings {
   const heartbeatUs = Math.min(raft.heartbeatUs, Math.floor(raft.electionTimeoutMinUs / 3));
   // The longest time that the slow member needs to acknowledge an entry, if its disk is idle.
   const tripUs = delayUs + disk.flushUs[1] + 4 * (network.hopUsMax + turnUs);
+  // With so many parts, a transfer outlasts the time after which a leader gives up on a follower without progress.
+  const keys = Math.ceil((1.3 * hangTimeoutUs(raft)) / delayUs);
+  const isLong = keys <= keysMax && random.fork("long").chance(1, 3);
   return {
     ...settings,
     workload: { ...workload, timeoutUs: Math.max(second, workload.timeoutUs) },
@@ -37,7 +43,8 @@ export function withSlowMember(random: Random, settings: Settings): Settings {
       // Several commits overtake each of its saves, but it can take entries three times as fast as they come.
       writeEveryUs: Math.ceil(Math.max(delayUs / 3, (3 * tripUs) / appendEntriesMax)),
       lagUsMax: 4 * tripUs + raft.batchIntervalUs + heartbeatUs,
-      withinUs: 20 * second + 300 * tripUs,
+      withinUs: 20 * second + (isLong ? 300 + 3 * keys : 300) * tripUs,
+      ...(isLong && { keys }),
     },
   };
 }

@@ -20,9 +20,9 @@ import { correctRules } from "../replica/settings.ts";
 import type { SegmentDisk } from "../storage/index.ts";
 import { DropCounters } from "../transport/drop-counters.ts";
 import type { AnyRequest, BoardStatus } from "../transport/envelope.ts";
-import { keepAliveSecondsOf } from "../transport/keep-alive.ts";
 import type { Outcome, PeerMessage, Reply } from "../transport/protocol.ts";
 import { decodeRequests } from "../transport/request-codec.ts";
+import type { Stamp } from "../transport/stamp.ts";
 import type { BoardClock } from "./board-clock.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { enabledPorts } from "./configuration/enabled-ports.ts";
@@ -125,15 +125,18 @@ export class Board {
       boot,
       machines: createMachines().map(({ name }) => name),
       replication: this.#options.raft.replication,
-      keepAliveSeconds: keepAliveSecondsOf(this.#options.raft),
+      timers: this.#options.raft,
       hasGateways: enabledPorts(configuration).length > 0,
       keys,
       ownBroker,
       drops: this.drops,
       nowMs: () => performance.now(),
       status: () => this.status,
+      cards: () => this.#replica.cards,
       handlers: {
-        peer: (messages) => this.#turn.input(() => this.#receive(messages)),
+        peer: (messages, stamp) => this.#turn.input(() => this.#receive(messages, stamp)),
+        stamp: (board, stamp) => this.#replica.stampReported(board, stamp),
+        twin: (place, mustStop) => this.#onTwin(place, mustStop),
         gateway: (message) =>
           this.#turn.input(() => this.#gateways.driver.message(message.protocol, message.from, message)),
         requests: (payload) => this.#queue(payload),
@@ -177,11 +180,17 @@ export class Board {
   get status(): BoardStatus {
     const configuration = this.#replica.raft?.configuration;
     const pinned = configuration?.pinned ?? [];
+    const { founding, cards } = this.#replica;
+    const strangers = [...(cards?.strangers ?? [])];
+    const { copies } = this.#links.twins;
     return {
       ...this.#replica.status,
       voters: configuration?.voters ?? [],
       learners: configuration?.learners ?? [],
       ...(pinned.length === 0 ? {} : { pinned }),
+      ...(founding === null ? {} : { founding }),
+      ...(strangers.length === 0 ? {} : { strangers }),
+      ...(copies === null ? {} : { copies }),
       space: {
         stateBytes: this.#replica.machines?.sizeBytes() ?? 0,
         quotaBytes: this.#replica.quota?.bytes ?? this.#options.quotaBytes,
@@ -253,7 +262,7 @@ export class Board {
       options: { ...this.#options, storage: { ...this.#options.storage, labels: contentLabels } },
       machines: createMachines,
       ...correctRules,
-      observer: both(this.#recorder, driver),
+      observer: { ...both(this.#recorder, driver), stranger: (peer) => this.#onStranger(peer) },
     });
   }
 
@@ -281,8 +290,21 @@ export class Board {
     this.#settle();
   }
 
-  #receive(messages: readonly PeerMessage[]): void {
-    for (const message of messages) this.#replica.receive(message);
+  #receive(messages: readonly PeerMessage[], stamp: Stamp | null): void {
+    for (const message of messages) this.#replica.receive(message, stamp);
+  }
+
+  #onTwin(place: string, mustStop: boolean): void {
+    const { configuration, handlers } = this.#settings;
+    const reason = `${configuration.board} also runs as ${place}. Switch off the board with the copied card, or write its card again under another name.`;
+    if (mustStop) void this.#links.disconnect().then(() => handlers.stopped(reason));
+    else handlers.warn("another board has this board's name, and stops", { reason });
+  }
+
+  #onStranger(peer: string): void {
+    const { configuration, handlers } = this.#settings;
+    const reason = `The cards of ${peer} and ${configuration.board} belong to different foundings of the cluster ${configuration.cluster}, so they exchange no messages. Put the right card back, or empty the data folder of the wrong one: "adrift status" shows which that is.`;
+    handlers.warn("another board belongs to another cluster", { peer, reason });
   }
 
   #queue(payload: RequestPayload): void {

@@ -1,5 +1,4 @@
 import { expect, test, vi } from "vitest";
-import { Outboxes } from "./links/outboxes.ts";
 import { Turn } from "./turn.ts";
 
 const noClients = () => Number.POSITIVE_INFINITY;
@@ -65,18 +64,4 @@ test("given a client that must wait long, when another must wait only briefly, t
   vi.advanceTimersByTime(2);
   vi.useRealTimers();
   expect(served).toBe(3);
-});
-
-test("given several items for one receiver in one turn, then they are sent together, in order, at the end of the turn", async () => {
-  const sent: [string, readonly number[]][] = [];
-  const outboxes = new Outboxes<string, number>((receiver, items) => sent.push([receiver, items]));
-  outboxes.add("pi-2", 1);
-  outboxes.add("pi-3", 2);
-  outboxes.add("pi-2", 3);
-  expect(sent).toEqual([]);
-  await nextTurn();
-  expect(sent).toEqual([
-    ["pi-2", [1, 3]],
-    ["pi-3", [2]],
-  ]);
 });

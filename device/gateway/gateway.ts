@@ -173,7 +173,7 @@ export type Thread = {
   stop(): void;
 };
 
-/** What a board also provides to a gateway that keeps data outside Raft's log. `replica/view.ts` has the last three. */
+/** What a board also provides to a gateway that keeps data outside Raft's log. `replica/view.ts` has the last four. */
 export type StoringHost = GatewayHost & {
   /** A folder for this gateway alone. The board settles its gateways after each completed operation. */
   readonly disk: SegmentDisk;
@@ -187,6 +187,8 @@ export type StoringHost = GatewayHost & {
   readonly decompressors: Decompressors;
   /** The board of Raft's leader; `null` if this board has none. */
   readonly leader: () => string | null;
+  /** The id of the cluster's founding; `null` until this board has stored it. */
+  readonly founding?: () => string | null;
   /** The boards of Raft's members. */
   readonly members: () => readonly string[];
   /** The last index that this board has applied, and the highest one that it knows to be committed. */

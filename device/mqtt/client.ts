@@ -17,6 +17,7 @@ import { createRandom } from "../random.ts";
 import type { FlightRecord } from "../transport/envelope.ts";
 import { decodeEvent } from "../transport/event-codec.ts";
 import type { GatewayHead } from "../transport/gateway-codec.ts";
+import { isSignal, SignalReader } from "../transport/lanes/signals.ts";
 import { decodePeer } from "../transport/peer-codec.ts";
 import type { PeerMessage } from "../transport/protocol.ts";
 import { decodeReplies } from "../transport/reply-codec.ts";
@@ -139,6 +140,18 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
     firstRequest: randomInt(1, firstRequestMax),
   });
 
+  const signalReaders = new Map<string, SignalReader>();
+
+  /** Joins a payload between boards that is sent in pieces. Returns an empty text before its last one. */
+  function wholePayload(topic: string, payload: string): string {
+    const bytes = Buffer.from(payload, "latin1");
+    if (!isSignal(bytes)) return payload;
+    const reader = signalReaders.get(topic) ?? new SignalReader();
+    signalReaders.set(topic, reader);
+    const read = reader.read(bytes);
+    return read.ok && read.value.whole !== null ? Buffer.from(read.value.whole).toString("latin1") : "";
+  }
+
   function receiveOther(topic: string, payload: string): void {
     const parsed = parseTopic(cluster, topic);
     gatewayWatch.tick(performance.now());
@@ -146,7 +159,7 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
       const decoded = decodeEvent(payload, parsed);
       if (decoded.ok) for (const listener of eventListeners) listener(parsed.board, decoded.value.record);
     } else if (parsed?.kind === "raft") {
-      const decoded = decodePeer(payload, parsed);
+      const decoded = decodePeer(wholePayload(topic, payload), parsed);
       if (!decoded.ok) return;
       for (const message of decoded.value.messages) for (const listener of messageListeners) listener(message);
     } else if (parsed?.kind === "gateway") gatewayWatch.receive(payload, parsed);

@@ -119,8 +119,12 @@ export type PartitionError =
   | "fencedLeaderEpoch" // 74
   | "unknownLeaderEpoch"; // 75
 
-/** The offset of a batch's first record. A repeated batch has that of its original. */
-export type Produced = { readonly baseOffset: number; readonly startOffset: number };
+/** The offset of a batch's first record. A repeated batch has that of its original, and its time: -1 if that is unknown. */
+export type Produced = {
+  readonly baseOffset: number;
+  readonly startOffset: number;
+  readonly originalTimestamp?: number;
+};
 
 /** Consumers may read from `startOffset` to below `highWatermark`. */
 export type Offsets = { readonly startOffset: number; readonly highWatermark: number; readonly leaderEpoch: number };
@@ -135,6 +139,7 @@ export type Found = {
 
 /** What one board has of a partition. */
 export type ReplicaState = Offsets & {
+  /** A leader has none while it waits for another replica to confirm its log, or hands over to a better one. */
   readonly role: "leader" | "follower" | "none";
   readonly endOffset: number;
   readonly durableOffset: number;

@@ -73,6 +73,8 @@ export type Observer = {
   /** `applied` is `null` for entries that are not commands. */
   applied(entry: Entry, applied: Applied | null): void;
   compacted(snapshot: Snapshot): void;
+  /** A board has turned out to belong to another founding of the cluster. */
+  stranger?(board: BoardId): void;
   /** As the leader, this board counts from now on how long a session is silent. It was silent for `silentUs` by then. */
   sessionActive?(session: number, silentUs: number): void;
 };

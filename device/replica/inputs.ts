@@ -1,7 +1,9 @@
 /** What each input does to the parts of a replica. `Replica` executes the effects afterwards. */
 
+import { isFromLeader } from "../raft/messages.ts";
 import { boardOf } from "../transport/message-codec.ts";
 import type { JoinRequest, PeerMessage, Request } from "../transport/protocol.ts";
+import type { Stamp } from "../transport/stamp.ts";
 import type { BoardId } from "./identity.ts";
 import { answerJoin } from "./members.ts";
 import type { Running } from "./running.ts";
@@ -14,6 +16,23 @@ export function onWake({ settings, raft, joining, upkeep }: Running): void {
   upkeep.wake(nowUs);
 }
 
+/** A message with its sender's stamp: see `Replica.receive`. */
+type Stamped = { readonly message: PeerMessage; readonly stamp: Stamp | null };
+
+/** Checks the card of a message's sender, and then handles the message. */
+export function onStampedMessage(running: Running, { message, stamp }: Stamped): void {
+  const { raft, cards } = running;
+  // Two restored boards would otherwise answer each other's notices for ever.
+  if (message.type === "wentBack") {
+    if (stamp !== null) cards.wentBack(message, stamp);
+    return;
+  }
+  if (!cards.admit(boardOf(message.from), stamp)) return;
+  const isFromOwnLeader = "term" in message && isFromLeader(message) && message.term >= raft.term;
+  if (isFromOwnLeader && message.to === raft.id) cards.identity.follow(stamp?.founding ?? null);
+  onMessage(running, message);
+}
+
 /** Passes a message from another board to the part that handles it. */
 export function onMessage(running: Running, message: PeerMessage): void {
   const { settings, raft, joining, requests, commitNotices, forwarding } = running;
@@ -23,6 +42,8 @@ export function onMessage(running: Running, message: PeerMessage): void {
       return;
     case "joinOffer":
       joining.accept(message);
+      return;
+    case "wentBack":
       return;
     case "forward":
       // With pull, the leader answers every parked fetch when the commit index moves.
@@ -52,6 +73,7 @@ export function onForward({ forwarding, requests }: Running, request: Request): 
 }
 
 /** Forgets the leader if its board is gone. */
-export function onBoardGone({ raft }: Running, board: BoardId): void {
+export function onBoardGone({ raft, cards }: Running, board: BoardId): void {
+  cards.strangers.delete(board);
   if (raft.leader !== null && boardOf(raft.leader) === board) raft.forgetLeader(raft.leader);
 }

@@ -16,6 +16,7 @@ import {
 } from "../raft/index.ts";
 import { boardOf, boardsOf } from "../transport/message-codec.ts";
 import type { JoinOffer, JoinRequest, Offer } from "../transport/protocol.ts";
+import { cardRules } from "./cards/rules.ts";
 import type { BoardId } from "./identity.ts";
 
 /** A board may join unless an operator has removed it. A member that lost its disk may rejoin. */
@@ -37,7 +38,7 @@ function isOfferValid(offer: Offer, now: Offer, configurationIndex: LogIndex, va
 }
 
 /** The rules of membership. A mutant is a copy with one rule replaced. */
-export const memberRules = { mayJoin, mayPromote, isOfferValid } as const;
+export const memberRules = { mayJoin, mayPromote, isOfferValid, ...cardRules } as const;
 
 /** The set of membership rules that a board uses. */
 export type MemberRules = typeof memberRules;

@@ -6,21 +6,24 @@
  * timers, so the host alone determines the order of events.
  */
 
+import { settledIdOf } from "../founding.ts";
 import { createMachineHost, type MachineHost, type StatePart, UnknownMachine } from "../machine/host.ts";
 import { type Effects, type Entry, InvariantViolation, LostEntries, type Raft, type Save } from "../raft/index.ts";
-import { type BootRecord, declareIncomplete, type Recovered, type Storage } from "../storage/index.ts";
+import { declareIncomplete, emptyBatch } from "../storage/index.ts";
 import { boardOf } from "../transport/message-codec.ts";
 import type { Administration, PeerMessage, Request } from "../transport/protocol.ts";
+import type { Stamp } from "../transport/stamp.ts";
+import { Witness } from "./cards/witness.ts";
 import type { CommitNotices } from "./commit-notices.ts";
 import { HeldMessages } from "./held-messages.ts";
 import type { ReplicaEvent, Status, Via } from "./host.ts";
 import { type BoardId, createIncarnation } from "./identity.ts";
 import { IncomingSnapshot } from "./incoming-snapshot.ts";
-import { onBoardGone, onForward, onMessage, onWake } from "./inputs.ts";
+import { onBoardGone, onForward, onMessage, onStampedMessage, onWake } from "./inputs.ts";
 import { promoteLearners } from "./members.ts";
 import { open } from "./opening.ts";
 import type { Quota } from "./quota.ts";
-import { assemble, type Running } from "./running.ts";
+import { assemble, type Opened, type Running } from "./running.ts";
 import type { ReplicaSettings } from "./settings.ts";
 
 /** Counts that all return to 0 in a quiet, healthy cluster. */
@@ -52,7 +55,7 @@ export class Replica {
 
   /** Opens the disk, then joins the cluster. */
   start(): void {
-    const { disk, cluster, board, options, random } = this.#settings;
+    const { disk, peersDisk, cluster, board, options, random } = this.#settings;
     const settings = {
       disk,
       cluster,
@@ -62,10 +65,21 @@ export class Replica {
       createMember: () => createIncarnation(board, random.between(1, 0x1_0000_0000)),
       rejoinAfterDamage: options.rejoinAfterDamage,
     };
+    const witness = new Witness(peersDisk ?? disk);
+    // Both are read at the same time, and the later one starts the replica.
+    let isWitnessRead = false;
+    let run: (() => void) | null = null;
+    witness.load(() => {
+      isWitnessRead = true;
+      run?.();
+    });
     open(settings, {
       damaged: (damage) => this.#emit({ type: "damaged", damage }),
       reborn: (member) => this.#emit({ type: "reborn", member }),
-      ready: (storage, boot, recovered) => this.#guard(() => this.#run(storage, boot, recovered)),
+      ready: (storage, boot, recovered) => {
+        run = () => this.#guard(() => this.#run({ storage, witness, boot, recovered }));
+        if (isWitnessRead) run();
+      },
       failed: (reason) => this.#stop(reason),
     });
   }
@@ -78,6 +92,16 @@ export class Replica {
   /** The machines, for inspection only; `null` until the disk is open. */
   get machines(): MachineHost | null {
     return this.#running === null ? null : this.#machines;
+  }
+
+  /** This board's stamp, and the boards of other foundings; `null` until the disk is open. */
+  get cards(): { readonly stamp: Stamp; readonly strangers: ReadonlySet<BoardId> } | null {
+    return this.#running?.cards ?? null;
+  }
+
+  /** The id of the cluster's founding; `null` until it is settled and on this disk. */
+  get founding(): string | null {
+    return settledIdOf(this.#running?.storage.founding ?? null);
   }
 
   /** The quota that this board applies as the leader; `null` until the disk is open. */
@@ -153,9 +177,15 @@ export class Replica {
     this.#input(onWake, null);
   }
 
-  /** Handles a message from another board. */
-  receive(message: PeerMessage): void {
-    this.#input(onMessage, message);
+  /** Handles a message from another board. An earlier release has the stamp `null`. Without any, the sender is trusted. */
+  receive(message: PeerMessage, stamp?: Stamp | null): void {
+    if (stamp === undefined) this.#input(onMessage, message);
+    else this.#input(onStampedMessage, { message, stamp });
+  }
+
+  /** Handles the stamp in a board's status, which also the boards get that exchange no messages with it. */
+  stampReported(board: BoardId, stamp: Stamp | null): void {
+    this.#guard(() => this.#running?.cards.admit(board, stamp));
   }
 
   /** Handles a request from a client or an operator. */
@@ -229,10 +259,12 @@ export class Replica {
     this.#settings.observer.event(event);
   }
 
-  #run(storage: Storage, boot: BootRecord, recovered: Recovered): void {
-    const opened = { machines: this.#machines, reportedQuotas: this.#reportedQuotas, storage, boot, recovered };
+  #run(stored: Omit<Opened, "machines" | "reportedQuotas">): void {
+    const { boot, recovered } = stored;
+    const opened = { machines: this.#machines, reportedQuotas: this.#reportedQuotas, ...stored };
     this.#running = assemble(this.#settings, opened);
     const { raft } = this.#running;
+    if (recovered.snapshot !== null) this.#settings.observer.restored(recovered.snapshot);
     this.#emit({ type: "opened", member: boot.member, lastIndex: raft.lastIndex, tornTail: recovered.tornTail });
     this.wake();
   }
@@ -241,8 +273,10 @@ export class Replica {
   #settle(running: Running): void {
     const { raft, requests, commitNotices } = running;
     this.#promote(raft);
+    running.cards.identity.lead();
     const effects = raft.drain();
     if (effects !== null) this.#execute(running, effects);
+    this.#saveIdentity(running);
     if (commitNotices.areNeeded) this.#informFollowers(commitNotices, effects?.send ?? []);
     running.outgoingSnapshots.release();
     if (!raft.isReceivingSnapshot) this.#incomingSnapshot.abandon();
@@ -291,9 +325,19 @@ export class Replica {
   #save(running: Running, save: Save): void {
     this.#settings.observer.saving(save);
     for (const part of save.parts) this.#incomingSnapshot.restore(part.part, part);
-    running.storage.save(save, (result) => {
+    const founding = running.cards.identity.takeUnsaved();
+    running.storage.save(founding === null ? save : { ...save, founding }, (result) => {
       if (result.ok) this.#input(this.#onSaved, save.id);
       else this.#stop(result.error.message);
+    });
+  }
+
+  /** Saves a new identity for which the core had no save. */
+  #saveIdentity({ cards, storage }: Running): void {
+    const founding = cards.identity.takeUnsaved();
+    if (founding === null) return;
+    storage.save({ ...emptyBatch, founding }, (result) => {
+      if (!result.ok) this.#stop(result.error.message);
     });
   }
 

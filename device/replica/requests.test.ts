@@ -21,6 +21,7 @@ test.each([
     const requests = new Requests({
       raft,
       machines,
+      cards: { isOutsider: false },
       quota: new Quota(raft, machines, defaultReplicaOptions, new Map()),
       wire: {},
       recordActivity: () => true,

@@ -4,6 +4,7 @@ import type { Applied, MachineHost } from "../machine/host.ts";
 import { encodeCommand, type LogCommand } from "../machine/log-command.ts";
 import type { Entry, Raft, ReadResult } from "../raft/index.ts";
 import type { Administration, Outcome, Reply, Request } from "../transport/protocol.ts";
+import type { Cards } from "./cards/cards.ts";
 import type { Via, Wire } from "./host.ts";
 import { setMembers } from "./members.ts";
 import { PendingRequests } from "./pending.ts";
@@ -16,6 +17,7 @@ export type RequestsSettings = {
   readonly raft: Raft;
   readonly machines: MachineHost;
   readonly quota: Quota;
+  readonly cards: Pick<Cards, "isOutsider">;
   readonly wire: Pick<Wire, "whyNotApplicable">;
   readonly reply: (via: Via, reply: Reply) => void;
   /** The wall clock in milliseconds, which a leader writes into the log. */
@@ -47,7 +49,11 @@ export class Requests {
 
   /** Handles a request. Every board replies, but a board that cannot answer replies with `retry`. */
   handle(request: Request | Administration, via: Via): void {
-    const { machines, raft } = this.#settings;
+    const { machines, raft, cards } = this.#settings;
+    if (cards.isOutsider) {
+      this.#retry(request, via, "this board's card belongs to another cluster of the same name");
+      return;
+    }
     switch (request.type) {
       case "register":
         this.#propose(request, via, { kind: "register", client: request.client, timeMs: this.#settings.wallMs() });
@@ -149,7 +155,7 @@ export class Requests {
     return result.ok ? { kind: "ok", value: result.value } : { kind: "refused", error: result.error };
   };
 
-  #retry(request: Request, via: Via, error: string): void {
+  #retry(request: Request | Administration, via: Via, error: string): void {
     this.#answer(request, via, { kind: "retry", error, leader: this.#settings.raft.leader });
   }
 

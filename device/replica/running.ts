@@ -3,6 +3,8 @@
 import type { MachineHost } from "../machine/host.ts";
 import { Raft, simpleConfiguration } from "../raft/index.ts";
 import type { BootRecord, Recovered, Storage } from "../storage/index.ts";
+import { Cards } from "./cards/cards.ts";
+import type { Witness } from "./cards/witness.ts";
 import { CommitNotices } from "./commit-notices.ts";
 import { Compaction } from "./compaction.ts";
 import { Forwarding } from "./forwarding.ts";
@@ -19,6 +21,7 @@ export type Running = {
   readonly settings: ReplicaSettings;
   readonly raft: Raft;
   readonly storage: Storage;
+  readonly cards: Cards;
   readonly requests: Requests;
   readonly quota: Quota;
   readonly compaction: Compaction;
@@ -32,10 +35,11 @@ export type Running = {
 };
 
 /** What exists when storage has just opened. */
-type Opened = {
+export type Opened = {
   readonly machines: MachineHost;
   readonly reportedQuotas: ReadonlyMap<BoardId, number>;
   readonly storage: Storage;
+  readonly witness: Witness;
   readonly boot: BootRecord;
   readonly recovered: Recovered;
 };
@@ -43,7 +47,7 @@ type Opened = {
 /** Creates all parts from the recovered state. */
 export function assemble(
   settings: ReplicaSettings,
-  { machines, reportedQuotas, storage, boot, recovered }: Opened,
+  { machines, reportedQuotas, storage, witness, boot, recovered }: Opened,
 ): Running {
   const { board, boards, founders, options, random, clock, rules, wire } = settings;
   const raft = new Raft({
@@ -56,7 +60,6 @@ export function assemble(
     now: clock.monotonicUs(),
     rules,
   });
-  if (recovered.snapshot !== null) settings.observer.restored(recovered.snapshot);
   const upkeep = new Upkeep({
     raft,
     machines,
@@ -65,12 +68,14 @@ export function assemble(
     rules: settings.upkeepRules,
     onActive: (session, silentUs) => settings.observer.sessionActive?.(session, silentUs),
   });
+  const cards = new Cards(raft, storage, witness, settings);
   const quota = new Quota(raft, machines, options, reportedQuotas);
   const forwarding = new Forwarding(raft, settings);
   const requests = new Requests({
     raft,
     machines,
     quota,
+    cards,
     wire,
     reply: (via, reply) => forwarding.reply(via, reply),
     recordActivity: (query) => upkeep.recordActivity(query),
@@ -94,6 +99,7 @@ export function assemble(
     settings,
     raft,
     storage,
+    cards,
     requests,
     quota,
     compaction,

@@ -24,6 +24,8 @@ export type ReplicaSettings = typeof correctRules & {
   readonly boards: readonly BoardId[];
   readonly clock: Clock;
   readonly disk: Disk;
+  /** For the file `peers`. Default: `disk`. */
+  readonly peersDisk?: Disk;
   readonly wire: Wire;
   /** Must not repeat its numbers after a restart, because they identify requests and late replies. */
   readonly random: Random;

@@ -10,6 +10,7 @@ export function consensusViewOf(replica: () => Replica | null) {
       const leader = replica()?.raft?.leader ?? null;
       return leader === null ? null : boardOf(leader);
     },
+    founding: () => replica()?.founding ?? null,
     members(): readonly string[] {
       const configuration = replica()?.raft?.configuration;
       return configuration === undefined ? [] : [...new Set(boardsOf(configuration))];

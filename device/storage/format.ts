@@ -1,5 +1,6 @@
 /** Formats a disk for a new member. */
 
+import type { Founding } from "../founding.ts";
 import { type BootRecord, bootFile, encodeBootRecord } from "./boot-record.ts";
 import { type Disk, type Done, orElse } from "./disk.ts";
 import { marksFile, removeFiles, sortFiles } from "./files.ts";
@@ -16,9 +17,9 @@ export function declareIncomplete(disk: Disk, boot: BootRecord, done: Done<null>
 
 /**
  * Formats the disk for `boot.member` with an empty log. Erases an existing log and snapshots, but not foreign files.
- * After an interruption the disk opens as empty and can be formatted again.
+ * After an interruption the disk opens as empty and can be formatted again. Without `founding`, the first leader draws one.
  */
-export function formatStorage(disk: Disk, boot: BootRecord, done: Done<null>): void {
+export function formatStorage(disk: Disk, boot: BootRecord, done: Done<null>, founding?: Founding): void {
   const list = (): void => disk.list(orElse(done, erase));
   const erase = (names: readonly string[]): void => {
     const { segments, marks, snapshots, snapshotParts } = sortFiles(names);
@@ -27,7 +28,13 @@ export function formatStorage(disk: Disk, boot: BootRecord, done: Done<null>): v
     removeFiles(disk, files, orElse(done, writeLog));
   };
   const writeLog = (): void => {
-    const header = { owner: boot, hardState: initialHardState, lastIndex: 0, lastTerm: 0 };
+    const header = {
+      owner: boot,
+      hardState: initialHardState,
+      lastIndex: 0,
+      lastTerm: 0,
+      ...(founding && { founding }),
+    };
     disk.replace(segmentFile(1), encodeNewSegment(header, 1), orElse(done, finish));
   };
   const finish = (): void => disk.replace(bootFile, encodeBootRecord(boot, "formatted"), done);

@@ -17,3 +17,4 @@ export type {
   StorageStatistics,
   TornTail,
 } from "./storage.ts";
+export { emptyBatch } from "./storage.ts";

@@ -9,7 +9,7 @@
 
 import type { BootRecord } from "./boot-record.ts";
 import type { LogRecord } from "./record.ts";
-import { Replay } from "./replay.ts";
+import { isProgress, Replay } from "./replay.ts";
 import { flushedThroughAfter, type Segment, scanSegment, segmentFile } from "./segment.ts";
 import type { Damage, TornTail } from "./storage.ts";
 
@@ -35,6 +35,8 @@ export class LogReader {
   readonly replay = new Replay();
   readonly segments: Segment[] = [];
   lastSequence = 0;
+  /** See `Storage.progress`. The oldest header stands for all records before it. */
+  progress = 0;
   tail: LogTail | null = null;
   tornTail: TornTail | null = null;
 
@@ -54,7 +56,7 @@ export class LogReader {
     const segment: Segment = { number, file, sizeBytes: bytes.length, highestIndex: 0 };
     this.segments.push(segment);
     const firstSequence = previous === undefined ? null : this.lastSequence + 1;
-    const scan = scanSegment(bytes, firstSequence, (record) => this.#accept(segment, record));
+    const scan = scanSegment(bytes, firstSequence, (record, sequence) => this.#accept(segment, record, sequence));
     if (this.#otherOwner !== null) return wrongOwner(file, this.#otherOwner, this.#owner);
     if (scan.isUnknown && scan.broken !== null) return unknownFormat(file, scan.broken);
     if (isLast && this.#markedThrough >= scan.nextSequence) {
@@ -71,7 +73,7 @@ export class LogReader {
     return null;
   }
 
-  #accept(segment: Segment, record: LogRecord): string | null {
+  #accept(segment: Segment, record: LogRecord, sequence: number): string | null {
     if (record.type === "segment" && !isSameOwner(record.header.owner, this.#owner)) {
       this.#otherOwner = record.header.owner;
       return "the segment belongs to another member";
@@ -79,6 +81,7 @@ export class LogReader {
     // Entries that a snapshot has replaced are no longer needed.
     if (record.type === "restart") for (const earlier of this.segments) earlier.highestIndex = 0;
     if (record.type === "entry") segment.highestIndex = Math.max(segment.highestIndex, record.entry.index);
+    if (this.progress === 0 || isProgress(record, this.replay.hardState)) this.progress = sequence;
     return this.replay.apply(record);
   }
 }

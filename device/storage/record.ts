@@ -17,6 +17,7 @@
 
 import { viewOf } from "../bytes.ts";
 import { crc32c } from "../crc32c.ts";
+import { type Founding, parseFounding } from "../founding.ts";
 import { parseJson, toAsciiJson } from "../json.ts";
 import type { Entry, HardState, LogIndex, Term } from "../raft/types.ts";
 import { readAscii, writeAscii } from "./ascii.ts";
@@ -28,6 +29,7 @@ export type LogRecord =
   /** The first record of a segment. */
   | { readonly type: "segment"; readonly header: SegmentHeader }
   | { readonly type: "hardState"; readonly hardState: HardState }
+  | { readonly type: "founding"; readonly founding: Founding }
   /** An entry. It replaces existing entries from its index on. */
   | { readonly type: "entry"; readonly entry: Entry }
   /** A snapshot replaced the whole log, which continues after this index. */
@@ -131,6 +133,9 @@ export function createRecordBuffer(blockBytes: number): RecordBuffer {
         case "hardState":
           writeText(types.hardState, toAsciiJson(record.hardState), sequence, flushedThrough);
           break;
+        case "founding":
+          writeText(types.founding, toAsciiJson(record.founding), sequence, flushedThrough);
+          break;
         case "entry":
           writeEntry(record.entry, sequence, flushedThrough);
           break;
@@ -195,6 +200,11 @@ export function findRecord(bytes: Uint8Array, from: number): number {
   return offset + headerBytes <= bytes.length ? offset : -1;
 }
 
+/** Adds the checksum of the record at `offset` to a digest of the records before it. */
+export function digestWith(digest: number, bytes: Uint8Array, offset: number): number {
+  return (Math.imul(digest, 31) + viewOf(bytes).getUint32(offset + 4)) >>> 0;
+}
+
 type LogPosition = { readonly index: LogIndex; readonly term: Term };
 
 /** The size of a record without a body. */
@@ -205,6 +215,7 @@ const magic = fourBytes("\u00adlog");
 const types = {
   segment: fourBytes("segm"),
   hardState: fourBytes("hard"),
+  founding: fourBytes("foun"),
   empty: fourBytes("empt"),
   command: fourBytes("comm"),
   configuration: fourBytes("conf"),
@@ -222,6 +233,10 @@ function readBody(type: number, bytes: Uint8Array, start: number, end: number): 
     case types.hardState: {
       const hardState = parseHardState(parseJson(readAscii(bytes, start, end)));
       return hardState && { type: "hardState", hardState };
+    }
+    case types.founding: {
+      const founding = parseFounding(parseJson(readAscii(bytes, start, end)));
+      return founding && { type: "founding", founding };
     }
     case types.mark:
       return { type: "mark" };

@@ -6,7 +6,7 @@ import type { Disk, DiskError } from "./disk.ts";
 import { marksFile, type SortedFiles, sortFiles } from "./files.ts";
 import { LogReader, type LogTail, unknownFormat } from "./log-reader.ts";
 import { readAhead } from "./read-ahead.ts";
-import { readRecord } from "./record.ts";
+import { digestWith, readRecord } from "./record.ts";
 import { firstLabel } from "./sealed-text.ts";
 import { flushedThroughAfter, segmentFile } from "./segment.ts";
 import {
@@ -137,34 +137,51 @@ class Recovery {
         this.#done(conclude({ boot, label: this.#label }, this.#files, log, found, firstDamage));
       const file = fitting.pop()?.file;
       if (file === undefined) finish(null);
-      else this.#readSnapshot(file, finish, (damage) => readNewest(firstDamage ?? damage));
+      else this.#readSnapshot(file, log, finish, (damage) => readNewest(firstDamage ?? damage));
     };
     readNewest(null);
   }
 
-  #readSnapshot(file: string, found: (snapshot: FoundSnapshot) => void, broken: (damage: Damage) => void): void {
+  #readSnapshot(
+    file: string,
+    log: LogReader,
+    found: (snapshot: FoundSnapshot) => void,
+    broken: (damage: Damage) => void,
+  ): void {
     this.#read(file, (bytes) => {
       const decoded = decodeSnapshot(bytes);
       if (decoded.kind === "unknown") return this.#done(unknownFormat(file, decoded.reason));
       if (decoded.kind === "broken") return broken({ file, offset: 0, reason: decoded.reason });
-      const { snapshot, series, otherParts, lastPart } = decoded;
+      const { snapshot, series, otherParts, lastPart, origin } = decoded;
       const { index, term } = snapshot;
       if (snapshotFile(index, term) !== file) {
         return broken({ file, offset: 0, reason: `it contains the snapshot of entry ${index} in term ${term}` });
       }
-      this.#readParts(series, otherParts, broken, (sizeBytes) => {
+      if (origin !== null && origin.founding !== log.replay.founding?.id) {
+        return broken({ file, offset: 0, reason: "it belongs to another cluster than the log" });
+      }
+      this.#readParts(series, otherParts, broken, (sizeBytes, digest) => {
+        if (origin !== null && origin.digest !== digest) {
+          return broken({ file, offset: 0, reason: "its other parts are those of another snapshot" });
+        }
         this.#onPart(otherParts, { data: lastPart, isLast: true });
         found({ snapshot, stored: { index, term, series, otherParts, sizeBytes: sizeBytes + bytes.length } });
       });
     });
   }
 
-  /** Reads the first `count` parts in order, and passes their size to `next`. */
-  #readParts(series: number, count: number, broken: (damage: Damage) => void, next: (sizeBytes: number) => void): void {
+  /** Reads the first `count` parts in order, and passes their size and digest to `next`. */
+  #readParts(
+    series: number,
+    count: number,
+    broken: (damage: Damage) => void,
+    next: (sizeBytes: number, digest: number) => void,
+  ): void {
     const readNext = readAhead(this.#disk, snapshotPartsFiles(series, count));
+    let digest = 0;
     const readFrom = (firstPart: number, sizeBytes: number): void => {
       if (firstPart === count) {
-        next(sizeBytes);
+        next(sizeBytes, digest);
         return;
       }
       const file = snapshotPartsFile(series, firstPart);
@@ -185,6 +202,7 @@ class Recovery {
             return broken({ file, offset, reason: `part ${part} is expected here` });
           }
           this.#onPart(part, { data: read.record.data, isLast: false });
+          digest = digestWith(digest, result.value, offset);
           offset = read.end;
           part += 1;
         }

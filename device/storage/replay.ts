@@ -1,14 +1,22 @@
 /** Rebuilds the state of the log from the records of all segments, in order. */
 
+import type { Founding } from "../founding.ts";
 import type { Entry, HardState, LogIndex, Term } from "../raft/types.ts";
 import type { LogRecord } from "./record.ts";
 
 /** The hard state of a new member (Figure 2). */
 export const initialHardState: HardState = { term: 0, votedFor: null };
 
+/** Whether a record changes what a member has promised. Each start repeats the hard state, which does not. */
+export function isProgress(record: LogRecord, { term, votedFor }: HardState): boolean {
+  if (record.type === "hardState") return record.hardState.term !== term || record.hardState.votedFor !== votedFor;
+  return record.type !== "segment" && record.type !== "mark";
+}
+
 /** The state of a log, updated record by record. */
 export class Replay {
   hardState = initialHardState;
+  founding: Founding | null = null;
   /** The entries after `baseIndex`, without a gap. */
   entries: Entry[] = [];
   baseIndex: LogIndex = 0;
@@ -25,9 +33,13 @@ export class Replay {
         // Later headers only repeat the state after the records before them.
         if (!this.#started) {
           this.hardState = record.header.hardState;
+          this.founding = record.header.founding ?? null;
           this.#startAfter(record.header.lastIndex, record.header.lastTerm);
         }
         this.#started = true;
+        return record.header.founding?.id === this.founding?.id ? null : "the log has a segment of another cluster";
+      case "founding":
+        this.founding = record.founding;
         return null;
       case "hardState":
         this.hardState = record.hardState;

@@ -23,9 +23,9 @@ export const firstLabel = 1;
 /** The kind of the boot record, whose label stands for the whole disk. */
 export const bootKind = "adrift-boot";
 /** The labels of a boot record that this version knows. */
-export const bootLabels: readonly number[] = [firstLabel, 3, 4, 5];
+export const bootLabels: readonly number[] = [firstLabel, 3, 4, 5, 6];
 
-const kinds = [bootKind, "adrift-boot-number", "adrift-snapshot"];
+const kinds = [bootKind, "adrift-boot-number", "adrift-snapshot", "adrift-peers"];
 
 /** Encodes `text` as a file of this kind. */
 export function sealText(kind: string, text: string, label = firstLabel): Uint8Array {

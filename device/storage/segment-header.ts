@@ -3,6 +3,7 @@
  * segments can be removed once a snapshot covers their entries.
  */
 
+import { type Founding, parseFounding } from "../founding.ts";
 import { isCount, isObject } from "../json.ts";
 import type { HardState, LogIndex, Term } from "../raft/types.ts";
 import { type BootRecord, parseBootRecord } from "./boot-record.ts";
@@ -15,6 +16,7 @@ export type SegmentHeader = {
   /** The end of the log before this segment. */
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
+  readonly founding?: Founding;
 };
 
 /** Parses a header; `null` if `value` is not one. */
@@ -24,5 +26,7 @@ export function parseSegmentHeader(value: unknown): SegmentHeader | null {
   const owner = parseBootRecord(value["owner"]);
   const hardState = parseHardState(value["hardState"]);
   if (owner === null || hardState === null || !isCount(lastIndex) || !isCount(lastTerm)) return null;
-  return { owner, hardState, lastIndex, lastTerm };
+  const founding = parseFounding(value["founding"]);
+  if (founding === null && value["founding"] !== undefined) return null;
+  return { owner, hardState, lastIndex, lastTerm, ...(founding && { founding }) };
 }

@@ -53,7 +53,7 @@ export type Scan = {
 export function scanSegment(
   bytes: Uint8Array,
   firstSequence: number | null,
-  accept: (record: LogRecord) => string | null,
+  accept: (record: LogRecord, sequence: number) => string | null,
 ): Scan {
   let nextSequence = firstSequence ?? 1;
   let end = 0;
@@ -63,7 +63,7 @@ export function scanSegment(
     if (read.kind === "invalid") return stop(end > 0 && isZeroFrom(bytes, end) ? null : read.reason, read.isIntact);
     const { record, sequence } = read;
     if (end === 0 && firstSequence === null) nextSequence = sequence;
-    const refusal = checkPosition(record, sequence, end, nextSequence) ?? accept(record);
+    const refusal = checkPosition(record, sequence, end, nextSequence) ?? accept(record, sequence);
     if (refusal !== null) return stop(refusal);
     nextSequence = sequence + 1;
     end = read.end;

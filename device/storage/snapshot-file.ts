@@ -9,7 +9,7 @@
  * In format 1, a snapshot is one file without a location. It is read as the only part of series 0.
  */
 
-import { isCount, isObject, parseJson, toAsciiJson } from "../json.ts";
+import { isCount, isObject, isText, parseJson, toAsciiJson } from "../json.ts";
 import type { LogIndex, Snapshot, Term } from "../raft/types.ts";
 import { parseConfiguration } from "./parse.ts";
 import { sealText, type Unreadable, unsealText } from "./sealed-text.ts";
@@ -29,6 +29,9 @@ export type StoredSnapshot = {
   readonly sizeBytes: number;
 };
 
+/** From format 6 on: the id of a snapshot's cluster, and a digest of its other parts. Files from elsewhere do not fit them. */
+export type SnapshotOrigin = { readonly founding: string; readonly digest: number };
+
 /** The result of reading the file that completes a snapshot. */
 export type ReadSnapshot =
   | {
@@ -37,6 +40,7 @@ export type ReadSnapshot =
       readonly series: number;
       readonly otherParts: number;
       readonly lastPart: string;
+      readonly origin: SnapshotOrigin | null;
     }
   | Unreadable;
 
@@ -72,9 +76,15 @@ export function parseSnapshotPartsFile(file: string): SnapshotPartsName | null {
 }
 
 /** Encodes the file that completes a snapshot. */
-export function encodeSnapshot(snapshot: Snapshot, series: number, otherParts: number, lastPart: string): Uint8Array {
+export function encodeSnapshot(
+  snapshot: Snapshot,
+  series: number,
+  otherParts: number,
+  lastPart: string,
+  origin: SnapshotOrigin | null = null,
+): Uint8Array {
   const { index, term, configuration } = snapshot;
-  return sealText(kind, `${toAsciiJson({ index, term, configuration, series, otherParts })}\n${lastPart}`);
+  return sealText(kind, `${toAsciiJson({ index, term, configuration, series, otherParts, ...origin })}\n${lastPart}`);
 }
 
 /** Decodes the file that completes a snapshot. */
@@ -85,11 +95,14 @@ export function decodeSnapshot(bytes: Uint8Array): ReadSnapshot {
   const value = parseJson(unsealed.text.slice(0, endOfLine));
   const { index, term, configuration: written, series = 0, otherParts = 0 } = isObject(value) ? value : {};
   const configuration = parseConfiguration(written);
-  if (!isCount(index) || !isCount(term) || !isCount(series) || !isCount(otherParts) || configuration === null) {
+  const { founding, digest } = isObject(value) ? value : {};
+  const origin = isText(founding) && isCount(digest) ? { founding, digest } : null;
+  const isKnown = configuration !== null && (origin !== null || (founding === undefined && digest === undefined));
+  if (!isCount(index) || !isCount(term) || !isCount(series) || !isCount(otherParts) || !isKnown) {
     return { kind: "unknown", reason: "its checksum is right, but this version does not know its content" };
   }
   const lastPart = unsealed.text.slice(endOfLine + 1);
-  return { kind: "valid", snapshot: { index, term, configuration }, series, otherParts, lastPart };
+  return { kind: "valid", snapshot: { index, term, configuration }, series, otherParts, lastPart, origin };
 }
 
 const kind = "adrift-snapshot";

@@ -3,6 +3,7 @@
  * §5.1) as a write-ahead log on a `Disk`. No method blocks. An operation completes by a later call of `done`.
  */
 
+import type { Founding } from "../founding.ts";
 import type { Entry, HardState, Snapshot, SnapshotPart, StatePart } from "../raft/types.ts";
 import type { BootRecord } from "./boot-record.ts";
 import type { DiskError, Done } from "./disk.ts";
@@ -73,6 +74,8 @@ export type Recovered = {
 export type SaveBatch = {
   /** The new hard state, or `null` if it is unchanged. */
   readonly hardState: HardState | null;
+  /** The cluster's new identity. It is durable no earlier than the hard state, and no later than snapshot and entries. */
+  readonly founding?: Founding;
   /** Entries without a gap. Existing entries from the first one's index on are replaced (§3.5). */
   readonly entries: readonly Entry[];
   /** Parts of a snapshot from the leader, in order. Part 0 starts a new one. */
@@ -80,6 +83,9 @@ export type SaveBatch = {
   /** The snapshot that `parts` completes. It replaces the whole log before `entries` are added (§5.1, Figure 5.3). */
   readonly snapshot: Snapshot | null;
 };
+
+/** A batch that changes nothing. */
+export const emptyBatch: SaveBatch = { hardState: null, entries: [], parts: [], snapshot: null };
 
 /** Sizes and counters of a storage. */
 export type StorageStatistics = {
@@ -97,6 +103,11 @@ export type StorageStatistics = {
 
 /** The durable state of a running member. */
 export interface Storage {
+  /** The durable identity of the cluster; `null` before the first. */
+  readonly founding: Founding | null;
+  /** The number of the last durable record that changed anything. It is lower only in an older copy of this disk. */
+  readonly progress: number;
+
   /**
    * Makes a batch durable. `done` is called in the order of the saves. Saves that arrive during a flush share the next
    * one. The first failure is permanent: that save and all waiting ones fail with the same error, later ones fail

@@ -8,11 +8,12 @@
 import type { Json } from "../json.ts";
 import type { ReplicationKind } from "../raft/options.ts";
 import type { Administration, PeerMessage, Reply, Request } from "./protocol.ts";
+import type { Stamp } from "./stamp.ts";
 
 /** The sender of a payload, its boot and the payload's sequence number. */
 export type Origin = {
   readonly from: string;
-  /** Increases with every start of the sender's process. */
+  /** Increases with every start of the sender's process. With another card it may be lower, or the same. */
   readonly boot: number;
   /** Increases with every payload of this boot. */
   readonly seq: number;
@@ -24,6 +25,8 @@ export type PeerEnvelope = Origin & {
   readonly connection: number;
   /** The time of sending on the sender's monotonic clock, in milliseconds. Used to detect delayed payloads. */
   readonly atMs: number;
+  /** Omitted by releases before format 6. */
+  readonly stamp?: Stamp;
   readonly messages: readonly PeerMessage[];
 };
 
@@ -73,8 +76,24 @@ export type StatusEnvelope = Origin & {
   readonly machines?: readonly string[];
   /** The newest format of stored content that the board reads. Omitted up to format 3. */
   readonly formatMax?: number;
+  /** A random number of the board's process. Omitted by releases before format 6. */
+  readonly life?: number;
+  /** Omitted by those releases too, in the will, and while the board opens its log. */
+  readonly stamp?: Stamp;
+  /** Present after the board has received another process's status under its own name. */
+  readonly twin?: TwinNotice;
   /** The board's status; `null` in the will and when the board disconnects. */
   readonly status: BoardStatus | null;
+};
+
+/** A board's answer to the status of another process with its name. */
+export type TwinNotice = {
+  /** That of the other process. */
+  readonly life: number;
+  /** The sender's claim to the name. The process with the lower one stops. */
+  readonly seniority: number;
+  /** Where the sender runs, for people. */
+  readonly place: string;
 };
 
 /** A board's published status. */
@@ -92,6 +111,12 @@ export type BoardStatus = {
   readonly learners: readonly string[];
   /** Boards that an operator has demoted or removed. Omitted if there are none. */
   readonly pinned?: readonly string[];
+  /** The id of the cluster's founding. Omitted until it is settled. */
+  readonly founding?: string;
+  /** The online boards whose cards belong to another founding. Omitted if there are none. */
+  readonly strangers?: readonly string[];
+  /** Where this board runs, and where a copy of it has run within the last minute. Omitted without a copy. */
+  readonly copies?: readonly string[];
   /** How full the board is. Omitted by versions without a quota. */
   readonly space?: Space;
   /** Omitted by versions that can only push. */

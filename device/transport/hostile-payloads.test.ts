@@ -7,7 +7,6 @@ import { DropCounters } from "./drop-counters.ts";
 import type { PeerEnvelope } from "./envelope.ts";
 import { peerEnvelope, requestEnvelope } from "./envelopes.suite.ts";
 import { decodePeer, encodePeer } from "./peer-codec.ts";
-import { PeerGate } from "./peer-gate.ts";
 import { decodeRequests, encodeRequests } from "./request-codec.ts";
 
 /** How many payloads each test tries. */
@@ -152,8 +151,7 @@ function receivingBoard() {
       passed.gone += 1;
     },
   };
-  const gate = new PeerGate({ boards });
-  const inbound = new Inbound({ board: me, cluster: "bench", inboxes, gate, drops, handlers, nowMs: () => 1_000 });
+  const inbound = new Inbound({ board: me, cluster: "bench", inboxes, drops, handlers, nowMs: () => 1_000 });
   return { inbound, drops, passed };
 }
 

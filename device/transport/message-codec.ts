@@ -37,6 +37,7 @@ const types = [
   "readIndexReply",
   "join",
   "joinOffer",
+  "wentBack",
   "forward",
   "forwardReply",
 ] as const satisfies readonly PeerMessage["type"][];
@@ -105,6 +106,7 @@ export function readMessage(fields: Fields, board: string, receiver: string, lin
   const to = fields.has("to") ? fields.member("to") : receiver;
   if (type === "join") return { type, from, to, offer: fields.isNull("offer") ? null : readOffer(fields) };
   if (type === "joinOffer") return { type, from, to, offer: readOffer(fields) };
+  if (type === "wentBack") return { type, from, to, life: fields.whole("life") };
   if (type === "forward") return { type, from, to, request: readForwarded(fields) };
   if (type === "forwardReply") return { type, from, to, reply: readReply(fields) };
   const term = fields.whole("term");

@@ -18,6 +18,7 @@ import type { PeerEnvelope } from "./envelope.ts";
 import { Fields, parseObject } from "./fields.ts";
 import { boardOf, entriesIn, readMessage, writeMessage } from "./message-codec.ts";
 import { tooLong, validated, wrongSender } from "./payload.ts";
+import { readStamp } from "./stamp.ts";
 import { wireVersion } from "./topics.ts";
 
 /** The maximum size of a payload between boards: one entry of the maximum size, within the brokers' limit of 1.5 MiB. */
@@ -27,12 +28,14 @@ export const peerBytesMax: number = 1_560_000;
 export const messagesMax = 1_024;
 
 /** Encodes a payload in ASCII. It must have at least one message, and all messages must go to the same board. */
-export function encodePeer({ from, boot, connection, seq, atMs, messages }: PeerEnvelope): string {
+export function encodePeer({ from, boot, connection, seq, atMs, stamp, messages }: PeerEnvelope): string {
   const [first] = messages;
   if (first === undefined) throw new RangeError("A payload must contain a message, which determines its receiver.");
   const to = boardOf(first.to);
   const written = messages.map((message) => writeMessage(message, from, to));
-  const head = toAsciiJson({ from, boot, connection, seq, atMs, to, messages: written }).slice(1);
+  const head = toAsciiJson({ from, boot, connection, seq, atMs, to, messages: written, ...(stamp && { stamp }) }).slice(
+    1,
+  );
   let checksum = crc32cOfText(head, 0);
   let lines = "";
   for (const message of messages) {
@@ -87,7 +90,7 @@ function readMessages(
       return dropped("foreign", `a message from ${foreign.from} to ${foreign.to} in a payload from ${from} to ${to}`);
     }
   }
-  return validated(fields, { from, boot, connection, seq, atMs, messages });
+  return validated(fields, { from, boot, connection, seq, atMs, messages, ...readStamp(fields) });
 }
 
 function withoutChecksum(text: string): Decoded<never> {

@@ -6,6 +6,7 @@
 
 import type { DropReason } from "./decoded.ts";
 import type { PeerEnvelope } from "./envelope.ts";
+import { slowestBytesPerMs } from "./keep-alive.ts";
 
 /** Settings of a gate. */
 export type PeerGateOptions = {
@@ -29,8 +30,15 @@ export class PeerGate {
     this.#forgetAfterMs = forgetAfterMs;
   }
 
+  /** Call with each status of a running board. With another card, its numbers may be below those that it had before. */
+  expect(board: string, boot: number, isNewProcess: boolean): void {
+    const sender = this.#senders.get(board);
+    if (!sender?.latest) return;
+    if (boot < sender.latest.boot || (boot === sender.latest.boot && isNewProcess)) sender.latest = null;
+  }
+
   /** Returns why to drop the payload, or `null` to accept it. `nowMs`: this board's monotonic clock. */
-  accept(envelope: Omit<PeerEnvelope, "messages">, nowMs: number): DropReason | null {
+  accept(envelope: Omit<PeerEnvelope, "messages">, nowMs: number, bytes = 0): DropReason | null {
     const sender = this.#senders.get(envelope.from);
     if (sender === undefined) return "foreign";
     const overtaken = sender.latest === null ? null : overtakenBy(sender.latest, envelope);
@@ -43,7 +51,9 @@ export class PeerGate {
     sender.latest = { boot, connection, seq };
     // The clocks of the two boards are not synchronized, so only differences between delays are meaningful.
     const delayMs = nowMs - envelope.atMs;
-    if (delayMs - sender.delays.smallestMs(delayMs, nowMs) > this.#extraDelayMsMax) return "stale";
+    // A payload passes two links, one after the other.
+    const extraMsMax = this.#extraDelayMsMax + (2 * bytes) / slowestBytesPerMs;
+    if (delayMs - sender.delays.smallestMs(delayMs, nowMs) > extraMsMax) return "stale";
     sender.acceptedMs = nowMs;
     return null;
   }

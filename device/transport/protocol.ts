@@ -75,6 +75,14 @@ export type JoinOffer = {
 /** An offer to join: the leader's term, commit index and monotonic clock in microseconds when it was made. */
 export type Offer = { readonly term: Term; readonly index: LogIndex; readonly atUs: TimeUs };
 
+/** The sender has seen a later state of the card with which the process `life` has started. */
+export type WentBack = {
+  readonly type: "wentBack";
+  readonly from: MemberId;
+  readonly to: MemberId;
+  readonly life: number;
+};
+
 /** A request of a board's own client, such as a gateway, which the board sends to the leader. */
 export type ForwardedRequest = {
   readonly type: "forward";
@@ -98,7 +106,7 @@ export type PlacedPart = SnapshotPart & { readonly offset: number; readonly size
 export type ChunkReply = SnapshotReply & { readonly offset: number };
 
 /** All messages between boards. */
-export type PeerMessage = Message | JoinRequest | JoinOffer | ForwardedRequest | ForwardedReply;
+export type PeerMessage = Message | JoinRequest | JoinOffer | WentBack | ForwardedRequest | ForwardedReply;
 
 /** A board's reply to a request. */
 export type Reply = {

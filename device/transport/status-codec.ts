@@ -3,10 +3,11 @@
 import { type JsonObject, toAsciiJson } from "../json.ts";
 import { replicationKinds } from "../raft/options.ts";
 import type { Decoded } from "./decoded.ts";
-import type { BoardStatus, Space, StatusEnvelope } from "./envelope.ts";
+import type { BoardStatus, Space, StatusEnvelope, TwinNotice } from "./envelope.ts";
 import type { Fields } from "./fields.ts";
 import { openPayload, validated, wrongSender } from "./payload.ts";
 import { machineNamePattern } from "./request-codec.ts";
+import { readStamp } from "./stamp.ts";
 import { wireVersion } from "./topics.ts";
 
 /** The maximum size of a status payload. */
@@ -25,7 +26,7 @@ export const roles: readonly BoardStatus["role"][] = [
 
 /** Encodes a payload. */
 export function encodeStatus(envelope: StatusEnvelope): string {
-  const { from, boot, connection, seq, online, ownBroker, machines, formatMax, status } = envelope;
+  const { from, boot, connection, seq, online, ownBroker, machines, formatMax, life, stamp, twin, status } = envelope;
   const abilities: JsonObject = machines === undefined ? {} : { machines };
   const format: JsonObject = formatMax === undefined ? {} : { formatMax };
   const place: { readonly [name: string]: boolean } = ownBroker === undefined ? {} : { ownBroker };
@@ -39,6 +40,9 @@ export function encodeStatus(envelope: StatusEnvelope): string {
     ...place,
     ...abilities,
     ...format,
+    ...(life !== undefined && { life }),
+    ...(stamp && { stamp }),
+    ...(twin && { twin }),
     status,
   });
 }
@@ -61,6 +65,9 @@ export function decodeStatus(text: string, expected: { readonly board: string })
       ? { machines: fields.allMatching("machines", machineNamePattern, "a list of names") }
       : {}),
     ...(fields.has("formatMax") ? { formatMax: fields.whole("formatMax") } : {}),
+    ...(fields.has("life") ? { life: fields.whole("life") } : {}),
+    ...readStamp(fields),
+    ...(fields.has("twin") ? { twin: readTwin(fields.object("twin")) } : {}),
     status: fields.isNull("status") ? null : readStatus(fields.object("status")),
   });
 }
@@ -68,9 +75,16 @@ export function decodeStatus(text: string, expected: { readonly board: string })
 /**
  * Whether a status is from an earlier connection of the board than `latest`, which the same broker delivered before.
  * Within one connection the order of arrival counts, not `seq`, because the will is encoded when the connection starts.
+ * A new card may have a lower boot number, so a running process is believed whatever its number is.
  */
 export function isOutdated(status: StatusEnvelope, latest: StatusEnvelope): boolean {
-  return status.boot === latest.boot ? status.connection < latest.connection : status.boot < latest.boot;
+  if (isSameProcess(status, latest)) return status.connection < latest.connection;
+  return !status.online && status.boot < latest.boot;
+}
+
+/** Whether one process has sent both statuses. */
+export function isSameProcess(one: StatusEnvelope, other: StatusEnvelope): boolean {
+  return one.boot === other.boot && one.life === other.life;
 }
 
 /** Reads a board's status from a status payload or from the reply to a `status` request. */
@@ -86,11 +100,21 @@ export function readStatus(fields: Fields): BoardStatus {
     voters: fields.members("voters"),
     learners: fields.members("learners"),
     ...(fields.has("pinned") ? { pinned: fields.members("pinned") } : {}),
+    ...(fields.has("founding") ? { founding: fields.matching("founding", /^[0-9a-f]{1,32}$/, "an id") } : {}),
+    ...(fields.has("strangers") ? { strangers: fields.members("strangers") } : {}),
+    ...(fields.has("copies") ? { copies: fields.allMatching("copies", placePattern, "a list of places") } : {}),
     ...(fields.has("space") ? { space: readSpace(fields.object("space")) } : {}),
     ...(fields.has("replication") ? { replication: fields.oneOf("replication", replicationKinds) } : {}),
     version: fields.text("version", 64),
     carrier: fields.isNull("carrier") ? null : fields.boolean("carrier"),
   };
+}
+
+const placePattern = /^[ -~]{1,200}$/;
+
+function readTwin(fields: Fields): TwinNotice {
+  const place = fields.matching("place", placePattern, "a short line of ASCII");
+  return { life: fields.whole("life"), seniority: fields.whole("seniority"), place };
 }
 
 function readSpace(fields: Fields): Space {

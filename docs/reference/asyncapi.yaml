@@ -20,7 +20,8 @@ channels:
     address: adrift/{cluster}/raft/{to}/{from}
     description: >-
       Messages from one board to another, on the broker of the receiver's inbox. The sender's name comes last, so that a
-      broker can check it.
+      broker can check it. Between boards of format 6, this topic and that of gateways also carry pieces and receipts, whose
+      `v` is 6. device/transport/lanes/signals.ts has their format.
     parameters:
       cluster: { $ref: "#/components/parameters/cluster" }
       to: { description: The receiving board. }
@@ -327,6 +328,24 @@ components:
           minItems: 1
           maxItems: 1024
           items: { $ref: "#/components/schemas/raftMessage" }
+        stamp: { $ref: "#/components/schemas/stamp" }
+
+    stamp:
+      description: The sender's cluster and card. device/transport/stamp.ts explains the fields. Missing before format 6.
+      type: object
+      additionalProperties: false
+      required: [member, life, founding, started, saved]
+      properties:
+        member: { $ref: "#/components/schemas/member" }
+        life: { $ref: "#/components/schemas/whole" }
+        founding:
+          type: [object, "null"]
+          required: [id]
+          properties: { id: { type: string }, isTentative: { const: true }, isInherited: { const: true } }
+        started: { $ref: "#/components/schemas/whole" }
+        saved: { $ref: "#/components/schemas/whole" }
+        isBlank: { const: true }
+        witnessed: { $ref: "#/components/schemas/members" }
 
     raftMessage:
       description: >-
@@ -550,6 +569,15 @@ components:
             from: { $ref: "#/components/schemas/member" }
             to: { $ref: "#/components/schemas/member" }
             offer: { $ref: "#/components/schemas/joinOffer" }
+        - description: The sender has seen a later state of the card with which the process `life` has started.
+          type: object
+          additionalProperties: false
+          required: [type, life]
+          properties:
+            type: { const: wentBack }
+            from: { $ref: "#/components/schemas/member" }
+            to: { $ref: "#/components/schemas/member" }
+            life: { $ref: "#/components/schemas/whole" }
         - description: >-
             A board sends the leader a request of its own client, such as the endpoint for ZooKeeper's clients. Only the types
             `register`, `command` and `query` are possible.
@@ -801,6 +829,20 @@ components:
           description: The board's state machines. Missing in versions that have at most `kv` and `tree`.
           type: array
           items: { $ref: "#/components/schemas/machineName" }
+        formatMax: { $ref: "#/components/schemas/whole" }
+        life:
+          description: A random number of the board's process. Missing before format 6.
+          $ref: "#/components/schemas/whole"
+        stamp: { $ref: "#/components/schemas/stamp" }
+        twin:
+          description: The answer to a status of the process `life`, which has the same name. That with less seniority stops.
+          type: object
+          additionalProperties: false
+          required: [life, seniority, place]
+          properties:
+            life: { $ref: "#/components/schemas/whole" }
+            seniority: { $ref: "#/components/schemas/whole" }
+            place: { type: string }
         status: { anyOf: [{ $ref: "#/components/schemas/boardStatus" }, { type: "null" }] }
 
     boardStatus:
@@ -824,6 +866,14 @@ components:
         pinned:
           description: Boards that an operator has demoted or removed. Missing if there are none.
           $ref: "#/components/schemas/members"
+        founding: { description: The id of the cluster's founding. Missing until it is settled., type: string }
+        strangers:
+          description: The online boards whose cards belong to another founding. Missing if there are none.
+          $ref: "#/components/schemas/members"
+        copies:
+          description: Where this board runs, and where a copy of it has run within the last minute. Missing without a copy.
+          type: array
+          items: { type: string }
         space:
           description: How full the board is, in estimated bytes of heap. Missing from versions without a quota.
           type: object

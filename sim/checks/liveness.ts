@@ -122,7 +122,7 @@ function pendingIn({ leader, boards }: World): readonly string[] {
 }
 
 /** Whether all members among these boards have applied the same log and have the same state. */
-function agree(world: World, part: readonly SimBoard[]): boolean {
+export function agree(world: World, part: readonly SimBoard[]): boolean {
   const leader = world.leader?.replica;
   const raft = leader?.raft;
   if (raft === undefined || raft === null || raft.appliedIndex !== raft.lastIndex) return false;
@@ -148,7 +148,7 @@ function agree(world: World, part: readonly SimBoard[]): boolean {
 }
 
 /** Advances time in steps until the condition holds. A check after every event would cost more than the events. */
-function runUntil(world: World, condition: () => boolean, withinUs: number): boolean {
+export function runUntil(world: World, condition: () => boolean, withinUs: number): boolean {
   const untilUs = world.nowUs + withinUs;
   while (!condition()) {
     if (world.nowUs >= untilUs || world.isStopped) return false;

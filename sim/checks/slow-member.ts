@@ -19,6 +19,8 @@ export type SlowMember = {
   readonly writeEveryUs: number;
   /** A member keeps up if it has applied all that was committed this long ago. */
   readonly lagUsMax: number;
+  /** The number of keys of the load. Each fills a small part of a snapshot, so that transfers take long. Default: 24. */
+  readonly keys?: number;
   /** The time limit for each demand. */
   readonly withinUs: number;
 };
@@ -28,8 +30,7 @@ type Unmet = Pick<LivenessFailure, "demand"> | null;
 
 /** The most pending operations of the client: one read, and writes. */
 const pendingMax = 8;
-/** The keys of the load, and their value. Each fills a small part of a snapshot, so that transfers take long. */
-const keys = 24;
+const usualKeys = 24;
 const value = "x".repeat(64);
 
 /** Checks a healed cluster at rest. Demands nothing of one that has no follower to spare. */
@@ -69,7 +70,7 @@ class Trial {
   fallBehind(): Unmet {
     const world = this.#world;
     const slow = this.#slow;
-    const missedIndex = world.invariants.committedIndex + keys;
+    const missedIndex = world.invariants.committedIndex + this.#keys;
     world.crash(slow.name);
     if (!this.#loadUntil(() => (leaderOf(world)?.baseIndex ?? 0) > missedIndex)) {
       return { demand: "the log is compacted under load" };
@@ -118,6 +119,10 @@ class Trial {
     return this.#loadUntil(() => world.leader === slow, ask) ? null : { demand: "a slow member takes over under load" };
   }
 
+  get #keys(): number {
+    return this.#settings.keys ?? usualKeys;
+  }
+
   #keepsUp(): boolean {
     const { lagUsMax, writeEveryUs } = this.#settings;
     const goal = this.#committed.at(-Math.ceil(lagUsMax / writeEveryUs));
@@ -132,7 +137,7 @@ class Trial {
       if (world.nowUs >= untilUs || world.isStopped) return false;
       const turn = this.#committed.push(world.invariants.committedIndex);
       // The keys are not those of the workload, so the history does not need these operations.
-      const key = `load${turn % keys}`;
+      const key = `load${turn % this.#keys}`;
       if (this.#pending.write < pendingMax - 1) this.#submit({ op: "write", key, value });
       if (turn % pendingMax === 0 && this.#pending.read === 0) this.#submit({ op: "read", key });
       request?.();

@@ -2,7 +2,7 @@
 
 import type { Random } from "../../device/random.ts";
 import type { Observer, ReplicaEvent, Status, Wire } from "../../device/replica/host.ts";
-import { formatStorage } from "../../device/storage/index.ts";
+import { type Done, formatStorage } from "../../device/storage/index.ts";
 import type { Administration, PeerMessage, Reply, Request } from "../../device/transport/protocol.ts";
 import type { Invariants } from "../checks/invariants.ts";
 import { BoardClock } from "../kernel/clock.ts";
@@ -12,10 +12,11 @@ import type { EventQueue } from "../kernel/queue.ts";
 import { lawful } from "../laws.ts";
 import type { Network } from "../network/network.ts";
 import type { BesideBoards } from "./beside-boards.ts";
+import type { BoardLinks } from "./board-links.ts";
 import type { Operator } from "./operator.ts";
 import type { RunningServices } from "./running-services.ts";
 import { SimBoard } from "./sim-board.ts";
-import type { WorldSettings } from "./world-settings.ts";
+import { foreignFounding, type WorldSettings } from "./world-settings.ts";
 
 /** What travels over the network of a world. */
 export type WorldPayloads = {
@@ -32,6 +33,7 @@ type Host = {
   readonly invariants: Invariants;
   readonly operator: Operator;
   readonly network: Network<WorldPayloads>;
+  readonly links: BoardLinks | undefined;
   readonly services: RunningServices;
   readonly besideBoards: BesideBoards;
   board(name: string): SimBoard;
@@ -92,12 +94,21 @@ export class BoardWiring {
   format(): void {
     const { name, disk } = this.board;
     this.#instant = [];
-    formatStorage(disk.mount(), { cluster: this.#settings.bench.cluster, board: name, member: name }, (result) => {
+    const { bench, founding: id = "1" } = this.#settings;
+    const done: Done<null> = (result) => {
       if (!result.ok) throw new Error(`The simulated disk of ${name}: ${result.error.message}`);
-    });
+    };
+    const owner = { cluster: bench.cluster, board: name, member: name };
+    formatStorage(disk.mount(), owner, done, id === null ? undefined : { id });
     // A completion may add others, which this loop reaches too.
     for (const complete of this.#instant) complete();
     this.#instant = null;
+  }
+
+  /** `null` while the board runs with the card of another world. It may then restore and send anything, but save nothing. */
+  get #invariants(): Invariants | null {
+    const isForeign = this.board.replica?.founding === foreignFounding && this.#settings.founding !== foreignFounding;
+    return isForeign ? null : this.#world.invariants;
   }
 
   /** Schedules the completion of a disk operation. */
@@ -122,9 +133,10 @@ export class BoardWiring {
     const isNow = ([fromUs, untilUs]: readonly [number, number]) => fromUs <= world.nowUs && world.nowUs < untilUs;
     return {
       send: (to, message) => {
-        world.invariants.sent(this.board, message);
+        this.#invariants?.sent(this.board, message);
         watch?.sent?.(message);
-        world.network.sendRaft(index, world.board(to).index, message);
+        if (world.links) world.links.outboxOf(this.board).send(to, message);
+        else world.network.sendRaft(index, world.board(to).index, message, this.board.replica?.cards?.stamp);
       },
       reply: (via, reply) => {
         world.invariants.replied(this.board, reply);
@@ -149,12 +161,18 @@ export class BoardWiring {
     return {
       event: (event) => this.#onEvent(event),
       saving: (save) => {
+        if (this.#invariants === null)
+          invariants.report(
+            "a card of another cluster is kept out",
+            this.board.name,
+            "it changes the data on that card",
+          );
         invariants.saving(this.board, save);
         watch?.saving?.(this.board.name);
       },
       saved: (saveId) => invariants.saved(this.board, saveId),
       restored: (snapshot) => {
-        invariants.restored(this.board, snapshot);
+        this.#invariants?.restored(this.board, snapshot);
         this.board.ports?.driver.restored();
         watch?.snapshot?.(this.board.name);
       },
@@ -177,7 +195,7 @@ export class BoardWiring {
 
   #onEvent(event: ReplicaEvent): void {
     const { board } = this;
-    this.#world.invariants.event(board, event);
+    this.#invariants?.event(board, event);
     this.#fingerprint.mixNumber(board.index);
     this.#fingerprint.mixText(event.type);
     this.#settings.onEvent?.({ atUs: this.#world.nowUs, kind: "board", board: board.name, event });

@@ -8,6 +8,7 @@ import type { Random } from "../../device/random.ts";
 import type { Status } from "../../device/replica/host.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import type { Administration, PeerMessage, Request } from "../../device/transport/protocol.ts";
+import type { Stamp } from "../../device/transport/stamp.ts";
 import type { Bench } from "../../hardware/model.ts";
 import type { Invariants } from "../checks/invariants.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
@@ -54,11 +55,11 @@ export class Inbound {
     this.#boots.fill(0, index * count, (index + 1) * count);
   }
 
-  peerMessage(to: number, from: number, message: PeerMessage, boot: number): void {
+  peerMessage(to: number, from: number, message: PeerMessage, boot: number, stamp?: Stamp | null): void {
     const { turns } = this.#settings;
     const receiver = this.#boards[to];
-    if (turns === null || receiver === undefined) this.#passMessage(to, from, message, boot);
-    else turns.input(receiver, () => this.#passMessage(to, from, message, boot));
+    if (turns === null || receiver === undefined) this.#passMessage(to, from, message, boot, stamp);
+    else turns.input(receiver, () => this.#passMessage(to, from, message, boot, stamp));
   }
 
   /** Drops repeated and overtaken messages, as a real board does. */
@@ -84,7 +85,7 @@ export class Inbound {
     else turns.input(receiver, () => this.#passRequest(board, via, request));
   }
 
-  #passMessage(to: number, from: number, message: PeerMessage, boot: number): void {
+  #passMessage(to: number, from: number, message: PeerMessage, boot: number, stamp?: Stamp | null): void {
     const { appends, fingerprint, invariants } = this.#settings;
     const place = to * this.#boards.length + from;
     if (boot < (this.#boots[place] ?? 0)) return;
@@ -93,7 +94,7 @@ export class Inbound {
     const received = appends === null ? message : shortenAppend(message, receiver?.replica?.raft ?? null, appends);
     mixMessage(fingerprint, received);
     invariants.received(received);
-    receiver?.receive(received);
+    receiver?.receive(received, stamp);
   }
 
   #passRequest(board: number, via: number, request: Request | Administration): void {

@@ -66,6 +66,7 @@ export function mixMessage(fingerprint: Fingerprint, message: PeerMessage): void
       return;
     case "join":
     case "joinOffer":
+    case "wentBack":
       fingerprint.mixText(message.from);
       return;
     case "forward":

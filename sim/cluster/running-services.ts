@@ -11,6 +11,7 @@ import type { StreamNetwork } from "../network/streams.ts";
 import type { BoardFault, ServicePart, ServiceWorld, WorkloadClients } from "../services/service.ts";
 import type { ServiceEvent } from "../services/services.ts";
 import type { Tcp } from "../services/tcp.ts";
+import type { BoardLinks } from "./board-links.ts";
 import type { BoardPorts, PortSettings } from "./board-ports.ts";
 import type { SimBoard } from "./sim-board.ts";
 import type { WorldSettings } from "./world-settings.ts";
@@ -21,6 +22,7 @@ type Host = {
   readonly boards: readonly SimBoard[];
   readonly invariants: Invariants;
   readonly network: Pick<Network<Payloads>, "connects" | "sendGateway">;
+  readonly links: BoardLinks | undefined;
   board(name: string): SimBoard;
 };
 
@@ -75,9 +77,10 @@ export class RunningServices {
   openPorts(board: SimBoard): BoardPorts | null {
     if (this.#tcp === undefined || this.#ports.length === 0) return null;
     const world = this.#world;
-    const ports = new this.#tcp.BoardPorts(board, this.#ports, world, (protocol, message) =>
-      world.network.sendGateway(board.index, world.board(message.to).index, protocol, message),
-    );
+    const ports = new this.#tcp.BoardPorts(board, this.#ports, world, (protocol, message) => {
+      if (world.links) world.links.outboxOf(board).sendToGateway(protocol, message);
+      else world.network.sendGateway(board.index, world.board(message.to).index, protocol, message);
+    });
     this.#opened.set(board, ports);
     return ports;
   }

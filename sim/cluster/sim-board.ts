@@ -7,6 +7,7 @@ import type { Observer, Status, Via, Wire } from "../../device/replica/host.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import { Replica } from "../../device/replica/replica.ts";
 import type { Administration, PeerMessage, Request } from "../../device/transport/protocol.ts";
+import type { Stamp } from "../../device/transport/stamp.ts";
 import type { BoardClock } from "../kernel/clock.ts";
 import type { SimDisk } from "../kernel/disk.ts";
 import { type EventQueue, noTicket, type Ticket } from "../kernel/queue.ts";
@@ -122,6 +123,7 @@ export class SimBoard {
         wallMs: () => this.wallMs,
       },
       disk: disk.mount(),
+      peersDisk: disk.folder("peers").mount(),
       wire,
       random: random.fork(`boot ${this.#boots}`),
       options: settings.options,
@@ -165,8 +167,8 @@ export class SimBoard {
     else callback();
   }
 
-  receive(message: PeerMessage): void {
-    this.#replica?.receive(message);
+  receive(message: PeerMessage, stamp?: Stamp | null): void {
+    this.#replica?.receive(message, stamp);
     this.arm();
   }
 

@@ -10,6 +10,7 @@ import type { Laws } from "../laws.ts";
 import type { NetworkOptions } from "../network/network-types.ts";
 import type { SimService } from "../services/service.ts";
 import type { ServiceEvent, ServiceSettings } from "../services/services.ts";
+import type { BoardLinks, LinksHost } from "./board-links.ts";
 import type { Differences } from "./differences.ts";
 import type { HistoryEvent } from "./history.ts";
 import type { SimBoard } from "./sim-board.ts";
@@ -48,6 +49,10 @@ export type WorldSettings = {
   readonly diskErrorPpm?: number;
   /** How long a board collects inputs to handle them as one batch. Default: 0, it handles each alone. */
   readonly turnUs?: number;
+  /** The id of the founding with which the disks are formatted. `null`: the first leader draws one, as on real boards. */
+  readonly founding?: string | null;
+  /** Sends the boards' messages as payloads. Default: they travel as objects, which is several times faster. */
+  readonly createLinks?: (host: LinksHost) => BoardLinks;
   /** An additional check of a board's disk before each start. It must not change the disk. */
   readonly checkDisk?: (board: SimBoard) => BrokenInvariant | null;
   /** Recognizes the situations in which a board reaches a limit. Default: they are not counted. */
@@ -61,6 +66,9 @@ export type WorldSettings = {
   /** Called whenever a board has started or has handled an input. */
   readonly onTurn?: (board: string) => void;
 };
+
+/** The founding of cards that a fault brings in from another world. The invariants ignore a board with such a card. */
+export const foreignFounding = "f";
 
 /** An event of a board, the begin or end of a fault, or an event of a service. */
 export type WorldEvent =

@@ -15,6 +15,7 @@ import { EventQueue } from "../kernel/queue.ts";
 import { Network } from "../network/network.ts";
 import { defaultNetworkOptions } from "../network/network-types.ts";
 import { BesideBoards } from "./beside-boards.ts";
+import type { BoardLinks } from "./board-links.ts";
 import { BoardWiring, besideVia, viaBase, type WorldPayloads } from "./board-wiring.ts";
 import { Inbound } from "./inbound.ts";
 import { LostDisks } from "./lost-disks.ts";
@@ -24,7 +25,7 @@ import { RunningServices } from "./running-services.ts";
 import type { SimBoard } from "./sim-board.ts";
 import { SimClient, type SimClientSettings } from "./sim-client.ts";
 import { Turns } from "./turns.ts";
-import type { WorldSettings } from "./world-settings.ts";
+import { foreignFounding, type WorldSettings } from "./world-settings.ts";
 
 /** The name of the client for manual operations in a history, and how many of them may be pending. */
 const spareClientName = "you";
@@ -37,6 +38,8 @@ export class World {
   readonly boards: readonly SimBoard[];
   readonly clients: readonly SimClient[];
   readonly network: Network<WorldPayloads>;
+  /** `undefined` if messages travel as objects. */
+  readonly links: BoardLinks | undefined;
   readonly invariants: Invariants;
   /** Requests member changes and leadership transfers. */
   readonly operator: Operator = new Operator(this);
@@ -103,8 +106,9 @@ export class World {
       random: random.fork("network"),
       fingerprint: this.#fingerprint,
       listener: {
-        onRaft: (to, from, message, boot) => inbound.peerMessage(to, from, message, boot),
-        onGateway: (to, from, payload, boot) => inbound.gatewayMessage(to, from, payload, boot),
+        onRaft: (to, from, message, boot, stamp) => inbound.peerMessage(to, from, message, boot, stamp),
+        onGateway: (to, from, payload, boot) =>
+          this.links ? this.links.arrived(to, from, payload, boot) : inbound.gatewayMessage(to, from, payload, boot),
         onRequest: (board, broker, client, request) => inbound.request(board, broker * viaBase + client, request),
         onReply: (client, _broker, board, reply) =>
           (this.clients[client - names.length] ?? this.#spareClient)?.receive(reply, names[board] ?? ""),
@@ -115,6 +119,8 @@ export class World {
       sizeBytes: (payload) => JSON.stringify(payload).length,
       ...(settings.watch === undefined ? {} : { watch: settings.watch }),
     });
+    const { queue, boards, network } = this;
+    this.links = settings.createLinks?.({ queue, boards, network, inbound, timers: settings.replica.raft });
     this.clients = Array.from({ length: workload.clients }, (_, index) => {
       const client = this.#clientSettings(`c${index + 1}`, index, random.fork(`client c${index + 1}`));
       return clients?.create(client, index) ?? new SimClient(client);
@@ -134,6 +140,12 @@ export class World {
     });
     this.network.clientStarted(this.boards.length + clients.length);
     return this.#spareClient;
+  }
+
+  /** Another founding on a bench of its own, with the same names and workload. Its power is off. */
+  createForeignWorld(): World {
+    const { bench, seed, replica, workload, services = [] } = this.#settings;
+    return new World({ bench, seed: `${seed} foreign`, replica, workload, services, founding: foreignFounding });
   }
 
   get nowUs(): number {

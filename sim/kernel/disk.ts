@@ -90,7 +90,7 @@ export class SimDisk {
     };
   }
 
-  /** Another folder of this card, empty at first. It shares the power and the faults, but its files are never damaged. */
+  /** Another folder of this card, empty at first. It shares the power and the faults, but only `overwrite` damages its files. */
   folder(name: string): SimDisk {
     const folder =
       this.#folders.get(name) ??
@@ -199,6 +199,16 @@ export class SimDisk {
   /** Flips a bit in the result of the next read, not on the disk. */
   corruptNextRead(): void {
     this.#corruptsNextRead = true;
+  }
+
+  /** By file: the content that a process would read now. */
+  content(): ReadonlyMap<string, Uint8Array> {
+    return new Map(Array.from(this.#files, ([name, file]) => [name, file.content()]));
+  }
+
+  /** Replaces a file at once and durably, or with `null` removes it, behind the back of any process. */
+  overwrite(file: string, bytes: Uint8Array | null): void {
+    this.#carryOut({ file, bytes });
   }
 
   /** By file: the content that would certainly survive a power cut now. */

@@ -143,7 +143,14 @@ export class Lifecycle<P extends Payloads> {
   subscribe(connection: Connection<P>, topics: "own" | "requests", wanted: boolean): void {
     const { index, boot } = connection.endpoint;
     const body = { topics, wanted };
-    this.#router.publish(connection, { kind: "subscribe", from: index, fromBoot: boot, to: toSubscribers, body });
+    this.#router.publish(connection, {
+      kind: "subscribe",
+      from: index,
+      fromBoot: boot,
+      to: toSubscribers,
+      body,
+      stamp: undefined,
+    });
   }
 
   #replayStale(connection: Connection<P>): void {
@@ -207,6 +214,7 @@ export class Lifecycle<P extends Payloads> {
       fromBoot: willBoot,
       to: toSubscribers,
       body: null,
+      stamp: undefined,
     });
   }
 

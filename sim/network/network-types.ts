@@ -1,6 +1,7 @@
 /** The types of the simulated network: messages, events, options, faults and counters. */
 
 import type { GatewayMessage } from "../../device/gateway/gateway.ts";
+import type { Stamp } from "../../device/transport/stamp.ts";
 
 /** A board's index in the bench. Boards are the first endpoints, so this is also its `EndpointIndex`. */
 export type BoardIndex = number;
@@ -28,7 +29,7 @@ export type GatewayPayload = { readonly protocol: string; readonly number: numbe
 /** Callbacks of the network. A callback may send messages. */
 export type NetworkListener<P extends Payloads> = {
   /** `fromBoot` is the sender's boot number: a message of an earlier boot can arrive late. */
-  onRaft(to: BoardIndex, from: BoardIndex, message: P["raft"], fromBoot: number): void;
+  onRaft(to: BoardIndex, from: BoardIndex, message: P["raft"], fromBoot: number, stamp?: Stamp): void;
   onGateway?(to: BoardIndex, from: BoardIndex, payload: GatewayPayload, fromBoot: number): void;
   /** The reply must use the same broker. The same request may arrive over several brokers. */
   onRequest(board: BoardIndex, broker: BrokerIndex, client: ClientIndex, request: P["request"]): void;

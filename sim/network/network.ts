@@ -6,8 +6,10 @@
  */
 
 import type { GatewayMessage } from "../../device/gateway/gateway.ts";
+import type { Stamp } from "../../device/transport/stamp.ts";
 import type { NodeName } from "../../hardware/model.ts";
 import { Topology } from "../kernel/topology.ts";
+import { Bandwidth } from "./bandwidth.ts";
 import { Broker, Connection, Endpoint } from "./connection.ts";
 import { Lifecycle } from "./lifecycle.ts";
 import type { NetworkSetup } from "./network-setup.ts";
@@ -69,30 +71,51 @@ export class Network<P extends Payloads> {
   // Messages of endpoints. No message arrives within the call. A message that cannot be sent is lost and counted.
 
   /** A board publishes to the inbox of another. */
-  sendRaft(from: BoardIndex, to: BoardIndex, message: P["raft"]): void {
+  sendRaft(from: BoardIndex, to: BoardIndex, message: P["raft"], stamp?: Stamp): void {
     const connection = this.#inboxOf(to).connections[from];
     if (connection === undefined) throw new RangeError(`There is no board ${from}.`);
     const fromBoot = connection.endpoint.boot;
-    this.#router.publish(connection, { kind: "raft", from, fromBoot, to, body: message });
+    this.#router.publish(connection, { kind: "raft", from, fromBoot, to, body: message, stamp });
   }
 
   /** A board's gateway publishes to the inbox of another board. All faults affect it as they do `sendRaft`. */
   sendGateway(from: BoardIndex, to: BoardIndex, protocol: string, message: GatewayMessage): void {
     const connection = this.#connection(from, this.#inboxOf(to).index);
     const body = { protocol, number: this.counters.published + 1, message };
-    this.#router.publish(connection, { kind: "gateway", from, fromBoot: connection.endpoint.boot, to, body });
+    this.#router.publish(connection, {
+      kind: "gateway",
+      from,
+      fromBoot: connection.endpoint.boot,
+      to,
+      body,
+      stamp: undefined,
+    });
   }
 
   /** A client publishes to all boards that subscribe to requests, on every connected broker. */
   publishRequest(client: ClientIndex, request: P["request"]): void {
-    const packet: Packet<P> = { kind: "request", from: client, fromBoot: 0, to: toSubscribers, body: request };
+    const packet: Packet<P> = {
+      kind: "request",
+      from: client,
+      fromBoot: 0,
+      to: toSubscribers,
+      body: request,
+      stamp: undefined,
+    };
     for (const connection of this.#endpoint(client).connections) this.#router.publish(connection, packet);
   }
 
   /** A client publishes to one board, on that board's inbox. */
   publishRequestTo(client: ClientIndex, board: BoardIndex, request: P["request"]): void {
     const connection = this.#connection(client, this.#inboxOf(board).index);
-    this.#router.publish(connection, { kind: "request", from: client, fromBoot: 0, to: board, body: request });
+    this.#router.publish(connection, {
+      kind: "request",
+      from: client,
+      fromBoot: 0,
+      to: board,
+      body: request,
+      stamp: undefined,
+    });
   }
 
   /** A board subscribes to requests on every connected broker, or unsubscribes. Leaders subscribe. */
@@ -109,7 +132,14 @@ export class Network<P extends Payloads> {
   reply(board: BoardIndex, broker: BrokerIndex, client: ClientIndex, reply: P["reply"]): void {
     const connection = this.#connection(board, broker);
     const fromBoot = connection.endpoint.boot;
-    this.#router.publish(connection, { kind: "reply", from: board, fromBoot, to: client, body: reply });
+    this.#router.publish(connection, {
+      kind: "reply",
+      from: board,
+      fromBoot,
+      to: client,
+      body: reply,
+      stamp: undefined,
+    });
   }
 
   /**
@@ -124,6 +154,7 @@ export class Network<P extends Payloads> {
       fromBoot: endpoint.boot,
       to: toSubscribers,
       body: status,
+      stamp: undefined,
     };
     endpoint.status = packet;
     for (const connection of endpoint.connections) {
@@ -216,6 +247,12 @@ export class Network<P extends Payloads> {
   /** Loses or delays one message. Later ones overtake it, which TCP excludes but Raft tolerates. */
   intercept(interception: Interception<P["raft"]>): void {
     this.#router.interceptions.push(interception);
+  }
+
+  /** Limits the link of a machine in each direction, for all its connections to brokers. */
+  setSpeed(node: NodeName, megabitsPerSecond: number): void {
+    this.#router.bandwidth ??= new Bandwidth();
+    this.#router.bandwidth.limit(this.#topology.indexOf(node), megabitsPerSecond);
   }
 
   /** Sets faults beyond TCP; `null` ends them. */

@@ -1,5 +1,6 @@
 /** Packets between endpoints and brokers, and their buffers. */
 
+import type { Stamp } from "../../device/transport/stamp.ts";
 import type { BoardIndex, EndpointIndex, GatewayPayload, Payloads } from "./network-types.ts";
 
 /** The receiver of a packet for all subscribers. */
@@ -25,6 +26,8 @@ type PacketOf<Kind, To, Body> = {
   readonly fromBoot: number;
   readonly to: To;
   readonly body: Body;
+  /** Only a message of Raft has one. */
+  readonly stamp: Stamp | undefined;
 };
 
 /** `own`: the topics of every endpoint (its inbox or replies, and statuses). `requests`: the topics of leaders. */

@@ -10,6 +10,7 @@ import type { Random } from "../../device/random.ts";
 import type { Watch } from "../cluster/watch.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
 import type { EventHandler, EventQueue } from "../kernel/queue.ts";
+import type { Bandwidth } from "./bandwidth.ts";
 import type { Connection, Stream } from "./connection.ts";
 import type { NetworkSetup } from "./network-setup.ts";
 import type {
@@ -29,6 +30,8 @@ import { type Packet, type Subscription, toSubscribers } from "./packet.ts";
 export class Router<P extends Payloads> {
   /** Faults beyond TCP, if any. */
   noise: Noise | null = null;
+  /** `null` while no link is slow. */
+  bandwidth: Bandwidth | null = null;
   /** Those that have not met their message yet. */
   readonly interceptions: Interception<P["raft"]>[] = [];
 
@@ -142,7 +145,7 @@ export class Router<P extends Payloads> {
     switch (packet.kind) {
       case "raft":
         this.#mix(1, packet.from, reader, broker);
-        listener.onRaft(reader, packet.from, packet.body, packet.fromBoot);
+        listener.onRaft(reader, packet.from, packet.body, packet.fromBoot, packet.stamp);
         this.#watch.arrived?.(packet.body);
         return;
       case "gateway":
@@ -226,7 +229,7 @@ export class Router<P extends Payloads> {
       this.#lose(packet, "noSubscriber");
       return;
     }
-    const atUs = this.#queue.nowUs + this.#hopUs();
+    const atUs = this.#carriedUs(sender, receiver, packet) + this.#hopUs();
     if (this.noise !== null) {
       if (this.#happens(this.noise.lossPpm)) {
         this.#lose(packet, "noise");
@@ -243,6 +246,15 @@ export class Router<P extends Payloads> {
       }
     }
     this.#schedule(this.#inOrder(sender, receiver, atUs), this.#onArrival, receiver, packet);
+  }
+
+  /** When the links have carried a packet. A broker passes it on only when it has all of it. */
+  #carriedUs({ endpoint, broker }: Connection<P>, receiver: Connection<P>, packet: Packet<P>): number {
+    const { bandwidth } = this;
+    if (bandwidth === null) return this.#queue.nowUs;
+    const bytes = this.#bytesOf(packet);
+    const atBrokerUs = bandwidth.carry(endpoint.node, broker.node, bytes, this.#queue.nowUs);
+    return bandwidth.carry(broker.node, receiver.endpoint.node, bytes, atBrokerUs);
   }
 
   /** The arrival time: `atUs`, or later to keep the order of packets to the same receiver. */

@@ -20,6 +20,8 @@ class Scenario {
   /** Nothing below it is truncated, and nothing above it may be deleted or compacted. */
   #highWatermark = 0;
   #isTruncating = false;
+  /** Whether the disk has been full since the last start. */
+  #wasFull = false;
   #epoch = 0;
   #nowMs = 0;
 
@@ -47,7 +49,7 @@ class Scenario {
       else if (choice < 16) this.#maintain();
       else if (choice < 18) this.#truncate();
       else if (choice < 19) this.#deleteBefore();
-      else bench.card.setFull(this.#hasErrors && this.#random.chance(1, 2));
+      else this.#setFull(this.#hasErrors && this.#random.chance(1, 2));
       // Often the next operation starts while this one is under way.
       for (
         let steps = this.#random.pick([1, 3, 50]);
@@ -80,8 +82,12 @@ class Scenario {
     openLogs(bench.card.mount(), {}, () => {});
     for (let steps = this.#random.between(0, 20); steps > 0; steps -= 1) bench.queue.step();
     bench.cutPower();
-    const { endOffset, damage } = bench.log;
-    expect(damage?.kind).not.toBe("lost");
+    const { startOffset, recordedStartOffset, endOffset, damage } = bench.log;
+    // A full disk cannot record a deletion. The start is then in doubt, until a leader confirms it.
+    if (this.#wasFull && recordedStartOffset < startOffset)
+      bench.value((done) => bench.log.deleteBefore(startOffset, done));
+    else expect(damage?.kind).not.toBe("lost");
+    this.#wasFull = false;
     expect(endOffset).toBeGreaterThanOrEqual(this.#safeOffset);
     expect(endOffset).toBeLessThanOrEqual(this.#endOffset);
     this.#isTruncating = false;
@@ -91,6 +97,11 @@ class Scenario {
 
   get #endOffset(): number {
     return endOf(this.#batches.at(-1));
+  }
+
+  #setFull(isFull: boolean): void {
+    this.bench.card.setFull(isFull);
+    this.#wasFull ||= isFull;
   }
 
   #observe(): void {

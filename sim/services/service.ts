@@ -4,6 +4,7 @@ import type { Applied } from "../../device/machine/host.ts";
 import type { Machine } from "../../device/machine/machine.ts";
 import type { Random } from "../../device/random.ts";
 import type { Bench, NodeName } from "../../hardware/model.ts";
+import type { FileSet } from "../checks/cards/harms.ts";
 import type { LivenessFailure } from "../checks/violation.ts";
 import type { ServiceGateway } from "../cluster/board-ports.ts";
 import type { HistoryEvent } from "../cluster/history.ts";
@@ -41,6 +42,8 @@ export type Drawn<Settings> = {
   readonly leader?: string;
   /** The target of a follower, if that leader replicates data outside Raft's log. This calls for other faults. */
   readonly follower?: string;
+  /** Its files on a card, if these settings promise to survive any harm to those of one board. */
+  readonly files?: readonly FileSet[];
   /** The nearest workload that an experiment's file can name. */
   readonly workload?: Partial<Workload>;
   /** Whether the seed runs that workload. Otherwise the service adds its own clients to those of the seed. */
@@ -89,6 +92,12 @@ export type ServicePart = {
   readonly needsAllBoards?: boolean;
   /** Whether its clients rightly get no answer from a healed bench, since the faults have destroyed too much. */
   isLost?(): boolean;
+  /** A fault has changed the files of a board's card. */
+  harmed?(board: SimBoard): void;
+  /** Whether all copies of its data outside Raft's log are complete. */
+  isInSync?(): boolean;
+  /** The steps by which a board becomes the leader of that data, and all of it is read. Each is called until it returns true. */
+  leadAndRead?(board: SimBoard, client: Pick<SimClient, "submit">): readonly (() => boolean)[];
   /** The faults are over, and every client must soon be served. */
   healed?(): void;
   /** Checks that its clients make progress with these healed boards, then stops them. */

@@ -173,7 +173,7 @@ test("no shared file of the simulator or the campaign imports a service's folder
     const folder = new URL(path, import.meta.url);
     return readdirSync(folder, { recursive: true, encoding: "utf8" })
       .map((file) => file.replaceAll("\\", "/"))
-      .filter((file) => /(?<!\.test)\.ts$/.test(file) && !file.startsWith("services/"))
+      .filter((file) => /(?<!\.test|\.fixture)\.ts$/.test(file) && !file.startsWith("services/"))
       .filter((file) =>
         /^import (?!type )[^;]*\/services\/[\w-]+\//m.test(readFileSync(new URL(file, folder), "utf8")),
       );

@@ -90,7 +90,16 @@ function declareSteps(name: ReleaseName): void {
     await expectSnapshotAt("pi-3");
   });
 
-  it.runIf(!lacksServices)(
+  it.runIf(name === "6f41f11" || name === "82f5a524")(
+    "when that board has a snapshot of this version, then it can go back to the release, and be updated again",
+    async () => {
+      await leaveBehind("pi-2", "pi-3");
+      await expectSnapshotAt("pi-2");
+      for (const program of [release.program, today]) expect(await deploy(program, "pi-3")).toEqual(["pi-3"]);
+    },
+  );
+
+  it.runIf(name === "d469036")(
     "when that board leads the cache, then it refuses a list, and names an old board",
     async () => {
       const ask = (line: string) => running.ask("pi-3", services.redisPort, line).catch(() => "");
@@ -162,14 +171,16 @@ function declareSteps(name: ReleaseName): void {
     expect(await client.tree.list("/")).toContain("late");
   });
 
-  if (name === "6f41f11") {
-    it("when all boards have snapshots of this version, then they can go back to the release", async () => {
-      await leaveBehind("pi-1", "pi-2");
-      await expectSnapshotAt("pi-1");
-      expect((await deploy(release.program)).toSorted()).toEqual(boards);
-      expect(await client.tree.list("/")).toContain("late");
-    });
-  }
+  it("then the cluster has an identity, and no board goes back to the release", async () => {
+    const foundings = async () => [...(await running.cluster.statuses()).values()].map(({ founding }) => founding);
+    await expect.poll(foundings).toEqual(boards.map(() => expect.any(String)));
+    expect(new Set(await foundings()).size).toBe(1);
+    const words = ["deploy", "--bench", running.rack.benchFile, "--bundle", release.program];
+    for (const option of ["--dry-run", "--yes"]) {
+      const refused = { status: 1, out: expect.stringContaining("Its data folder has format 6") };
+      expect(await shell.adrift([...words, option])).toMatchObject(refused);
+    }
+  });
 
   if (name === "22ce4df") {
     it("when deploy opens the cache's port, then each board serves the same counter", async () => {
@@ -184,12 +195,7 @@ function declareSteps(name: ReleaseName): void {
   }
 
   if (!lacksServices) {
-    it("then all services have their data, and no board goes back to the release", async () => {
-      const words = ["deploy", "--bench", running.rack.benchFile, "--bundle", release.program];
-      for (const option of ["--dry-run", "--yes"]) {
-        const refused = { status: 1, out: expect.stringContaining("Its data folder has format 3") };
-        expect(await shell.adrift([...words, option])).toMatchObject(refused);
-      }
+    it("then all services have their data", async () => {
       expect(await services.read()).toEqual({ node: true, key: "$5\r\nhello", record: true, offset: 1 });
       // Sets are refused until the cache's leader has seen the last update. An attempt without a reply may add the member.
       await expect.poll(() => running.ask("pi-1", services.redisPort, "SADD colours red")).toMatch(/^:[01]$/);

@@ -57,7 +57,7 @@ async function recordRack(): Promise<void> {
     const [anna, ben] = [await running.connect("anna", release.library), await running.connect("ben", release.library)];
     await ben.add("once", 7);
     for (const [key, value] of ballast) await anna.write(key, value);
-    await running.leaveBehind("pi-3", "pi-1", anna);
+    files.set("data/count", Buffer.from(String(await running.leaveBehind("pi-3", "pi-1", anna))));
     await running.awaitCaughtUp();
     for (const kind of ["demoteMembers", "addMembers"] as const) {
       await until(kind, async () => ((await cluster.carryOut({ kind, boards: ["pi-2"] })) === null ? true : null));

@@ -3,7 +3,7 @@
  * disk gets no vote: it may have lost votes that it had cast, and must join with a new identity.
  */
 
-import { readdir, rm } from "node:fs/promises";
+import { mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
 import { type FoundLog, findLog, isEmptyDataFolder, provision } from "../../../device/board/disk/data-folder.ts";
@@ -22,6 +22,7 @@ export type ClusterMembers = {
 };
 
 const recordName = "bench.json";
+const asideName = "set-aside";
 
 const record = z.object({
   format: z.literal(1),
@@ -36,17 +37,24 @@ type ClusterRecord = z.output<typeof record>;
 /**
  * Initializes the cluster in a new folder, or reads the initial members of an existing one.
  *
+ * @param rejoin the boards whose data is first moved to `set-aside/`
  * @throws {BenchFailure} if the cluster in the folder is not this bench's
  * @throws {DataFolderError} if the folder contains unknown files
  */
-export async function initCluster(folder: string, bench: Bench): Promise<ClusterMembers> {
+export async function initCluster(
+  folder: string,
+  bench: Bench,
+  rejoin: readonly NodeName[] = [],
+): Promise<ClusterMembers> {
   const logs = await logsIn(folder);
   const known = readRecord(folder) ?? (await (logs.size === 0 ? begin(folder, bench) : adopt(folder, bench, logs)));
   checkMembers(folder, bench, known, logs);
   if (known.state === "founding") await complete(folder, known);
   else requireData(folder, logs);
+  await setAside(folder, bench, logs, rejoin);
   const names = bench.boards.map(({ name }) => name);
-  const isNew = (name: NodeName) => !logs.has(name) && !(known.state === "founding" && known.founders.includes(name));
+  const isNew = (name: NodeName) =>
+    logs.has(name) ? rejoin.includes(name) : !(known.state === "founding" && known.founders.includes(name));
   return { founders: known.founders, newcomers: names.filter(isNew) };
 }
 
@@ -115,6 +123,21 @@ function checkMembers(folder: string, { name, cluster, boards }: Bench, known: C
         `with this board, or, if it has left the cluster, remove ${join(folder, members[0] ?? "")}.`,
     );
   }
+}
+
+/** Only a majority can admit a board again, so it refuses to leave less than that. */
+async function setAside(folder: string, { boards }: Bench, logs: Logs, rejoin: readonly NodeName[]): Promise<void> {
+  const moved = [...logs.keys()].filter((board) => rejoin.includes(board));
+  if (moved.length === 0) return;
+  if (2 * (logs.size - moved.length) <= boards.length) {
+    throw new BenchFailure(
+      `Without the data of ${moved.join(", ")}, no majority in ${folder} could admit a board again. Nothing was changed. ` +
+        "Let fewer boards rejoin, or restore a backup of all boards.",
+    );
+  }
+  await mkdir(join(folder, asideName), { recursive: true });
+  const place = await mkdtemp(join(folder, asideName, `${new Date().toISOString().slice(0, 10)}-`));
+  for (const board of moved) await rename(join(folder, board), join(place, board));
 }
 
 /** If all boards have lost their data, no member is left that could accept them. */

@@ -30,7 +30,7 @@ export async function startMachines(
   atEnd(() => lock.release());
   const machines = new ProcessMachines(settings.bench, layout, await createProcesses(settings, layout));
   atEnd(() => machines.close());
-  await machines.startAll();
+  await machines.startAll(settings.startsWithoutAll);
   return machines;
 }
 
@@ -67,12 +67,17 @@ export class ProcessMachines implements Machines {
     runFolder: this.#layout.runFolder,
   });
 
-  /** Resolves when all processes run. @throws {BenchFailure} with the errors of the first that failed */
-  async startAll(): Promise<void> {
+  /**
+   * Resolves when all processes run. With `withoutAll`, boards may fail as long as one runs.
+   *
+   * @throws {BenchFailure} with the errors of the first that failed
+   */
+  async startAll(withoutAll = false): Promise<void> {
     const { brokers, boards } = this.#processes;
-    for (const processes of [brokers, boards]) {
-      await Promise.all([...processes].map(([name, process]) => this.#startInTime(name, process)));
-    }
+    await Promise.all([...brokers].map(([name, process]) => this.#startInTime(name, process)));
+    const starts = [...boards].map(([name, process]) => this.#startInTime(name, process));
+    if (withoutAll && (await Promise.allSettled(starts)).some(({ status }) => status === "fulfilled")) return;
+    await Promise.all(starts);
   }
 
   kill(board: string): Promise<void> {

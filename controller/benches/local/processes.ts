@@ -30,6 +30,10 @@ export type MachineSettings = {
   readonly raft?: BoardConfiguration["raft"];
   /** Whether a board with a damaged log joins again by itself, instead of waiting for a person. */
   readonly rejoinAfterDamage?: boolean;
+  /** Boards whose data is set aside, so that they join with an empty disk. */
+  readonly rejoin?: readonly NodeName[];
+  /** Whether the bench starts although some of its boards do not, as a rack does. */
+  readonly startsWithoutAll?: boolean;
   /** The folder of keys for TLS with client certificates; `null` for plain connections on loopback only. */
   readonly keys?: string | null;
   readonly logLevel?: BoardConfiguration["logLevel"];
@@ -109,7 +113,7 @@ export async function createProcesses(settings: MachineSettings, layout: HostLay
   }
 
   const boards = new Map<NodeName, BoardProcess>();
-  const { founders, newcomers } = await withFolderErrors(folder, () => initCluster(folder, bench));
+  const { founders, newcomers } = await withFolderErrors(folder, () => initCluster(folder, bench, settings.rejoin));
   for (const board of newcomers) {
     onEvent({ kind: "joins", board, isFounder: founders.includes(board) });
   }

@@ -1,9 +1,11 @@
 /** `adrift status`: prints the status of the boards of a running cluster. */
 
 import { setTimeout as pause } from "node:timers/promises";
+import { boardOf } from "../../../device/transport/message-codec.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../cluster/access.ts";
 import { type BoardRow, BoardTable } from "../../cluster/board-table.ts";
+import { cardProblems } from "../../cluster/cards.ts";
 import { mixedReplication } from "../../cluster/replication.ts";
 import { painter } from "../../report/paint.ts";
 import { isLeading, spaceOf, tableOf } from "./board-text.ts";
@@ -38,7 +40,10 @@ function print(
   const statuses = rows.flatMap(({ presence, status }) => (presence === "online" ? (status ?? []) : []));
   const mixed = mixedReplication(statuses);
   const warning = mixed === null ? "" : `The boards differ in their replication: ${mixed.what}.\n${mixed.cure}\n`;
+  const cards = cardProblems(new Map(statuses.map((each) => [boardOf(each.member), each])));
+  const cardWarnings = cards.map(({ board, what, cure }) => `${board}: ${what}.\n${cure}\n`);
   if (options.json === true) {
+    for (const text of cardWarnings) err.write(text);
     if (mixed !== null) err.write(warning);
     out.write(`${JSON.stringify({ cluster, boards: rows }, null, 2)}\n`);
     return;
@@ -52,5 +57,6 @@ function print(
   if (space !== null) out.write(`${space}\n`);
   if (mixed !== null) err.write(warning);
   else if (statuses[0]?.replication === "pull") out.write("The boards use pull replication.\n");
+  for (const text of cardWarnings) err.write(text);
   if (!rows.some(isLeading)) err.write("No board leads.\n");
 }

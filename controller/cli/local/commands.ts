@@ -7,6 +7,7 @@ import {
   folderOption,
   leaseOption,
   nameOption,
+  namesOption,
   portOption,
   replicationOption,
   wholeNumber,
@@ -33,6 +34,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .description("run boards and brokers as processes of this machine, until Ctrl-C")
     .option(...benchHere)
     .option("--data <dir>", "store the boards' data and logs in this folder, and keep it", folderOption)
+    .option("--rejoin <boards...>", "with --data: set these boards' data aside, and let them join again", namesOption)
     .option("--port <port>", "the first broker's port, or the next free one", portOption, defaultPort)
     .option("--keys <dir>", "a folder of keys, for TLS with client certificates")
     .option("--quota <megabytes>", "the size beyond which the state may not grow (default: by the memory)", (text) =>

@@ -17,6 +17,8 @@ type Trouble = { readonly text: string; readonly endedMs: number | null };
 
 /** Writes a line for each change of interest to a user, from `begin` to `end`. */
 export class Ticker {
+  /** The command that lets a board rejoin without its data; `null` if the data is not kept. */
+  cureOf: ((board: string) => string) | null = null;
   readonly #out: Stream;
   readonly #bench: Bench;
   readonly #nowMs: () => number;
@@ -112,10 +114,18 @@ export class Ticker {
       case "joins":
         return { colour: "yellow", text: `${event.board} ${event.isFounder ? lostCard : newOnBench}` };
       case "process":
-        return processLine(event);
+        return this.#withCure(processLine(event), event);
       default:
         return event satisfies never;
     }
+  }
+
+  /** A board that ends by itself with an error usually cannot use its data. */
+  #withCure(line: Line, { name, change }: Extract<LocalBenchEvent, { kind: "process" }>): Line {
+    const isBoard = this.#bench.boards.some((board) => board.name === name);
+    if (!isBoard || change.kind !== "died" || change.lines.length === 0 || this.cureOf === null) return line;
+    const cure = `If its data is damaged, press Ctrl-C, and let it copy that of the others: ${this.cureOf(name)}`;
+    return { ...line, details: [...change.lines, cure] };
   }
 
   #cutText({ cable, direction }: Extract<LocalBenchEvent, { kind: "cut" }>): string {

@@ -9,7 +9,7 @@ import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
-import { count } from "../../base/words.ts";
+import { count, listed } from "../../base/words.ts";
 import { carryOutRequest } from "../../benches/local/control.ts";
 import { ControlServer, controlAddress } from "../../benches/local/control-server.ts";
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "../../benches/local/local-bench.ts";
@@ -31,6 +31,7 @@ import { removeUpFile, requireNoneRunning, upFilePath, type WrittenUpFile, write
 export type UpOptions = ProtocolOptions & {
   readonly bench?: string;
   readonly data?: string;
+  readonly rejoin?: readonly string[];
   readonly port: number;
   readonly keys?: string;
   /** In megabytes. Overrides the bench's. */
@@ -48,9 +49,11 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
     ...(options.quota === undefined ? {} : { quotaMegabytes: options.quota }),
     ...(options.replication === undefined ? {} : { raft: { replication: options.replication } }),
   };
+  checkRejoin(bench, options);
   await requireNoneRunning(shell.folder);
   const keys = options.keys === undefined ? null : resolve(shell.folder, options.keys);
   const ticker = new Ticker(shell.out, bench);
+  if (options.data !== undefined) ticker.cureOf = (board) => rejoinCommand(options, board);
 
   if (shell.err.isTerminal) shell.err.write(`Starting ${counts(bench)} …\n`);
   let page: BenchPage | null = null;
@@ -95,16 +98,29 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
   return exitStatus.done;
 }
 
+function checkRejoin({ boards }: Bench, { data, rejoin = [] }: UpOptions): void {
+  if (rejoin.length > 0 && data === undefined) throw new UserError("--rejoin needs --data, the folder of the boards.");
+  const names = boards.map(({ name }) => name);
+  const unknown = rejoin.find((name) => !names.includes(name));
+  if (unknown !== undefined) throw new UserError(`--rejoin: this bench has no board ${unknown}, but ${listed(names)}.`);
+}
+
+/** The command that starts this bench again, and lets a board rejoin. */
+function rejoinCommand({ bench, data, keys }: UpOptions, board: string): string {
+  const given = Object.entries({ bench, data, keys, rejoin: board });
+  return `${adrift} up ${commandText(given.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value])))}`;
+}
+
 function dataText({ data }: UpOptions): string {
   return data === undefined ? "" : ` The boards' data is in ${data}.`;
 }
 
-type Start = { readonly data?: string; readonly port: number; readonly keys: string | null };
+type Start = Pick<UpOptions, "data" | "port" | "rejoin"> & { readonly keys: string | null };
 
 async function start(
   bench: Bench,
   base: string,
-  { data, port, keys }: Start,
+  { data, port, keys, rejoin = [] }: Start,
   onEvent: (event: LocalBenchEvent) => void,
 ): Promise<LocalBench> {
   try {
@@ -114,6 +130,8 @@ async function start(
       forwarders: true,
       firstPort: port,
       usualPorts: true,
+      rejoin,
+      startsWithoutAll: data !== undefined,
       keys,
       onEvent,
     });

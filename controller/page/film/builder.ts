@@ -208,6 +208,7 @@ const kindsOf: { readonly [Type in PeerMessage["type"]]: readonly [MessageKind, 
   readIndexReply: ["other", true],
   join: ["other", false],
   joinOffer: ["other", true],
+  wentBack: ["other", true],
   forward: ["other", false],
   forwardReply: ["other", true],
 };

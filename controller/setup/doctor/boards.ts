@@ -7,6 +7,7 @@ import { adrift } from "../../base/invocation.ts";
 import { listed, megabytesOf } from "../../base/words.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
+import { cardProblems } from "../../cluster/cards.ts";
 import { mixedReplication } from "../../cluster/replication.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 import { judgeLink } from "./links.ts";
@@ -90,9 +91,9 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
   }
   const mixed = mixedReplication(answering.flatMap(({ status }) => status ?? []));
   if (mixed !== null) findings.push(wrong("replication", mixed.what, mixed.cure));
-  const leader = leaderOf(
-    new Map(answering.flatMap(({ board, status }) => (status === null ? [] : [[board, status]]))),
-  );
+  const statuses = new Map(answering.flatMap(({ board, status }) => (status === null ? [] : [[board, status]])));
+  for (const { board, what, cure } of cardProblems(statuses)) findings.push(wrong(board, what, cure));
+  const leader = leaderOf(statuses);
   if (leader === null) {
     const cure = `More than half of the voters must reach each other: see the boards and brokers, and ${adrift} status.`;
     findings.push(wrong("leader", "no board leads, so nothing can be written", cure));

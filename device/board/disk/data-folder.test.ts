@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, onTestFinished, test } from "vitest";
 import { crc32c } from "../../crc32c.ts";
@@ -57,7 +57,7 @@ describe("the boot number", () => {
     expect((await openFolder(path)).boot).toBe(4_000_000_001);
   });
 
-  test("given any flipped bit in its file, then the error says that the file is damaged, and the file is not changed", async () => {
+  test("given any flipped bit in its file, then the board starts with a number from the clock, as on a new card", async () => {
     const path = temporaryFolder();
     const file = join(path, "boot");
     const whole = sealText("adrift-boot-number", "4000000000\n");
@@ -65,8 +65,11 @@ describe("the boot number", () => {
       const damaged = whole.slice();
       damaged[at] = (damaged[at] ?? 0) ^ (1 << (at % 8));
       writeFileSync(file, damaged);
-      await expect(openDataFolder(path)).rejects.toThrow(/boot: the file is damaged: .* remove the file/);
-      expect(new Uint8Array(readFileSync(file))).toEqual(damaged);
+      const earliest = Math.floor(Date.now() / 1_000);
+      const { boot, close } = await openDataFolder(path);
+      await close();
+      expect(boot).toBeGreaterThanOrEqual(earliest);
+      expect(boot).toBeLessThanOrEqual(Date.now() / 1_000);
     }
   });
 

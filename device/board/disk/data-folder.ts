@@ -131,7 +131,7 @@ async function countStart(path: string): Promise<number> {
   return boot;
 }
 
-/** The boot number of the last start; 0 if there was none. */
+/** The boot number of the last start; 0 if there was none, or if the file is damaged: a lower number does no harm. */
 async function readBoot(file: string): Promise<number> {
   let bytes: Uint8Array;
   try {
@@ -145,9 +145,5 @@ async function readBoot(file: string): Promise<number> {
     throw new DataFolderError(`${file}: ${unsealed.reason}. Install the version of adrift that ran here last.`);
   }
   const digits = unsealed.kind === "valid" ? /^(\d{1,15})\n$/.exec(unsealed.text)?.[1] : undefined;
-  if (digits !== undefined) return Number(digits);
-  const reason = unsealed.kind === "broken" ? unsealed.reason : "it holds no number";
-  throw new DataFolderError(
-    `${file}: the file is damaged: ${reason}. Check that this machine's clock is right, then remove the file: the board then takes a new number from the clock.`,
-  );
+  return Number(digits ?? 0);
 }

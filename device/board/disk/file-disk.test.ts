@@ -121,7 +121,7 @@ describe("writing to a disk of files", () => {
       Reflect.apply(write, fs, args);
     });
 
-    // As `Outboxes` and MQTT.js do, each by a tick.
+    // As `PeerOutbox` and MQTT.js do, each by a tick.
     process.nextTick(() => process.nextTick(() => order.push("socket")));
     await appendAndFlush(disk, "log", "an entry");
 

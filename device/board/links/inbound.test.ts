@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { DropCounters } from "../../transport/drop-counters.ts";
-import { PeerGate } from "../../transport/peer-gate.ts";
 import { encodeStatus } from "../../transport/status-codec.ts";
 import { topicsOf } from "../../transport/topics.ts";
 import { Inbound } from "./inbound.ts";
@@ -18,7 +17,6 @@ function startInbound() {
       ["pi-3", "shared"],
       ["pi-4", "shared"],
     ]),
-    gate: new PeerGate({ boards: ["pi-1", "pi-2", "pi-3", "pi-4"] }),
     drops: new DropCounters(),
     nowMs: () => 0,
     handlers: {

@@ -1,36 +1,37 @@
 /** A board's connections to all brokers of the bench. */
 
+import { foundingFormat } from "../../founding.ts";
 import type { AddressedMessage } from "../../gateway/gateway.ts";
 import { formatMax } from "../../machine/labels.ts";
 import { type BrokerConnection, Connection, type ConnectionHandlers, type Published } from "../../mqtt/connection.ts";
 import type { Keys } from "../../mqtt/keys.ts";
-import type { ReplicationKind } from "../../raft/options.ts";
+import type { RaftOptions, ReplicationKind } from "../../raft/options.ts";
 import type { Via } from "../../replica/host.ts";
 import type { BoardId } from "../../replica/identity.ts";
+import type { Replica } from "../../replica/replica.ts";
 import type { DropCounters } from "../../transport/drop-counters.ts";
-import type { BoardStatus, FlightRecord } from "../../transport/envelope.ts";
+import type { BoardStatus, FlightRecord, StatusEnvelope } from "../../transport/envelope.ts";
 import { encodeEvent } from "../../transport/event-codec.ts";
-import { encodeGatewayHead, type GatewayEnvelope } from "../../transport/gateway-codec.ts";
-import { encodePeer } from "../../transport/peer-codec.ts";
-import { PeerGate } from "../../transport/peer-gate.ts";
+import type { GatewayEnvelope } from "../../transport/gateway-codec.ts";
+import { keepAliveSecondsOf } from "../../transport/keep-alive.ts";
+import { PeerOutbox } from "../../transport/lanes/peer-outbox.ts";
+import { signalsFormat } from "../../transport/lanes/signals.ts";
 import type { PeerMessage, Reply } from "../../transport/protocol.ts";
 import { joinReplies } from "../../transport/reply-codec.ts";
+import type { Stamp } from "../../transport/stamp.ts";
 import { encodeStatus } from "../../transport/status-codec.ts";
 import type { BrokerTime } from "../../transport/time-codec.ts";
 import { type Topics, topicsOf } from "../../transport/topics.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
-import { GatewayOutbox } from "./gateway-outbox.ts";
 import { Inbound } from "./inbound.ts";
-import { LargeMessages } from "./large-messages.ts";
 import { OlderBoards } from "./older-boards.ts";
-import { Outboxes } from "./outboxes.ts";
 import type { OwnBroker } from "./own-broker.ts";
 import { ReplyOutbox } from "./reply-outbox.ts";
 import { ReplyRoutes } from "./reply-routes.ts";
 import { ReplyWindow } from "./reply-window.ts";
 import type { RequestPayload } from "./request-queue.ts";
 import { SameReplication } from "./same-replication.ts";
-import { splitMessages } from "./split-messages.ts";
+import { Twins, type TwinsSettings } from "./twins.ts";
 
 /** Settings of `Links`. */
 export type LinksSettings = {
@@ -39,7 +40,7 @@ export type LinksSettings = {
   /** The names of the board's state machines. */
   readonly machines: readonly string[];
   readonly replication: ReplicationKind;
-  readonly keepAliveSeconds: number;
+  readonly timers: Pick<RaftOptions, "heartbeatUs" | "electionTimeoutMinUs" | "electionTimeoutMaxUs">;
   /** Whether it serves the protocol of another system. */
   readonly hasGateways: boolean;
   readonly keys: Keys | null;
@@ -50,12 +51,16 @@ export type LinksSettings = {
   readonly nowMs: () => number;
   /** Returns the board's current status. */
   readonly status: () => BoardStatus;
+  readonly cards: () => Replica["cards"];
   readonly handlers: LinksHandlers;
 };
 
 /** Callbacks of `Links`. */
 export type LinksHandlers = {
-  peer(messages: readonly PeerMessage[]): void;
+  peer(messages: readonly PeerMessage[], stamp: Stamp | null): void;
+  /** A running board has published its stamp; `null` for an earlier release. */
+  stamp(board: BoardId, stamp: Stamp | null): void;
+  readonly twin: TwinsSettings["onTwin"];
   gateway(envelope: GatewayEnvelope): void;
   /** A client sent requests. They are not decoded yet. */
   requests(payload: RequestPayload): void;
@@ -77,7 +82,6 @@ export type LinksHandlers = {
 type Link = {
   readonly broker: string;
   readonly connection: BrokerConnection;
-  readonly gatewayOutbox: GatewayOutbox;
   readonly replyWindow: ReplyWindow;
   /** Counts the board's connections to this broker. */
   number: number;
@@ -93,13 +97,14 @@ type Link = {
  */
 export class Links {
   readonly olderBoards: OlderBoards;
+  readonly twins: Twins;
   readonly #settings: LinksSettings;
   readonly #topics: Topics;
   readonly #links: readonly Link[];
   readonly #linkToPeer: ReadonlyMap<BoardId, Link>;
   readonly #routes = new ReplyRoutes();
-  readonly #peers = new Outboxes<BoardId, PeerMessage>((board, messages) => this.#sendToPeer(board, messages));
-  readonly #large: LargeMessages;
+  readonly #peers: PeerOutbox;
+  readonly #inbound: Inbound;
   readonly #sameReplication: SameReplication;
   readonly #replies = new ReplyOutbox({
     hasRoom: (via) => this.#hasRoomForReplies(via),
@@ -113,24 +118,30 @@ export class Links {
     const { board, cluster, boards, brokers } = configuration;
     this.#settings = settings;
     this.#topics = topicsOf(cluster);
-    const position = boards.findIndex(({ name }) => name === board);
-    this.#large = new LargeMessages((to, message) => this.#peers.add(to, message), nowMs, position);
+    this.#peers = this.#createOutbox();
+    this.twins = new Twins({
+      nowMs,
+      hasLeader: () => settings.status().leader !== null,
+      publishStatus: () => this.publishStatus(),
+      onTwin: handlers.twin,
+    });
     this.#sameReplication = new SameReplication(settings.replication, handlers.otherReplication);
     const inboxes = new Map(boards.map(({ name, inbox }) => [name, inbox]));
     const inbound = new Inbound({
       board,
       cluster,
       inboxes,
-      gate: new PeerGate({ boards: boards.map(({ name }) => name) }),
       drops,
       nowMs,
       handlers: {
-        status: (status) => this.#sameReplication.note(status),
-        peer: (messages, from) => {
-          if (!this.#sameReplication.includes(from)) return;
-          for (const message of messages) this.#large.received(message);
-          handlers.peer(messages);
+        status: (status, isRetained) => this.#onStatus(status, isRetained),
+        ownStatus: (status, isRetained) => this.twins.note(status, isRetained),
+        peer: (messages, from, stamp) => {
+          if (!this.#sameReplication.includes(from) || !this.twins.takesPart) return;
+          this.#peers.received(from, messages);
+          handlers.peer(messages, stamp);
         },
+        signal: (topic, from, signal) => this.#peers.signal(topic, from, signal),
         gateway: handlers.gateway,
         requests: handlers.requests,
         gone: handlers.gone,
@@ -141,6 +152,7 @@ export class Links {
         },
       },
     });
+    this.#inbound = inbound;
     this.olderBoards = new OlderBoards({
       machines: settings.machines,
       abilitiesOf: (other) => inbound.statusOf(other),
@@ -158,23 +170,16 @@ export class Links {
 
   /** Sends a message to a board's inbox, in one payload with all others of this turn. It may be lost or overtaken. */
   send(board: BoardId, message: PeerMessage): void {
-    if (!this.#sameReplication.includes(board)) return;
+    if (!this.#sameReplication.includes(board) || !this.twins.takesPart) return;
+    // A stranger of an earlier release would take the entries. One of this version reads the stamp.
+    if (this.#settings.cards()?.strangers.has(board) && !this.#reads(board, foundingFormat)) return;
     const adapted = this.olderBoards.adapt(board, message);
-    if (adapted !== null) this.#large.send(board, adapted);
+    if (adapted !== null) this.#peers.send(board, adapted);
   }
 
   /** Sends a gateway's message to a board's inbox, behind Raft's messages. It may be lost. */
-  sendToGateway(protocol: string, { to, header, body, bodyChecksum }: AddressedMessage): void {
-    const link = this.#linkToPeer.get(to);
-    if (link === undefined || !this.olderBoards.takesGatewayMessages(to)) return;
-    const isQueued = link.gatewayOutbox.add(body.length, () => {
-      const { from, boot, seq } = this.#origin();
-      const envelope = { from, boot, seq, connection: link.number, to, protocol, header, body };
-      const head = encodeGatewayHead(envelope, bodyChecksum?.(body));
-      const payload = Buffer.concat([Buffer.from(head, "latin1"), body]);
-      this.#count(link.connection.publish(this.#topics.gateway(to, from), payload));
-    });
-    if (!isQueued) this.#count("congested");
+  sendToGateway(protocol: string, message: AddressedMessage): void {
+    if (this.olderBoards.takesGatewayMessages(message.to)) this.#peers.sendToGateway(protocol, message);
   }
 
   /** The route for replies to a client that sent its request through this broker. */
@@ -232,6 +237,11 @@ export class Links {
   /** Publishes an offline status on every broker, and disconnects. */
   async close(): Promise<void> {
     for (const link of this.#links) this.#publishStatusOn(link, null);
+    await this.disconnect();
+  }
+
+  /** Disconnects without an offline status or a will, for a process whose name another one keeps. */
+  async disconnect(): Promise<void> {
     await Promise.all(this.#links.map(({ connection }) => connection.close()));
   }
 
@@ -262,39 +272,58 @@ export class Links {
             url,
             name: `${cluster}-${board}`,
             keys,
-            keepAliveSeconds: this.#settings.keepAliveSeconds,
+            keepAliveSeconds: keepAliveSecondsOf(this.#settings.timers),
             will: (number) => ({ topic: this.#topics.status(board), payload: this.#statusPayload(number, null) }),
             handlers: connectionHandlers,
           });
     const link: Link = {
       broker,
       connection,
-      gatewayOutbox: new GatewayOutbox(connection),
       replyWindow: new ReplyWindow(connection),
       number: 0,
       connectedMs: 0,
       awaitsRequests: false,
     };
+    // First, so that the status of a twin arrives before any message.
+    connection.subscribe(this.#topics.allStatus);
     if (boards.some(({ name, inbox }) => name === board && inbox === broker)) {
       connection.subscribe(this.#topics.raftInbox(board));
       if (this.#settings.hasGateways) connection.subscribe(this.#topics.gatewayInbox(board));
     }
     connection.subscribe(this.#topics.boardRequests(board));
-    connection.subscribe(this.#topics.allStatus);
     connection.subscribe(this.#topics.time(board));
     return link;
   }
 
-  #sendToPeer(to: BoardId, messages: readonly PeerMessage[]): void {
-    const link = this.#linkToPeer.get(to);
-    if (link === undefined) return;
-    const { configuration, nowMs } = this.#settings;
-    const topic = this.#topics.raft(to, configuration.board);
-    for (const part of splitMessages(messages)) {
-      const { from, boot, seq } = this.#origin();
-      const envelope = { from, boot, seq, connection: link.number, atMs: nowMs(), messages: part };
-      this.#count(link.connection.publish(topic, Buffer.from(encodePeer(envelope), "latin1")));
-    }
+  #createOutbox(): PeerOutbox {
+    const { configuration, timers, nowMs, cards } = this.#settings;
+    return new PeerOutbox({
+      timers,
+      nowMs,
+      originFor: (to) => Object.assign(this.#origin(), { connection: this.#linkToPeer.get(to)?.number ?? 0 }),
+      stamp: () => cards()?.stamp,
+      isPaced: (to) => this.#reads(to, signalsFormat),
+      publish: (topic, to, { text, body }) => {
+        const head = Buffer.from(text, "latin1");
+        const payload = body === undefined ? head : Buffer.concat([head, body]);
+        const { connection } = this.#linkToPeer.get(to) ?? {};
+        this.#count(connection?.publish(this.#topics[topic](to, configuration.board), payload) ?? "notConnected");
+      },
+      atEndOfTurn: process.nextTick,
+      onCongested: () => this.#count("congested"),
+    });
+  }
+
+  #reads(board: BoardId, format: number): boolean {
+    return (this.#inbound.statusOf(board)?.formatMax ?? 0) >= format;
+  }
+
+  #onStatus(status: StatusEnvelope, isRetained: boolean): void {
+    const { from, online, stamp } = status;
+    this.#sameReplication.note(status);
+    // A retained status may be from before all cards were restored together.
+    if (isRetained || !online) return;
+    if (stamp !== undefined || !this.#reads(from, foundingFormat)) this.#settings.handlers.stamp(from, stamp ?? null);
   }
 
   #linkOf(via: Via): Link | undefined {
@@ -327,7 +356,11 @@ export class Links {
   #statusPayload(connection: number, status: BoardStatus | null, isOwnBroker = false): string {
     const broker = isOwnBroker ? { ownBroker: true } : {};
     const abilities = { machines: this.#settings.machines, formatMax };
-    return encodeStatus({ ...this.#origin(), connection, online: status !== null, ...broker, ...abilities, status });
+    const { life, notice: twin } = this.twins;
+    const stamp = status && this.#settings.cards()?.stamp;
+    const identity = { life, ...(stamp && { stamp }), ...(twin && { twin }) };
+    const online = status !== null;
+    return encodeStatus({ ...this.#origin(), connection, online, ...broker, ...abilities, ...identity, status });
   }
 
   #origin(): { readonly from: BoardId; readonly boot: number; readonly seq: number } {

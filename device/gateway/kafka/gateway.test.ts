@@ -141,6 +141,19 @@ describe("producing and fetching", () => {
     expect(answers.map((answer) => answer?.error)).toEqual(Array(3).fill(errors.notLeaderOrFollower));
   });
 
+  test("a repeated batch gets the LogAppendTime of its original, also from a closed segment after a restart", () => {
+    const cluster = new TestCluster();
+    const client = cluster.createTopicOn([cluster.a], { "message.timestamp.type": "LogAppendTime", "segment.ms": "1" });
+    const { producerId, producerEpoch } = client.call("initProducerId", {});
+    const batch = () => batchOf(["x"], { producerId, producerEpoch, firstSequence: 0 });
+    const first = produce(client, "t", batch());
+    expect(first?.logAppendTimeMs).toBeGreaterThan(0);
+    cluster.pass(4_000);
+    cluster.restart(cluster.a);
+    cluster.pass(1_000);
+    expect(produce(cluster.connect(), "t", batch())).toEqual(first);
+  });
+
   test("after its leader is cut off, a partition keeps its records and recognizes a repeated batch", () => {
     const cluster = new TestCluster();
     const old = cluster.createTopic("t");

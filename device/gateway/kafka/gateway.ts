@@ -3,6 +3,8 @@
  * board's partitions and the coordinator of groups, and takes their commands to Raft's leader.
  */
 
+import { foundingFormat } from "../../founding.ts";
+import type { Register } from "../../machine/topics/index.ts";
 import { BoardPartitions, type Partitions, type PartitionsHost, slownessOf } from "../../partitions/index.ts";
 import { type Logs, type LogsOptions, openLogs } from "../../partitions/log/index.ts";
 import type { Reply, Request } from "../../transport/protocol.ts";
@@ -206,11 +208,11 @@ export class KafkaGateway implements Gateway {
   }
 
   #openLogs(): void {
-    const { disk, decompressors, roomAfter, warn } = this.#context.host;
+    const { disk, decompressors, roomAfter, founding, warn } = this.#context.host;
     const onError: LogsOptions["onError"] = (log, { message }) =>
       warn("could not write a partition of the event log", { partition: log.name, reason: message });
     this.#openUs = Number.POSITIVE_INFINITY;
-    openLogs(disk, { ...this.#options.logs, decompressors, roomAfter, onError }, (result) => {
+    openLogs(disk, { ...this.#options.logs, decompressors, roomAfter, founding, onError }, (result) => {
       if (result.ok) {
         this.#context.logs = result.value;
         return;
@@ -218,6 +220,13 @@ export class KafkaGateway implements Gateway {
       warn("could not open the partitions of the event log", { reason: result.error.message });
       this.#openUs = this.#context.nowUs + reopenUs;
     });
+  }
+
+  /** Adds to a registration what the members' formats allow. An identity shows that all of them read format 6. */
+  #completed(register: Register): Register | null {
+    const { founding, membersFormat } = this.#context.host;
+    const isAllowed = (founding?.() ?? null) !== null && (membersFormat?.() ?? foundingFormat) >= foundingFormat;
+    return withCluster(this.#context, isAllowed ? { ...register, holdsElr: true } : register);
   }
 
   #drainPartitions(requests: Request[], nowUs: number): readonly AddressedMessage[] {
@@ -228,7 +237,7 @@ export class KafkaGateway implements Gateway {
     for (const at of changed) this.#fetches.changed(at);
     for (const each of commands) {
       if (this.#ownCalls.client.load() >= ownCallsMax) break;
-      const command = each.op === "register" ? withCluster(this.#context, each) : each;
+      const command = each.op === "register" ? this.#completed(each) : each;
       if (command === null) continue;
       this.#ownCalls.submit({ kind: "command", machine: "topics", command }, () => undefined, nowUs);
     }

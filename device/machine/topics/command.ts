@@ -72,6 +72,8 @@ export type Register = {
   readonly members: readonly string[];
   /** A proposal for `Identity.cluster`. Only the first registration in a cluster decides. */
   readonly cluster?: number;
+  /** Format 6: from this entry on, the cluster keeps replicas eligible as `without` describes. */
+  readonly holdsElr?: true;
 };
 
 /**
@@ -184,6 +186,7 @@ const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> 
       damaged: listOf(isPair, topicsLimits.partitions),
       members: listOf(isShortText, topicsLimits.boards),
       cluster: (value) => value === undefined || isClusterNumber(value),
+      holdsElr: (value) => value === undefined || value === true,
     },
     remove: { boards: listOf(isCount, topicsLimits.boards) },
     changeIsr: { changes: listOf(isIsrChange, topicsLimits.partitions) },
@@ -204,5 +207,6 @@ export function checkCommand(command: Json): string | null {
 
 /** See `Machine.formatOf`. */
 export function formatOf(command: Json): number {
+  if (isObject(command) && "holdsElr" in command) return 6;
   return isObject(command) && (command["op"] === "elect" || "declared" in command || "cluster" in command) ? 4 : 3;
 }

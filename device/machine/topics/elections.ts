@@ -24,20 +24,37 @@ export function newPartition(
 }
 
 /** Replaces the ISR. Below its minimum the high watermark stands still, so the replicas that leave stay eligible. */
-export function withIsr(partition: Partition, members: readonly BoardNumber[], settings: TopicSettings): Partition {
+export function withIsr(
+  partition: Partition,
+  members: readonly BoardNumber[],
+  settings: TopicSettings,
+  holdsElr = false,
+): Partition {
   const { replicas } = partition;
   const isr = replicas.filter((board) => members.includes(board));
-  const hasElr = settings.eligibleLeaders && isr.length < minIsrOf(settings, partition);
+  const hasElr = settings.eligibleLeaders && (holdsElr || isr.length < minIsrOf(settings, partition));
   const complete = hasElr ? [...partition.isr, ...partition.elr] : [];
   const elr = replicas.filter((board) => complete.includes(board) && !isr.includes(board));
   return { ...partition, isr, elr, partitionEpoch: partition.partitionEpoch + 1 };
 }
 
-/** Takes a board that was fenced or has restarted out of the ISR, and out of the ELR if it has lost records. */
-export function without(partition: Partition, board: BoardNumber, loss: Loss, settings: TopicSettings): Partition {
+/**
+ * Takes a board that was fenced or has restarted out of the ISR, and out of the ELR if it has lost records.
+ *
+ * With `holdsElr` it stays eligible until the leader's next request, before which the high watermark does not pass it. When all
+ * boards lose power, no leader sends one. So any two replicas that return can compare their logs, and need not wait for the third.
+ */
+export function without(
+  partition: Partition,
+  board: BoardNumber,
+  loss: Loss,
+  settings: TopicSettings,
+  holdsElr = false,
+): Partition {
   if (!partition.replicas.includes(board)) return partition;
   const others = (boards: readonly BoardNumber[]): BoardNumber[] => boards.filter((other) => other !== board);
-  let next = withIsr(partition, others(partition.isr), settings);
+  const comparesLogs = settings.flushFirst && !settings.uncleanElections && minIsrOf(settings, partition) > 1;
+  let next = withIsr(partition, others(partition.isr), settings, holdsElr && comparesLogs);
   if (next.leader === board) next = { ...next, leader: null, leaderEpoch: next.leaderEpoch + 1 };
   if (loss !== "nothing") next = { ...next, elr: others(next.elr) };
   // As a leader, a board with an empty disk would make the other replicas delete their copies.
@@ -57,7 +74,7 @@ export function elect(
   const { isr, elr, leaderEpoch } = partition;
   // After an unclean election the new leader's log is the truth, and no other replica is known to match it.
   const before = isr.includes(leader) || elr.includes(leader) ? partition : { ...partition, isr: [], elr: [] };
-  const next = withIsr(before, [...before.isr, leader], settings);
+  const next = withIsr(before, [...before.isr, leader], settings, isr.includes(leader) && elr.length > 0);
   return { ...next, leader, lastLeader: leader, leaderEpoch: leaderEpoch + 1 };
 }
 

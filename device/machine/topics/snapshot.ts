@@ -6,7 +6,7 @@ import { checkSettings, defaultTopicSettings } from "./settings.ts";
 import { type Board, type Identity, type Partition, type Topic, topicsLimits } from "./state.ts";
 
 /** An item. A topic with many partitions takes several, each with the next partitions. */
-export type Item = Identity | { readonly boards: readonly Board[] } | Topic;
+export type Item = Identity | { readonly holdsElr: true } | { readonly boards: readonly Board[] } | Topic;
 
 const partitionsPerItem = 256;
 
@@ -15,8 +15,10 @@ export function* itemsOf(
   identity: Identity | null,
   boards: readonly Board[],
   topics: readonly Topic[],
+  holdsElr = false,
 ): Generator<Item> {
   if (identity !== null) yield identity;
+  if (holdsElr) yield { holdsElr };
   if (boards.length > 0) yield { boards };
   for (const topic of topics) {
     for (let first = 0; first < topic.partitions.length; first += partitionsPerItem)
@@ -49,6 +51,8 @@ const isPartition = objectOf({
 
 const isIdentity = objectOf({ cluster: isClusterNumber, lastDeletion: isCount } satisfies Record<keyof Identity, Test>);
 
+const isHoldsElr = objectOf({ holdsElr: (value) => value === true });
+
 const isBoards = objectOf({ boards: listOf(isBoard, topicsLimits.boards) });
 
 const isTopic = objectOf({
@@ -62,6 +66,6 @@ const isTopic = objectOf({
 
 /** Checks an item, and throws if it is invalid. */
 export function parseItem(item: Json): Item {
-  if (isIdentity(item) || isBoards(item) || isTopic(item)) return item as Item;
+  if (isIdentity(item) || isHoldsElr(item) || isBoards(item) || isTopic(item)) return item as Item;
   throw new Error(`This is not an item of the topics' state: ${toAsciiJson(item).slice(0, 80)}.`);
 }

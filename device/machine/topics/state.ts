@@ -59,7 +59,7 @@ export type Partition = {
   readonly partitionEpoch: number;
   /** The in-sync replicas. Each has all records below the high watermark. */
   readonly isr: readonly BoardNumber[];
-  /** The eligible leaders (KIP-966): not in sync, but they have those records too. Empty while the ISR is large enough. */
+  /** The eligible leaders (KIP-966): not in sync, but they have those records too. Empty once a leader has a sufficient ISR. */
   readonly elr: readonly BoardNumber[];
   /** The latest leader, which may lead again if ISR and ELR are empty; `null` once it has lost its disk. */
   readonly lastLeader: BoardNumber | null;

@@ -69,6 +69,8 @@ export class TopicsMachine implements Machine, TopicsView {
   #revision = 0;
   /** Set by the first registration, or never. */
   #identity: Identity | null = null;
+  /** See `Register.holdsElr`. Never reset. */
+  #holdsElr = false;
   /** A board's place is its number minus one. Boards are never removed. */
   #boards: readonly Board[] = [];
   readonly #topics = new Map<TopicId, Topic>();
@@ -121,6 +123,7 @@ export class TopicsMachine implements Machine, TopicsView {
   }
 
   stateFormat(): number {
+    if (this.#holdsElr) return 6;
     return this.#identity !== null || this.#declaredBytes > 0 ? 4 : 3;
   }
 
@@ -175,12 +178,13 @@ export class TopicsMachine implements Machine, TopicsView {
   }
 
   snapshot(): Iterable<Json> {
-    return itemsOf(this.#identity, this.#boards, [...this.#topics.values()]);
+    return itemsOf(this.#identity, this.#boards, [...this.#topics.values()], this.#holdsElr);
   }
 
   restore(json: Json): void {
     const item = parseItem(json);
     if ("cluster" in item) this.#identity = item;
+    else if ("holdsElr" in item) this.#holdsElr = true;
     else if ("boards" in item) this.#setBoards(item.boards);
     else this.#put({ ...item, partitions: [...(this.topic(item.id)?.partitions ?? []), ...item.partitions] });
   }
@@ -220,7 +224,11 @@ export class TopicsMachine implements Machine, TopicsView {
     this.#put({ ...topic, partitions: topic.partitions.map((each, number) => (number === pair[1] ? next : each)) });
   }
 
-  #register({ board: name, boot, disk, timeoutMs, damaged, members, cluster }: Register, epoch: number): void {
+  #register(
+    { board: name, boot, disk, timeoutMs, damaged, members, cluster, holdsElr }: Register,
+    epoch: number,
+  ): void {
+    this.#holdsElr ||= holdsElr === true;
     if (this.#boards.length === 0 && cluster !== undefined) this.#identity = { cluster, lastDeletion: 0 };
     const boards = [...this.#boards];
     for (const member of [...members, name]) {
@@ -240,7 +248,7 @@ export class TopicsMachine implements Machine, TopicsView {
     };
     for (const topic of this.#topics.values())
       this.#change(topic, (partition, number) =>
-        without(partition, before.number, lossOf(topic, number), topic.settings),
+        without(partition, before.number, lossOf(topic, number), topic.settings, this.#holdsElr),
       );
   }
 
@@ -249,7 +257,10 @@ export class TopicsMachine implements Machine, TopicsView {
     this.#setBoards(this.#boards.map((board) => (silent.includes(board) ? { ...board, isFenced: true } : board)));
     for (const topic of this.#topics.values())
       this.#change(topic, (partition) =>
-        silent.reduce((next, board) => without(next, board.number, "nothing", topic.settings), partition),
+        silent.reduce(
+          (next, board) => without(next, board.number, "nothing", topic.settings, this.#holdsElr),
+          partition,
+        ),
       );
   }
 

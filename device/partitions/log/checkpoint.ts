@@ -1,8 +1,7 @@
 /** The file that carries the high watermarks and the ages of all logs over a restart. Without it, no record is lost. */
 
-import { isCount, isList, isObject, type Json, parseJson, toAsciiJson } from "../../json.ts";
-import type { SegmentDisk } from "../../storage/index.ts";
-import { sealText, unsealText } from "../../storage/sealed-text.ts";
+import { isCount, isList, type Json } from "../../json.ts";
+import { type LogDisk, sealJson, unsealJson } from "./log-disk.ts";
 import { checkpointFile } from "./names.ts";
 import { attempt, type Task, wait } from "./task.ts";
 
@@ -19,25 +18,24 @@ const busyMs = 5_000;
 const idleMs = 300_000;
 
 /** Reads the file. One that is missing or damaged counts as empty. */
-export function* readCheckpoint(disk: SegmentDisk, files: readonly string[]): Task<Checkpoint> {
+export function* readCheckpoint(disk: LogDisk, files: readonly string[]): Task<Checkpoint> {
   if (!files.includes(checkpointFile)) return new Map();
   const read = yield* attempt(wait<Uint8Array>((done) => disk.read(checkpointFile, done)));
-  const unsealed = read.ok ? unsealText(kind, read.value) : null;
-  const content = unsealed?.kind === "valid" ? parseJson(unsealed.text) : null;
-  const logs = Object.entries(isObject(content) ? content : {});
+  const content = read.ok ? unsealJson(disk, kind, read.value) : null;
+  const logs = Object.entries(content ?? {});
   return new Map(logs.map(([name, marks]) => [name, isList(marks) ? marks.filter(isSavedMark) : []]));
 }
 
 /** Writes the file when that is due. */
 export class CheckpointWriter {
-  readonly #disk: SegmentDisk;
+  readonly #disk: LogDisk;
   /** The high watermarks in the file. */
   #saved: string;
   /** When the last write of this boot began. */
   #writtenMs = -Infinity;
   #isWriting = false;
 
-  constructor(disk: SegmentDisk, found: Checkpoint) {
+  constructor(disk: LogDisk, found: Checkpoint) {
     this.#disk = disk;
     this.#saved = watermarksOf(found);
   }
@@ -56,7 +54,7 @@ export class CheckpointWriter {
       if (ok) this.#saved = watermarks;
     };
     if (checkpoint.size === 0) this.#disk.remove(checkpointFile, done);
-    else this.#disk.replace(checkpointFile, sealText(kind, toAsciiJson(Object.fromEntries(checkpoint))), done);
+    else this.#disk.replace(checkpointFile, sealJson(this.#disk, kind, Object.fromEntries(checkpoint)), done);
   }
 }
 

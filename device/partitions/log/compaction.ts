@@ -6,6 +6,7 @@
 import { readAscii } from "../../storage/ascii.ts";
 import { type Batch, type BatchRecord, batchBytesMax, batchHeaderBytes, rewriteBatch } from "../batch/index.ts";
 import { FrameReader, frameOf, sealFrame, stepBytes } from "./frames.ts";
+import { saltOf } from "./log-disk.ts";
 import { indexFile } from "./names.ts";
 import { type ProducerBatch, Producers } from "./producers.ts";
 import type { RecordWalker } from "./record-walker.ts";
@@ -166,7 +167,7 @@ export class Compactor {
         isChanged ||= !isNeeded || bytes !== batch.bytes;
         if (!isNeeded) continue;
         const frame = frameOf(bytes);
-        sealFrame(frame, target.sizeBytes, target.sizeBytes);
+        sealFrame(frame, target.sizeBytes, target.sizeBytes, saltOf(disk, this.#stored.name));
         disk.append(target.file, frame);
         target.add({ ...header, sizeBytes: bytes.length });
         // The disk keeps appended bytes in memory until their flush.
@@ -223,7 +224,7 @@ export class Compactor {
 
   *#saveIndex(segment: Segment, lastSource: Segment): Task<void> {
     const { disk, name } = this.#stored;
-    const index = encodeIndex(name, { segment, producers: yield* this.#producersAfter(lastSource) });
+    const index = encodeIndex(this.#stored.disk, name, { segment, producers: yield* this.#producersAfter(lastSource) });
     yield* wait((done) => disk.replace(indexFile(name, segment.baseOffset), index, done));
   }
 

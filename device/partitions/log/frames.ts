@@ -2,9 +2,10 @@
 
 import { joinBytes, viewOf } from "../../bytes.ts";
 import { crc32c } from "../../crc32c.ts";
-import type { SegmentDisk } from "../../storage/index.ts";
 import { batchFormat, fieldAt } from "../batch/header.ts";
 import { type Batch, batchHeaderBytes, hasValidChecksum, readBatchHeader } from "../batch/index.ts";
+import { type LogDisk, saltOf } from "./log-disk.ts";
+import { logOf } from "./names.ts";
 import { type Task, unlessMissing } from "./task.ts";
 
 /** The bytes that a frame has before its batch. */
@@ -23,25 +24,27 @@ export function frameOf(batch: Uint8Array): Uint8Array {
 }
 
 /** Writes the prefix of a frame for its position in a file that is durable up to `durableBytes`. */
-export function sealFrame(frame: Uint8Array, position: number, durableBytes: number): void {
+export function sealFrame(frame: Uint8Array, position: number, durableBytes: number, salt: number): void {
   const view = viewOf(frame);
   view.setUint32(4, durableBytes);
-  view.setUint32(0, checksumOf(frame, position));
+  view.setUint32(0, checksumOf(frame, position ^ salt));
 }
 
 /** Reads the batches of a file in order. A missing file counts as empty. */
 export class FrameReader {
   /** Where the next frame starts. */
   position: number;
-  readonly #disk: SegmentDisk;
+  readonly #disk: LogDisk;
   readonly #file: string;
+  readonly #salt: number;
   readonly #chunkBytes: number;
   /** The bytes from `position` on that have been read. */
   #ahead: Uint8Array = new Uint8Array(0);
 
-  constructor(disk: SegmentDisk, file: string, position = 0, chunkBytes = stepBytes) {
+  constructor(disk: LogDisk, file: string, position = 0, chunkBytes = stepBytes) {
     this.#disk = disk;
     this.#file = file;
+    this.#salt = saltOf(disk, logOf(file) ?? "");
     this.position = position;
     this.#chunkBytes = chunkBytes;
   }
@@ -51,7 +54,7 @@ export class FrameReader {
     // A bit may flip on its way from the disk, so only a second failure counts.
     for (let attempt = 0; attempt < 2; attempt += 1) {
       if (this.#ahead.length < headBytes) yield* this.#readMore(headBytes);
-      const frameBytes = sizeOf(this.#ahead, this.position);
+      const frameBytes = sizeOf(this.#ahead, this.position, this.#salt);
       if (frameBytes !== null && this.#ahead.length < frameBytes) yield* this.#readMore(frameBytes);
       const batch = this.nextInMemory();
       if (batch !== null) return batch;
@@ -62,7 +65,7 @@ export class FrameReader {
 
   /** The next batch, if it is valid and needs no further read. */
   nextInMemory(): Batch | null {
-    const frameBytes = sizeOf(this.#ahead, this.position);
+    const frameBytes = sizeOf(this.#ahead, this.position, this.#salt);
     if (frameBytes === null || frameBytes > this.#ahead.length) return null;
     const bytes = this.#ahead.subarray(prefixBytes, frameBytes);
     const header = readBatchHeader(bytes);
@@ -81,7 +84,7 @@ export class FrameReader {
       for (let at = 0; !isZeros && at < Math.min(stepBytes, chunk.length); at += 1) {
         if (chunk[at + prefixBytes + fieldAt.format] !== batchFormat) continue;
         const frame = chunk.subarray(at);
-        if (sizeOf(frame, start + at) !== null && viewOf(frame).getUint32(4) > this.position) return "lost";
+        if (sizeOf(frame, start + at, this.#salt) !== null && viewOf(frame).getUint32(4) > this.position) return "lost";
       }
       if (chunk.length <= stepBytes) return isZeros ? "zeros" : "torn";
     }
@@ -102,10 +105,11 @@ export class FrameReader {
 }
 
 /** The size of the frame at the start of `bytes`; `null` unless its head is complete and valid. */
-function sizeOf(bytes: Uint8Array, position: number): number | null {
+function sizeOf(bytes: Uint8Array, position: number, salt: number): number | null {
   if (bytes.length < headBytes || bytes[prefixBytes + fieldAt.format] !== batchFormat) return null;
   const view = viewOf(bytes);
-  if (view.getUint32(0) !== checksumOf(bytes, position)) return null;
+  const foundSalt = (view.getUint32(0) ^ checksumOf(bytes, position)) >>> 0;
+  if (foundSalt !== salt && foundSalt !== 0) return null;
   return prefixBytes + fieldAt.leaderEpoch + view.getUint32(prefixBytes + fieldAt.length);
 }
 

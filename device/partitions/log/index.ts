@@ -6,7 +6,7 @@
  *
  *     partition1.LOG.BASE.GENERATION.batches   a segment: frames, possibly followed by zeros
  *     partition1.LOG.BASE.index                describes a closed segment, so that a start need not read it
- *     partition1.LOG.start                     the start offset, after `deleteBefore`
+ *     partition1.LOG.start                     the start offset, written before the segments below it are deleted
  *     partition1.LOG.lost                      empty; exists from a loss of durable batches until the next flush
  *     checkpoint                               the high watermarks and the ages of all logs, a few seconds or minutes ago
  *
@@ -20,7 +20,10 @@
  *     log, baseOffset, generation, endOffset, sizeBytes, newestMs
  *     positions, offsets, times   a frame in every 64 KiB, with the end offset and the newest timestamp before it
  *     epochs                      [epoch, first offset in this segment]
- *     producers                   [id, epoch, first sequence, last sequence, base offset, last offset], at its end
+ *     producers                   [id, epoch, first sequence, last sequence, base offset, last offset, time], at its end
+ *
+ * Once the cluster has an identity, the JSON also has its id as `founding`, and a frame's first number is also XORed with the
+ * CRC-32C of that id, a space and LOG. The data folder then has the label 6, so earlier releases do not read these files.
  *
  * An index exists only while its segment and the next one do. A missing index is rebuilt. Compaction writes the next
  * generation of one or more segments, then replaces the index of the first. The generation that an index names counts,

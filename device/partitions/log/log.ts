@@ -26,6 +26,8 @@ export interface Log {
   readonly name: string;
   /** The first offset that may be read. It may lie inside a batch. */
   readonly startOffset: number;
+  /** The start that a deletion has recorded. If it is below `startOffset`, the oldest segments may have been lost. */
+  readonly recordedStartOffset: number;
   /** One past the last record, durable or not. Only `truncate` and `reset` lower it. */
   readonly endOffset: number;
   /** Records below this offset survive a power cut. */
@@ -131,10 +133,15 @@ export const defaultLogSettings: LogSettings = {
  */
 export type Refusal = "busy" | "full" | "failed" | "misplaced";
 
-/** `out-of-order` is Kafka's error 45, `old-epoch` its error 47. A duplicate has the offsets of the original. */
+/** `out-of-order` is Kafka's error 45, `old-epoch` its error 47. A duplicate has the offsets and the time of the original. */
 export type SequenceCheck =
   | { readonly kind: "next" | "out-of-order" | "old-epoch" }
-  | { readonly kind: "duplicate"; readonly baseOffset: number; readonly endOffset: number };
+  | {
+      readonly kind: "duplicate";
+      readonly baseOffset: number;
+      readonly endOffset: number;
+      readonly maxTimestamp: number;
+    };
 
 /** The result of a read. The caller must not change the batches. */
 export type Read =

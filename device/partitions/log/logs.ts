@@ -5,6 +5,7 @@ import type { DiskError, DiskRoom, Done, SegmentDisk } from "../../storage/index
 import type { Batch, Decompressors } from "../batch/index.ts";
 import { type Checkpoint, CheckpointWriter, readCheckpoint, type SavedMark } from "./checkpoint.ts";
 import type { Log, Logs } from "./log.ts";
+import { type LogDisk, withFounding } from "./log-disk.ts";
 import { hasUnknownFormat, logNamePattern, logOf } from "./names.ts";
 import { emptyLog, type Recovered, recover } from "./recovery.ts";
 import { ReplicaLog, type Shared } from "./replica-log.ts";
@@ -19,6 +20,8 @@ export type LogsOptions = {
   readonly memoryBytesMax?: number;
   /** The room that the disk would have after these further bytes. By default it is ample until a write fails. */
   readonly roomAfter?: ((bytes: number) => DiskRoom) | undefined;
+  /** See `LogDisk`. */
+  readonly founding?: (() => string | null) | undefined;
   readonly rules?: LogRules;
   /** Called after a log's `durableOffset`, `startOffset` or `refusal` has changed, possibly more than once. */
   readonly onChange?: (log: Log) => void;
@@ -33,10 +36,10 @@ export type LogsOptions = {
  * unchanged. After a failure it can be called again.
  */
 export function openLogs(disk: SegmentDisk, options: LogsOptions, done: Done<Logs>): void {
-  run(recoverAll(disk, options), done);
+  run(recoverAll(options.founding ? withFounding(disk, options.founding) : disk, options), done);
 }
 
-function* recoverAll(disk: SegmentDisk, options: LogsOptions): Task<Logs> {
+function* recoverAll(disk: LogDisk, options: LogsOptions): Task<Logs> {
   const files = yield* wait<readonly string[]>((done) => disk.list(done));
   const unknown = files.find(hasUnknownFormat);
   if (unknown !== undefined) {
@@ -46,7 +49,7 @@ function* recoverAll(disk: SegmentDisk, options: LogsOptions): Task<Logs> {
   const checkpoint = yield* readCheckpoint(disk, files);
   const logs = new DiskLogs(disk, options, checkpoint);
   for (const [name, own] of groupBy(files, logOf)) {
-    if (name !== null) logs.add(name, yield* recover(disk, name, own), checkpoint.get(name));
+    if (name !== null) logs.add(name, yield* recover(disk, name, own, options.rules ?? logRules), checkpoint.get(name));
   }
   return logs;
 }
@@ -63,7 +66,7 @@ class DiskLogs implements Logs {
   readonly #appended = new Set<ReplicaLog>();
   readonly #writer: CheckpointWriter;
 
-  constructor(disk: SegmentDisk, options: LogsOptions, checkpoint: Checkpoint) {
+  constructor(disk: LogDisk, options: LogsOptions, checkpoint: Checkpoint) {
     this.#writer = new CheckpointWriter(disk, checkpoint);
     this.#shared = {
       disk,

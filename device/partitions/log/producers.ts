@@ -13,7 +13,7 @@ const idleMsMax = 86_400_000;
 /** What a log remembers of a producer's batch. */
 export type ProducerBatch = Pick<
   BatchHeader,
-  "producerId" | "producerEpoch" | "firstSequence" | "lastSequence" | "baseOffset" | "lastOffset"
+  "producerId" | "producerEpoch" | "firstSequence" | "lastSequence" | "baseOffset" | "lastOffset" | "maxTimestamp"
 >;
 
 /** `batches` are of one epoch, oldest first. `idleSinceMs` is set by the first `expire` after the last of them. */
@@ -59,7 +59,10 @@ export class Producers {
     const same = batches.find(
       ({ firstSequence, lastSequence }) => firstSequence === batch.firstSequence && lastSequence === batch.lastSequence,
     );
-    if (same !== undefined) return { kind: "duplicate", baseOffset: same.baseOffset, endOffset: same.lastOffset + 1 };
+    if (same !== undefined) {
+      const { baseOffset, lastOffset, maxTimestamp } = same;
+      return { kind: "duplicate", baseOffset, endOffset: lastOffset + 1, maxTimestamp };
+    }
     return { kind: batch.firstSequence === sequenceAfter(last.lastSequence, 1) ? "next" : "out-of-order" };
   }
 

@@ -3,12 +3,13 @@
  * an offset. A power cut at any point leaves a prefix of the log, which the next recovery accepts without a report.
  */
 
-import type { SegmentDisk } from "../../storage/index.ts";
 import { FrameReader } from "./frames.ts";
 import type { LogDamage } from "./log.ts";
+import type { LogDisk } from "./log-disk.ts";
 import { batchesFile, type FoundSegment, findSegments, indexFile, logOf, lostFile, startFile } from "./names.ts";
 import { type ProducerBatch, Producers } from "./producers.ts";
-import { decodeIndex, decodeStart, encodeIndex, type Index, Segment } from "./segment.ts";
+import type { LogRules } from "./rules.ts";
+import { decodeIndex, decodeStart, encodeIndex, encodeStart, type Index, Segment } from "./segment.ts";
 import { attempt, type Task, unlessMissing, wait } from "./task.ts";
 
 /** A log as it is on the disk. */
@@ -17,30 +18,38 @@ export type Recovered = {
   readonly open: Segment;
   readonly producers: readonly ProducerBatch[];
   readonly startOffset: number;
+  readonly recordedStartOffset: number;
   readonly damage: LogDamage | null;
 };
 
 /** A log without batches. */
 export function emptyLog(log: string, offset: number, damage: LogDamage | null = null): Recovered {
-  return { closed: [], open: new Segment(log, offset), producers: [], startOffset: offset, damage };
+  return {
+    closed: [],
+    open: new Segment(log, offset),
+    producers: [],
+    startOffset: offset,
+    recordedStartOffset: offset,
+    damage,
+  };
 }
 
 /** The names of a log's files. */
-export function* filesOf(disk: SegmentDisk, log: string): Task<readonly string[]> {
+export function* filesOf(disk: LogDisk, log: string): Task<readonly string[]> {
   return (yield* wait<readonly string[]>((done) => disk.list(done))).filter((file) => logOf(file) === log);
 }
 
 /** Recovers a log from its files, without the batches that end after `limitOffset`. */
 export function* recover(
-  disk: SegmentDisk,
+  disk: LogDisk,
   log: string,
   files: readonly string[],
+  rules: LogRules,
   limitOffset = Infinity,
 ): Task<Recovered> {
   const found = findSegments(files);
   const { closed, open, producers, kind } = yield* readPrefix(disk, log, found, limitOffset);
   const isLost = kind === "lost" || files.includes(lostFile(log));
-  const damage = describeDamage(log, isLost ? "lost" : kind, open.endOffset);
   // The repair removes the evidence, so the report must survive another power cut. A full disk cannot store it.
   if (kind === "lost") yield* attempt(wait((done) => disk.replace(lostFile(log), new Uint8Array(0), done)));
 
@@ -59,35 +68,49 @@ export function* recover(
   if (files.includes(open.file)) yield* wait((done) => disk.truncate(open.file, open.sizeBytes, done));
 
   const stored = files.includes(startFile(log))
-    ? yield* readSealed(disk, startFile(log), (bytes) => decodeStart(log, bytes))
+    ? yield* readSealed(disk, startFile(log), (bytes) => decodeStart(disk, log, bytes))
     : null;
-  const startOffset = Math.max(stored ?? 0, (closed[0] ?? open).baseOffset);
+  const { baseOffset } = closed[0] ?? open;
+  const recordedStartOffset = rules.recordedStart(stored ?? 0, baseOffset);
+  const startOffset = Math.max(recordedStartOffset, baseOffset);
   const endOffset = Math.min(open.endOffset, limitOffset);
-  if (startOffset <= endOffset) return { closed, open, producers, startOffset, damage };
-  yield* erase(disk, log, endOffset);
-  return emptyLog(log, endOffset, damage);
+  const damage =
+    recordedStartOffset < startOffset && !isLost
+      ? describeMissingStart(log, recordedStartOffset, startOffset)
+      : describeDamage(log, isLost ? "lost" : kind, open.endOffset);
+  if (startOffset <= endOffset) return { closed, open, producers, startOffset, recordedStartOffset, damage };
+  const offset = Math.min(endOffset, recordedStartOffset);
+  yield* erase(disk, log, offset);
+  return emptyLog(log, offset, damage);
 }
 
 /** Removes all batches of a log, which then starts and ends at `offset`. */
-export function* erase(disk: SegmentDisk, log: string, offset: number): Task<void> {
+export function* erase(disk: LogDisk, log: string, offset: number): Task<void> {
   yield* removeFromEnd(disk, log, findSegments(yield* filesOf(disk, log)), []);
   yield* removeAll(disk, [startFile(log)]);
-  if (offset > 0) yield* wait((done) => disk.replace(batchesFile(log, offset, 0), new Uint8Array(0), done));
+  if (offset === 0) return;
+  yield* writeStart(disk, log, offset);
+  yield* wait((done) => disk.replace(batchesFile(log, offset, 0), new Uint8Array(0), done));
+}
+
+/** Records that the batches below `offset` are deleted on purpose. */
+export function* writeStart(disk: LogDisk, log: string, offset: number): Task<void> {
+  yield* wait((done) => disk.replace(startFile(log), encodeStart(disk, log, offset), done));
 }
 
 /** Reads the index of a segment; `null` if it is missing or damaged. */
-export function readIndex(disk: SegmentDisk, log: string, baseOffset: number): Task<Index | null> {
-  return readSealed(disk, indexFile(log, baseOffset), (bytes) => decodeIndex(log, baseOffset, bytes));
+export function readIndex(disk: LogDisk, log: string, baseOffset: number): Task<Index | null> {
+  return readSealed(disk, indexFile(log, baseOffset), (bytes) => decodeIndex(disk, log, baseOffset, bytes));
 }
 
 /** Removes files in their order. */
-export function* removeAll(disk: SegmentDisk, files: readonly string[]): Task<void> {
+export function* removeAll(disk: LogDisk, files: readonly string[]): Task<void> {
   for (const file of files) yield* wait((done) => disk.remove(file, done));
 }
 
 type Prefix = Pick<Recovered, "closed" | "open" | "producers"> & { readonly kind: LogDamage["kind"] | null };
 
-function* readPrefix(disk: SegmentDisk, log: string, found: readonly FoundSegment[], limit: number): Task<Prefix> {
+function* readPrefix(disk: LogDisk, log: string, found: readonly FoundSegment[], limit: number): Task<Prefix> {
   const byOffset = new Map(found.map((segment) => [segment.baseOffset, segment]));
   const closed: Segment[] = [];
   let producers: readonly ProducerBatch[] = [];
@@ -113,7 +136,7 @@ function* readPrefix(disk: SegmentDisk, log: string, found: readonly FoundSegmen
 }
 
 /** Reads the batches of a file into an empty `segment`, as far as they are valid and end at `limit` or before. */
-function* scan(disk: SegmentDisk, segment: Segment, before: readonly ProducerBatch[], limit: number): Task<Index> {
+function* scan(disk: LogDisk, segment: Segment, before: readonly ProducerBatch[], limit: number): Task<Index> {
   const producers = new Producers(before);
   const reader = new FrameReader(disk, segment.file);
   for (;;) {
@@ -126,14 +149,14 @@ function* scan(disk: SegmentDisk, segment: Segment, before: readonly ProducerBat
 }
 
 /** Writes the index of a segment that has a successor, if the disk has room. */
-function* restoreIndex(disk: SegmentDisk, log: string, index: Index, all: Map<number, FoundSegment>): Task<void> {
+function* restoreIndex(disk: LogDisk, log: string, index: Index, all: Map<number, FoundSegment>): Task<void> {
   const { baseOffset, endOffset, sizeBytes } = index.segment;
   if (sizeBytes === 0 || !all.has(endOffset)) return;
-  yield* attempt(wait((done) => disk.replace(indexFile(log, baseOffset), encodeIndex(log, index), done)));
+  yield* attempt(wait((done) => disk.replace(indexFile(log, baseOffset), encodeIndex(disk, log, index), done)));
 }
 
 /** Why a log ends with this segment; `null` if nothing follows, or only batches above the limit. */
-function* damageAfter(disk: SegmentDisk, last: Segment, wasClosed: boolean, limit: number): Task<Prefix["kind"]> {
+function* damageAfter(disk: LogDisk, last: Segment, wasClosed: boolean, limit: number): Task<Prefix["kind"]> {
   if (last.endOffset >= limit) return null;
   const next = yield* new FrameReader(disk, last.file, last.sizeBytes).next();
   if (next !== null && next.header.lastOffset >= limit) return null;
@@ -153,13 +176,19 @@ function describeDamage(log: string, kind: Prefix["kind"], offset: number): LogD
   };
 }
 
+function describeMissingStart(log: string, offset: number, startOffset: number): LogDamage {
+  const problem = `starts at offset ${startOffset}, but no deletion of the records from ${offset} on is recorded`;
+  const advice = "Releases before format 6 recorded none. Unless you have just updated one, check the card or disk.";
+  return { kind: "lost", offset, message: `The log of partition ${log} ${problem}. ${advice}` };
+}
+
 /** Whether the file of a closed segment has its full length. Its content is verified when it is read. */
-function* isComplete(disk: SegmentDisk, { file, sizeBytes }: Segment): Task<boolean> {
+function* isComplete(disk: LogDisk, { file, sizeBytes }: Segment): Task<boolean> {
   return (yield* unlessMissing<Uint8Array>((done) => disk.readPart(file, sizeBytes - 1, 1, done)))?.length === 1;
 }
 
 function* readSealed<Value>(
-  disk: SegmentDisk,
+  disk: LogDisk,
   file: string,
   decode: (bytes: Uint8Array) => Value | null,
 ): Task<Value | null> {
@@ -177,7 +206,7 @@ function* readSealed<Value>(
  * loss. `indexBefore` has that of the segment before the first.
  */
 function* removeFromEnd(
-  disk: SegmentDisk,
+  disk: LogDisk,
   log: string,
   segments: readonly FoundSegment[],
   indexBefore: readonly string[],

@@ -2,7 +2,7 @@
 
 import { countLeading } from "../../lists.ts";
 import { success } from "../../storage/disk.ts";
-import type { DiskError, DiskResult, DiskRoom, Done, SegmentDisk } from "../../storage/index.ts";
+import type { DiskError, DiskResult, DiskRoom, Done } from "../../storage/index.ts";
 import { type Batch, type BatchHeader, type Decompressors, readBatchHeader, stampBatch } from "../batch/index.ts";
 import { Ages } from "./ages.ts";
 import type { SavedMark } from "./checkpoint.ts";
@@ -10,6 +10,7 @@ import { Compactor } from "./compaction.ts";
 import { frameOf, prefixBytes, stepBytes } from "./frames.ts";
 import type { Log, LogDamage, LogSettings, Maintenance, Read, Refusal, SequenceCheck, TimedOffset } from "./log.ts";
 import { defaultLogSettings } from "./log.ts";
+import type { LogDisk } from "./log-disk.ts";
 import { lostFile } from "./names.ts";
 import { Producers } from "./producers.ts";
 import { RecordWalker } from "./record-walker.ts";
@@ -23,7 +24,7 @@ import { attempt, DiskFailure, type Lock, run, type Task } from "./task.ts";
 
 /** What all logs of a disk share. */
 export type Shared = {
-  readonly disk: SegmentDisk;
+  readonly disk: LogDisk;
   readonly decompressors: Decompressors;
   readonly rules: LogRules;
   readonly memory: Memory;
@@ -106,6 +107,10 @@ export class ReplicaLog implements Log {
 
   get startOffset(): number {
     return this.#stored.startOffset;
+  }
+
+  get recordedStartOffset(): number {
+    return this.#stored.recordedStartOffset;
   }
 
   get durableOffset(): number {
@@ -374,7 +379,7 @@ export class ReplicaLog implements Log {
   }
 
   *#truncate(offset: number): Task<void> {
-    this.tail.truncate(yield* this.#stored.truncate(offset));
+    this.tail.truncate(yield* this.#stored.truncate(offset, this.#shared.rules));
   }
 
   *#reset(offset: number): Task<void> {

@@ -4,7 +4,7 @@ import type { Ages } from "./ages.ts";
 import type { LogSettings, Maintenance } from "./log.ts";
 import type { LogRules } from "./rules.ts";
 import type { StoredLog } from "./stored-log.ts";
-import type { Task } from "./task.ts";
+import { attempt, DiskFailure, type Task } from "./task.ts";
 
 /** The arguments of `Log.maintain`, with the log's settings and ages. */
 export type Round = Maintenance & { readonly settings: LogSettings; readonly ages: Ages };
@@ -26,17 +26,27 @@ export function* retain(stored: StoredLog, round: Round, rules: LogRules): Task<
 
 /** See `Log.deleteBefore`. `flush` makes the log durable up to its end. */
 export function* deleteBefore(stored: StoredLog, offset: number, flush: Task<void>): Task<void> {
-  // On a full disk, this makes room for the start file.
-  stored.dropOldest(stored.closed.filter(({ endOffset }) => endOffset <= offset).length);
+  yield* moveStart(stored, Math.min(offset, stored.open.endOffset));
   yield* stored.sweep();
-  if (offset <= stored.startOffset) return;
+  if (offset <= stored.recordedStartOffset) return;
   if (offset > stored.open.endOffset) yield* flush;
   yield* stored.saveStart(offset);
 }
 
+/** Records a start, and then drops the segments below it. In the other order, a power cut would look like their loss. */
+function* moveStart(stored: StoredLog, offset: number): Task<void> {
+  const saved = yield* attempt(stored.saveStart(offset));
+  if (!saved.ok && saved.error.kind !== "full") throw new DiskFailure(saved.error);
+  stored.dropBefore(offset);
+  if (saved.ok) return;
+  // Only deleting makes room for the start file. If it does not, each round of retention tries again.
+  yield* stored.sweep();
+  yield* attempt(stored.saveStart(offset));
+}
+
 function* dropDue(stored: StoredLog, { ages, highWatermark, settings }: Round, rules: LogRules): Task<void> {
   let laterBytes = stored.sizeBytes;
-  let count = 0;
+  let startOffset = stored.recordedStartOffset;
   for (const segment of [...stored.closed, stored.open]) {
     if (segment.sizeBytes === 0) break;
     laterBytes -= segment.sizeBytes;
@@ -46,7 +56,7 @@ function* dropDue(stored: StoredLog, { ages, highWatermark, settings }: Round, r
     const oldest = { isOpen, endOffset, ageMs, laterBytes, logStartOffset: stored.startOffset, highWatermark };
     if (!rules.mustDeleteSegment(oldest, settings)) break;
     if (isOpen) yield* stored.roll();
-    count += 1;
+    startOffset = Math.max(startOffset, endOffset);
   }
-  stored.dropOldest(count);
+  yield* moveStart(stored, startOffset);
 }

@@ -1,4 +1,4 @@
-/** The rule of retention, as a pure function that a mutant can override. */
+/** The rules of retention, as pure functions that a mutant can override. */
 
 import type { LogSettings } from "./log.ts";
 
@@ -15,10 +15,13 @@ export type OldestSegment = {
 };
 
 /** The rules of a log. */
-export type LogRules = { readonly mustDeleteSegment: typeof mustDeleteSegment };
+export type LogRules = {
+  readonly mustDeleteSegment: typeof mustDeleteSegment;
+  readonly recordedStart: typeof recordedStart;
+};
 
 /** The correct rules. */
-export const logRules: LogRules = { mustDeleteSegment };
+export const logRules: LogRules = { mustDeleteSegment, recordedStart };
 
 /** Retention deletes only closed segments whose records are committed. */
 function mustDeleteSegment(segment: OldestSegment, { retentionMs, retentionBytes }: LogSettings): boolean {
@@ -26,4 +29,9 @@ function mustDeleteSegment(segment: OldestSegment, { retentionMs, retentionBytes
   if (segment.endOffset <= segment.logStartOffset) return true;
   if (segment.endOffset > segment.highWatermark) return false;
   return segment.ageMs > retentionMs || segment.laterBytes >= retentionBytes;
+}
+
+/** Only its start file shows that a log's records were deleted. A missing segment may have been lost. */
+function recordedStart(storedOffset: number, _oldestSegmentOffset: number): number {
+  return storedOffset;
 }

@@ -1,10 +1,10 @@
 /** What a log keeps in memory about a segment, and the index file that stores it. */
 
-import { isCount, isList, isObject, type Json, type JsonObject, parseJson, toAsciiJson } from "../../json.ts";
+import { isCount, isList, type Json, type JsonObject } from "../../json.ts";
 import { countLeading } from "../../lists.ts";
-import { sealText, unsealText } from "../../storage/sealed-text.ts";
 import type { BatchHeader } from "../batch/index.ts";
 import { prefixBytes } from "./frames.ts";
+import { type LogDisk, sealJson, unsealJson } from "./log-disk.ts";
 import { batchesFile } from "./names.ts";
 import type { ProducerBatch } from "./producers.ts";
 
@@ -80,19 +80,19 @@ const indexKind = "adrift-partition-index";
 const startKind = "adrift-partition-start";
 
 /** Encodes an index file. */
-export function encodeIndex(log: string, { segment, producers }: Index): Uint8Array {
+export function encodeIndex(disk: LogDisk, log: string, { segment, producers }: Index): Uint8Array {
   const { baseOffset, generation, endOffset, sizeBytes, newestMs, points } = segment;
   const lists = {
     epochs: segment.epochs.map(({ epoch, offset }) => [epoch, offset]),
     producers: producers.map((batch) => producerFields.map((field) => batch[field])),
   };
   const content = { log, baseOffset, generation, endOffset, sizeBytes, newestMs, ...points, ...lists };
-  return sealText(indexKind, toAsciiJson(content));
+  return sealJson(disk, indexKind, content);
 }
 
 /** Decodes an index file; `null` if it is damaged, or belongs to another segment. */
-export function decodeIndex(log: string, baseOffset: number, bytes: Uint8Array): Index | null {
-  const content = unseal(indexKind, log, bytes);
+export function decodeIndex(disk: LogDisk, log: string, baseOffset: number, bytes: Uint8Array): Index | null {
+  const content = unseal(disk, indexKind, log, bytes);
   if (content?.["baseOffset"] !== baseOffset) return null;
   const { generation, endOffset, sizeBytes, newestMs, positions, offsets, times, epochs, producers } = content;
   if (!isCount(generation) || !isCount(endOffset) || !isCount(sizeBytes) || typeof newestMs !== "number") return null;
@@ -107,13 +107,13 @@ export function decodeIndex(log: string, baseOffset: number, bytes: Uint8Array):
 }
 
 /** Encodes a start file. */
-export function encodeStart(log: string, startOffset: number): Uint8Array {
-  return sealText(startKind, toAsciiJson({ log, startOffset }));
+export function encodeStart(disk: LogDisk, log: string, startOffset: number): Uint8Array {
+  return sealJson(disk, startKind, { log, startOffset });
 }
 
 /** Decodes a start file; `null` if it is damaged. */
-export function decodeStart(log: string, bytes: Uint8Array): number | null {
-  const startOffset = unseal(startKind, log, bytes)?.["startOffset"];
+export function decodeStart(disk: LogDisk, log: string, bytes: Uint8Array): number | null {
+  const startOffset = unseal(disk, startKind, log, bytes)?.["startOffset"];
   return isCount(startOffset) ? startOffset : null;
 }
 
@@ -124,17 +124,17 @@ const producerFields = [
   "lastSequence",
   "baseOffset",
   "lastOffset",
+  "maxTimestamp",
 ] as const;
 
 function producerBatch(row: readonly number[]): ProducerBatch {
   const [producerId = -1, producerEpoch = 0, firstSequence = 0, lastSequence = 0, baseOffset = 0, lastOffset = 0] = row;
-  return { producerId, producerEpoch, firstSequence, lastSequence, baseOffset, lastOffset };
+  return { producerId, producerEpoch, firstSequence, lastSequence, baseOffset, lastOffset, maxTimestamp: row[6] ?? -1 };
 }
 
-function unseal(kind: string, log: string, bytes: Uint8Array): JsonObject | null {
-  const unsealed = unsealText(kind, bytes);
-  const content = unsealed.kind === "valid" ? parseJson(unsealed.text) : null;
-  return isObject(content) && content["log"] === log ? content : null;
+function unseal(disk: LogDisk, kind: string, log: string, bytes: Uint8Array): JsonObject | null {
+  const content = unsealJson(disk, kind, bytes);
+  return content?.["log"] === log ? content : null;
 }
 
 function numbers(list: Json | undefined): number[] {

@@ -1,20 +1,21 @@
 /** The durable part of a log, and the operations that change its files. The caller runs them under `locks`. */
 
 import { countLeading } from "../../lists.ts";
-import type { SegmentDisk } from "../../storage/index.ts";
 import type { BatchHeader } from "../batch/index.ts";
 import { FrameReader, sealFrame } from "./frames.ts";
 import type { LogDamage, Read } from "./log.ts";
-import { indexFile, lostFile, startFile } from "./names.ts";
+import { type LogDisk, saltOf } from "./log-disk.ts";
+import { indexFile, lostFile } from "./names.ts";
 import { Producers } from "./producers.ts";
-import { emptyLog, erase, filesOf, type Recovered, recover, removeAll } from "./recovery.ts";
-import { encodeIndex, encodeStart, pointSpacingBytes, Segment } from "./segment.ts";
+import { emptyLog, erase, filesOf, type Recovered, recover, removeAll, writeStart } from "./recovery.ts";
+import type { LogRules } from "./rules.ts";
+import { encodeIndex, pointSpacingBytes, Segment } from "./segment.ts";
 import type { Entry } from "./tail.ts";
 import { attempt, DiskFailure, Lock, type Task, unlessMissing, wait } from "./task.ts";
 
 /** The segments of one log. */
 export class StoredLog {
-  readonly disk: SegmentDisk;
+  readonly disk: LogDisk;
   readonly name: string;
   /** A task that needs both takes `closed` first. */
   readonly locks = {
@@ -29,6 +30,10 @@ export class StoredLog {
   /** The producers at the end of the durable batches. */
   producers = new Producers();
   startOffset = 0;
+  /** See `Log.recordedStartOffset`. */
+  recordedStartOffset = 0;
+  /** That in the start file. It is lower only while the disk is too full for that file. */
+  savedStartOffset = 0;
   damage: LogDamage | null = null;
   /** Files to remove, in this order, before any other segment is removed or rewritten. */
   readonly garbage: string[] = [];
@@ -42,7 +47,7 @@ export class StoredLog {
   /** Whether the file that records a loss may exist. */
   #hasLostFile = false;
 
-  constructor(disk: SegmentDisk, name: string, recovered: Recovered) {
+  constructor(disk: LogDisk, name: string, recovered: Recovered) {
     this.disk = disk;
     this.name = name;
     this.open = recovered.open;
@@ -68,9 +73,10 @@ export class StoredLog {
   *write(entries: readonly Entry[], segmentBytes: number): Task<void> {
     yield* this.#repair();
     if (this.#isRolling) yield* this.roll();
+    const salt = saltOf(this.disk, this.name);
     for (const { header, frame } of entries) {
       if (this.open.sizeBytes + this.#unflushedBytes >= segmentBytes) yield* this.roll();
-      sealFrame(frame, this.open.sizeBytes + this.#unflushedBytes, this.open.sizeBytes);
+      sealFrame(frame, this.open.sizeBytes + this.#unflushedBytes, this.open.sizeBytes, salt);
       this.disk.append(this.open.file, frame);
       this.#unflushed.push(header);
       this.#unflushedBytes += frame.length;
@@ -101,7 +107,7 @@ export class StoredLog {
     if (this.open.sizeBytes === 0) return;
     this.#isRolling = true;
     const next = new Segment(this.name, this.open.endOffset);
-    const index = encodeIndex(this.name, { segment: this.open, producers: this.producers.batches() });
+    const index = encodeIndex(this.disk, this.name, { segment: this.open, producers: this.producers.batches() });
     yield* wait((done) => this.disk.replace(next.file, new Uint8Array(0), done));
     yield* wait((done) => this.disk.replace(indexFile(this.name, this.open.baseOffset), index, done));
     this.closed.push(this.open);
@@ -129,10 +135,15 @@ export class StoredLog {
     return { kind: "batches", batches };
   }
 
-  /** Drops the oldest `count` closed segments. Their files become garbage. */
-  dropOldest(count: number): void {
-    for (const segment of this.closed.splice(0, count)) this.discard(segment);
-    this.startOffset = Math.max(this.startOffset, (this.closed[0] ?? this.open).baseOffset);
+  /** Drops the closed segments below `offset`, on purpose. Their files become garbage. */
+  dropBefore(offset: number): void {
+    for (const segment of this.closed.splice(
+      0,
+      countLeading(this.closed, ({ endOffset }) => endOffset <= offset),
+    )) {
+      this.discard(segment);
+      this.#raiseStart(segment.endOffset);
+    }
   }
 
   /** Adds the files of a segment to the garbage. The index goes first, since an index without batches means a loss. */
@@ -150,18 +161,20 @@ export class StoredLog {
 
   /** Raises the start to an offset up to which the log is durable. */
   *saveStart(offset: number): Task<void> {
-    yield* wait((done) => this.disk.replace(startFile(this.name), encodeStart(this.name, offset), done));
-    this.startOffset = offset;
+    if (offset <= this.savedStartOffset) return;
+    yield* writeStart(this.disk, this.name, offset);
+    this.savedStartOffset = offset;
+    this.#raiseStart(offset);
   }
 
   /** Removes the batches that end after `offset`. Returns the offset from which no batch in memory may remain. */
-  *truncate(offset: number): Task<number> {
+  *truncate(offset: number, rules: LogRules): Task<number> {
     yield* this.sweep();
     // A full disk must not prevent a truncation.
     yield* attempt(this.flush());
     yield* this.#repair();
     if (offset >= this.open.endOffset) return offset;
-    this.#adopt(yield* recover(this.disk, this.name, yield* filesOf(this.disk, this.name), offset));
+    this.#adopt(yield* recover(this.disk, this.name, yield* filesOf(this.disk, this.name), rules, offset));
     return this.open.endOffset;
   }
 
@@ -178,12 +191,19 @@ export class StoredLog {
     this.#isTorn = false;
   }
 
-  #adopt({ closed, open, producers, startOffset, damage }: Recovered): void {
+  #raiseStart(offset: number): void {
+    this.recordedStartOffset = Math.max(this.recordedStartOffset, offset);
+    this.startOffset = Math.max(this.startOffset, offset);
+  }
+
+  #adopt({ closed, open, producers, startOffset, recordedStartOffset, damage }: Recovered): void {
     this.closed = [...closed];
     this.open = open;
     // An index does not record whether producers had been dropped.
     this.producers = new Producers(producers, open.baseOffset === 0);
     this.startOffset = startOffset;
+    this.recordedStartOffset = recordedStartOffset;
+    this.savedStartOffset = recordedStartOffset;
     this.damage = damage;
     this.#unflushed = [];
     this.#unflushedBytes = 0;

@@ -136,7 +136,7 @@ export class BoardPartitions implements Partitions {
     const replica = replicas.get(name);
     if (replica === undefined) return null;
     const { leader, leaderEpoch } = replica.partition;
-    const role = leaders.has(name)
+    const role = leaders.get(name)?.isConfirmed
       ? "leader"
       : fetchers.get(leader ?? 0)?.replicas.has(name) === true
         ? "follower"

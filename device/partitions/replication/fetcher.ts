@@ -71,14 +71,15 @@ export class Fetcher {
     const append = (): void => {
       for (const batch of batches) if (log.append(batch.bytes) !== null) break;
       replica.highWatermark = Math.max(replica.highWatermark, Math.min(highWatermark, log.endOffset));
-      if (Math.min(startOffset, log.endOffset) > log.startOffset) replica.deleteBefore(startOffset);
+      if (Math.min(startOffset, log.endOffset) > log.recordedStartOffset) replica.deleteBefore(startOffset);
     };
     // The start of a log may lie inside a batch, which is then copied whole.
     if (fetchOffset < startOffset) {
       replica.reset(Math.min(baseOffset, startOffset), () => {
         if (replica.partition.leaderEpoch === leaderEpoch) append();
       });
-    } else if (baseOffset < fetchOffset) replica.truncate(baseOffset);
+    } else if (replica.mayLackStart && startOffset < log.startOffset) replica.reset(0);
+    else if (baseOffset < fetchOffset) replica.truncate(baseOffset);
     // Only committed records are compacted, so a follower that lacks them is in neither ISR nor ELR.
     else if (this.#rules.mustCopyAgain(skipsRecords(fetchOffset, batches), isOneCopy)) replica.reset(0);
     else append();
@@ -99,7 +100,7 @@ function skipsRecords(offset: number, batches: readonly Batch[]): boolean {
   return batches.reduce((sum, { header }) => sum + header.recordCount, offset) < endOffset;
 }
 
-function partOf({ id, partition, log, safeOffset, highWatermark }: Replica): FetchPart {
+function partOf({ id, partition, log, safeOffset, highWatermark, mayLackStart }: Replica): FetchPart {
   const isReady = log.refusal === null ? 1 : 0;
   return [
     id.topic,
@@ -107,9 +108,9 @@ function partOf({ id, partition, log, safeOffset, highWatermark }: Replica): Fet
     partition.leaderEpoch,
     log.endOffset,
     log.lastEpoch,
-    safeOffset,
+    mayLackStart ? 0 : safeOffset,
     highWatermark,
-    log.startOffset,
+    mayLackStart ? -1 : log.startOffset,
     isReady,
   ];
 }

@@ -3,6 +3,7 @@
 import { hasSameItems } from "../../lists.ts";
 import { type Board, type BoardNumber, type IsrChange, minIsrOf } from "../../machine/topics/index.ts";
 import type { DeleteRecords, Outcome, PartitionError, Produce, Produced } from "../partitions.ts";
+import { isBetter, isInDoubt } from "./comparison.ts";
 import type { Fetch, FetchPart } from "./messages.ts";
 import type { Replica } from "./replica.ts";
 import { commandRepeatUs, deletionsMax, type ReplicationSettings, waitersMax } from "./settings.ts";
@@ -67,13 +68,28 @@ export class Leader {
     this.#startUs = nowUs;
     // A leader must keep its whole log. Its next read of a damaged batch reports that again.
     replica.damagedOffset = null;
+    // A start of the board ends its epoch as a leader, and takes it out of the ISR.
+    replica.isCompared ||= this.epoch === 0 || partition.isr.length > 1;
     this.#addFollowers(nowUs);
     this.advance();
+    this.#reviewIsr(nowUs);
   }
 
   /** Until then, an earlier leader may have shown clients a higher watermark (KIP-207). */
   get knowsHighWatermark(): boolean {
-    return this.replica.highWatermark >= this.#epochStartOffset && !this.#isYielding;
+    return this.replica.highWatermark >= this.#epochStartOffset && this.isConfirmed;
+  }
+
+  /** Whether its log is the one that the partition continues. */
+  get isConfirmed(): boolean {
+    return !this.#isYielding && !this.isComparing;
+  }
+
+  /** Whether it waits for the fetch of an eligible replica. It then accepts no batch and answers no fetch. */
+  get isComparing(): boolean {
+    if (!isInDoubt(this.replica)) return false;
+    const eligible = this.replica.partition.elr.filter((board) => !this.#host.board(board)?.isRemoved);
+    return this.#host.settings.rules.mustCompare(eligible.length);
   }
 
   /**
@@ -125,14 +141,14 @@ export class Leader {
       done(placed);
       return;
     }
-    const { baseOffset, awaitedOffset } = placed;
+    const { awaitedOffset, ...produced } = placed;
     const { rules } = this.#host.settings;
     this.#wait({
       deadlineUs: nowUs + timeoutMs * 1_000,
       needsMinIsr: acks === -1,
       isDone: () =>
         acks === 0 || rules.acknowledgedOffset(acks, replica.safeOffset, replica.highWatermark) >= awaitedOffset,
-      finish: (error) => done(error === null ? { error, baseOffset, startOffset: replica.log.startOffset } : { error }),
+      finish: (error) => done(error === null ? { ...produced, startOffset: replica.log.startOffset } : { error }),
     });
   }
 
@@ -173,29 +189,25 @@ export class Leader {
     return own.epoch === lastEpoch && endOffset <= own.endOffset ? null : own;
   }
 
-  /**
-   * Whether a follower's log is better than this one, by Raft's comparison. Recovery cannot notice that a file has lost
-   * its durable end, and truncating the follower would spread that loss. Topics with weaker settings behave as in Kafka.
-   */
-  yieldsTo([, , , , lastEpoch, safeOffset, , startOffset]: FetchPart): boolean {
-    const { log, partition, settings, isCompared } = this.replica;
-    if (isCompared || !settings.flushFirst || settings.uncleanElections) return false;
-    if (partition.isr.length > 1 || log.endOffset > this.#epochStartOffset) return false;
-    const isNewer = log.lastEpoch === -1 ? startOffset >= log.startOffset : lastEpoch >= log.lastEpoch;
-    return isNewer && safeOffset > log.endOffset;
+  /** Whether a follower must take over, because this log may have lost records that it has. */
+  yieldsTo(follower: BoardNumber, part: FetchPart): boolean {
+    const { replica } = this;
+    return isInDoubt(replica) && replica.partition.isr.length === 1 && isBetter(follower, part, replica);
   }
 
   /** Records a follower's fetch. One from a diverging log acknowledges nothing. */
   fetched(board: BoardNumber, { epoch: boardEpoch, isFull }: Fetch, part: FetchPart, nowUs: number): void {
     const progress = this.#followers.get(board);
     if (progress === undefined) return;
-    if (this.divergenceOf(part) !== null) {
-      if (!this.yieldsTo(part) || !this.#isCurrent(board, boardEpoch)) return;
+    if (this.yieldsTo(board, part)) {
+      if (!this.#isCurrent(board, boardEpoch)) return;
       this.#successor = { board, epoch: boardEpoch };
       progress.boardEpoch = boardEpoch;
       this.#reviewIsr(nowUs);
       return;
     }
+    this.replica.isCompared ||= this.replica.partition.elr.includes(board) && this.#isCurrent(board, boardEpoch);
+    if (this.isComparing || this.divergenceOf(part) !== null) return;
     const [, , , , , safeOffset, , startOffset] = part;
     const { endOffset } = this.replica.log;
     const hasMoved = safeOffset !== progress.safeOffset || startOffset !== progress.startOffset;
@@ -217,6 +229,7 @@ export class Leader {
     this.#addFollowers(nowUs);
     if (this.#successor !== null && !this.#isCurrent(this.#successor.board, this.#successor.epoch))
       this.#successor = null;
+    this.replica.isCompared ||= this.replica.partition.isr.length > 1 && !this.#isYielding;
     if (this.#requested?.change.partitionEpoch !== this.replica.partition.partitionEpoch) this.#requested = null;
     if (this.#host.settings.rules.advancesAfterIsrChange()) this.advance();
     // A follower's first fetch may have overtaken its registration.
@@ -226,16 +239,18 @@ export class Leader {
   /** Handles deadlines. */
   tick(nowUs: number): void {
     this.#reviewIsr(nowUs);
+    this.#recordCommonStart();
     this.#finish((waiter) => (waiter.deadlineUs <= nowUs ? "timedOut" : undefined));
   }
 
-  /** Moves the high watermark to the lowest offset in the ISR, and answers the requests that have waited for it. */
+  /** Moves the high watermark to the lowest offset in ISR and ELR, and answers the requests that have waited for it. */
   advance(): void {
     const { replica } = this;
     if (this.#hasMinIsr) {
       const requested = this.#requested?.change.isr.map(([board]) => board) ?? null;
       let offset = replica.safeOffset;
-      for (const board of this.#host.settings.rules.countedReplicas(replica.partition.isr, requested))
+      const { isr, elr } = replica.partition;
+      for (const board of this.#host.settings.rules.countedReplicas(isr.concat(elr), requested))
         offset = Math.min(offset, this.#followers.get(board)?.safeOffset ?? offset);
       if (offset > replica.highWatermark) {
         replica.highWatermark = offset;
@@ -254,6 +269,17 @@ export class Leader {
   get #hasMinIsr(): boolean {
     const { settings, partition } = this.replica;
     return partition.isr.length >= minIsrOf(settings, partition);
+  }
+
+  /** If no replica has the records before this log's start, there is nothing to fetch again. */
+  #recordCommonStart(): void {
+    const { log, mayLackStart } = this.replica;
+    if (!mayLackStart || this.#deletions > 0) return;
+    if ([...this.#followers.values()].some(({ startOffset }) => startOffset < log.startOffset)) return;
+    this.#deletions += 1;
+    log.deleteBefore(log.startOffset, () => {
+      this.#deletions -= 1;
+    });
   }
 
   #addFollowers(nowUs: number): void {
@@ -280,7 +306,7 @@ export class Leader {
     batch: Uint8Array,
     acks: Produce["acks"],
     isFromZero: boolean,
-  ): Outcome<{ readonly baseOffset: number; readonly awaitedOffset: number }> {
+  ): Outcome<Omit<Produced, "startOffset"> & { readonly awaitedOffset: number }> {
     const { log, settings, partition } = this.replica;
     const { rules } = this.#host.settings;
     const isLeaving = this.#requested?.change.isr.every(([board]) => board !== partition.leader) === true;
@@ -288,6 +314,7 @@ export class Leader {
     if (batch.length > settings.batchBytesMax) return { error: "tooLarge" };
     if (this.isBusy) return { error: "busy" };
     if (acks === -1 && !this.#hasMinIsr) return { error: "notEnoughReplicas" };
+    if (this.isComparing) return { error: "leaderNotAvailable" };
     const check = log.checkSequence(batch, isFromZero);
     if (check.kind === "out-of-order") return { error: "outOfOrderSequence" };
     if (check.kind === "old-epoch") return { error: "invalidProducerEpoch" };
@@ -295,11 +322,13 @@ export class Leader {
       return {
         error: null,
         baseOffset: check.baseOffset,
+        originalTimestamp: check.maxTimestamp,
         awaitedOffset: rules.offsetAwaitedByRepetition(check.endOffset),
       };
     const baseOffset = log.endOffset;
     const refusal = log.append(batch, this.epoch);
     if (refusal !== null) return { error: refusal === "busy" ? "busy" : "storage" };
+    this.replica.isCompared = true;
     if (partition.isr.length === 1) this.advance();
     return { error: null, baseOffset, awaitedOffset: log.endOffset };
   }
@@ -325,28 +354,34 @@ export class Leader {
         return number === successor || (progress === undefined && !partition.isr.includes(successor));
       if (heirs.length > 0) return heirs.includes(number);
       if (progress === undefined) return true;
+      if (this.isComparing) return false;
       if (nowUs - progress.caughtUpUs > lagMaxMs * 1_000) return false;
       if (partition.isr.includes(number)) return true;
       const board = this.#host.board(number);
       const isComplete =
-        progress.boardEpoch > 0 && progress.safeOffset >= Math.max(highWatermark, this.#epochStartOffset);
+        progress.boardEpoch > 0 &&
+        progress.startOffset >= 0 &&
+        progress.safeOffset >= Math.max(highWatermark, this.#epochStartOffset);
       return isComplete && board !== undefined && rules.mayEnterIsr(board, progress.boardEpoch);
     });
-    if (hasSameItems(wanted, partition.isr)) return null;
+    // Any request ends an ELR that the controller has kept beside a sufficient ISR.
+    const holdsElr = partition.elr.length > 0 && this.#hasMinIsr;
+    if (hasSameItems(wanted, partition.isr) && !holdsElr) return null;
     const isr = wanted.map((board) => [board, this.#followers.get(board)?.boardEpoch ?? 0] as const);
     return { topic: id.topic, partition: id.partition, partitionEpoch: partition.partitionEpoch, isr };
   }
 
   /**
-   * The in-sync followers that take over because this disk accepts no records. They have the whole log, so even
-   * `acks=1` loses nothing. Followers without room leave the ISR for a moment, or the controller might elect one.
+   * The in-sync followers that take over because this disk accepts no records, or has lost the oldest. They have the whole
+   * log, so even `acks=1` loses nothing. Followers without room leave the ISR for a moment, or the controller might elect one.
    */
   #heirs(): readonly BoardNumber[] {
-    const { log, partition } = this.replica;
-    if (log.canLead) return [];
+    const { log, partition, mayLackStart } = this.replica;
+    if (log.canLead && !mayLackStart) return [];
     return partition.isr.filter((board) => {
       const progress = this.#followers.get(board);
-      return progress?.hasRoom === true && progress.safeOffset >= log.endOffset;
+      if (progress?.hasRoom !== true || progress.safeOffset < log.endOffset) return false;
+      return !log.canLead || progress.startOffset < log.startOffset;
     });
   }
 

@@ -19,7 +19,7 @@ export type Fetch = {
   readonly isFull?: true;
 };
 
-/** `lastEpoch` is -1 for an empty log. `isReady` is 0 while the log accepts no batches. */
+/** `lastEpoch` is -1 for an empty log, `startOffset` for one that may lack its start. `isReady` is 0 while the log accepts no batches. */
 export type FetchPart = readonly [
   topic: TopicId,
   partition: number,

@@ -20,7 +20,7 @@ export class Replica {
   highWatermark: number;
   /** The offset of a batch that could not be read, until a truncation has removed it. */
   damagedOffset: number | null = null;
-  /** Whether the log has been in sync with a leader, or truncated for one, since the board's start. */
+  /** Whether another replica has shown that this log is complete. False after a start: a card can lose records unnoticed. */
   isCompared = false;
   /** The leader epoch and this board's epoch in which the log was last empty, as a follower; `null` after a start. */
   copiedIn: { readonly leaderEpoch: number; readonly boardEpoch: number } | null = null;
@@ -40,6 +40,11 @@ export class Replica {
   /** Whether the log is losing records at either end. Its offsets mean nothing then, so it can neither lead nor fetch. */
   get isChanging(): boolean {
     return this.#change !== "none";
+  }
+
+  /** Whether the log starts later than any deletion explains. Until a leader decides, it acknowledges nothing. */
+  get mayLackStart(): boolean {
+    return this.log.recordedStartOffset < this.log.startOffset;
   }
 
   /** The end of the records that this replica may acknowledge. */
@@ -70,13 +75,13 @@ export class Replica {
 
   /** Removes the records from `offset` on. */
   truncate(offset: number): void {
-    this.isCompared = true;
-    if (offset <= this.log.startOffset) this.reset(offset);
+    if (offset <= this.log.startOffset) this.reset(Math.min(offset, this.log.recordedStartOffset));
     else this.#changeLog(offset, (done) => this.log.truncate(offset, done));
   }
 
   /** Removes all records, so that the log starts at `offset`. Calls `then` if that succeeds. */
   reset(offset: number, then?: () => void): void {
+    this.isCompared = false;
     this.#changeLog(0, (done) => this.log.reset(offset, done), then);
   }
 

@@ -124,7 +124,7 @@ export class Responder {
         leaderEpoch,
         fetchOffset,
         replica.highWatermark,
-        replica.log.startOffset,
+        startFor(replica, part),
         sizeBytes,
       ]);
       for (const batch of batches) draft.batches.push(batch);
@@ -140,7 +140,7 @@ export class Responder {
    */
   #answererOf(part: FetchPart): Leader | undefined {
     const leader = this.#leaderOf(part);
-    return leader?.yieldsTo(part) === false ? leader : undefined;
+    return leader?.isComparing === false && !leader.yieldsTo(this.#follower, part) ? leader : undefined;
   }
 
   #leaderOf([topic, partition, leaderEpoch]: FetchPart): Leader | undefined {
@@ -160,9 +160,12 @@ function hasNews(leader: Leader | undefined, part: FetchPart): boolean {
   return (isReady === 1 && endOffset < leader.replica.log.endOffset) || hasNewOffsets(leader.replica, part);
 }
 
-function hasNewOffsets(
-  { log, highWatermark }: Replica,
-  [, , , endOffset, , , knownHighWatermark, startOffset]: FetchPart,
-): boolean {
-  return startOffset < log.startOffset || knownHighWatermark < Math.min(highWatermark, endOffset);
+function hasNewOffsets(replica: Replica, part: FetchPart): boolean {
+  const [, , , endOffset, , , knownHighWatermark, startOffset] = part;
+  return startOffset < startFor(replica, part) || knownHighWatermark < Math.min(replica.highWatermark, endOffset);
+}
+
+/** The start that a follower must adopt. One that has records which this leader has lost keeps them. */
+function startFor({ log }: Replica, [, , , endOffset, , , , startOffset]: FetchPart): number {
+  return startOffset === -1 || endOffset < log.startOffset ? log.startOffset : log.recordedStartOffset;
 }

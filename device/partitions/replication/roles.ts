@@ -27,7 +27,7 @@ export class Roles {
   #revision = -1;
   /** The last leader epoch in which each replica has followed. */
   readonly #followed = new WeakMap<Replica, number>();
-  readonly #reported = new WeakSet<LogDamage>();
+  readonly #reported = new WeakSet<LogDamage | Leader>();
   readonly #removing = new Set<string>();
 
   constructor(host: PartitionsHost, leaderHost: LeaderHost) {
@@ -77,7 +77,8 @@ export class Roles {
     const nowMs = this.#leaderHost.settings.rules.clockOfAges(Math.floor(nowUs / 1_000), wallMs());
     for (const [name, replica] of this.replicas) {
       const leader = this.leaders.get(name);
-      const isLeader = leader?.isFollowed(nowUs) === true;
+      const isLeader = leader?.isFollowed(nowUs) === true && !leader.isComparing;
+      if (leader?.isComparing && leader.isReadable(nowUs)) this.#reportWait(leader);
       replica.maintain({ nowMs, isLeader, neededOffset: leader?.neededOffset ?? Infinity });
     }
     logs.checkpoint(nowMs);
@@ -148,6 +149,17 @@ export class Roles {
   #logChanged(name: string): void {
     this.#report(name, this.replicas.get(name)?.log.damage ?? null);
     this.#revision = -1;
+  }
+
+  #reportWait(leader: Leader): void {
+    if (this.#reported.has(leader)) return;
+    this.#reported.add(leader);
+    const { log, partition } = leader.replica;
+    const boards = partition.elr.map((number) => this.view?.board(number)?.name).join(" or ");
+    this.#host.warn("A partition takes no records until its log is compared with another complete one.", {
+      log: log.name,
+      reason: `Start ${boards}, with an empty card if need be, or set unclean.leader.election.enable=true for the topic.`,
+    });
   }
 
   #report(name: string, damage: LogDamage | null): void {

@@ -32,6 +32,11 @@ export const replicationRules = {
     return Math.min(leadersEndOfEpoch, ownEndOfEpoch);
   },
 
+  /** A leader whose card may have lost records waits for a replica that has them all: see `comparison.ts`. */
+  mustCompare(eligibleReplicas: number): boolean {
+    return eligibleReplicas > 0;
+  },
+
   /** A leader recognises a repeated batch even if an earlier leader appended the original. */
   recognisesRepetition(_originalEndOffset: number, _epochStartOffset: number): boolean {
     return true;

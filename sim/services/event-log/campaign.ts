@@ -4,6 +4,7 @@ import { kafka } from "../../../device/gateway/kafka/protocol.ts";
 import { defaultTopicSettings, type TopicSettings } from "../../../device/machine/topics/index.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Drawn } from "../service.ts";
+import { eventLogFiles } from "./files.ts";
 import type { EventLogSettings } from "./settings.ts";
 import { type BoardSettings, targets } from "./sim-event-log.ts";
 
@@ -48,6 +49,7 @@ export function drawCampaign(random: Random): Drawn<BoardSettings> {
     timeoutUs: 1_000 * sessionTimeoutMs,
     leader: targets.leader,
     follower: targets.follower,
+    ...(!isWeak && { files: eventLogFiles }),
     runsWorkload: true,
     needsRoom: true,
     workload: {

@@ -43,6 +43,16 @@ function endsAround(world: World, events: readonly WorldEvent[], fault: "crash" 
 }
 
 describe("given clients of the event log on a simulated bench", () => {
+  test.each(["pi-1", "pi-2", "pi-3"])("when all lose power and %s stays off, then the others take records", (off) => {
+    const { world, events } = start({});
+    for (const { name } of world.boards) world.powerCut(name);
+    const highest = () => Math.max(...events.map((each) => (each.kind === "replicaLog" ? each.highWatermark : 0)));
+    const before = highest();
+    for (const { name } of world.boards) if (name !== off) world.start(name);
+    world.runFor(8_000_000);
+    expect([world.violation, highest() > before + 10]).toEqual([null, true]);
+  });
+
   test("when the partition's leader is cut off, then another leads within 2 s, and all replicas return", () => {
     const { world, events } = start({});
     const leader = leaderOf(world);
@@ -80,7 +90,7 @@ describe("given clients of the event log on a simulated bench", () => {
       disk.folder(`kafka ${name}`).wipe();
     }
     expect(recover(world).violation).toMatchObject({
-      invariant: "a committed record is on every later leader, at the same offset",
+      invariant: "ISR and ELR have all records below the high watermark",
     });
   });
 

@@ -110,6 +110,22 @@ export const eventLogMutants: readonly Mutant[] = [
     laws: broken({ mustCopyAgain: () => false }),
   },
   {
+    name: "takes-a-loss-for-retention",
+    section,
+    consequence: "A replica that has lost its oldest segment leads, and the others delete their copies.",
+    decision:
+      "let its log start at offset {broken}, although only the records before {correct} were deleted on purpose",
+    laws: broken({ recordedStart: Math.max }),
+  },
+  {
+    name: "leads-without-comparing",
+    section,
+    consequence:
+      "A replica whose card has lost the newest records leads, and the others delete their copies (KIP-966).",
+    decision: "led after a restart before another complete replica had confirmed its log",
+    laws: broken({ mustCompare: () => false }),
+  },
+  {
     name: "waits-for-a-removed-replica",
     section,
     consequence:

@@ -3,15 +3,17 @@
 import type { StoringHost } from "../../../device/gateway/gateway.ts";
 import { KafkaGateway, type KafkaOptions, type KafkaSettings } from "../../../device/gateway/kafka/index.ts";
 import { kafka } from "../../../device/gateway/kafka/protocol.ts";
-import { TopicsMachine, type TopicsView } from "../../../device/machine/topics/index.ts";
+import { type Board, TopicsMachine, type TopicsView } from "../../../device/machine/topics/index.ts";
 import { defaultReplicationSettings, nameOf, type PartitionsHost } from "../../../device/partitions/index.ts";
 import type { NodeName } from "../../../hardware/model.ts";
 import type { LivenessFailure } from "../../checks/violation.ts";
 import type { ServiceGateway } from "../../cluster/board-ports.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
+import type { SimClient } from "../../cluster/sim-client.ts";
 import type { BoardFault, RunUntil, ServicePart, ServiceWorld } from "../service.ts";
 import type { BoardRecord, CheckContext } from "./checks/context.ts";
 import { GroupChecks } from "./checks/group-checks.ts";
+import { leadStep, readStep } from "./checks/lead-and-read.ts";
 import { PartitionChecks } from "./checks/partition-checks.ts";
 import { demandRecovery, isStranded, membersOf } from "./checks/recovery.ts";
 import { WatchedGroups } from "./checks/watched-groups.ts";
@@ -72,7 +74,7 @@ export class SimEventLog implements ServicePart, Watch {
       board: (number) => this.#boards[number - 1],
       recordOf: (board) => this.recordOf(board),
       logOf: ({ name, boot }, log) => {
-        const host = this.#running.get(name)?.host;
+        const host = this.recordOf(name).hasBadCard ? undefined : this.#running.get(name)?.host;
         return host !== undefined && boot.startsWith(`${host.boot}/`) ? host.logs.all.get(log) : undefined;
       },
     };
@@ -84,6 +86,7 @@ export class SimEventLog implements ServicePart, Watch {
       endedUs: -1,
       diskLostUs: -1,
       disk: null,
+      hasBadCard: false,
       aheadMsMin: Infinity,
       aheadMsMax: -Infinity,
       fetchedWithEpoch: 0,
@@ -127,6 +130,28 @@ export class SimEventLog implements ServicePart, Watch {
   isLost(): boolean {
     const members = membersOf(this.#world.boards, this.#boards);
     return members !== null && [...this.partitions.values()].some((checks) => isStranded(checks, members));
+  }
+
+  harmed({ name }: SimBoard): void {
+    this.recordOf(name).hasBadCard = true;
+  }
+
+  isInSync(): boolean {
+    const isRegistered = ({ name, boot }: Board): boolean => boot.startsWith(`${this.#running.get(name)?.host.boot}/`);
+    const all = [...this.partitions.values()];
+    return (
+      this.#boards.every(isRegistered) &&
+      all.every(({ partition }) => partition.isr.length === partition.replicas.length)
+    );
+  }
+
+  leadAndRead({ name }: SimBoard, client: Pick<SimClient, "submit">): readonly (() => boolean)[] {
+    const board = this.#boards.find((each) => each.name === name);
+    return [...this.partitions.values()].flatMap((checks) => {
+      if (board === undefined || !checks.partition.replicas.includes(board.number)) return [];
+      const leader = () => this.#running.get(this.#context.board(checks.partition.leader ?? 0)?.name ?? "");
+      return [leadStep(checks, board, client), readStep(checks, leader)];
+    });
   }
 
   demandProgress(_healed: readonly SimBoard[], runUntil: RunUntil): LivenessFailure | null {

@@ -120,14 +120,15 @@ function append(context: Context, request: Request, job: Job, deadlineUs: number
   if (cleanup !== "delete" && !checked.hasAllKeys) {
     return reject({ error: "invalidRecord", message: "A compacted topic needs keys" });
   }
-  const logAppendTimeMs = logAppendTime ? Math.floor(context.host.wallMs()) : -1;
-  stampTime(bytes, logAppendTime ? logAppendTimeMs : checked.maxTimestamp, logAppendTime);
+  const appendedMs = Math.floor(context.host.wallMs());
+  stampTime(bytes, logAppendTime ? appendedMs : checked.maxTimestamp, logAppendTime);
   const timeoutMs = Math.max(0, Math.ceil((deadlineUs - context.nowUs) / 1_000));
   const isFromZero = beganAtZero(context, batch.header.producerId, found.at.topic);
   found.partitions.produce({ ...found.at, batch: bytes, acks, timeoutMs, isFromZero }, context.nowUs, (result) => {
     if (result.error !== null) failAt(result.error);
     else {
-      const { baseOffset, startOffset: logStartOffset } = result;
+      const { baseOffset, startOffset: logStartOffset, originalTimestamp = appendedMs } = result;
+      const logAppendTimeMs = logAppendTime ? originalTimestamp : -1;
       job.done({ partition, error: errors.none, baseOffset, logAppendTimeMs, logStartOffset });
     }
   });

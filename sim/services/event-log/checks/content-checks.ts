@@ -27,7 +27,7 @@ type Checked = {
 export class ContentChecks {
   /** The highest offset below which a client has asked to delete. */
   deletedBelow = 0;
-  /** The highest start of any replica's log. */
+  /** The highest start of any replica's log, unless a bad card has caused it. */
   startOffsetMax = 0;
   readonly #context: CheckContext;
   readonly #partition: Checked;
@@ -79,12 +79,19 @@ export class ContentChecks {
     return original;
   }
 
+  /** A board has started with this log. A deletion may have been its last act before that. */
+  recovered(board: string, { startOffset }: LogRange): void {
+    if (!this.#context.recordOf(board).hasBadCard) this.startOffsetMax = Math.max(this.startOffsetMax, startOffset);
+  }
+
   /** Retention, a client or the leader has raised the start of a replica's log. */
   started(board: string, log: LogRange & { readonly sizeBytes: number }): void {
     const { tree, report, settings } = this.#partition;
     const { retentionMs, retentionBytes, cleanup } = settings;
     const deleted = lastUpTo(log.startOffset, tree.lastOf(log));
-    if (log.startOffset <= Math.max(this.deletedBelow, this.startOffsetMax) || deleted === null) return;
+    const isExplained = log.startOffset <= Math.max(this.deletedBelow, this.startOffsetMax);
+    this.startOffsetMax = Math.max(this.startOffsetMax, log.startOffset);
+    if (isExplained || deleted === null) return;
     const isLarge = retentionBytes >= 0 && log.sizeBytes >= retentionBytes;
     if (deleted.committedUs === null || cleanup === "compact" || (!isLarge && retentionMs < 0))
       report("retention deletes only committed records beyond its limits", board, `${describeBatch(deleted)} is gone`);

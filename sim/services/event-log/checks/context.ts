@@ -13,6 +13,8 @@ export type BoardRecord = {
   diskLostUs: number;
   /** The identity of its disk. */
   disk: string | null;
+  /** Whether a fault has changed its files. It may lack records although it is eligible, but must not lead then. */
+  hasBadCard: boolean;
   /** The least and the most that its wall clock has been ahead of the world's time. */
   aheadMsMin: number;
   aheadMsMax: number;

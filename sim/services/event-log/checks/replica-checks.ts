@@ -30,8 +30,8 @@ export class ReplicaChecks {
     const { checks } = this;
     const before = this.state;
     this.state = state;
-    if (before !== null && state.startOffset > before.startOffset) checks.content.started(this.#board, this.#log);
-    checks.content.startOffsetMax = Math.max(checks.content.startOffsetMax, state.startOffset);
+    if (before === null) checks.content.recovered(this.#board, state);
+    else if (state.startOffset > before.startOffset) checks.content.started(this.#board, this.#log);
     if (before !== null && state.endOffset < before.endOffset) checks.checkIsr();
     if (state.role !== "leader") return;
     const isNew = before?.role !== "leader" || before.leaderEpoch !== state.leaderEpoch;

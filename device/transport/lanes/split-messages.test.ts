@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Append } from "../../raft/index.ts";
+import type { Append } from "../../raft/types.ts";
 import { splitMessages } from "./split-messages.ts";
 
 function append(bytes: number): Append {

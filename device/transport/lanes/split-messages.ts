@@ -1,6 +1,7 @@
 /** Splits messages to a peer into payloads that it accepts. */
 
-import type { PeerMessage } from "../../transport/protocol.ts";
+import type { Json } from "../../json.ts";
+import type { PeerMessage } from "../protocol.ts";
 
 /** Well below the receiver's limit, since sizes are estimated. */
 const bytesMax = 512 * 1024;
@@ -11,7 +12,9 @@ export function* splitMessages(messages: readonly PeerMessage[]): Generator<read
   let start = 0;
   let bytes = 0;
   for (const [place, message] of messages.entries()) {
-    const messageBytes = estimatedBytesOf(message);
+    // Escapes can make a command much larger than its estimate, so it gets a payload of its own.
+    const isCommand = message.type === "forward" && message.request.type === "command";
+    const messageBytes = isCommand ? bytesMax : estimatedBytesOf(message);
     if (place > start && (bytes + messageBytes > bytesMax || place - start >= messagesMax)) {
       yield messages.slice(start, place);
       start = place;
@@ -22,7 +25,8 @@ export function* splitMessages(messages: readonly PeerMessage[]): Generator<read
   yield start === 0 ? messages : messages.slice(start);
 }
 
-function estimatedBytesOf(message: PeerMessage): number {
+/** About the size of a message on the wire. */
+export function estimatedBytesOf(message: PeerMessage): number {
   const envelopeBytes = 160;
   switch (message.type) {
     case "append":
@@ -35,9 +39,18 @@ function estimatedBytesOf(message: PeerMessage): number {
       // Quotes within the data are escaped on the wire.
       return envelopeBytes + 2 * message.data.length;
     case "forward":
-      // Its size is unknown until it is encoded, so a command gets a payload of its own.
-      return message.request.type === "command" ? bytesMax : envelopeBytes;
+      return envelopeBytes + (message.request.type === "command" ? bytesOfValue(message.request.command) : 0);
+    case "forwardReply":
+      return envelopeBytes + bytesOfValue(message.reply.outcome);
     default:
       return envelopeBytes;
   }
+}
+
+function bytesOfValue(value: Json | undefined): number {
+  if (typeof value === "string") return 8 + value.length;
+  if (typeof value !== "object" || value === null) return 8;
+  let bytes = 8;
+  for (const item of Object.values(value)) bytes += bytesOfValue(item);
+  return bytes;
 }

@@ -1,0 +1,87 @@
+/** Notices another process that runs under this board's name, and decides which of the two stops: see decision 0048. */
+
+import { randomInt } from "node:crypto";
+import { networkInterfaces } from "node:os";
+import type { StatusEnvelope, TwinNotice } from "../../transport/envelope.ts";
+
+/** Settings of `Twins`. */
+export type TwinsSettings = {
+  /** Milliseconds on the board's own monotonic clock. */
+  readonly nowMs: () => number;
+  readonly hasLeader: () => boolean;
+  readonly publishStatus: () => void;
+  /** Another process runs at that place. If this one `mustStop`, the other one stays. */
+  readonly onTwin: (place: string, mustStop: boolean) => void;
+};
+
+/** How long a new process waits for the answer of one that a broker shows as online. */
+const answerMs = 250;
+/** A supervisor restarts the stopped copy much more often than this. */
+const reportMs = 60_000;
+/** More than any age in milliseconds. */
+const seniorityOfMember = 2 ** 48;
+
+/** One process's view of others with its name. */
+export class Twins {
+  /** Identifies this process in its statuses. */
+  readonly life = randomInt(2 ** 47);
+  /** The answer to the latest other process. Its seniority stays as it was at first, so that both compare the same numbers. */
+  notice: TwinNotice | null = null;
+  readonly #settings: TwinsSettings;
+  readonly #startedMs: number;
+  /** `null` until the first sign of another process; infinite once this one must stop. */
+  #waitsUntilMs: number | null = null;
+  /** The latest process that has answered this one. */
+  #proven: { readonly life: number; readonly place: string; readonly atMs: number } | null = null;
+
+  constructor(settings: TwinsSettings) {
+    this.#settings = settings;
+    this.#startedMs = settings.nowMs();
+  }
+
+  /** Whether this process may exchange messages with other boards. */
+  get takesPart(): boolean {
+    return this.#waitsUntilMs === null || this.#settings.nowMs() >= this.#waitsUntilMs;
+  }
+
+  /** See `BoardStatus.copies`. */
+  get copies(): readonly string[] | null {
+    if (this.notice === null || this.#proven === null) return null;
+    return this.#settings.nowMs() - this.#proven.atMs < reportMs ? [this.notice.place, this.#proven.place] : null;
+  }
+
+  /** Call with each status under this board's name. */
+  note({ life, online, twin }: StatusEnvelope, isRetained: boolean): void {
+    if (life === undefined || life === this.life || !online) return;
+    const { hasLeader, publishStatus, onTwin } = this.#settings;
+    const nowMs = this.#settings.nowMs();
+    if (!hasLeader()) this.#waitsUntilMs ??= nowMs + answerMs;
+    if (isRetained || life === this.#proven?.life) return;
+    if (this.notice?.life !== life) {
+      const seniority = Math.floor(nowMs - this.#startedMs) + (hasLeader() ? seniorityOfMember : 0);
+      this.notice = { life, seniority, place: placeOfProcess() };
+      publishStatus();
+    }
+    if (twin?.life !== this.life) return;
+    this.#proven = { life, place: twin.place, atMs: nowMs };
+    const mustStop = (this.notice.seniority - twin.seniority || this.life - life) < 0;
+    if (mustStop) this.#waitsUntilMs = Number.POSITIVE_INFINITY;
+    else publishStatus();
+    onTwin(twin.place, mustStop);
+  }
+}
+
+/** Copies of a card share their host name and often their address, but not their hardware. */
+function placeOfProcess(): string {
+  const found = addresses().find(({ internal, family }) => !internal && family === "IPv4");
+  return `process ${process.pid}${found === undefined ? "" : ` on ${found.address} (${found.mac})`}`;
+}
+
+function addresses() {
+  try {
+    return Object.values(networkInterfaces()).flatMap((each) => each ?? []);
+  } catch {
+    // A sandbox may forbid the question.
+    return [];
+  }
+}

@@ -1,0 +1,85 @@
+/** How far the cards of the other members have come, in memory and in the file `peers`. Without that file, a board notices less. */
+
+import { isCount, isList, isObject, isText, parseJson, toAsciiJson } from "../../json.ts";
+import type { MemberId } from "../../raft/index.ts";
+import type { Disk } from "../../storage/index.ts";
+import { sealText, unsealText } from "../../storage/sealed-text.ts";
+import type { Stamp } from "../../transport/stamp.ts";
+
+/** The highest progress that a member has reported, and the process that reported it. */
+export type Sighting = Pick<Stamp, "life" | "saved">;
+
+const file = "peers";
+const kind = "adrift-peers";
+/** The time between two writes while only the progress changes. */
+const writeEveryUs = 5_000_000;
+/** Each new card is a new member. Beyond this number, the one that has not started for the longest time is forgotten. */
+const membersMax = 64;
+
+/** The sightings of one board. */
+export class Witness {
+  readonly #disk: Disk;
+  /** The cluster to which the sightings belong. */
+  #founding: string | null = null;
+  /** In the order of the members' last starts. */
+  readonly #sightings = new Map<MemberId, Sighting>();
+  #isUnsaved = false;
+  #isWriting = false;
+  #nextWriteUs = 0;
+
+  constructor(disk: Disk) {
+    this.#disk = disk;
+  }
+
+  /** Reads the file. One that is missing or damaged counts as empty. */
+  load(done: () => void): void {
+    this.#disk.read(file, (read) => {
+      const unsealed = read.ok ? unsealText(kind, read.value) : null;
+      const content = unsealed?.kind === "valid" ? parseJson(unsealed.text) : null;
+      const { founding, members } = isObject(content) ? content : {};
+      this.#founding = isText(founding) ? founding : null;
+      for (const row of isList(members) ? members : []) {
+        const [member, life, saved] = isList(row) ? row : [];
+        if (isText(member) && isCount(life) && isCount(saved)) this.#sightings.set(member, { life, saved });
+      }
+      done();
+    });
+  }
+
+  /** The sightings within a cluster. Those of any other are forgotten. */
+  sightingsIn(founding: string): ReadonlyMap<MemberId, Sighting> {
+    if (founding !== this.#founding) this.#sightings.clear();
+    this.#founding = founding;
+    return this.#sightings;
+  }
+
+  /** Notes a stamp that fits the sightings so far, and writes the file if that is due. */
+  note({ member, life, saved }: Stamp, nowUs: number): void {
+    const before = this.#sightings.get(member);
+    if (saved > (before?.saved ?? 0)) {
+      if (life !== before?.life) this.#noteStart(member);
+      this.#sightings.set(member, { life, saved });
+      this.#isUnsaved = true;
+    }
+    if (this.#isUnsaved && !this.#isWriting && nowUs >= this.#nextWriteUs) this.#write(nowUs);
+  }
+
+  /** Most copies are made while a board is stopped, so its first progress after a start is written at once. */
+  #noteStart(member: MemberId): void {
+    this.#nextWriteUs = 0;
+    this.#sightings.delete(member);
+    const [oldest] = this.#sightings.keys();
+    if (oldest !== undefined && this.#sightings.size >= membersMax) this.#sightings.delete(oldest);
+  }
+
+  #write(nowUs: number): void {
+    const members = Array.from(this.#sightings, ([member, { life, saved }]) => [member, life, saved]);
+    this.#isUnsaved = false;
+    this.#isWriting = true;
+    this.#nextWriteUs = nowUs + writeEveryUs;
+    this.#disk.replace(file, sealText(kind, toAsciiJson({ founding: this.#founding, members })), ({ ok }) => {
+      this.#isWriting = false;
+      this.#isUnsaved ||= !ok;
+    });
+  }
+}

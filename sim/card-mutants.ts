@@ -1,0 +1,22 @@
+/** Mutants of the rules by which boards trust each other's cards. Only runs with a bad card can catch them. */
+
+import { memberRules } from "../device/replica/members.ts";
+import { lawful, type Mutant } from "./laws.ts";
+
+/** The mutants of `device/replica/cards/rules.ts`. */
+export const cardMutants: readonly Mutant[] = [
+  {
+    name: "knows-its-cluster-by-name",
+    section: "§3.8",
+    consequence: "A card of an earlier cluster counts as a member, and its data mixes with that of the others.",
+    decision: "exchanged messages with a board whose card belongs to another cluster of the same name",
+    laws: { ...lawful, memberRules: { ...memberRules, isSameCluster: () => true } },
+  },
+  {
+    name: "trusts-a-restored-card",
+    section: "§3.8",
+    consequence: "A board with an older copy of its card helps to elect a leader that lacks acknowledged writes.",
+    decision: "trusted a board whose card ends at record {0}, although it had seen that card at record {1}",
+    laws: { ...lawful, memberRules: { ...memberRules, hasGoneBack: () => false } },
+  },
+];
