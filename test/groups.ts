@@ -83,6 +83,7 @@ const rest: readonly Group[] = [
       "controller/benches/rack/*",
       "controller/benches/netns/{hands,rack}",
       "controller/setup/deploy/*",
+      "test/cards",
       "test/rack/first-day",
       "test/page/live",
       "test/upgrades/rolling-earlier",
@@ -94,7 +95,10 @@ const rest: readonly Group[] = [
     filesAtOnce: 2,
     minutesMax: 15,
     isThorough: true,
-    files: [...system("controller/fuzz/*", "controller/cli/{damage,fuzz,campaign/campaign}"), ...thoroughQuickTests()],
+    files: [
+      ...system("sim/checks/cards/*", "controller/fuzz/*", "controller/cli/{damage,fuzz,campaign/campaign}"),
+      ...thoroughQuickTests(),
+    ],
   },
   {
     // Their processes need much processor time.

@@ -3,12 +3,16 @@
 import { adrift } from "../base/invocation.ts";
 import { listed } from "../base/words.ts";
 import type { BoardStatuses } from "./agreement.ts";
+import type { BoardRow } from "./board-table.ts";
 
 /** What is wrong with a board's card, and the remedy. */
 export type CardProblem = { readonly board: string; readonly what: string; readonly cure: string };
 
 /** Finds the boards of another founding, and those that run twice. */
-export function cardProblems(statuses: BoardStatuses): readonly CardProblem[] {
+export function cardProblems(rows: readonly Pick<BoardRow, "board" | "presence" | "status">[]): readonly CardProblem[] {
+  const statuses = new Map(
+    rows.flatMap(({ board, presence, status }) => (presence === "online" && status !== null ? [[board, status]] : [])),
+  );
   return [...statuses].flatMap(([board, { copies }]) => [
     ...foreignCard(board, statuses),
     ...(copies === undefined ? [] : [copiedCard(board, copies)]),

@@ -11,7 +11,7 @@ import { UserError } from "../../base/shell.ts";
 import { type RunningCluster, rackBrokers } from "../../cluster/access.ts";
 import { findBench } from "../files.ts";
 import { defaultKeyName } from "../local/client-with-keys.ts";
-import { readUpFile, type UpFile } from "../local/up-file.ts";
+import { readUpFile } from "../local/up-file.ts";
 import type { ClientOptions } from "./options.ts";
 
 /** The cluster that the options name, or that runs in this folder. @throws {UserError} if there is none. */
@@ -26,9 +26,12 @@ export async function findCluster(folder: string, options: ClientOptions): Promi
   }
   if (broker.length === 0) {
     const running = runningIn(folder);
-    if (cluster === undefined || cluster === running.cluster) {
-      return { ...running, boards: [], keys: keys ?? running.keys, rack: null };
+    if (running === null) {
+      throw new UserError(
+        `No cluster runs in this folder. Start one with ${adrift} up, or name brokers with --broker.`,
+      );
     }
+    if (cluster === undefined || cluster === running.cluster) return { ...running, keys: keys ?? running.keys };
     throw new UserError(
       `The cluster in this folder is ${running.cluster}, not ${cluster}: name the brokers of ${cluster} with --broker.`,
     );
@@ -89,8 +92,8 @@ export function keysOf({ keys }: RunningCluster, as: string | undefined): Keys |
   return readKeys(keys, as ?? defaultKeyName);
 }
 
-function runningIn(folder: string): UpFile {
+/** The cluster of the `adrift up` that runs in a folder, or `null`. */
+export function runningIn(folder: string): RunningCluster | null {
   const running = readUpFile(folder);
-  if (running !== null && isProcessIdInUse(running.pid)) return running;
-  throw new UserError(`No cluster runs in this folder. Start one with ${adrift} up, or name brokers with --broker.`);
+  return running !== null && isProcessIdInUse(running.pid) ? { ...running, boards: [], rack: null } : null;
 }

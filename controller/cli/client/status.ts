@@ -1,7 +1,6 @@
 /** `adrift status`: prints the status of the boards of a running cluster. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { boardOf } from "../../../device/transport/message-codec.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../cluster/access.ts";
 import { type BoardRow, BoardTable } from "../../cluster/board-table.ts";
@@ -21,14 +20,19 @@ const answerMsMax = 1_000;
 /** Prints the table. Exits with `done` if an online board leads, otherwise with `failed`. */
 export async function status(shell: Shell, options: ClientOptions): Promise<ExitStatus> {
   const cluster = await findCluster(shell.folder, options);
-  const rows = await withClient(cluster, options, async (client) => {
+  const rows = await askBoards(cluster, options);
+  print(rows, cluster, shell, options);
+  return rows.some(isLeading) ? exitStatus.done : exitStatus.failed;
+}
+
+/** The present status of each board. Throws as `withClient` does. */
+export function askBoards(cluster: RunningCluster, options: ClientOptions): Promise<readonly BoardRow[]> {
+  return withClient(cluster, options, async (client) => {
     const boards = new BoardTable({ client, ...cluster });
     await pause(listenMs);
     await boards.ask(answerMsMax);
     return boards.rows();
   });
-  print(rows, cluster, shell, options);
-  return rows.some(isLeading) ? exitStatus.done : exitStatus.failed;
 }
 
 function print(
@@ -40,8 +44,7 @@ function print(
   const statuses = rows.flatMap(({ presence, status }) => (presence === "online" ? (status ?? []) : []));
   const mixed = mixedReplication(statuses);
   const warning = mixed === null ? "" : `The boards differ in their replication: ${mixed.what}.\n${mixed.cure}\n`;
-  const cards = cardProblems(new Map(statuses.map((each) => [boardOf(each.member), each])));
-  const cardWarnings = cards.map(({ board, what, cure }) => `${board}: ${what}.\n${cure}\n`);
+  const cardWarnings = cardProblems(rows).map(({ board, what, cure }) => `${board}: ${what}.\n${cure}\n`);
   if (options.json === true) {
     for (const text of cardWarnings) err.write(text);
     if (mixed !== null) err.write(warning);

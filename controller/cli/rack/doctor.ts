@@ -3,16 +3,20 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { type Bench, parseBench, YamlFileError } from "../../../hardware/bench.ts";
+import { adrift } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { version } from "../../base/version.ts";
 import { count, listed } from "../../base/words.ts";
+import { cardProblems } from "../../cluster/cards.ts";
 import { defaultLedgerFolder } from "../../cutters/leases/ledger.ts";
 import { painter } from "../../report/paint.ts";
 import { machineChecks, type RackChecks, rackChecks } from "../../setup/doctor/checkup.ts";
 import { type Check, examine } from "../../setup/doctor/examine.ts";
-import { ok, wrong } from "../../setup/doctor/finding.ts";
+import { type Finding, ok, wrong } from "../../setup/doctor/finding.ts";
 import { trialCuts } from "../../setup/doctor/switch-power.ts";
 import { doctorText, tallyOf } from "../../setup/doctor/text.ts";
+import { runningIn } from "../client/find-cluster.ts";
+import { askBoards } from "../client/status.ts";
 import { chooseBench, findBench } from "../files.ts";
 
 /** The options of `adrift doctor`. */
@@ -34,7 +38,12 @@ export async function doctor(shell: Shell, options: DoctorOptions): Promise<Exit
   if (relays.length > 0) {
     shell.err.write(`Opening ${listed(relays)} heals all cables there, except those that a run uses.\n`);
   }
-  let groups = await examine([...machineChecks(ledgerFolder), ...read.checks, ...(rack?.checks ?? [])]);
+  let groups = await examine([
+    ...machineChecks(ledgerFolder),
+    ...read.checks,
+    cardsOfUp(shell.folder),
+    ...(rack?.checks ?? []),
+  ]);
   await rack?.release();
   if (triesCut && read.bench !== null) {
     const done = groups.map(({ name, findings }): Check => ({ group: name, where: name, run: () => findings }));
@@ -48,6 +57,19 @@ export async function doctor(shell: Shell, options: DoctorOptions): Promise<Exit
     shell.out.write(doctorText(groups, { columns: shell.out.columns, paint: painter(shell.out.isColoured) }));
   }
   return tally.wrong === 0 ? exitStatus.done : exitStatus.failed;
+}
+
+/** Checks the data folders of the boards that `adrift up` runs in this folder, if any. */
+function cardsOfUp(folder: string): Check {
+  const where = `${adrift} up`;
+  const run = async (): Promise<readonly Finding[]> => {
+    const running = runningIn(folder);
+    if (running === null) return [];
+    const problems = cardProblems(await askBoards(running, { broker: [], timeout: 5_000 }));
+    if (problems.length === 0) return [ok(where, "no board has a foreign or a copied card")];
+    return problems.map(({ board, what, cure }) => wrong(board, what, cure));
+  };
+  return { group: "boards", where, run };
 }
 
 /** Relay boards: opening their serial port resets them, which heals their cables. */

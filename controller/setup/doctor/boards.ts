@@ -92,7 +92,7 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
   const mixed = mixedReplication(answering.flatMap(({ status }) => status ?? []));
   if (mixed !== null) findings.push(wrong("replication", mixed.what, mixed.cure));
   const statuses = new Map(answering.flatMap(({ board, status }) => (status === null ? [] : [[board, status]])));
-  for (const { board, what, cure } of cardProblems(statuses)) findings.push(wrong(board, what, cure));
+  for (const { board, what, cure } of cardProblems(answering)) findings.push(wrong(board, what, cure));
   const leader = leaderOf(statuses);
   if (leader === null) {
     const cure = `More than half of the voters must reach each other: see the boards and brokers, and ${adrift} status.`;
