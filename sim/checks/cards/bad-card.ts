@@ -28,6 +28,7 @@ export type BadCard = {
   readonly order: readonly (typeof groups)[number][];
 };
 
+const cannotLead = { demand: "each board can lead" };
 const second = 1_000_000;
 /** Within this time, boards store how far the others have come. */
 const witnessUs = 5.2 * second;
@@ -35,10 +36,10 @@ const witnessUs = 5.2 * second;
 /** Checks a healed cluster. Demands nothing of one in which a board has no vote, or that does not settle. */
 export function demandSurvivalOfBadCard(world: World, card: BadCard): LivenessFailure | null {
   const trial = new Trial(world, card);
-  const demand = trial.begin() ? trial.run() : null;
-  if (demand === null) return null;
+  const unmet = trial.begin() ? trial.run() : null;
+  if (unmet === null) return null;
   const detail = `${card.files.name} of one board: ${card.harm}; ${describe(world)}`;
-  return { demand, withinUs: agreementWithinUs, detail };
+  return { ...unmet, withinUs: agreementWithinUs, detail };
 }
 
 class Trial {
@@ -61,7 +62,7 @@ class Trial {
   }
 
   /** Returns the demand that is not met, or `null`. */
-  run(): string | null {
+  run(): Pick<LivenessFailure, "demand"> | null {
     const world = this.#world;
     const { files, harm, isRunning, order } = this.#card;
     const bad = this.#choose();
@@ -72,7 +73,7 @@ class Trial {
     const minority = Math.floor(others.length / 2);
     const boards = { bad: [bad], behind: others.slice(0, minority), intact: others.slice(minority) };
     const older = harm === "from an older copy" ? this.#copyAndGoOn(bad) : null;
-    if (older === undefined) return "each board can lead";
+    if (older === undefined) return cannotLead;
     if (!files.isTraceless) {
       for (const { name } of boards.behind) world.crash(name);
       this.#work(this.#failoverUs);
@@ -87,8 +88,8 @@ class Trial {
       for (const { name } of boards[group]) world.start(name);
       world.runFor(place === 0 ? second / 4 : this.#failoverUs);
     }
-    if (!this.#recovers(bad)) return "all boards recover from a bad card";
-    return world.boards.every((board) => this.#leadsEverything(board)) ? null : "each board can lead";
+    if (!this.#recovers(bad)) return { demand: "all boards recover from a bad card" };
+    return world.boards.every((board) => this.#leadsEverything(board)) ? null : cannotLead;
   }
 
   #choose(): SimBoard {
