@@ -11,7 +11,7 @@ packages=(
   iproute2 util-linux uidmap nftables openssh-server openssh-client sudo snmpd snmp socat gpiod systemd
   gcc libc6-dev libsimavr-dev libelf-dev gcc-avr avr-libc
   chromium chromium-headless-shell firefox-esr
-  mtools dosfstools e2fsprogs fdisk xz-utils
+  mtools dosfstools e2fsprogs faketime eatmydata fdisk xz-utils
 )
 
 # The ends of the range that package.json allows.

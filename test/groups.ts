@@ -42,6 +42,7 @@ const gate: readonly Group[] = [
       "test/redis/encrypted",
       "test/zookeeper/encrypted",
       "test/page/start",
+      "test/real-servers/power-cut",
     ),
   },
   {
@@ -73,6 +74,7 @@ const rest: readonly Group[] = [
       "test/kafka/safety/limits",
       "test/zookeeper/namespaces",
       "test/real-servers",
+      "test/real-servers/faults",
     ),
   },
   {

@@ -15,8 +15,6 @@ const servers = ["etcd", "redis-server", "/usr/share/java/zookeeper.jar", "/usr/
 const guide = commandsIn("docs/guide/real-servers.md");
 const lab = commandsIn("docs/labs/20-the-real-thing/README.md");
 const labFolder = "my-labs/20-the-real-thing";
-/** With this seed, `--nemesis partition` cuts the same node off twice. So it is a follower at least once, and misses writes. */
-const seed = 2;
 const statuses: Readonly<Record<string, number>> = { valid: 0, invalid: 1, unknown: 2 };
 
 function commandsIn(path: string): readonly string[] {
@@ -52,7 +50,7 @@ describe.skipIf(lacks(...netnsParts, "python3", ...servers, ...clients))("real s
     const line = lab.find((each) => each.replace(`${labFolder}/`, "") === shown) ?? shown;
     return await repeatAfterStall(
       async () => {
-        const { status, text } = await adrift(line.replace(" -- ", ` --seed ${seed} -- `));
+        const { status, text } = await adrift(line);
         expect(text).toContain("report.html");
         const document = JSON.parse(readLatest("verdict.json"));
         expect(status, text).toBe(statuses[document.verdict]);
@@ -68,12 +66,15 @@ describe.skipIf(lacks(...netnsParts, "python3", ...servers, ...clients))("real s
     );
   }
 
-  test("etcd is linearizable under a cut, a crash and a pause, and its leaders and logs are in the run", async () => {
+  test("etcd is linearizable under all faults, and its leaders and logs are in the run", async () => {
     const { faults, text } = await verdictOf("etcd.py", "valid");
-    expect(faults.map(({ kind }: { kind: string }) => kind)).toEqual(expect.arrayContaining(["cut", "crash", "pause"]));
+    expect(faults.map(({ kind }: { kind: string }) => kind)).toEqual(
+      expect.arrayContaining(["partition", "power-cut", "noise"]),
+    );
     expect(text).toMatch(/█ leads[\s\S]* n\d leads\./);
+    expect(readFileSync(join(folder, "etcd.xml"), "utf8")).toContain('failures="0" errors="0"');
     expect(readLatest("n0.log")).toContain("etcdserver");
-    expect(JSON.parse(readLatest("run.json")).format).toBe(4);
+    expect(JSON.parse(readLatest("run.json")).format).toBe(6);
   });
 
   test("ZooKeeper is linearizable with reads through its log", async () => {

@@ -13,7 +13,7 @@ permissions:
 jobs:
   checks:
     runs-on: ubuntu-latest
-    timeout-minutes: 240
+    timeout-minutes: 360
     container:
       # The scripts install Debian 12's packages, as root.
       image: node:20-bookworm

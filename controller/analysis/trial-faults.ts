@@ -1,50 +1,38 @@
-/** The faults that a trial of a learner's nodes was asked for, but cannot have. */
+/** Whether a trial of a learner's nodes had the faults that it was asked for. */
 
-import { createRandom } from "../../device/random.ts";
-import type { Bench } from "../../hardware/model.ts";
 import { type Judged, kept } from "../check/workloads/calls.ts";
-import { effectsOf } from "../experiment/actions.ts";
-import type { Occurrence, Step } from "../experiment/schedule.ts";
-import { faultActions } from "../planner/fault-actions.ts";
-import type { NodeFaultKind } from "../workload/trial-result.ts";
+import type { IdleFault, NodeFaultKind, TrialResult } from "../workload/trial-result.ts";
 
-/** The faults of a trial: those of `--nemesis`, which take turns, and the steps of an experiment. */
+/** The faults of `--nemesis`. */
 export type AskedFaults = {
-  readonly bench: Bench;
-  readonly durationUs: number;
+  /** The kinds that were named. Those that only `all` adds may be impossible. */
   readonly faults: readonly NodeFaultKind[];
-  readonly faultIntervalUs: number;
-  readonly steps: readonly Step[];
+  readonly hasAllFaults?: boolean;
 };
 
-/** An undecided promise if a fault cannot happen, a remark if one run is too short for all kinds, and otherwise nothing. */
-export function judgeFaults(asked: AskedFaults, isVirtualTime: boolean): readonly Judged[] {
-  const { bench, durationUs, faults, faultIntervalUs, steps } = asked;
-  const firsts = steps.flatMap(({ kind, occurrence }) =>
-    kind === "begin" && occurrence.times === 0 ? occurrence : [],
-  );
-  const betweenNodes = bench.boards.length > 1 ? [] : faults.filter((kind) => kind !== "crash" && kind !== "pause");
-  const turns = faults.length === 0 ? 0 : Math.ceil((durationUs - faultIntervalUs / 2) / (2 * faultIntervalUs));
-  const moreTurns = "Raise --time-limit, or lower --nemesis-interval.";
-  const reasons = [
-    ...firsts.flatMap((occurrence) => whyNot(occurrence, bench, isVirtualTime)),
-    ...betweenNodes.map((kind) => `The fault "${kind}" did not happen: it needs at least two nodes.`),
-    ...(faults.length > 0 && turns <= 0 ? [`The run ended before its first fault. ${moreTurns}`] : []),
-  ];
-  if (reasons.length > 0) return [{ name: "faults", verdict: "unknown", reason: reasons.join(" "), calls: [] }];
-  if (turns >= faults.length) return [];
-  return [kept("faults", `A run has time for only ${turns} of the ${faults.length} kinds of faults. ${moreTurns}`)];
+const partitions: readonly string[] = ["cut", "flap", "split", "isolate"];
+
+/** The kinds that have happened, by their names in `--nemesis` where they have one. */
+export function kindsTried({ faults }: Pick<TrialResult, "faults">): ReadonlySet<string> {
+  return new Set(faults.map(({ kind }) => (partitions.includes(kind) ? "partition" : kind)));
 }
 
-function whyNot({ fault, line }: Occurrence, bench: Bench, isVirtualTime: boolean): readonly string[] {
-  const missed = `The fault "${fault.kind}" of line ${line} did not happen`;
-  if (!isVirtualTime && (fault.kind === "clock-drift" || fault.kind === "clock-jump")) {
-    return [`${missed}: a program in real time has this machine's clock.`];
-  }
-  const boards = bench.boards.map(({ name }) => name);
-  // A run that finds no leader reports that itself.
-  const view = { boards, leader: boards[0] ?? null, voters: boards };
-  const surroundings = { bench, view, random: createRandom(0), times: 0 };
-  const { effects } = effectsOf(fault, surroundings, faultActions);
-  return effects.length === 0 ? [`${missed}: this bench has nothing that it could affect.`] : [];
+/** The sentence for a fault that affected nothing. */
+export function idleSentence({ kind, line, why }: IdleFault): string {
+  return `The fault "${kind}"${line === undefined ? "" : ` of line ${line}`} did not happen: ${why}.`;
+}
+
+/** An undecided promise if a fault did not happen, a remark if one run is too short for all kinds, and otherwise nothing. */
+export function judgeFaults({ faults: kinds, hasAllFaults }: AskedFaults, result: TrialResult): readonly Judged[] {
+  const tried = kindsTried(result);
+  const untried: readonly string[] = kinds.filter((kind) => !tried.has(kind));
+  const missed = (result.idleFaults ?? []).filter(({ kind, line }) => line !== undefined || untried.includes(kind));
+  const moreTurns = "Raise --time-limit, or lower --nemesis-interval.";
+  const undecided = (reason: string): readonly Judged[] => [{ name: "faults", verdict: "unknown", reason, calls: [] }];
+  if (missed.length > 0) return undecided([...new Set(missed.map(idleSentence))].join(" "));
+  const isAsked = kinds.length > 0 || hasAllFaults === true;
+  if (isAsked && tried.size === 0) return undecided(`The run ended before its first fault. ${moreTurns}`);
+  if (untried.length === 0) return [];
+  const share = `${kinds.length - untried.length} of the ${kinds.length}`;
+  return [kept("faults", `A run has time for only ${share} kinds of faults. ${moreTurns}`)];
 }

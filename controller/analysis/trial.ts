@@ -2,7 +2,7 @@
 
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Flight } from "../../sim/nodes/nodes.ts";
-import { capitalized, count, seconds } from "../base/words.ts";
+import { capitalized, count, listed, seconds } from "../base/words.ts";
 import type { VerdictName } from "../check/check.ts";
 import { slackOf } from "../check/raft/boots.ts";
 import { type CheckedReports, checkReports } from "../check/raft/check-reports.ts";
@@ -65,7 +65,7 @@ export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTr
   const violation = isExcused ? null : found;
   const raft = judgeRaft(checked, found, result).map((each) => (isExcused ? stalls.excuse(each) : each));
   const promises = [...raft, ...judgeCalls(result, demands, isWhole, stalls)];
-  if (isWhole) promises.push(...judgeFaults(demands, result.isVirtualTime === true));
+  if (isWhole) promises.push(...judgeFaults(demands, result));
   const worst = (["invalid", "unknown"] as const).find((name) => promises.some(({ verdict }) => verdict === name));
   const verdict = worst ?? (interrupted ? "unknown" : "valid");
   const wrong = promises.find((promise) => promise.verdict === "invalid");
@@ -95,19 +95,36 @@ function judgeCalls(
   isWhole: boolean,
   stalls: MachineStalls,
 ): readonly Judged[] {
-  const { failure, calls, interrupted, stage } = result;
+  const { failure, calls, interrupted, stage, recovery } = result;
   if (failure !== null) return [judgeFailure(failure, result, stalls)];
   const { workload, workloadSettings } = demands;
   // A stage demands answers itself, when no fault prevents them.
   if (stage !== undefined) return isWhole && calls.length > 0 ? [workload.judge(calls, workloadSettings)] : [];
-  const isTotal = workload.isAlwaysAvailable === true && result.faults.length === 0;
+  // A fault that found no file to damage has still killed its server.
+  const isCalm = result.faults.length === 0 && (result.idleFaults ?? []).length === 0;
+  const isTotal = workload.isAlwaysAvailable === true && isCalm;
   const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
   const hasAnswers = calls.length === 0 || calls.some(({ outcome }) => outcome === "ok");
+  // Reads of every key are repeated until they succeed, so they show nothing about the share of answers.
+  const counted = recovery?.reads === "every key" ? calls.filter(({ isFinal }) => !isFinal) : calls;
   return [
-    ...(hasAnswers ? [excuseIfOverdue(workload.judge(calls, workloadSettings), calls, stalls)] : []),
-    judgeAnswers(calls, workload, interrupted, stalls),
-    ...(availability === null || interrupted ? [] : [judgeAvailability(calls, availability, stalls)]),
+    ...(hasAnswers ? [excuseIfOverdue(workload.judge(calls, workloadSettings), result, stalls)] : []),
+    judgeAnswers(counted, workload, interrupted, stalls),
+    ...judgeRecovery(result, (demands.availability ?? 0) > 0, stalls),
+    ...(availability === null || interrupted ? [] : [judgeAvailability(counted, availability, stalls)]),
   ];
+}
+
+/** Nodes that never answer again may have lost anything. */
+function judgeRecovery({ recovery }: TrialResult, isDemanded: boolean, stalls: MachineStalls): readonly Judged[] {
+  if (recovery === undefined || recovery.lacking.length === 0) return [];
+  const { lacking, fromUs, toUs } = recovery;
+  const reason =
+    `${listed(lacking)} did not answer the final requests, although they were repeated for ${Math.round((toUs - fromUs) / 1_000_000)} s ` +
+    "without any fault. So the run cannot show that the data is still there. Does a node hang, or fail to recover?";
+  if (!isDemanded) return [{ name: "recovery", verdict: "unknown", reason, calls: [] }];
+  const judged = broken("recovery", reason, []);
+  return [stalls.shortenWait(fromUs, toUs) ? stalls.excuse(judged) : judged];
 }
 
 /** Messages that piled up during a stall look like a flood. */
@@ -118,11 +135,12 @@ function judgeFailure({ message }: ProgramFailure, { isFlooded, events }: TrialR
 }
 
 /** The final answers show nothing if stalls have disturbed them, or taken the quiet time before them. */
-function excuseIfOverdue(judged: Judged, calls: readonly Call[], stalls: MachineStalls): Judged {
+function excuseIfOverdue(judged: Judged, { calls, recovery }: TrialResult, stalls: MachineStalls): Judged {
   if (judged.isOverdue !== true) return judged;
   const finals = calls.filter(({ isFinal }) => isFinal);
   const { fromUs } = spanOf(finals);
-  const isDisturbed = finals.some((call) => stalls.hinder(call)) || stalls.shortenWait(fromUs - settleUs, fromUs);
+  const isEarly = recovery?.hasSettled !== true && stalls.shortenWait(fromUs - settleUs, fromUs);
+  const isDisturbed = isEarly || finals.some((call) => stalls.hinder(call));
   return isDisturbed ? stalls.excuse(judged) : judged;
 }
 

@@ -53,6 +53,6 @@ export type ExitStatus = (typeof exitStatus)[keyof typeof exitStatus];
 
 /** An error that the user can resolve. The message names the problem, its place, and what to do. */
 export class UserError extends Error {
-  /** The exit status: `usage` for wrong arguments or files, `failed` for a bench or device that failed, `unknown` after Ctrl-C. */
+  /** The exit status: `usage` for wrong arguments or files, `failed` for a bench or device that failed, `unknown` without a verdict. */
   readonly kind: "usage" | "failed" | "unknown" = "usage";
 }

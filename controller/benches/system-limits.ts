@@ -1,7 +1,8 @@
 /** What a kind of bench needs of this machine: programs, and for some faults a certain operating system. */
 
 import { type Platform, platform } from "../../device/board/platform.ts";
-import { BenchFailure, type BenchKind } from "../base/bench.ts";
+import { type BenchKind } from "../base/bench.ts";
+import { UserError } from "../base/shell.ts";
 import type { Fault } from "../experiment/model.ts";
 
 /** Why this machine cannot inject the fault. Empty if it can. */
@@ -14,7 +15,7 @@ export function systemProblems(
   return [`A local bench does not support the fault "pause" on this machine: ${whyNoPause}`];
 }
 
-/** @param packages Debian's package of each program. @throws {BenchFailure} with what is missing, and how to install it */
+/** @param packages Debian's package of each program. @throws {UserError} with what is missing, and how to install it */
 export function requirePrograms(
   kind: BenchKind,
   packages: Readonly<Record<string, string>>,
@@ -23,5 +24,5 @@ export function requirePrograms(
   const missing = Object.keys(packages).filter((program) => !isInstalled(program));
   if (missing.length === 0) return;
   const install = `apt install ${missing.map((program) => packages[program]).join(" ")}`;
-  throw new BenchFailure(`A ${kind} bench needs ${missing.join(" and ")}. On Debian: ${install}`);
+  throw new UserError(`A ${kind} bench needs ${missing.join(" and ")}. On Debian: ${install}`);
 }

@@ -12,16 +12,19 @@ import type { AnyVerdict, Question } from "../check/any-verdict.ts";
 import { ChoiceError, modelNamed, requireConsistencyModels } from "../check/jepsen/choice.ts";
 import { models } from "../check/jepsen/models.ts";
 import { NotationError, parseValue } from "../check/jepsen/notation.ts";
+import type { JunitSuite } from "../report/junit.ts";
 import { painter } from "../report/paint.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../report/text.ts";
 import { Checker } from "./checker.ts";
 import { unreadable } from "./files.ts";
+import { JunitFile } from "./junit-file.ts";
 import { statusOf } from "./status.ts";
 
 /** The options of `adrift check`. */
 export type CheckCommandOptions = Omit<Question, "initialValue"> & {
   readonly initialValue?: string;
   readonly json?: true;
+  readonly junit?: string;
 };
 
 /** The operations of a larger history would not fit Node's heap. */
@@ -29,7 +32,8 @@ const historyBytesMax = 4 * 2 ** 30;
 
 /** Prints the verdict on the history in each file; `-` is standard input. */
 export async function check(shell: Shell, files: readonly string[], options: CheckCommandOptions): Promise<ExitStatus> {
-  const { json, initialValue, ...rest } = options;
+  const { json, junit: junitPath, initialValue, ...rest } = options;
+  const junit = JunitFile.open(shell.folder, junitPath, files.length);
   const question = initialValue === undefined ? rest : { ...rest, initialValue: initialValueOf(initialValue) };
   requireAnswerable(question);
   if (files.indexOf("-") !== files.lastIndexOf("-"))
@@ -37,9 +41,10 @@ export async function check(shell: Shell, files: readonly string[], options: Che
   const checker = new Checker();
   try {
     const [only = ""] = files;
-    if (files.length > 1) return await checkSeveral(shell, checker, files, question, json === true);
+    if (files.length > 1) return await checkSeveral(shell, checker, files, question, { isJson: json === true, junit });
     const verdict = await verdictOn(shell, checker, only, question);
-    shell.out.write(json === true ? `${JSON.stringify(verdict, null, 2)}\n` : textOf(verdict, question, shell));
+    shell.out.write(json === true ? `${JSON.stringify(verdict, null, 2)}\n` : textOf(verdict, question, shell.out));
+    junit?.add(suiteOf(only, verdict, question));
     return statusOf(verdict.verdict);
   } finally {
     checker.end();
@@ -73,7 +78,7 @@ async function checkSeveral(
   checker: Checker,
   files: readonly string[],
   question: Question,
-  isJson: boolean,
+  { isJson, junit }: { readonly isJson: boolean; readonly junit: JunitFile | null },
 ): Promise<ExitStatus> {
   const paint = painter(shell.out.isColoured);
   const width = files.reduce((widest, { length }) => Math.max(widest, length), 0);
@@ -85,6 +90,11 @@ async function checkSeveral(
       throw error;
     });
     statuses.add(result.verdict === null ? exitStatus.usage : statusOf(result.verdict));
+    junit?.add(
+      result.verdict === null
+        ? { name: file, verdict: "unknown", cases: [], output: result.error }
+        : suiteOf(file, result, question),
+    );
     if (isJson) documents.push({ file, ...result });
     else if (result.verdict === null)
       shell.out.write(`${paint("red", "ERROR")}    ${file.padEnd(width)}  ${result.error}\n`);
@@ -154,7 +164,12 @@ function summaryOf({ checks, reason, statistics, model }: AnyVerdict, question: 
   );
 }
 
-function textOf(verdict: AnyVerdict, question: Question, { out }: Shell): string {
+function suiteOf(name: string, verdict: AnyVerdict, question: Question): Omit<JunitSuite, "seconds"> {
+  const output = textOf(verdict, question, { columns: 120, isColoured: false });
+  return { name, verdict: verdict.verdict, cases: verdict.checks, output };
+}
+
+function textOf(verdict: AnyVerdict, question: Question, out: Pick<Shell["out"], "columns" | "isColoured">): string {
   const paint = painter(out.isColoured);
   const marks = { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") };
   const checks = verdict.checks.flatMap((each) => [

@@ -16,6 +16,7 @@ import type { OpenOptions } from "./open.ts";
 import {
   countOption,
   folderOption,
+  junitOption,
   loopbackOption,
   minutesOption,
   pagePort,
@@ -76,6 +77,7 @@ export function createCommandLine(shell: Shell): CommandLine {
     .option("--open", "also show a run in real time on the web page, while it runs")
     .option("--dry-run", "print what each fault would cut, and with which cutter; cut nothing")
     .option("--json", "print one JSON document and nothing else")
+    .addOption(junitOption().conflicts(["list", "dryRun"]))
     .action((experiment: string | undefined, options: RunOptions) =>
       exitWith(import("./run.ts").then(({ run }) => run(shell, experiment, options))),
     );
@@ -152,6 +154,7 @@ export function createCommandLine(shell: Shell): CommandLine {
       ).choices(["ordered", "concurrent"]),
     )
     .option("--json", "print one JSON document and nothing else")
+    .addOption(junitOption())
     .action((files: readonly string[], options: CheckCommandOptions) =>
       exitWith(import("./check.ts").then(({ check }) => check(shell, files, options))),
     );

@@ -124,6 +124,12 @@ export type RunOptions = {
   readonly mutant?: string;
   readonly replication?: Replication;
   readonly json?: true;
+  readonly junit?: string;
   readonly dryRun?: true;
   readonly open?: true;
 };
+
+/** The option `--junit` of the commands that give a verdict. */
+export function junitOption(): Option {
+  return new Option("--junit <file>", "also write the verdict to this file as JUnit XML, for a CI server");
+}

@@ -13,6 +13,7 @@ import { parseExperiment } from "../experiment/experiment.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { hasProgram } from "../experiment/program-experiment.ts";
 import { replicationOf } from "../experiment/replication.ts";
+import type { JunitCase, JunitSuite } from "../report/junit.ts";
 import { painter } from "../report/paint.ts";
 import { runText, wrapped } from "../report/text.ts";
 import { verdictDocument } from "../report/verdict-document.ts";
@@ -22,6 +23,7 @@ import { runAndKeep, type ShownRun } from "../runs/real-time.ts";
 import { addPageToReport } from "../runs/report-page.ts";
 import { simulateAndKeep } from "../runs/simulated.ts";
 import { chooseBench, defaultBenchOf, findBench, findExperiment } from "./files.ts";
+import { JunitFile } from "./junit-file.ts";
 import { findDamage, findMutant, requireRule } from "./mutant.ts";
 import { enterNamespace, placeOfPage } from "./namespace.ts";
 import { pagePort, type RunOptions } from "./options.ts";
@@ -32,11 +34,12 @@ const randomSeedMax = 1_000_000;
 /** Runs an experiment and prints what happened; or lists the ready experiments. */
 export async function run(shell: Shell, given: string | undefined, options: RunOptions): Promise<ExitStatus> {
   if (options.list === true) return list(shell, options);
+  const junit = JunitFile.open(shell.folder, options.junit);
   if (given !== undefined) {
     const file = findExperiment(given, shell.folder);
     if (hasProgram(file.text)) {
       const { runProgramFile } = await import("./trial/run-file.ts");
-      return runProgramFile(shell, file, options);
+      return runProgramFile(shell, file, options, junit);
     }
   }
   const mutant = options.mutant === undefined ? undefined : findMutant(options.mutant);
@@ -70,6 +73,7 @@ export async function run(shell: Shell, given: string | undefined, options: RunO
       : await runAndKeep({ ...prepared, seed, kind: choice.kind }, shell, await shownRun(choice.kind, options, shell));
   if (options.json === true) printDocument(kept, seed, shell);
   else print(kept, seed, mutant, shell);
+  junit?.add(suiteOf(kept));
   if (kept.folder !== null) await addPageToReport(kept.folder, shell);
   const status = statusOf(kept.concluded.judgement.verdict);
   return kept.leftovers.length > 0 ? exitStatus.failed : status;
@@ -115,6 +119,19 @@ function list({ out }: Shell, { json }: RunOptions): ExitStatus {
 }
 
 type StoredRun = KeptRun & { readonly leftovers: readonly string[] };
+
+function suiteOf({ concluded, leftovers }: StoredRun): Omit<JunitSuite, "seconds"> {
+  const { verdict, expectations, findings } = concluded.judgement;
+  const cases = [
+    ...expectations.map(({ expects: name, met, detail: reason }): JunitCase => {
+      return { name, verdict: met === null ? "unknown" : met ? "valid" : "invalid", reason };
+    }),
+    ...findings.map(({ by, detail }): JunitCase => ({ name: by, verdict: "invalid", reason: detail })),
+    ...leftovers.map((reason): JunitCase => ({ name: "clean-up", verdict: "unknown", reason })),
+  ];
+  const output = runText(concluded, { columns: 120, paint: painter(false), linesMax: 60 });
+  return { name: concluded.experiment.name, verdict, cases, output };
+}
 
 function printDocument({ concluded, folder, leftovers }: StoredRun, seed: number, { out, folder: base }: Shell): void {
   const { experiment, bench, run } = concluded;

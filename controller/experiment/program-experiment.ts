@@ -100,7 +100,7 @@ function refuseSettings(file: ExperimentFile, problems: Problems): void {
 }
 
 const ownDecision = "the bench does not know leaders and members among your own nodes";
-const ownStorage = "the bench itself stores what your nodes save, without errors";
+const ownStorage = 'without "network: true", the bench itself stores what your nodes save, without errors';
 
 /** The faults that learners' nodes cannot have, with the reason. */
 const refusals: { readonly [Kind in FaultKind]?: string } = {
@@ -116,7 +116,8 @@ const refusals: { readonly [Kind in FaultKind]?: string } = {
 
 function refuseFault({ fault }: ScheduledFault, path: Path, hasNetwork: boolean, problems: Problems): void {
   const why = refusals[fault.kind];
-  if (why !== undefined) problems.add(path, `The fault "${fault.kind}" does not apply: ${why}.`);
+  if (why !== undefined && !(hasNetwork && why === ownStorage))
+    problems.add(path, `The fault "${fault.kind}" does not apply: ${why}.`);
   else if ("target" in fault && isUnknownRole(fault.target, hasNetwork)) {
     const message =
       `The target "${formatTarget(fault.target)}" does not apply: ${ownDecision}. Write a name such as n0, "the next board", ` +

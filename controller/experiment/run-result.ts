@@ -174,6 +174,8 @@ export type RealRun = AnyRun & {
   readonly lateUsMax: number;
   /** Present if the clients ran on the boards of a rack. */
   readonly clientsOnBoards?: true;
+  /** See `ExperimentBench.hasCards`. Not stored: without it, the verdict has a caveat. */
+  readonly hasCards?: true;
   /** When this machine stood still or was overloaded. Not stored: the verdict has what they explain. */
   readonly stalls?: readonly MachineStall[];
 };

@@ -2,17 +2,17 @@
 
 import type { Random } from "../../device/random.ts";
 import type { NodeWorld } from "../../sim/nodes/nodes.ts";
-import { type Call, keyOf } from "../check/workloads/calls.ts";
-import { type Requests, settleUs } from "../workload/workload.ts";
+import { type Call } from "../check/workloads/calls.ts";
+import type { Recovery } from "../workload/trial-result.ts";
+import { type Requests } from "../workload/workload.ts";
 import type { Clients } from "./clients.ts";
+import { type BoardConditions, FinalRequests } from "./final-requests.ts";
 import type { Liars } from "./liars.ts";
 import type { TrialSettings } from "./trial-types.ts";
 
 /** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
 const patienceMs = 5_000;
 const patienceLatencies = 10;
-/** The pause before a final request that equals the one before it. */
-const repeatUs = 200_000;
 /** At the end, the interval between checks whether all requests are answered. */
 const pollEveryUs = 10_000;
 
@@ -25,8 +25,7 @@ export type LoadParts = {
   readonly random: Random;
   /** On a rack: whether a cut separates a node from these clients. */
   readonly isOutOfReach?: (node: string) => boolean;
-  /** On boards: when the last fault ended. A person may pull a cable at any time. */
-  readonly quietSinceUs?: () => number;
+  readonly boards?: BoardConditions;
 };
 
 /** A client always asks the same node. After an unknown outcome, it continues under a new name. */
@@ -39,6 +38,10 @@ export class Load {
   isOver = false;
   /** The requests that were still due at the time limit; 0 before it. */
   unsent = 0;
+  /** How many requests have succeeded, without the final ones. */
+  successes = 0;
+  /** Missing until the final requests have ended, and without any. */
+  recovery: Recovery | undefined;
   readonly #settings: TrialSettings;
   readonly #parts: LoadParts;
   readonly #nodes: readonly string[];
@@ -82,15 +85,14 @@ export class Load {
 
   /** Waits for the open requests, and then sends the final ones. */
   finish(): void {
-    const { world, clients, requests } = this.#parts;
+    const { world, clients } = this.#parts;
     const { queue, nowUs } = world;
     if (this.#phase === "stopped") return;
     this.#phase = "finishing";
     this.unsent += this.#owed;
     this.#owed = 0;
     if (clients.openCount > 0) queue.at(nowUs + pollEveryUs, () => this.finish());
-    else if (requests.final(null) === null) this.isOver = true;
-    else queue.at(nowUs + settleUs, () => this.#askFinally());
+    else this.#askFinally();
   }
 
   /** Ends the load early, without final requests. */
@@ -126,6 +128,7 @@ export class Load {
     clients.ask(question, false, (call) => {
       this.calls.push(call);
       requests.completed?.(index, call);
+      if (call.outcome === "ok") this.successes += 1;
       if (call.outcome === "info") client.name = this.newClient();
       // The next request begins later than this answer, so that the order of the two is known.
       world.queue.at(world.nowUs + 1, () => {
@@ -135,40 +138,13 @@ export class Load {
     });
   }
 
-  /** Sends the final requests to all nodes, once: a wrong final answer is wrong. */
   #askFinally(): void {
-    const { world, quietSinceUs } = this.#parts;
-    const settledUs = quietSinceUs === undefined ? 0 : quietSinceUs() + settleUs;
-    if (settledUs > world.nowUs) {
-      world.queue.at(settledUs, () => this.#askFinally());
-      return;
-    }
-    const finals: Call[] = [];
-    let open = this.#nodes.length;
-    for (const node of this.#nodes) {
-      this.#askNode(node, this.newClient(), null, finals, () => {
-        open -= 1;
-        if (open > 0 || this.#phase === "stopped") return;
-        for (const call of finals) this.calls.push(call);
-        this.isOver = true;
-      });
-    }
-  }
-
-  #askNode(node: string, client: string, previous: Call | null, finals: Call[], then: () => void): void {
-    const { world, clients, requests } = this.#parts;
-    const body = requests.final(previous);
-    if (body === null) {
-      then();
-      return;
-    }
-    const pauseUs = keyOf(body) === keyOf(previous?.request) ? repeatUs : 1;
-    world.queue.at(world.nowUs + pauseUs, () =>
-      clients.ask({ client, node, body, timeoutUs: this.patienceUs }, true, (call) => {
-        finals.push(call);
-        if (call.outcome === "info") then();
-        else this.#askNode(node, client, call, finals, then);
-      }),
-    );
+    const parts = { ...this.#parts, patienceUs: this.patienceUs, newClient: () => this.newClient() };
+    new FinalRequests(this.#settings, parts, (calls, recovery) => {
+      if (this.#phase === "stopped") return;
+      for (const call of calls) this.calls.push(call);
+      this.recovery = recovery;
+      this.isOver = true;
+    }).begin(this.successes > 0);
   }
 }

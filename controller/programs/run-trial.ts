@@ -35,7 +35,14 @@ const preload = fileURLToPath(new URL("../../device/program/preload.cjs", import
 /** Runs a trial. @throws {OutsideWorld} if a program cannot keep virtual time */
 export function runTrial(settings: TrialSettings, program: NodeProgram, tools: TrialTools): Promise<TrialResult> {
   const record = (guard: Guard | null) =>
-    recordTrial(new TrialDriver(settings, startHostOf(program, tools), tools.watcher, guard));
+    recordTrial(
+      new TrialDriver(
+        { ...settings, lacksWallClock: program.kind === "command" },
+        startHostOf(program, tools),
+        tools.watcher,
+        guard,
+      ),
+    );
   return program.kind === "module" ? withGuard(record) : record(null);
 }
 

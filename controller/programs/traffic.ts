@@ -17,9 +17,6 @@ export type Noise = {
   readonly lateUsMax: number;
 };
 
-/** The noise of a random fault. */
-export const drawnNoise: Noise = { lost: [10, 100], repeated: [10, 100], late: [20, 100], lateUsMax: 500_000 };
-
 /** What affects the messages of a trial. */
 export type TrafficConditions = {
   readonly random: Random;
@@ -38,6 +35,8 @@ export class Traffic {
   readonly #ready = new Set<string>();
   /** Messages to nodes that have started, but are not ready yet. */
   #held: Flight[] = [];
+  /** The senders and receivers between which all messages are lost, where no cut of cables could do that. */
+  readonly #withheld = new Set<string>();
 
   constructor({ bench }: TrialSettings, world: NodeWorld, conditions: TrafficConditions) {
     this.#world = world;
@@ -70,6 +69,11 @@ export class Traffic {
     this.#ready.delete(node);
   }
 
+  setWithheld(from: string, to: string, isWithheld: boolean): void {
+    if (isWithheld) this.#withheld.add(`${from} ${to}`);
+    else this.#withheld.delete(`${from} ${to}`);
+  }
+
   fromClient(flight: Flight): void {
     if (!this.#holdUntilReady(flight)) this.#world.travel(flight);
   }
@@ -79,7 +83,8 @@ export class Traffic {
     if (this.#holdUntilReady(flight)) return;
     if (!this.#conditions.liars.falsify(flight, this.#nodes.indexOf(flight.message.dest))) return;
     const noise = this.#conditions.noise();
-    if (noise === null) this.#conditions.carry(flight);
+    if (this.#withheld.size > 0 && this.#withheld.has(`${flight.by} ${flight.message.dest}`)) flight.lost = "cut";
+    else if (noise === null) this.#conditions.carry(flight);
     else this.#disturb(flight, noise);
   }
 
@@ -105,7 +110,7 @@ export class Traffic {
   }
 }
 
-/** The noise that an experiment's file describes. */
+/** The noise of a fault, with its chances as fractions. */
 export function scheduledNoise(settings: NoiseSettings | null): Noise | null {
   if (settings === null) return null;
   const chance = (ppm: number): Chance => [ppm, 1_000_000];

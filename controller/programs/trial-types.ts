@@ -5,7 +5,7 @@ import type { Message } from "../../device/node/message.ts";
 import type { Bench } from "../../hardware/model.ts";
 import type { BegunTurn } from "../../sim/nodes/node-host.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
-import type { Step } from "../experiment/schedule.ts";
+import type { ScheduledFault } from "../experiment/model.ts";
 import type { StageCase } from "../workload/stages/schedule.ts";
 import type { NodeFaultKind } from "../workload/trial-result.ts";
 import type { Workload, WorkloadSettings } from "../workload/workload.ts";
@@ -26,8 +26,16 @@ export type TrialSettings = {
   readonly latency: Latency;
   /** Faults that are drawn at random. */
   readonly faults: readonly NodeFaultKind[];
+  /** `--nemesis all`: adds each survivable fault that is possible, and begins the next one as soon as the nodes have recovered. */
+  readonly hasAllFaults?: boolean;
+  /** Whether drawn faults always leave a majority running and connected. */
+  readonly sparesMajority?: boolean;
+  /** Set for the replay of a run that was stored before format 6, which had other faults and fewer final requests. */
+  readonly isFormer?: boolean;
+  /** Set for processes off boards: they get only the time since their start. */
+  readonly lacksWallClock?: boolean;
   /** The faults from an experiment file. Their times count from when the clients start. */
-  readonly steps: readonly Step[];
+  readonly scheduled: readonly ScheduledFault[];
   /** How long a fault lasts, and also the pause before the next one. */
   readonly faultIntervalUs: number;
   /** Whether the world follows the machine's clock. */

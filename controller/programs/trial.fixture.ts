@@ -19,7 +19,7 @@ export type Options = Partial<Omit<TrialSettings, "workload">> & {
 };
 
 /** For the demands of a trial that is judged without being run. */
-export const noFaults = { bench: meshBench(1), durationUs: 1, faults: [], faultIntervalUs: 0, steps: [] };
+export const noFaults = { bench: meshBench(1), durationUs: 1, faults: [], faultIntervalUs: 0, scheduled: [] };
 
 /** Runs a program on three nodes in virtual time. */
 export function tryProgram(name: WorkloadName, program: Program, options: Options = {}) {
@@ -45,7 +45,7 @@ export async function tryHosts(
     },
     seed: 1,
     bench: meshBench(3),
-    steps: [],
+    scheduled: [],
     clientCount: 6,
     durationUs: 10_000_000,
     requestsPerSecond: 40,

@@ -10,15 +10,15 @@ import { type Flight, NodeWorld } from "../../sim/nodes/nodes.ts";
 import { createServices } from "../../sim/nodes/services.ts";
 import type { NodeFault, TrialResult } from "../workload/trial-result.ts";
 import { Clients } from "./clients.ts";
-import { DrawnFaults } from "./drawn-faults.ts";
-import { Executor } from "./executor.ts";
+import { Executor } from "./faults/executor.ts";
+import { FormerFaults } from "./faults/former-faults.ts";
+import { SimulatedFaults } from "./faults/simulated-faults.ts";
 import { Flood, FloodWatch } from "./flood.ts";
 import { travelUs } from "./latency.ts";
 import { Liars } from "./liars.ts";
 import { Load } from "./load.ts";
-import { ScheduledFaults } from "./scheduled-faults.ts";
 import { Director } from "./stages/director.ts";
-import { drawnNoise, scheduledNoise, Traffic } from "./traffic.ts";
+import { scheduledNoise, Traffic } from "./traffic.ts";
 import { NodeFailure, OutsideWorld, Runaway, silence, type TrialSettings, unknownReceiver } from "./trial-types.ts";
 
 /** How long a node may take to start. */
@@ -40,8 +40,11 @@ export class Trial {
   readonly #traffic: Traffic;
   readonly #flood: FloodWatch;
   readonly #clients: Clients;
-  readonly #drawn: DrawnFaults;
-  readonly #scheduled: ScheduledFaults;
+  readonly #faults: SimulatedFaults;
+  /** `null` unless the trial replays a run of an earlier release. */
+  readonly #former: FormerFaults | null;
+  /** The node that has last reported that it leads. */
+  #leader: string | null = null;
   /** `null` unless the trial is a run of a stage. */
   readonly #director: Director | null;
   /** How many events of the world were examined. */
@@ -67,7 +70,10 @@ export class Trial {
         if (!isRealTime) this.#flood.noteTurn(turn);
       },
       onOutput: (node, message) => this.#flood.count(node, message, this.world.nowUs),
-      onReport: (event) => this.#director?.onReport(event),
+      onReport: (event) => {
+        if (event.report.type === "raft_role" && event.report.role === "leader") this.#leader = event.node;
+        this.#director?.onReport(event);
+      },
       latencyUs: (drawn) => travelUs(latency, isRealTime, drawn),
       onDeparture: (_by, flights) => {
         for (const flight of flights) this.#traffic.fromNode(flight);
@@ -76,7 +82,7 @@ export class Trial {
     const { world } = this;
     const liars = new Liars();
     const shared = random.fork("trial");
-    const noise = () => (this.#drawn.isNoisy ? drawnNoise : scheduledNoise(executor.noise));
+    const noise = () => this.#former?.noise ?? scheduledNoise(executor.noise);
     const carry = (flight: Flight) => (this.#director === null ? world.travel(flight) : this.#director.carry(flight));
     this.#traffic = new Traffic(settings, world, { random: shared, liars, noise, carry });
     const executor: Executor = new Executor(world, this.#traffic, liars);
@@ -84,8 +90,8 @@ export class Trial {
     const requests = workload.start(random.fork("requests"), workloadSettings);
     this.load = new Load(settings, { world, clients: this.#clients, requests, liars, random: shared });
     this.#attachServices(random.fork("services"));
-    this.#drawn = new DrawnFaults(settings, world, shared, executor);
-    this.#scheduled = new ScheduledFaults(bench, world, random.fork("faults"), executor);
+    this.#faults = new SimulatedFaults(settings, world, random.fork("faults"), executor);
+    this.#former = settings.isFormer === true ? new FormerFaults(settings, world, shared, executor) : null;
     const { stageCase } = settings;
     const parts = { world, traffic: this.#traffic, clients: this.#clients, load: this.load, random: shared };
     this.#director = stageCase === undefined ? null : new Director(settings, stageCase, parts);
@@ -97,7 +103,7 @@ export class Trial {
 
   /** The faults that have begun. */
   get faults(): readonly NodeFault[] {
-    return [...this.#drawn.past, ...this.#scheduled.past, ...(this.#director?.faults ?? [])];
+    return [...this.#faults.past, ...(this.#director?.faults ?? [])];
   }
 
   /** How long clients have worked. */
@@ -163,6 +169,8 @@ export class Trial {
       unsentRequests: load.unsent,
       events: world.log,
       faults,
+      idleFaults: this.#faults.idle,
+      recovery: load.recovery,
       failure: failure && { message: failure.message, lastErrors: failure.lastErrors },
       interrupted: false,
       lagUs: 0,
@@ -185,17 +193,16 @@ export class Trial {
 
   #begin(): void {
     const { queue, nowUs } = this.world;
-    const endUs = nowUs + this.#settings.durationUs;
     this.beganAtUs = nowUs;
     if (this.#director !== null) {
       this.#director.begin();
       return;
     }
+    const endUs = this.#faults.begin(() => ({ leader: this.#leader, successes: this.load.successes }));
     this.load.schedule(endUs);
-    this.#drawn.schedule(endUs);
-    this.#scheduled.schedule(this.#settings.steps);
+    this.#former?.schedule(endUs);
     queue.at(endUs, () => {
-      this.#drawn.end();
+      this.#former?.end();
       this.load.finish();
     });
   }

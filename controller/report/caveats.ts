@@ -17,9 +17,18 @@ export function caveats({ experiment, bench, run, unnoticed, chronicle, machine 
     ...failure,
     ...outages,
     ...limitations(experiment, run.kind, areBeside),
+    ...gentlePowerCuts(),
     ...busyMachine(),
     ...ineffectiveCuts(),
   ];
+
+  function gentlePowerCuts(): readonly string[] {
+    const isAsked = experiment.faults.some(({ fault }) => fault.kind === "power-cut");
+    if (!isAsked || run.kind !== "netns" || run.hasCards === true) return [];
+    return [
+      '"power-cut" only killed the processes, and what they had not flushed stayed. To lose it, a netns bench needs root and loop devices.',
+    ];
+  }
 
   function ineffectiveCuts(): readonly string[] {
     return [...new Set(unnoticed.flatMap(({ cables }) => cables))].map(

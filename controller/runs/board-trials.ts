@@ -5,7 +5,7 @@ import type { Bench } from "../../hardware/model.ts";
 import { BenchFailure, type RealKind } from "../base/bench.ts";
 import { adrift } from "../base/invocation.ts";
 import type { TextFile } from "../base/ready.ts";
-import type { Shell } from "../base/shell.ts";
+import { type Shell, UserError } from "../base/shell.ts";
 import { localSites } from "../benches/agents/sites.ts";
 import { withCleanup } from "../benches/start-cleanly.ts";
 import { rackAccess } from "../cluster/access.ts";
@@ -19,6 +19,11 @@ import type { ProgramOnBoards } from "./trials.ts";
 
 /** A bench in real time. */
 export type BoardBench = { readonly kind: RealKind; readonly bench: Bench; readonly benchFile: TextFile };
+
+/** A bench that fails shows nothing about the program, so the exit status must not be that of an invalid one. */
+class NoVerdict extends UserError {
+  override readonly kind = "unknown";
+}
 
 /** The program on the boards of this bench. The boards' own processes keep running: some have brokers, and all report on their cables. */
 export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): ProgramOnBoards {
@@ -44,6 +49,8 @@ export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): P
         const sites = bench.openSites?.(agent) ?? localSites(bench, agent);
         atEnd(sites.close);
         return await work((settings, tools) => runOnBoards(settings, { bench, sites, program, notify, warn }, tools));
+      }).catch((error: unknown) => {
+        throw error instanceof BenchFailure ? new NoVerdict(error.message, { cause: error }) : error;
       }),
   };
 }

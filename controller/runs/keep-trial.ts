@@ -14,8 +14,8 @@ import { checkFormat, jsonText, type KeptRun, readFrom, runFiles, writeLines } f
 
 /** The content of `run.json` for a trial. */
 export type TrialRecord = {
-  /** The [label](../../docs/reference/formats.md): 4 for the stage `hostile`, a schedule with `cas` or `swaps`, and a network. */
-  readonly format: 1 | 4;
+  /** The [label](../../docs/reference/formats.md): 6, except for a stage. That has 4 if it is `hostile`, or has `cas` or `swaps`. */
+  readonly format: 1 | 4 | 6;
   readonly kind: "program";
   readonly workload: string;
   /** The program's command or file, and the options of `adrift test` (no options for an experiment file). */
@@ -41,21 +41,18 @@ export type TrialInputs = Pick<TrialRecord, "workload" | "words" | "options"> & 
   readonly experiment?: { readonly file: TextFile; readonly folder: string };
   /** `null` for a cable between every two nodes. */
   readonly bench: TextFile | null;
-  /** That setting of the bench, which earlier releases cannot read. */
-  readonly allowNetwork?: boolean | undefined;
 };
 
 /** Stores a trial. Returns its folder, or prints the reason and returns `null` if that fails. */
 export function keepTrial(
   finished: ReportedTrial,
-  { name, workload, words, options, startedAt, logFolder, experiment, bench, allowNetwork }: TrialInputs,
+  { name, workload, words, options, startedAt, logFolder, experiment, bench }: TrialInputs,
   shell: Shell,
 ): string | null {
   const { result, seed, realTime } = finished;
   const { stage, schedule = "" } = result.stage?.stageCase ?? {};
-  const hasNetwork = (result.hasNetwork ?? allowNetwork) !== undefined;
   const record: TrialRecord = {
-    format: hasNetwork || stage === "hostile" || /\b(?:cas|swaps)\b/.test(schedule) ? 4 : 1,
+    format: stage === undefined ? 6 : stage === "hostile" || /\b(?:cas|swaps)\b/.test(schedule) ? 4 : 1,
     kind: "program",
     workload,
     words,

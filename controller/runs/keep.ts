@@ -129,7 +129,7 @@ function recordOf({ concluded, files, source, seed, startedAt, shell }: RunEndin
     ...originOf(startedAt, shell),
   } as const;
   if (run.kind !== "simulated") {
-    const { history: _, stalls: _stalls, ...outcome } = run;
+    const { history: _, stalls: _stalls, hasCards: _hasCards, ...outcome } = run;
     return { ...record, ...outcome, seed };
   }
   const { kind, fingerprint, durationUs: virtualUs, events } = run;

@@ -226,6 +226,7 @@ export async function startBench(
     folder: dirname(resolve(shell.folder, benchFile.name)),
     raft: { ...bench.raft, ...experiment.raft },
     protocols: experiment.workload.protocols ?? {},
+    cutsPower: experiment.faults.some(({ fault }) => fault.kind === "power-cut"),
     person,
     run: randomBytes(6).toString("hex"),
     log: (sentence) => shell.err.write(`${sentence}\n`),

@@ -283,7 +283,8 @@ export const noOutcome = {
 
 /** Checks the label in a run's record. Formats 1 to 3 all have the label 1. @throws {UserError} */
 export function checkFormat(format: unknown, path: string): void {
-  if (format !== 1 && format !== 4) throw rejection(path, `has the format ${JSON.stringify(format)}, not 1 or 4`);
+  if (format !== 1 && format !== 4 && format !== 6)
+    throw rejection(path, `has the format ${JSON.stringify(format)}, not 1, 4 or 6`);
 }
 
 function rejection(path: string, why: string): UserError {

@@ -23,6 +23,7 @@ export const linearizableStore: Workload = {
     let requests = 0;
     let latest = 0;
     const values = new Map<number, Json>();
+    const written = new Set<number>();
     return {
       next: () => {
         const key =
@@ -30,6 +31,7 @@ export const linearizableStore: Workload = {
         requests += 1;
         if (random.chance(1, 2)) return { type: "read", key };
         latest += 1;
+        written.add(key);
         if (random.chance(1, 2)) return { type: "write", key, value: latest };
         // Most of these succeed, unless another client was faster.
         const from = random.chance(1, 8) ? random.between(0, latest) : (values.get(key) ?? 0);
@@ -40,6 +42,7 @@ export const linearizableStore: Workload = {
         values.set(request["key"], request["to"] ?? request["value"] ?? answer?.["value"] ?? null);
       },
       final: () => null,
+      readBack: () => Array.from(written, (key) => ({ type: "read", key })),
     };
   },
   judge: (calls) => {

@@ -30,9 +30,11 @@ function transactions(write: "append" | "w", data: "lists" | "registers"): Workl
     start: (random, { keyCount, writesPerKeyMax, transactionLengthMax }) => {
       const keys = Array.from({ length: keyCount }, (_, key) => ({ key, writes: 0 }));
       let keysUsed = keyCount;
+      const writtenKeys: number[] = [];
       const step = () => {
         const place = random.pick(keys);
         if (random.chance(1, 2)) return ["r", place.key, null];
+        if (place.writes === 0) writtenKeys.push(place.key);
         place.writes += 1;
         const written = [write, place.key, place.writes];
         if (place.writes === writesPerKeyMax) {
@@ -47,6 +49,11 @@ function transactions(write: "append" | "w", data: "lists" | "registers"): Workl
           txn: Array.from({ length: random.between(1, transactionLengthMax + 1) }, step),
         }),
         final: () => null,
+        readBack: () =>
+          Array.from({ length: Math.ceil(writtenKeys.length / transactionLengthMax) }, (_, at) => {
+            const some = writtenKeys.slice(at * transactionLengthMax, (at + 1) * transactionLengthMax);
+            return { type: "txn", txn: some.map((key) => ["r", key, null]) };
+          }),
       };
     },
     judge: (calls, { consistencyModels }) => checkTransactions(calls, data, consistencyModels),

@@ -4,8 +4,20 @@ import type { NodeEvent } from "../../sim/nodes/nodes.ts";
 import type { Call } from "../check/workloads/calls.ts";
 import type { StageRecord } from "./stages/schedule.ts";
 
+/** The faults of `--nemesis all`. A correct system with majorities gives no wrong answer under any of them. */
+export const survivableFaultKinds = [
+  "partition",
+  "one-way",
+  "noise",
+  "crash",
+  "pause",
+  "power-cut",
+  "clock-jump",
+  "disk-full",
+] as const;
+
 /** The faults that `--nemesis` accepts. */
-export const nodeFaultKinds = ["partition", "one-way", "noise", "crash", "pause", "lie"] as const;
+export const nodeFaultKinds = [...survivableFaultKinds, "clock-drift", "bit-rot", "lost-flush", "lie"] as const;
 
 /** A fault of nodes or of the cables between them. */
 export type NodeFaultKind = (typeof nodeFaultKinds)[number];
@@ -20,6 +32,26 @@ export type NodeFault = {
   readonly fromUs: number;
   readonly toUs: number;
 };
+
+/** A fault that affected nothing. `why` ends a sentence; `line` is that of an experiment's file. */
+export type IdleFault = { readonly kind: string; readonly why: string; readonly line?: number | undefined };
+
+/** How the nodes answered after the last fault. */
+export type Recovery = {
+  /** `every key` is read from at least one node, `every node` must show its state, and a `probe` reads no data. */
+  readonly reads: "every key" | "every node" | "probe";
+  /** The nodes that answered all final requests. */
+  readonly answering: readonly string[];
+  /** The nodes whose answers the verdict needs, and lacks after the wait from `fromUs` to `toUs`. */
+  readonly lacking: readonly string[];
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** Set if the quiet time before the final requests was extended by all stalls of the machine. */
+  readonly hasSettled?: true;
+};
+
+/** A line that a node wrote to standard error. */
+export type LogLine = { readonly node: string; readonly atUs: number; readonly line: string };
 
 /** A period in which the machine stood still or was overloaded. It may be short, since a trial's clock may skip lost time. */
 export type MachineStall = { readonly fromUs: number; readonly toUs: number; readonly lostUs: number };
@@ -42,6 +74,13 @@ export type TrialResult = {
   /** All messages, and what happened to nodes and cables. */
   readonly events: readonly NodeEvent[];
   readonly faults: readonly NodeFault[];
+  readonly idleFaults?: readonly IdleFault[];
+  /** Sentences about faults that were gentler than their names, and about servers that stopped because of one. */
+  readonly remarks?: readonly string[];
+  /** Missing if there were no final requests. */
+  readonly recovery?: Recovery | undefined;
+  /** Only boards record the times of these lines. */
+  readonly logLines?: readonly LogLine[];
   readonly failure: ProgramFailure | null;
   /** Why the bench could not complete the run or its records. */
   readonly benchFailure?: string;

@@ -68,6 +68,8 @@ export type Requests = {
    * preceding call, `null` at first.
    */
   final(previous: Call | null): Body | null;
+  /** For a store without such requests: reads of every key that a client has tried to write. Any one node may answer them. */
+  readBack?(): readonly Body[];
 };
 
 /** After the faults: the quiet time before the final requests. Nodes that gossip every few seconds need all of it. */

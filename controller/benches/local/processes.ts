@@ -14,6 +14,7 @@ import { type FolderLock, takeFolderLock } from "../../../device/board/disk/fold
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import type { Bench, Board, Broker, NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
+import type { BoardCards } from "../cards/board-cards.ts";
 import { configurePorts, type ServedProtocol } from "../protocol-ports.ts";
 import { writeConfiguration } from "./board-files.ts";
 import { BoardProcess } from "./board-process.ts";
@@ -58,6 +59,8 @@ export type HostLayout = {
   /** A temporary folder, removed with the bench. */
   readonly runFolder: string;
   readonly warden: Warden;
+  /** Without them, a power cut only kills. */
+  readonly cards?: BoardCards | null;
   /** The address and ports of a broker. */
   endpointOf(broker: Broker): Endpoint;
   /** The brokers' addresses for a board. */
@@ -114,6 +117,7 @@ export async function createProcesses(settings: MachineSettings, layout: HostLay
 
   const boards = new Map<NodeName, BoardProcess>();
   const { founders, newcomers } = await withFolderErrors(folder, () => initCluster(folder, bench, settings.rejoin));
+  await layout.cards?.insert(folder);
   for (const board of newcomers) {
     onEvent({ kind: "joins", board, isFounder: founders.includes(board) });
   }

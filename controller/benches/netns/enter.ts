@@ -9,6 +9,7 @@ import { Server } from "node:net";
 import { join } from "node:path";
 import { controllerNode } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
+import { UserError } from "../../base/shell.ts";
 import { Warden } from "../local/warden.ts";
 import { Commands } from "./ip.ts";
 import { sweepNetnsLeftovers, thisRun } from "./leftovers.ts";
@@ -27,7 +28,7 @@ const forwardedSignals = ["SIGINT", "SIGTERM", "SIGHUP", "SIGQUIT", "SIGWINCH"] 
  * @param listen Opens a server outside, for programs that cannot reach the namespace. The inner process gets it from
  *   `outerServer`.
  * @returns its exit status; `null` if this is already the inner process, which must do the work
- * @throws {BenchFailure} if this computer does not support it, or the inner process was killed
+ * @throws {UserError} if this computer does not support it, or the inner process was killed
  */
 export async function runInNamespace(listen: (() => Promise<Server>) | null = null): Promise<number | null> {
   if (findOwnRun() !== null) return null;
@@ -64,7 +65,7 @@ export async function runInNamespace(listen: (() => Promise<Server>) | null = nu
 async function createAsRoot(namespace: string, warden: Warden): Promise<readonly string[]> {
   await sweepNetnsLeftovers();
   await new Commands(warden).ip([`netns add ${namespace}`]).catch((error: BenchFailure) => {
-    throw new BenchFailure(`${error.message}\nIn a container, network namespaces need the option --privileged.`);
+    throw new UserError(`${error.message}\nIn a container, network namespaces need the option --privileged.`);
   });
   // nsenter keeps the mounts, so that the names of further namespaces are visible outside.
   return ["nsenter", `--net=${join(namespaceFolder, namespace)}`, "--"];

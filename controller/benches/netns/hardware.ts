@@ -5,6 +5,7 @@ import type { NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure, type Death } from "../../base/bench.ts";
 import { defaultSecurePort, type RackAccess, urlOf } from "../../cluster/access.ts";
 import { createRunKeys } from "../../keys/key-folder.ts";
+import { BoardCards } from "../cards/board-cards.ts";
 import type { Endpoint } from "../local/broker-process.ts";
 import { noteDeath, type ProcessMachines, startMachines } from "../local/machines.ts";
 import type { HostLayout, MachineEvent } from "../local/processes.ts";
@@ -24,7 +25,7 @@ import { Power } from "./power.ts";
 import { SnmpAgent } from "./snmp-agent.ts";
 
 /** The settings of the hardware. */
-export type HardwareSettings = Pick<BenchSettings, "bench" | "raft"> & {
+export type HardwareSettings = Pick<BenchSettings, "bench" | "raft" | "cutsPower"> & {
   /** The controller's namespace of this run must exist. */
   readonly run: RunId;
   readonly warden: Warden;
@@ -42,6 +43,7 @@ export type Hardware = {
   /** The management of each switch. */
   readonly agents: ReadonlyMap<NodeName, SnmpAgent>;
   readonly power: Power;
+  readonly cards: BoardCards | null;
   readonly processes: ProcessMachines;
   /** The same processes, with the bench's delays for their power and their boot. */
   readonly machines: Machines;
@@ -71,7 +73,11 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
   await createRunKeys(keys, bench, addressesIn(plan));
   const brokers = bench.brokers.map(({ name, node }) => ({ name, url: urlOf(endpointAt(node, plan).host, true) }));
   const advertised = await planAdvertised(bench, plan);
+  const boards = bench.boards.map(({ name }) => name);
+  const cards = settings.cutsPower === true ? BoardCards.create(join(folder, ".cards"), boards) : null;
+  atEnd(async () => cards?.close());
   const layout: HostLayout = {
+    cards,
     folder,
     runFolder: folder,
     warden,
@@ -86,7 +92,7 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
   const processes = await startMachines({ bench, raft, rejoinAfterDamage: true, keys, onEvent }, layout, atEnd);
   const slow = delays === undefined ? null : new SlowMachines(processes, delays);
   if (slow !== null) atEnd(() => slow.close());
-  return { ...parts, agents, power, processes, machines: slow ?? processes, brokers, advertised, deaths };
+  return { ...parts, agents, power, cards, processes, machines: slow ?? processes, brokers, advertised, deaths };
 }
 
 /** Starts the management of each switch. */

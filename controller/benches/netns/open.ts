@@ -28,13 +28,13 @@ import { Relays } from "./relays.ts";
  * @throws {BenchFailure} if they do not start
  */
 export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
-  const { raft } = settings;
+  const { raft, cutsPower = false } = settings;
   const bench = withProtocols(withAllProtocols(settings.bench), settings.protocols);
   const run = ownRun();
   return startCleanly(async (atEnd, leftovers) => {
     const warden = new Warden();
     atEnd(() => warden.release());
-    const hardware = await startHardware({ bench, raft, run, warden }, atEnd);
+    const hardware = await startHardware({ bench, raft, cutsPower, run, warden }, atEnd);
     const { folder, plan, network, power, machines, brokers, deaths } = hardware;
     const access = { brokers, keys: readKeys(join(folder, "keys"), controllerName) };
     const cluster = await connectCluster(bench, access, atEnd);
@@ -63,7 +63,7 @@ export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
     };
     const observed = { cluster, circuits, stateOf: circuits.stateOf };
     const real = createRealBench({ kind: "netns", bench, machines, cables, ...observed, ...forClients, deaths });
-    return { ...real, placeOf: hardware.processes.placeOf };
+    return { ...real, placeOf: hardware.processes.placeOf, hasCards: hardware.cards !== null };
   });
 }
 

@@ -1,7 +1,7 @@
 /** Checks that this computer supports a netns bench, before anything is created. */
 
 import { spawnSync } from "node:child_process";
-import { BenchFailure } from "../../base/bench.ts";
+import { UserError } from "../../base/shell.ts";
 import { requirePrograms } from "../system-limits.ts";
 
 /**
@@ -15,16 +15,17 @@ export function isRoot(): boolean {
   return process.getuid?.() === 0;
 }
 
-/** @throws {BenchFailure} with what is missing, and what to do */
+/** @throws {UserError} with what is missing, and what to do. Its exit status differs from that of an invalid run. */
 export function checkRequirements(): void {
   if (process.platform !== "linux") {
-    throw new BenchFailure("A netns bench needs Linux, for its network namespaces. Use a local bench: --bench local.");
+    throw new UserError("A netns bench needs Linux, for its network namespaces. Use a local bench: --bench local.");
   }
   const [program, ...options] = asOwnRoot;
   if (!isRoot() && spawnSync(program, [...options, "mount", "-n", "-t", "tmpfs", "tmpfs", "/run"]).status !== 0) {
-    throw new BenchFailure(
+    throw new UserError(
       "Only root can create network namespaces here. Run the same command with sudo, or use a local bench: --bench local. " +
-        'Where the kernel allows user namespaces, "apt install uidmap" makes sudo unnecessary.',
+        'Where the kernel allows user namespaces, "apt install uidmap" makes sudo unnecessary for a user with 65,536 ids in ' +
+        "/etc/subuid and /etc/subgid.",
     );
   }
   // Debian has snmpd in a folder that only root has in its PATH.

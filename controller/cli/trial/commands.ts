@@ -7,12 +7,14 @@ import type { LatencyDistribution } from "../../programs/trial-types.ts";
 import { workloadNames, workloadPromises } from "../../workload/names.ts";
 import { stageNames } from "../../workload/stages/names.ts";
 import { topologyNames } from "../../workload/topology.ts";
-import { countOption, repeatedOption, seedOption, wholeNumber } from "../options.ts";
+import { nodeFaultKinds } from "../../workload/trial-result.ts";
+import { countOption, junitOption, repeatedOption, seedOption, wholeNumber } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import { addJepsenOptions } from "./jepsen-options.ts";
 import {
   availabilityOption,
   consistencyOption,
+  defaultsOfAllFaults,
   faultsOption,
   nodeCountMax,
   nodeNamesOption,
@@ -32,6 +34,7 @@ const notInStages = [
   "rate",
   "nemesis",
   "nemesisInterval",
+  "spareMajority",
   "latency",
   "latencyDist",
   "availability",
@@ -59,7 +62,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--rate <number>", "requests a second, of all clients together", numberFrom(0, 100_000), 20)
     .option(
       "--nemesis <faults>",
-      "partition, one-way, noise, crash, pause, lie, or several with commas",
+      `${nodeFaultKinds.join(", ")}, or several with commas; or all, for 50 s of what a correct system with majorities must survive`,
       faultsOption,
       [],
     )
@@ -68,6 +71,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       "how long a fault lasts, and the pause after it (default: a quarter of the time limit, at most 10)",
       numberFrom(0.01, day, "s"),
     )
+    .option("--spare-majority", "with --nemesis: always leave a majority running and connected")
     .option("--latency <ms>", "the mean travel time of messages between nodes", numberFrom(0, 100_000, "ms"), 0)
     .option("--latency-dist <name>", distributions.join(", "), oneOf(distributions), "constant")
     .option("--network", "let nodes use their boards' cables, to run real servers; on netns benches and racks")
@@ -115,13 +119,16 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .addOption(new Option("--test-count <number>", "the same as --runs").argParser(countOption).conflicts("runs"))
     .option("--real", "run in real time, also if the program could keep virtual time")
     .option("--json", "print one JSON document and nothing else")
+    .addOption(junitOption())
     .addHelpText(
       "after",
       `\nWhat must hold:\n${workloadNames.map((name) => `  ${name.padEnd(17)}${workloadPromises[name]}`).join("\n")}`,
     );
   addJepsenOptions(command);
   const flags = command.options.flatMap(({ short, long }) => [short ?? [], long ?? []].flat());
-  command.action((words: readonly string[], options: TestOptions) =>
-    exitWith(import("./test.ts").then(({ test }) => test(shell, words, options, flags))),
-  );
+  command.action((words: readonly string[], given: TestOptions) => {
+    const unset = Object.entries(defaultsOfAllFaults).filter(([name]) => command.getOptionValueSource(name) !== "cli");
+    const options = given.nemesis.includes("all") ? { ...given, ...Object.fromEntries(unset) } : given;
+    return exitWith(import("./test.ts").then(({ test }) => test(shell, words, options, flags)));
+  });
 }

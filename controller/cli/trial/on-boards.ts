@@ -2,27 +2,44 @@
 
 import { resolve } from "node:path";
 import { parseBench } from "../../../hardware/bench.ts";
+import type { Bench } from "../../../hardware/model.ts";
 import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
 import { systemProblems } from "../../benches/system-limits.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
 import { cablesToPull } from "../../experiment/feasibility/rehearse.ts";
-import type { Fault } from "../../experiment/model.ts";
+import type { Fault, Target } from "../../experiment/model.ts";
 import { packModule } from "../../programs/boards/bundles.ts";
-import { faultsOnBoards, stepsOnBoards } from "../../programs/boards/nemesis.ts";
 import { directBench, networkProblem } from "../../programs/boards/network.ts";
 import type { Shipment } from "../../programs/boards/protocol.ts";
 import { packCommand } from "../../programs/boards/shipment.ts";
+import { trunksOf } from "../../programs/faults/cast.ts";
 import { type BoardBench, onBoards } from "../../runs/board-trials.ts";
 import { loadProgram } from "../../runs/load-program.ts";
 import { requirePerson } from "../../runs/real-time.ts";
 import type { ProgramOnBoards, TrialPlan } from "../../runs/trials.ts";
+import type { NodeFaultKind } from "../../workload/trial-result.ts";
 import { enterNamespace } from "../namespace.ts";
 import type { RealNodeBench } from "./find-bench.ts";
 import { findCommand, isModule, namesFile } from "./find-program.ts";
 
-/** The faults of later seeds are checked only when they happen. */
-const seedsCheckedMax = 20;
+/** Other faults need a simulated bench. */
+const faultsOnBoards: readonly string[] = [
+  "partition",
+  "cut",
+  "flap",
+  "split",
+  "isolate",
+  "one-way",
+  "noise",
+  "crash",
+  "pause",
+  "power-cut",
+  "wipe",
+  "replace",
+];
+/** These need a server's own files or clock. */
+const faultsOfServers: readonly string[] = ["disk-full", "bit-rot", "lost-flush", "clock-jump", "clock-drift"];
 
 /** The program, as `--bin` and the arguments give it, and the folder in which it is looked up. */
 export type ProgramWords = {
@@ -65,24 +82,37 @@ async function pack({ words, bin, folder }: ProgramWords): Promise<Shipment> {
   return packCommand([isChecked ? findCommand(bin, words, folder).file : name, ...args], folder);
 }
 
-function checkFaults({ settings, firstSeed, runs }: TrialPlan, { kind, bench: wired }: BoardBench): void {
+function checkFaults({ settings }: TrialPlan, { kind, bench: wired }: BoardBench): void {
   const bench = settings.network === undefined ? wired : directBench(wired);
   if (settings.latency.meanMs > 0)
     throw new UserError(`The cables of a ${kind} bench have their own latency: give none.`);
-  const kinds = [...settings.faults, ...settings.steps.map(({ occurrence }) => occurrence.fault.kind)];
-  const refused = kinds.find((each) => !faultsOnBoards.includes(each));
+  const scheduled = settings.scheduled.map(({ fault }) => fault);
+  const supported = [...faultsOnBoards, ...(settings.network === undefined ? [] : faultsOfServers)];
+  const refused = [...settings.faults, ...scheduled.map(({ kind }) => kind)].find((each) => !supported.includes(each));
   if (refused !== undefined) {
+    const place = faultsOfServers.includes(refused) ? "a simulated bench, or --network" : "a simulated bench";
     throw new UserError(
-      `For your own nodes, the fault "${refused}" needs a simulated bench. Boards support ${listed(faultsOnBoards)}.`,
+      `For your own nodes, the fault "${refused}" needs ${place}. Boards support ${listed(supported)}.`,
     );
   }
-  const seeds = Array.from({ length: Math.min(runs, seedsCheckedMax) }, (_, run) => firstSeed + run);
-  const steps = seeds.flatMap((seed) => stepsOnBoards({ ...settings, seed }));
-  const faults = [...new Set(steps.map(({ occurrence }) => occurrence.fault))];
-  const needsCutter = ({ kind }: Fault) => kind !== "one-way" || settings.network === undefined;
+  const drawn = settings.hasAllFaults === true ? (["pause"] as const) : settings.faults;
+  const faults = [...scheduled, ...drawn.flatMap((each) => possibleFaults(each, bench))];
+  const byAgents = ["noise", ...faultsOfServers, ...(settings.network === undefined ? [] : ["one-way"])];
   const [problem] = faults
-    .filter(needsCutter)
+    .filter((fault) => !byAgents.includes(fault.kind))
     .flatMap((fault) => [...problemsOf(fault, bench, kind).messages, ...systemProblems(fault, kind)]);
   if (problem !== undefined) throw new UserError(problem);
   requirePerson(cablesToPull({ faults: faults.map((fault) => ({ fault })) }, bench, kind));
+}
+
+/** What `--nemesis` may ask of the bench's devices for one kind. */
+function possibleFaults(kind: NodeFaultKind, bench: Bench): readonly Fault[] {
+  const boards = bench.boards.map(({ name }) => name);
+  const named = (...names: readonly string[]): Target => ({ kind: "named", names });
+  if (kind === "partition") return [{ kind: "cut", target: named(...boards, ...trunksOf(bench)) }];
+  if (kind === "crash" || kind === "pause") return [{ kind, target: named(...boards) }];
+  if (kind !== "one-way") return [];
+  return boards.flatMap((board) =>
+    (["incoming", "outgoing"] as const).map((loses) => ({ kind, target: named(board), loses })),
+  );
 }

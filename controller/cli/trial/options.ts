@@ -28,7 +28,8 @@ export type TestOptions = {
   readonly concurrency: string;
   readonly timeLimit: number;
   readonly rate: number;
-  readonly nemesis: readonly NodeFaultKind[];
+  readonly nemesis: readonly (NodeFaultKind | "all")[];
+  readonly spareMajority?: true;
   readonly nemesisInterval?: number;
   readonly latency: number;
   readonly latencyDist: LatencyDistribution;
@@ -52,7 +53,11 @@ export type TestOptions = {
   readonly schedule?: string;
   readonly real?: true;
   readonly json?: true;
+  readonly junit?: string;
 };
+
+/** The defaults with `--nemesis all`: time for each kind of fault, and requests in the moments that matter. */
+export const defaultsOfAllFaults = { timeLimit: 50, rate: 100, concurrency: "3n", nemesisInterval: 3 } as const;
 
 /** Limited, because each node is a process. */
 export const nodeCountMax = 100;
@@ -68,8 +73,8 @@ export function oneOf<Name extends string>(names: readonly Name[]): (text: strin
 }
 
 /** Parses a list of faults. */
-export function faultsOption(text: string): readonly NodeFaultKind[] {
-  return text.split(",").map((name) => oneOf(nodeFaultKinds)(name.trim()));
+export function faultsOption(text: string): TestOptions["nemesis"] {
+  return text.split(",").map((name) => oneOf([...nodeFaultKinds, "all"])(name.trim()));
 }
 
 /** Returns a parser for a number from `min` to `max`. With a `unit`, it also accepts a duration. */

@@ -44,7 +44,9 @@ export async function replayTrial(
     onProgress: () => undefined,
     isInterrupted: () => interruption.isRequested,
   };
-  const { result } = await runTrials(await planOfStored(shell, trial), watcher, () => undefined);
+  const plan = await planOfStored(shell, trial);
+  const settings = { ...plan.settings, isFormer: trial.record.format < 6 };
+  const { result } = await runTrials({ ...plan, settings }, watcher, () => undefined);
   const differences = result.interrupted ? [] : compare(trial, result);
   const isSame = result.interrupted ? null : differences.length === 0 && result.fingerprint === fingerprint;
   if (options.json === true) {

@@ -9,10 +9,10 @@ import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { asOneLine } from "../../base/terminal.ts";
 import { problems } from "../../experiment/feasibility/problems.ts";
 import { type ProgramExperiment, parseProgramExperiment } from "../../experiment/program-experiment.ts";
-import { planExperiment } from "../../experiment/schedule.ts";
 import { painter } from "../../report/paint.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
 import { workloads } from "../../workload/index.ts";
+import type { JunitFile } from "../junit-file.ts";
 import type { RunOptions } from "../options.ts";
 import { benchOfNodes, findNodeBench, requireCables } from "./find-bench.ts";
 import { runPlan } from "./run-plan.ts";
@@ -22,7 +22,12 @@ import { planFor } from "./test.ts";
 const randomSeedMax = 1_000_000;
 
 /** Runs the experiment. The program's path is relative to the experiment file. */
-export async function runProgramFile(shell: Shell, file: TextFile, options: RunOptions): Promise<ExitStatus> {
+export async function runProgramFile(
+  shell: Shell,
+  file: TextFile,
+  options: RunOptions,
+  junit: JunitFile | null,
+): Promise<ExitStatus> {
   refuseOptions(options);
   const experiment = parseProgramExperiment(file.text, file.name);
   const bench = findNodeBench(options.bench, experiment.nodeCount, shell.folder, experiment.bench);
@@ -45,6 +50,7 @@ export async function runProgramFile(shell: Shell, file: TextFile, options: RunO
     words,
     options: {},
     json: options.json === true,
+    junit,
     showsErrors: false,
     experiment: { file, folder: relative(shell.folder, folder) },
     bench: bench.file,
@@ -87,7 +93,7 @@ export function planOfFile(
     requestsPerSecond: experiment.operationsPerSecond,
     latency: { meanMs: experiment.latencyUs / 1_000, distribution: "constant" },
     faults: [],
-    steps: planExperiment(experiment),
+    scheduled: experiment.faults,
     faultIntervalUs: 0,
     network: experiment.network,
   };

@@ -13,12 +13,14 @@ import { trialText } from "../../report/trial/trial-text.ts";
 import { keepTrial, type TrialInputs } from "../../runs/keep-trial.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
 import { runTrials, type TrialPlan } from "../../runs/trials.ts";
+import type { JunitFile } from "../junit-file.ts";
 import { statusOf } from "../status.ts";
 import { repetitionOf } from "./stage.ts";
 
 /** How a plan is shown and stored. */
-export type PlanOutput = Omit<TrialInputs, "startedAt" | "logFolder" | "allowNetwork"> & {
+export type PlanOutput = Omit<TrialInputs, "startedAt" | "logFolder"> & {
   readonly json: boolean;
+  readonly junit: JunitFile | null;
   /** Whether to print what nodes write to standard error. */
   readonly showsErrors: boolean;
   /** Whether to print messages when they are sent, and when they are received. */
@@ -32,7 +34,7 @@ const storyLinesMax = 12;
 export async function runPlan(
   shell: Shell,
   plan: TrialPlan,
-  { json, showsErrors, showsMessages, ...inputs }: PlanOutput,
+  { json, junit, showsErrors, showsMessages, ...inputs }: PlanOutput,
 ): Promise<ExitStatus> {
   const startedAt = new Date();
   const interruption = shell.noteInterruption();
@@ -67,8 +69,7 @@ export async function runPlan(
   const finished = await runTrials(plan, watcher, (trials, logFolder) => {
     bar.clear();
     const { options } = repetitionOf(trials.result, inputs.words, inputs.options) ?? inputs;
-    const { allowNetwork } = plan.settings.bench;
-    kept.folder = keepTrial(trials, { ...inputs, options, startedAt, logFolder, allowNetwork }, shell);
+    kept.folder = keepTrial(trials, { ...inputs, options, startedAt, logFolder }, shell);
   });
   const repeat = repetitionOf(finished.result, inputs.words, inputs.options)?.command ?? null;
   if (json) {
@@ -89,6 +90,13 @@ export async function runPlan(
       shell.out.write(`\n${relative(shell.folder, join(kept.folder, "report.html"))} shows the messages${logs}.\n`);
     }
   }
+  const { verdict, promises: cases } = finished.judged;
+  junit?.add({
+    name: inputs.name,
+    verdict,
+    cases,
+    output: trialText(finished, { columns: 120, paint: painter(false) }),
+  });
   if (kept.folder !== null && finished.result.nodes.length > 0) await addPageToReport(kept.folder, shell);
-  return statusOf(finished.judged.verdict);
+  return statusOf(verdict);
 }

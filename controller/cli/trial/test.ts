@@ -5,6 +5,7 @@ import type { TextFile } from "../../base/ready.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
 import { loadProgram } from "../../runs/load-program.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
+import { JunitFile } from "../junit-file.ts";
 import { findNodeBench, type NodeBench, requireCables } from "./find-bench.ts";
 import { findCommand, isModule } from "./find-program.ts";
 import { nodeNamesOf } from "./node-names.ts";
@@ -23,7 +24,8 @@ export async function test(
   flags: readonly string[],
 ): Promise<ExitStatus> {
   for (const warning of checkStrayOptions(words, flags)) shell.err.write(`${warning}\n`);
-  const { testCount, ...others } = given;
+  const { testCount, junit: junitPath, ...others } = given;
+  const junit = JunitFile.open(shell.folder, junitPath);
   const options = { ...others, runs: testCount ?? given.runs, nodeNames: nodeNamesOf(given, shell.folder) };
   const found = findNodeBench(options.bench, nodesOf(options), shell.folder);
   if (options.network === true) requireCables(found);
@@ -34,7 +36,17 @@ export async function test(
   if ("ended" in plan) return plan.ended;
   const { workload, json = false, logStderr: showsErrors = false } = options;
   const showsMessages = { send: options.logNetSend === true, recv: options.logNetRecv === true };
-  return runPlan(shell, plan, { name: workload, workload, words, options, bench, json, showsErrors, showsMessages });
+  return runPlan(shell, plan, {
+    name: workload,
+    workload,
+    words,
+    options,
+    bench,
+    json,
+    junit,
+    showsErrors,
+    showsMessages,
+  });
 }
 
 /** The plan for a program on any kind of bench; or the exit status, if the command has run in a network namespace. */

@@ -160,7 +160,8 @@ const ownMachines: Limits["cannot"] = {
 const limits: { readonly [Kind in BenchKind]: Limits } = {
   simulated: { cannot: {}, inPart: {} },
   local: processes,
-  netns: processes,
+  // Whether its power cuts lose data shows only when it has started.
+  netns: { ...processes, inPart: {} },
   qemu: { cannot: ownMachines, inPart: {} },
   rack: {
     cannot: {

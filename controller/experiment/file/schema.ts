@@ -178,13 +178,17 @@ const fault = z.discriminatedUnion("fault", [
       .optional()
       .describe("What the broker loses; both by default"),
   }),
-  faultOf("noise", "Loses, duplicates, delays and reorders messages, beyond what MQTT allows: simulated benches only", {
-    ...lasting,
-    lossPercent: partsPercent,
-    duplicationPercent: partsPercent,
-    delayPercent: partsPercent.describe("Delayed, so that later messages overtake them"),
-    delayMax: duration.optional().describe("The longest delay; 50ms by default"),
-  }),
+  faultOf(
+    "noise",
+    "Loses, duplicates, delays and reorders messages, beyond what MQTT allows: on simulated benches, or with `program`",
+    {
+      ...lasting,
+      lossPercent: partsPercent,
+      duplicationPercent: partsPercent,
+      delayPercent: partsPercent.describe("Delayed, so that later messages overtake them"),
+      delayMax: duration.optional().describe("The longest delay; 50ms by default"),
+    },
+  ),
   faultOf("power-cut", "Cuts the power of boards, which lose unflushed data", held),
   faultOf("crash", "Kills boards' processes, then starts them", held),
   faultOf("pause", "Pauses boards' processes", held),

@@ -9,6 +9,7 @@ import { EventQueue } from "../../../sim/kernel/queue.ts";
 import { createServices, type NodeService } from "../../../sim/nodes/services.ts";
 import type { Requests } from "../../workload/workload.ts";
 import { Clients, readAnswer } from "../clients.ts";
+import type { BoardConditions } from "../final-requests.ts";
 import { Liars } from "../liars.ts";
 import { Load } from "../load.ts";
 import { type TrialSettings, unknownReceiver } from "../trial-types.ts";
@@ -23,8 +24,7 @@ export type BoardClientParts = {
   /** Whether cuts also separate nodes from the controller. */
   readonly isRemote: boolean;
   nowUs(): number;
-  /** Since when all nodes have been connected. */
-  quietSinceUs(): number;
+  readonly conditions: BoardConditions;
 };
 
 const stockSize = 12;
@@ -69,7 +69,7 @@ export class BoardClients {
       liars: new Liars(),
       random: random.fork("trial"),
       isOutOfReach: (name) => this.#node(name)?.isInReach !== true,
-      quietSinceUs: parts.quietSinceUs,
+      boards: parts.conditions,
     });
   }
 

@@ -3,21 +3,20 @@
 import { messageOf } from "../../../device/errors.ts";
 import { createRandom } from "../../../device/random.ts";
 import { type Cable, controllerNode, reachability } from "../../../hardware/bench.ts";
-import { BenchFailure, type ClusterView, type ExperimentBench } from "../../base/bench.ts";
+import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
 import type { BenchAction } from "../../base/bench-action.ts";
-import { capitalized } from "../../base/words.ts";
 import { ActionQueue } from "../../benches/action-queue.ts";
 import { AgentRefusal } from "../../benches/agents/remote-agent.ts";
 import { HardwareWatch, returnWithinUs } from "../../benches/hardware-watch.ts";
-import { targetWaitUsMax } from "../../experiment/agenda.ts";
 import { createFaultInjector, type FaultInjector } from "../../experiment/fault-injector.ts";
-import { Roles } from "../../experiment/roles.ts";
-import type { Occurrence, Step } from "../../experiment/schedule.ts";
-import { Targets } from "../../experiment/targets.ts";
 import { faultActions } from "../../planner/fault-actions.ts";
-import { faultSentence, healSentence } from "../../report/fault-words.ts";
-import type { NodeFault } from "../../workload/trial-result.ts";
+import { ExperimentPlan } from "../faults/experiment-plan.ts";
+import { drawnKinds, Nemesis } from "../faults/nemesis.ts";
+import type { FaultChange, FaultPlan } from "../faults/plan.ts";
+import type { TrialSettings } from "../trial-types.ts";
+import { FaultLog } from "./fault-log.ts";
 import { directActions, directBench } from "./network.ts";
+import { isNodeAction, type NodeAction } from "./protocol.ts";
 import type { Outage, Recording } from "./recording.ts";
 import type { RemoteNode } from "./remote-node.ts";
 import { completed, type Waiting } from "./waiting.ts";
@@ -26,73 +25,83 @@ import { completed, type Waiting } from "./waiting.ts";
 export type BoardFaultParts = Waiting & {
   readonly bench: ExperimentBench;
   readonly nodes: readonly RemoteNode[];
-  readonly seed: number;
+  readonly settings: TrialSettings;
   readonly recording: Recording;
-  /** Whether the nodes use the network themselves, instead of brokers. */
-  readonly isDirect: boolean;
   /** Called with a sentence when a fault begins or ends. */
   notify(sentence: string): void;
 };
 
-/** `toUs` is infinite while the fault lasts. */
-type Span = Omit<NodeFault, "toUs"> & { toUs: number };
-
 /** After a heal, the observations of the cut may still arrive for this time. */
 const observationLagUs = 3_000_000;
-const handOverUsMax = 10_000_000;
+const handOverUsMax = 30_000_000;
 const relaunchEveryUs = 1_000_000;
 
 /** The faults of one trial. */
 export class BoardFaults {
+  readonly plan: FaultPlan;
+  readonly log: FaultLog;
   readonly #parts: BoardFaultParts;
   readonly #injector: FaultInjector;
-  readonly #targets: Targets;
   readonly #hardware: HardwareWatch;
   readonly #actions = new ActionQueue((action) => this.#carryOut(action));
-  /** By the number of an occurrence, or the name of a cable or board that was observed. */
-  readonly #open = new Map<number | string, Span>();
-  readonly #spans: Span[] = [];
+  /** The fault whose beginning is being carried out, and the reports about it that have come meanwhile. */
+  #beginning: { readonly id: number; readonly reports: (() => void)[] } | null = null;
   /** The cables that steps have cut, and from when on their observations count again. */
   readonly #commanded = new Map<string, number>();
   /** Since when each node's connections are down, also if a step has caused that. */
   readonly #disconnectedUs = new Map<string, number>();
   readonly #outages: Outage[] = [];
-  #starts = 0;
+  #orders = 0;
 
   constructor(parts: BoardFaultParts) {
-    const { bench, seed, nowUs, isDirect } = parts;
+    const { bench, settings, nowUs, notify } = parts;
+    const hasAll = settings.hasAllFaults === true;
+    const isDirect = settings.network !== undefined || hasAll;
     const [planned, planner] = isDirect ? [directBench(bench.bench), directActions] : [bench.bench, faultActions];
+    const injector = createFaultInjector(planned, createRandom(settings.seed).fork("faults"), planner);
     this.#parts = parts;
-    this.#injector = createFaultInjector(planned, createRandom(seed).fork("faults"), planner);
-    this.#targets = new Targets(planned, planner, this.#injector, new Roles(undefined, false));
-    this.#hardware = new HardwareWatch(bench, this.#injector, nowUs);
-  }
-
-  /** All faults that have begun. */
-  get past(): readonly NodeFault[] {
-    return this.#spans.map((span) => ({ ...span, toUs: Math.min(span.toUs, this.#parts.nowUs()) }));
+    this.#injector = injector;
+    this.#hardware = new HardwareWatch(bench, injector, nowUs);
+    this.log = new FaultLog(nowUs, notify);
+    // Overlapping faults need agents that the controller reaches, and no wait for a link or a person.
+    this.plan =
+      drawnKinds(settings).length > 0
+        ? new Nemesis(settings, injector, !hasAll)
+        : new ExperimentPlan(settings, { bench: planned, planner, injector });
   }
 
   get outages(): readonly Outage[] {
-    return [...this.#outages, ...this.past.filter(({ kind }) => kind !== "crash" && kind !== "pause")];
+    return [...this.#outages, ...this.log.past.filter(({ kind }) => kind !== "crash" && kind !== "pause")];
   }
 
   /** Starts the program of a node. */
   start(node: RemoteNode): void {
-    this.#starts += 1;
-    node.order({ kind: "start", seed: `${this.#parts.seed}/${node.name}/${this.#starts}` });
+    this.#order(node, { kind: "start", board: node.name });
   }
 
-  /** Resolves when a person or the hardware has carried out the step. @throws {BenchFailure} if that fails */
-  async perform(step: Step): Promise<void> {
-    const { id, fault, endUs } = step.occurrence;
-    if (step.kind === "begin") await this.#awaitRole(step.occurrence);
-    const { actions, targets } = this.#injector.perform(step, this.#targets.viewFor(fault, this.#view));
-    await this.#carryOutAll(actions, step.kind !== "turn");
-    if (step.kind === "begin" && targets.length > 0) {
-      this.#begin(id, fault.kind, faultSentence(fault, targets), healSentence(fault, targets));
+  /** Resolves when a person or the hardware has carried out the change. @throws {BenchFailure} if that fails */
+  async perform({ id, actions, begins, ends }: FaultChange): Promise<void> {
+    const reports: (() => void)[] = [];
+    this.#beginning = begins && { id, reports };
+    await this.#carryOutAll(actions, begins !== null || ends);
+    this.#beginning = null;
+    if (begins !== null) {
+      const kind = begins.kind === "partition" && actions.some((action) => action.kind === "cut") ? "cut" : begins.kind;
+      this.log.begin(
+        id,
+        { ...begins, kind },
+        actions.flatMap((action) => ("board" in action ? action.board : [])),
+      );
     }
-    if (step.kind === "end" || endUs === null) this.#end(id);
+    for (const report of reports) report();
+    if (ends) this.log.end(id);
+  }
+
+  /** Takes an agent's report that a fault has spared its node. */
+  spare(id: number, node: string, why: string): void {
+    const report = (): void => this.log.spare(id, node, why);
+    if (this.#beginning?.id === id) this.#beginning.reports.push(report);
+    else report();
   }
 
   /** Ends all faults, and asks a person to plug in all cables, also those that were pulled without a request. */
@@ -118,18 +127,26 @@ export class BoardFaults {
   observe(): void {
     const { bench, nodes, nowUs, recording } = this.#parts;
     const atUs = nowUs();
-    for (const cable of bench.bench.cables) {
+    // A busy machine loses connections too, which looks the same.
+    const reachable = bench.bench.cables.filter(
+      ({ name }) => bench.kind === "rack" || bench.pulledByHand.includes(name),
+    );
+    for (const cable of reachable) {
       const { name } = cable;
       const key = `cable ${name}`;
       const seen = bench.observeCable(name);
       const commandedUs = this.#commanded.get(name);
       if (seen === "whole" && atUs > (commandedUs ?? 0)) this.#commanded.delete(name);
-      if (seen === "whole" && this.#open.has(key)) {
+      if (seen === "whole" && this.log.isOpen(key)) {
         recording.add({ kind: "heal", atUs, cable: name });
-        this.#end(key);
-      } else if (seen === "cut" && commandedUs === undefined && !this.#open.has(key) && this.#isInSight(cable)) {
+        this.log.end(key);
+      } else if (seen === "cut" && commandedUs === undefined && !this.log.isOpen(key) && this.#isInSight(cable)) {
         recording.add({ kind: "cut", atUs, cable: name });
-        this.#begin(key, "cut", `cable ${name} is pulled, without a request.`, `cable ${name} is whole again.`);
+        this.log.begin(key, {
+          kind: "cut",
+          text: `Cable ${name} is pulled, without a request.`,
+          endText: `Cable ${name} is whole again.`,
+        });
       }
     }
     for (const { name, isConnected } of nodes) {
@@ -140,28 +157,10 @@ export class BoardFaults {
       // Without a fault in the result, a request that was lost meanwhile would count against the program.
       if (!this.outages.some((each) => each.fromUs <= atUs && each.toUs + observationLagUs >= fromUs)) {
         const [text, endText] = [`${name} loses a connection.`, `${name} is connected again.`];
-        this.#spans.push({ kind: "disconnection", text, endText, fromUs, toUs: atUs });
+        this.log.add({ kind: "disconnection", text, endText, fromUs, toUs: atUs });
       }
       this.#outages.push({ fromUs, toUs: atUs });
     }
-  }
-
-  get #view(): ClusterView {
-    const boards = this.#parts.nodes.map(({ name }) => name);
-    return { boards, leader: this.#parts.recording.leader, voters: boards };
-  }
-
-  /** Waits until a node has the role that a fault aims at. @throws {BenchFailure} if none gets it */
-  async #awaitRole(occurrence: Occurrence): Promise<void> {
-    const { fault, line } = occurrence;
-    const role = "target" in fault ? fault.target.kind : null;
-    if (role !== "leader" && role !== "follower") return;
-    const hasTarget = () => this.#view.leader !== null && this.#targets.lackOf(occurrence, this.#view) !== "role";
-    if (await this.#parts.until(hasTarget, targetWaitUsMax)) return;
-    throw new BenchFailure(
-      `The fault "${fault.kind}" of line ${line} did not happen: for ${targetWaitUsMax / 1_000_000} s there was no ${role} ` +
-        'that it could affect. Does a node send bench {"type":"leader","leads":true} when its server leads?',
-    );
   }
 
   /** Whether the steps' cuts leave the controller a view of this cable. Otherwise it only seems to be cut. */
@@ -171,28 +170,6 @@ export class BoardFaults {
     return ends.every(({ node }) => reaches(controllerNode, node) && isPowered(node));
   }
 
-  #begin(key: number | string, kind: string, text: string, endText: string): void {
-    const fromUs = this.#parts.nowUs();
-    const span = {
-      kind,
-      text: capitalized(text),
-      endText: capitalized(endText),
-      fromUs,
-      toUs: Number.POSITIVE_INFINITY,
-    };
-    this.#open.set(key, span);
-    this.#spans.push(span);
-    this.#parts.notify(span.text);
-  }
-
-  #end(key: number | string): void {
-    const span = this.#open.get(key);
-    if (span === undefined) return;
-    this.#open.delete(key);
-    span.toUs = this.#parts.nowUs();
-    this.#parts.notify(span.endText);
-  }
-
   /** @param awaitsLinks Whether to wait until healed links have negotiated. */
   async #carryOutAll(actions: readonly BenchAction[], awaitsLinks: boolean): Promise<void> {
     const hardware = this.#hardware;
@@ -200,7 +177,9 @@ export class BoardFaults {
     const missed = isSlow ? await hardware.findMissed(actions) : null;
     if (missed !== null) throw new BenchFailure(missed.detail);
     // All agents first, since one board may have the broker of another.
-    await Promise.all(actions.map((action) => action.kind === "powerOff" && this.#handOver(this.#node(action.board))));
+    await Promise.all(
+      actions.map((action) => this.#switchesBoardOff(action) && this.#handOver(this.#node(action.board))),
+    );
     await completed(Promise.all(actions.map((action) => this.#actions.add(action))), this.#parts);
     if (!isSlow) return;
     await this.#parts.until(async () => {
@@ -211,32 +190,30 @@ export class BoardFaults {
     if (missing !== undefined) throw new BenchFailure(hardware.notBack(missing).detail);
   }
 
+  /** An experiment cuts the power of the whole board. `--nemesis` cannot wait for boots, and leaves it to the agent. */
+  #switchesBoardOff(action: BenchAction): action is BenchAction & { readonly kind: "powerOff" } {
+    return action.kind === "powerOff" && this.plan instanceof ExperimentPlan;
+  }
+
   async #carryOut(action: BenchAction): Promise<void> {
-    switch (action.kind) {
-      case "kill":
-      case "pause":
-      case "resume":
-      case "eraseCard":
-        this.#node(action.board).order({ kind: action.kind });
-        return;
-      case "start": {
-        const node = this.#node(action.board);
-        if (!node.hasAgent) await this.#switchOn(node);
-        this.start(node);
-        return;
+    const { nodes, settings } = this.#parts;
+    if (action.kind === "cut" || action.kind === "heal") await this.#switchCable(action);
+    else if ("from" in action && (settings.network !== undefined || this.plan instanceof Nemesis)) {
+      this.#node(action.from).setDropping(action.to, action.kind === "withhold");
+    } else if (!isNodeAction(action) || this.#switchesBoardOff(action)) await this.#command(action);
+    else {
+      for (const node of "board" in action ? [this.#node(action.board)] : nodes) {
+        if (action.kind === "start" && !node.hasAgent) await this.#switchOn(node);
+        this.#order(node, action);
       }
-      case "cut":
-      case "heal":
-        await this.#switchCable(action);
-        return;
-      case "withhold":
-      case "deliver":
-        if (this.#parts.isDirect) this.#node(action.from).setDropping(action.to, action.kind === "withhold");
-        else await this.#command(action);
-        return;
-      default:
-        await this.#command(action);
     }
+  }
+
+  #order(node: RemoteNode, action: NodeAction): void {
+    const fault = this.#beginning?.id ?? null;
+    this.#orders += 1;
+    const isKept = node.act({ action, fault, seed: `${this.#parts.settings.seed}/${node.name}/${this.#orders}` });
+    if (!isKept && fault !== null) this.spare(fault, node.name, "the board had no power");
   }
 
   async #switchCable(action: Extract<BenchAction, { readonly kind: "cut" | "heal" }>): Promise<void> {
@@ -266,6 +243,7 @@ export class BoardFaults {
 
   /** The agent's records are in its memory, so they must reach the controller before the power is cut. */
   async #handOver(node: RemoteNode): Promise<void> {
+    if (node.hasAgent) this.#order(node, { kind: "powerOff", board: node.name });
     node.order({ kind: "leave", keepsFiles: true });
     if (!(await this.#parts.until(() => !node.hasAgent, handOverUsMax))) {
       throw new BenchFailure(

@@ -9,18 +9,18 @@ import type { Sites } from "../../base/bench.ts";
 import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
-import { listed } from "../../base/words.ts";
+import { listed, shortened } from "../../base/words.ts";
 import { tickMs } from "../../benches/agents/channel.ts";
 import { returnWithinUs } from "../../benches/hardware-watch.ts";
 import { realTime, waitUntil } from "../../benches/time.ts";
-import type { MachineStall, TrialResult } from "../../workload/trial-result.ts";
+import type { LogLine, MachineStall, TrialResult } from "../../workload/trial-result.ts";
+import { drawnKinds } from "../faults/nemesis.ts";
 import { watchMachine } from "../machine-watch.ts";
 import { sitecustomize } from "../python.ts";
 import type { TrialTools } from "../run-trial.ts";
 import { NodeFailure, type TrialSettings } from "../trial-types.ts";
 import { BoardClients } from "./board-clients.ts";
 import { BoardFaults } from "./board-faults.ts";
-import { stepsOnBoards } from "./nemesis.ts";
 import { planNodeNetwork } from "./network.ts";
 import { type BoardRecord, boardOf, type NetworkSetup, type Shipment } from "./protocol.ts";
 import { Recording } from "./recording.ts";
@@ -40,14 +40,20 @@ export type Boards = {
 
 /** Numbers that neither Debian nor systemd gives to users. Each node needs its own, since Linux limits processes by user. */
 const userIds = { first: 60_578, count: 600 } as const;
+/** A step that is later than this delays the next ones, so that a stall of the machine shortens no fault. */
+const lateUsMax = 50_000;
 const connectUsMax = 30_000_000;
 /** How long boards may take to send their records after an early end. A link negotiates for up to 5 s. */
 const collectUsMax = 10_000_000;
 
 /** Runs a trial. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
 export async function runOnBoards(settings: TrialSettings, boards: Boards, tools: TrialTools): Promise<TrialResult> {
-  const { kind, bench } = boards.bench;
+  const { kind, bench, pulledByHand } = boards.bench;
   const networkOf = settings.network === undefined ? () => null : await planNodeNetwork(kind, bench, settings.network);
+  // Raft's boards only report on cables here. Where those follow every command at once, the servers get their processor time.
+  if (settings.network !== undefined && kind === "netns" && bench.delays === undefined && pulledByHand.length === 0) {
+    await Promise.all(bench.boards.map(({ name }) => boards.bench.carryOut({ kind: "kill", board: name })));
+  }
   return await new BoardTrial(settings, boards, tools, networkOf).run();
 }
 
@@ -68,6 +74,10 @@ class BoardTrial {
   };
   /** The nodes that have answered `init` at least once. */
   readonly #ready = new Set<string>();
+  /** The nodes whose servers have ended because of their disks, and have not started since. */
+  readonly #resigned = new Set<string>();
+  readonly #logLines: LogLine[] = [];
+  #stalls: readonly MachineStall[] = [];
   #phase: "starting" | "working" | "finishing" | "over" = "starting";
   #beganAtUs: number | null = null;
   /** How far the schedule has come at `sinceUs`. It stands still (`null`) while a person or the hardware carries out a step. */
@@ -85,7 +95,7 @@ class BoardTrial {
     tools: TrialTools,
     networkOf: (board: string) => NetworkSetup | null,
   ) {
-    const { workload, workloadSettings, seed } = settings;
+    const { workload, workloadSettings, scheduled } = settings;
     const { bench, sites, program, notify } = boards;
     const { nowUs } = this.#waiting;
     const isRemote = sites.remote !== null;
@@ -108,6 +118,7 @@ class BoardTrial {
           isRemote,
           mustConfine: bench.kind !== "local",
           setup,
+          faults: [...drawnKinds(settings), ...scheduled.map(({ fault }) => fault.kind)],
           network: networkOf(name),
         },
         {
@@ -126,29 +137,26 @@ class BoardTrial {
       recording,
       isRemote,
       nowUs,
-      quietSinceUs: () => this.#disturbedUs,
+      conditions: {
+        quietSinceUs: () => this.#disturbedUs,
+        stalledUs: (sinceUs) => this.#stalls.reduce((sum, { toUs, lostUs }) => sum + (toUs > sinceUs ? lostUs : 0), 0),
+        hasResigned: (node) => this.#resigned.has(node),
+      },
     });
-    this.#faults = new BoardFaults({
-      ...this.#waiting,
-      bench,
-      nodes,
-      seed,
-      recording,
-      notify,
-      isDirect: settings.network !== undefined,
-    });
+    this.#faults = new BoardFaults({ ...this.#waiting, bench, nodes, settings, recording, notify });
   }
 
   async run(): Promise<TrialResult> {
     const ticker = setInterval(() => this.#act(() => this.#tick()), tickMs);
     // Boards have clocks of their own, so this trial's time cannot skip a stall.
     const machine = watchMachine(this.#waiting.nowUs);
+    this.#stalls = machine.watch.stalls;
     try {
       await this.#start().catch((error: unknown) => (error instanceof Stopped ? null : Promise.reject(error)));
       await this.#work().catch((error: unknown) => error instanceof Stopped || this.#fail(error));
       const interrupted = this.#tools.watcher.isInterrupted();
       await this.#collect();
-      return this.#result(interrupted, machine.watch.stalls);
+      return this.#result(interrupted);
     } finally {
       this.#phase = "over";
       clearInterval(ticker);
@@ -187,11 +195,13 @@ class BoardTrial {
       this.#phase = "working";
       load.schedule(Number.POSITIVE_INFINITY);
     });
-    for (const step of stepsOnBoards(this.#settings)) {
-      await this.#advanceSchedule(step.atUs);
-      await this.#faults.perform(step);
+    const { plan } = this.#faults;
+    while (plan.nextUs !== null) {
+      await this.#advanceSchedule(plan.nextUs);
+      const change = plan.take({ leader: this.#recording.leader, successes: load.successes });
+      if (change !== null) await this.#faults.perform(change);
     }
-    await this.#advanceSchedule(this.#settings.durationUs);
+    await this.#advanceSchedule(plan.endUs);
     await this.#faults.endAll();
     this.#phase = "finishing";
     this.#clients.withdrawStocks();
@@ -199,7 +209,7 @@ class BoardTrial {
     this.#act(() => load.finish());
     await this.#awaitConnections(() => load.isOver);
     const finalUs = load.calls.find(({ isFinal }) => isFinal)?.invokedAtUs ?? Number.POSITIVE_INFINITY;
-    if (this.#disturbedUs > finalUs) {
+    if (this.#disturbedUs > finalUs && load.calls.some(({ isFinal, outcome }) => isFinal && outcome !== "ok")) {
       throw new BenchFailure(
         "A board lost a connection during the final requests, so their answers show nothing. Repeat the run.",
       );
@@ -210,7 +220,7 @@ class BoardTrial {
     const { until, nowUs } = this.#waiting;
     this.#schedule = { ...this.#schedule, sinceUs: nowUs() };
     await until(() => this.#doneUs >= toUs);
-    this.#schedule = { doneUs: toUs, sinceUs: null };
+    this.#schedule = { doneUs: Math.min(this.#doneUs, toUs + lateUsMax), sinceUs: null };
   }
 
   /** Waits until a condition holds while all nodes are connected. A cable may still be pulled at any time. */
@@ -247,17 +257,22 @@ class BoardTrial {
     this.#boards.warn(`${node.name} is cut off. Your program there ends when its cable is back, or after 16 minutes.`);
   }
 
-  #result(interrupted: boolean, stalls: readonly MachineStall[]): TrialResult {
-    const error = this.#error;
+  #result(interrupted: boolean): TrialResult {
+    const [error, stalls] = [this.#error, this.#stalls];
+    const { log, plan } = this.#faults;
     if (error !== null && !(error instanceof NodeFailure || error instanceof UserError)) throw error;
-    const { calls, unsent: unsentRequests } = this.#clients.load;
+    const { calls, unsent: unsentRequests, recovery } = this.#clients.load;
     return {
       nodes: this.#names,
       beganAtUs: this.#beganAtUs,
       calls: calls.toSorted((one, other) => endOfWait(one) - endOfWait(other)),
       unsentRequests,
       events: this.#recording.finish(this.#faults.outages, this.#waiting.nowUs()),
-      faults: this.#faults.past,
+      faults: log.past,
+      idleFaults: [...plan.idle, ...log.idle],
+      remarks: log.remarks,
+      recovery,
+      logLines: this.#logLines,
       failure: error instanceof NodeFailure ? { message: error.message, lastErrors: error.lastErrors } : null,
       ...(error instanceof UserError && { benchFailure: error.message }),
       interrupted,
@@ -289,20 +304,29 @@ class BoardTrial {
         return;
       case "ready":
         this.#ready.add(node);
+        this.#resigned.delete(node);
+        return;
+      case "spared":
+        this.#faults.spare(record.fault, node, record.why);
+        return;
+      case "resigns":
+        this.#resigned.add(node);
+        this.#faults.log.remark(node, `the server ended by itself after ${record.cause}, as it may.`);
         return;
       case "error line":
         this.#log(node, `${record.line}\n`);
+        this.#logLines.push({ node, atUs, line: record.line });
         this.#tools.onErrorLine?.(node, record.line);
         return;
       case "fails":
         // A server that is missing, or slow to start, is not wrong.
         throw this.#settings.network !== undefined && (record.isLate === true || !this.#ready.has(node))
-          ? unstartedServer(node, record)
+          ? unstartedServer(node, record, this.#logLines)
           : new NodeFailure(record.failure.message, record.failure.lastErrors);
       case "overrun":
         throw new BenchFailure(record.reason);
       case "connection":
-        this.#disturbedUs = this.#waiting.nowUs();
+        if (this.#settings.network === undefined) this.#disturbedUs = this.#waiting.nowUs();
         return;
       case "left":
         return;
@@ -362,8 +386,16 @@ class BoardTrial {
   }
 }
 
-function unstartedServer(node: string, { failure, isLate }: Extract<BoardRecord, { kind: "fails" }>): BenchFailure {
-  const lastLines = failure.lastErrors.slice(-3).join(" ");
+function unstartedServer(
+  node: string,
+  { failure, isLate }: Extract<BoardRecord, { kind: "fails" }>,
+  log: readonly LogLine[],
+): BenchFailure {
+  // The server's own output may have displaced this line of `adapter.py`.
+  const check = log.filter((each) => each.node === node && each.line.startsWith("is_ready() fails")).slice(-1);
+  const lastLines = [
+    ...new Set([...failure.lastErrors.slice(-3), ...check.map(({ line }) => shortened(line, 1_000))]),
+  ].join(" ");
   const late = `${node} did not answer "init" in time. --start-limit, or startLimit in an experiment, gives it longer.`;
   const what = isLate === true ? `${late}${lastLines && " Its last output:"}` : failure.message;
   return new BenchFailure(`The server did not start: ${what} ${lastLines}`.trim());

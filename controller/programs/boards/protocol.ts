@@ -5,6 +5,7 @@
 
 import type { Body, Message } from "../../../device/node/message.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
+import type { BenchAction } from "../../base/bench-action.ts";
 import type { CommonSetup, Greeting } from "../../benches/agents/payloads.ts";
 import type { ProgramFailure } from "../../workload/trial-result.ts";
 import type { NetworkLimits } from "../trial-types.ts";
@@ -28,6 +29,8 @@ export type AgentSetup = CommonSetup & {
   /** The workload's request to a node after each start. */
   readonly setup: Body | null;
   readonly handover: Handover;
+  /** The kinds of faults that the run may have. Some need preparations before the program starts. */
+  readonly faults: readonly string[];
   /** `null` if the program has no network. */
   readonly network: NetworkSetup | null;
 };
@@ -53,10 +56,35 @@ export type Handover = {
 /** The first line on an agent's standard output: why the program cannot run, and why it is not confined. */
 export type AgentGreeting = Greeting & { readonly unconfined: string | null };
 
+/** What an agent can do to its node. */
+export type NodeAction = BenchAction & { readonly kind: (typeof nodeActions)[number] };
+
+const nodeActions = [
+  "start",
+  "kill",
+  "powerOff",
+  "pause",
+  "resume",
+  "eraseCard",
+  "setDisk",
+  "flipBit",
+  "loseFlush",
+  "jumpClock",
+  "setClockDrift",
+  "setNoise",
+] as const;
+
+/** Whether agents carry out this action. */
+export function isNodeAction(action: BenchAction): action is NodeAction {
+  return nodeActions.some((kind) => kind === action.kind);
+}
+
+/** An action, the fault that it begins, if any, and the seed of its random choices. */
+export type ActionOrder = { readonly action: NodeAction; readonly fault: number | null; readonly seed: string };
+
 /** An order of the controller. */
 export type Order =
-  | { readonly kind: "start"; readonly seed: string }
-  | { readonly kind: "kill" | "pause" | "resume" | "eraseCard" }
+  | ({ readonly kind: "act" } & ActionOrder)
   /** `requestedAtUs` is set for a client's request. */
   | { readonly kind: "deliver"; readonly id: string; readonly message: Message; readonly requestedAtUs: number | null }
   /** From now on, all that the node sends to these nodes is lost. */
@@ -87,6 +115,10 @@ export type Happening =
   | { readonly kind: "call"; readonly call: OwnCall }
   /** `isLate`: it has exceeded a time limit. */
   | { readonly kind: "fails"; readonly failure: ProgramFailure; readonly isLate?: boolean }
+  /** A fault has not affected this node, or a power cut has only killed it. `why` ends a sentence. */
+  | { readonly kind: "spared"; readonly fault: number; readonly why: string }
+  /** The server has ended on a full disk or with damaged files, as it may. */
+  | { readonly kind: "resigns"; readonly cause: "a full disk" | "a damaged file" }
   /** The program exceeded what boards can carry or record. That is no proof of a mistake. */
   | { readonly kind: "overrun"; readonly reason: string }
   | { readonly kind: "left"; readonly handover: Handover };

@@ -61,6 +61,7 @@ export class Recording {
     this.#onMessage?.("send", message, atUs);
     try {
       const report = this.#reports.read(node, message.body);
+      if (report?.type === "raft_role" && report.role === "leader") this.#leadsSinceUs.set(node, atUs);
       if (report !== null) this.#events.push({ kind: "report", atUs, node, report });
     } catch (error) {
       throw error instanceof MalformedReport ? new NodeFailure(error.message) : error;

@@ -2,7 +2,7 @@
 
 import { parseExact, stringifyExact } from "../../../device/node/exact-json.ts";
 import { RemoteAgent, type RemoteAgentParts } from "../../benches/agents/remote-agent.ts";
-import type { AgentGreeting, AgentSetup, BoardRecord, Handover, Order } from "./protocol.ts";
+import type { ActionOrder, AgentGreeting, AgentSetup, BoardRecord, Handover, Order } from "./protocol.ts";
 
 /** What the nodes of a trial share. */
 export type RemoteParts = Pick<RemoteAgentParts, "sites" | "nowUs" | "onLoss"> & {
@@ -21,6 +21,8 @@ export class RemoteNode {
   #handover = noHandover;
   /** The nodes to which its board drops all packets. A new agent must do so too. */
   readonly #dropped = new Set<string>();
+  /** The latest order of each kind whose effect lasts, for the same reason. */
+  readonly #conditions = new Map<string, ActionOrder>();
 
   constructor(name: string, setup: Omit<AgentSetup, "handover">, { onRecord, ...parts }: RemoteParts) {
     this.name = name;
@@ -46,9 +48,10 @@ export class RemoteNode {
     return this.#agent.isInReach;
   }
 
-  /** Whether the agent reaches the controller and the inboxes of all boards. */
+  /** Whether the agent reaches the controller and the inboxes of all boards. A server on this machine needs no inbox. */
   get isConnected(): boolean {
-    return this.isInReach && this.#reachesInboxes;
+    const { network, isRemote } = this.#setup;
+    return this.isInReach && (this.#reachesInboxes || (network !== null && !isRemote));
   }
 
   get hasAllOrders(): boolean {
@@ -61,6 +64,7 @@ export class RemoteNode {
     this.#reachesInboxes = false;
     const { unconfined } = await this.#agent.launch<AgentGreeting>(setup);
     if (this.#dropped.size > 0) this.order({ kind: "drop", to: [...this.#dropped] });
+    for (const order of this.#conditions.values()) this.act(order);
     return unconfined;
   }
 
@@ -71,9 +75,18 @@ export class RemoteNode {
     this.order({ kind: "drop", to: [...this.#dropped] });
   }
 
+  /** Orders an action. Returns `false` if it is lost, because the board has no agent. */
+  act(order: ActionOrder): boolean {
+    const { kind } = order.action;
+    const isLasting = ["setNoise", "setDisk", "setClockDrift"].includes(kind);
+    if (isLasting) this.#conditions.set(kind, { ...order, fault: null });
+    if (kind === "eraseCard") this.#handover = { ...this.#handover, saved: null, hasFiles: false };
+    this.order({ kind: "act", ...order });
+    return this.hasAgent || isLasting || kind === "kill";
+  }
+
   /** Sends an order. It waits while the board is cut off, and is lost while the board has no agent. */
   order(order: Order): void {
-    if (order.kind === "eraseCard") this.#handover = { ...this.#handover, saved: null, hasFiles: false };
     this.#agent.channel?.write(stringifyExact(order));
   }
 

@@ -67,7 +67,7 @@ export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?:
     requestsPerSecond: 0,
     latency: { meanMs: isRealTime ? realLatencyMs : 0, distribution: "constant" },
     faults: [],
-    steps: [],
+    scheduled: [],
     faultIntervalUs: 0,
     isRealTime,
     stageCase,

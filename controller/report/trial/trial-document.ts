@@ -1,6 +1,7 @@
 /** The result of `adrift test` as JSON: `verdict.json`, and most of the output with `--json`. */
 
 import { trialExplanationOf } from "../explanation/trial.ts";
+import { trialEvidence } from "./trial-evidence.ts";
 import { type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
 
 /** The verdict with its reasons and figures. */
@@ -21,6 +22,7 @@ export function trialDocument(trial: ReportedTrial) {
     fingerprint: realTime === null ? result.fingerprint : null,
     time: realTime === null ? "virtual" : "real",
     difference,
+    evidence: trialEvidence(result),
     caveats: trialCaveats(trial),
     figures: trialFigures(trial),
     faults: result.faults,

@@ -4,7 +4,8 @@ import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { MachineStalls } from "../../analysis/machine-stalls.ts";
 import type { JudgedTrial } from "../../analysis/trial.ts";
 import { quantilesOf, type TrialCosts } from "../../analysis/trial-costs.ts";
-import { count, grouped, seconds, shortened } from "../../base/words.ts";
+import { idleSentence, kindsTried } from "../../analysis/trial-faults.ts";
+import { count, grouped, shortened } from "../../base/words.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
@@ -75,11 +76,17 @@ const cutKinds: ReadonlySet<string> = new Set(["partition", "one-way", "cut", "f
 /** The caveats that limit what the result proves. */
 export function trialCaveats({
   result,
+  judged,
   realTime,
   difference,
-}: Pick<ReportedTrial, "result" | "realTime" | "difference">): readonly string[] {
+}: Pick<ReportedTrial, "result" | "judged" | "realTime" | "difference">): readonly string[] {
   const { faults, failure, interrupted } = result;
-  const caveats = [...(result.hasNetwork === true ? outageOf(result) : []), ...shortfallOf(result)];
+  const tried = kindsTried(result);
+  // A fault that was asked for by name is a promise's reason instead.
+  const idle = (result.idleFaults ?? [])
+    .flatMap((fault) => (tried.has(fault.kind) ? [] : idleSentence(fault)))
+    .filter((sentence) => !judged.promises.some(({ reason }) => reason.includes(sentence)));
+  const caveats = [...new Set(idle), ...(result.remarks ?? []), ...shortfallOf(result)];
   const isCut = faults.some(({ kind }) => cutKinds.has(kind));
   if (isCut && result.hasNetwork !== true) {
     const lostAtCuts = countLostAtCuts(result);
@@ -117,25 +124,6 @@ export function trialCaveats({
   }
   if (interrupted && failure === null) caveats.push("The run was stopped early.");
   return caveats;
-}
-
-/** A server may need some seconds to recover from a fault. */
-const outageUsMin = 5_000_000;
-
-/** A caveat if nodes have stopped serving their clients until the end. That breaks no promise, but may be a deadlock. */
-function outageOf({ nodes, calls, faults, beganAtUs }: TrialResult): readonly string[] {
-  const isCalm = (atUs: number) => faults.every(({ fromUs, toUs }) => atUs < fromUs || atUs > toUs);
-  return nodes.flatMap((node) => {
-    const own = calls.filter((call) => call.node === node);
-    const lastOkUs = own.reduce((last, call) => (call.outcome === "ok" ? Math.max(last, call.invokedAtUs) : last), 0);
-    const later = own.filter(({ invokedAtUs }) => invokedAtUs > lastOkUs);
-    const isLasting = later.some(({ invokedAtUs }) => invokedAtUs > lastOkUs + outageUsMin && isCalm(invokedAtUs));
-    if (lastOkUs === 0 || !isLasting) return [];
-    return (
-      `None of the ${grouped(later.length)} requests to ${node} after ${seconds(lastOkUs - (beganAtUs ?? 0))} succeeded, although ` +
-      `faults had ended. Does its server hang? See ${node}.log. --availability makes that a part of the verdict.`
-    );
-  });
 }
 
 /** Fewer unsent requests than this are normal at the end of a short run. */

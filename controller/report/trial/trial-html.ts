@@ -19,7 +19,9 @@ import {
   storyLineHtml,
 } from "../report-html.ts";
 import { faultLines } from "./reported-story.ts";
+import { evidenceRows } from "./trial-evidence.ts";
 import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
+import { logsHtml } from "./trial-logs.ts";
 import { trialPlots } from "./trial-plots.ts";
 
 /** Renders the page: the promises, a picture of the messages that show what went wrong, and how to run it again. */
@@ -36,13 +38,19 @@ export function renderTrialReport(
     madeAt(startedAt),
   ];
   const promises = judged.promises.map(({ name, verdict, reason }) => expectationHtml(looks[verdict], name, reason));
+  const explanation = trialExplanationOf(trial);
+  const { atUs = null, text = "" } =
+    judged.violation === null ? (explanation?.observed ?? {}) : { ...judged.violation, text: judged.violation.problem };
+  const evidence = evidenceRows(result).map(([label, what]) => markup`<tr><td>${label}</td><td>${what}</td></tr>`);
   const content = markup`${factsHtml(facts, trialCaveats(trial))}
-${explanationHtml(trialExplanationOf(trial))}
+${explanationHtml(explanation)}
 <section><h2>Promises</h2><ul class="expectations">${promises}</ul>${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
+${evidence.length === 0 ? null : markup`<section><h2>What the verdict rests on</h2><table class="evidence">${evidence}</table></section>`}
 ${stepsHtml(trial)}
 ${lastErrors(trial)}
 ${trusted(framePlace)}
 ${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(trial)}</div></section>`}
+${logsHtml(result, atUs === null ? null : { atUs, text })}
 ${trialPlots(trial)}
 <div class="columns">
 <section><h2>Faults</h2>${faults(trial)}</section>

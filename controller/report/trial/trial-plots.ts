@@ -3,7 +3,7 @@
 import type { StableElement } from "../../analysis/stable-latency.ts";
 import { grouped, seconds } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import type { NodeFault } from "../../workload/trial-result.ts";
+import type { NodeFault, TrialResult } from "../../workload/trial-result.ts";
 import { type Markup, markup } from "../markup.ts";
 import { axis, rounded, type Scale } from "../time-axis.ts";
 import type { ReportedTrial } from "./trial-figures.ts";
@@ -48,13 +48,38 @@ export function trialPlots({ result, costs }: ReportedTrial): readonly Markup[] 
   const calls = result.calls.filter(({ isFinal }) => !isFinal);
   if (beganAtUs === null || calls.length === 0) return [];
   const endUs = calls.reduce((latest, call) => Math.max(latest, endOf(call) - beganAtUs), 1);
-  const x = (us: number) => rounded(left + Math.min(1, Math.max(0, us / endUs)) * (width - left - right));
-  const frame = { scale: { x, endUs }, beganAtUs, faults };
+  const frame = { scale: scaleUpTo(endUs), beganAtUs, faults };
   return [
     latencyPlot(calls, frame),
     ratePlot(calls, frame),
     ...(costs.stable.length === 0 ? [] : [stablePlot(costs.stable, frame)]),
   ];
+}
+
+/** A row for each node, with a stroke at each line of its log, and a line across all at `wrongUs`. */
+export function logPlot(result: TrialResult, wrongUs: number | null): Markup {
+  const { nodes, faults, events, logLines = [] } = result;
+  const beganAtUs = result.beganAtUs ?? 0;
+  const frame = { scale: scaleUpTo(Math.max(1, (events.at(-1)?.atUs ?? 0) - beganAtUs)), beganAtUs, faults };
+  const y = (row: number): number => heightAt(1 - (row + 0.5) / nodes.length);
+  const strokes = logLines.map(({ node, atUs }) => `${pointAt(atUs, y(nodes.indexOf(node)) - 5, frame)}v10`);
+  const x = wrongUs === null ? null : frame.scale.x(wrongUs - beganAtUs);
+  const wrong =
+    x === null
+      ? []
+      : [
+          markup`<g class="wrong"><line x1="${x}" x2="${x}" y1="${top}" y2="${bottom}"/><circle cx="${x}" cy="${top}" r="5"/></g>`,
+        ];
+  const legend = [
+    markup`<li><i class="tick ok"></i>a line of the log</li>`,
+    ...wrong.map(() => markup`<li><i class="wrong"></i>the violation</li>`),
+  ];
+  const heights = { y, ticks: nodes.map((node, row) => [row, node] as const) };
+  return plot("Logs of the nodes", frame, heights, [scatter("ok", strokes), ...wrong], legend);
+}
+
+function scaleUpTo(endUs: number): Scale {
+  return { x: (us) => rounded(left + Math.min(1, Math.max(0, us / endUs)) * (width - left - right)), endUs };
 }
 
 function latencyPlot(calls: readonly Call[], frame: Frame): Markup {

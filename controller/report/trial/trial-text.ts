@@ -12,6 +12,7 @@ import { trialExplanationOf } from "../explanation/trial.ts";
 import type { Paint } from "../paint.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../text.ts";
 import { faultLines } from "./reported-story.ts";
+import { evidenceRows } from "./trial-evidence.ts";
 import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
 
 /** The verdict, each promise, and the messages that show what went wrong. */
@@ -37,8 +38,10 @@ export function trialText(
   if (steps.length > 0) lines.push("", ...steps.map(({ atUs, text }) => `${timeOf(atUs, result, paint)}  ${text}`));
   const rule = steps.length > 0 || judged.violation !== null ? "See Figure 2 of the Raft paper. " : "";
   if (advice !== null) lines.push("", ...wrapped(rule + advice, columns - 1));
-  if (result.failure === null && result.stage === undefined && figures.requests > 0)
-    lines.push("", ...costLines(figures, result));
+  const evidence = evidenceRows(result).flatMap(([label, text]) =>
+    wrapped(text, Math.max(40, columns - 20)).map((part, at) => `  ${(at === 0 ? label : "").padEnd(17)}${part}`),
+  );
+  if (evidence.length > 0) lines.push("", ...evidence, ...(result.failure === null ? costLines(figures, result) : []));
   for (const caveat of trialCaveats(trial)) lines.push("", ...wrapped(caveat, columns - 1));
   return `${lines.join("\n")}\n`;
 }

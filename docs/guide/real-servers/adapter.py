@@ -58,8 +58,8 @@ class Adapter:
     def run(self, is_ready, leads=None):
         """Serves requests. `is_ready()`: whether the cluster works. `leads()`: whether this server believes that it leads."""
         # After a crash the others may be cut off, so only the first start waits.
-        while self.is_new and not _is_true(is_ready):
-            time.sleep(0.1)
+        if self.is_new:
+            _wait_until(is_ready)
         open(_STARTED, "w").close()
         self._reply(self._init, {"type": "init_ok"})
         if leads:
@@ -90,6 +90,20 @@ class Adapter:
     def _send(self, to, body):
         with self._printing:
             print(json.dumps({"src": self.id, "dest": to, "body": body}), flush=True)
+
+
+def _wait_until(is_ready):
+    """Errors are usual while a server starts. The latest one is printed twice a second, in case it stays."""
+    printed = time.monotonic()
+    while True:
+        try:
+            if is_ready():
+                return
+        except Exception as error:
+            if time.monotonic() - printed >= 0.5:
+                print(f"is_ready() fails: {error!r}", file=sys.stderr, flush=True)
+                printed = time.monotonic()
+        time.sleep(0.1)
 
 
 def _is_true(question):

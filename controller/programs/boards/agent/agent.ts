@@ -7,6 +7,7 @@ import type { BoundedClock } from "../../../benches/agents/bounded-clock.ts";
 import { ControllerLink } from "../../../benches/agents/controller-link.ts";
 import { contactMsMax, parsePayload } from "../../../benches/agents/payloads.ts";
 import { type AgentSetup, boardClient, boardOf, type Happening, type Order, type PeerPayload } from "../protocol.ts";
+import { NodeFaults } from "./node-faults.ts";
 import { OwnClients, setupProblem } from "./own-clients.ts";
 import { RunningNode } from "./running-node.ts";
 import type { Workspace } from "./workspace.ts";
@@ -36,11 +37,10 @@ export class Agent implements RunningAgent {
   readonly #parts: AgentParts;
   readonly #clock: BoundedClock;
   readonly #node: RunningNode;
+  readonly #faults: NodeFaults;
   readonly #clients: OwnClients;
   /** The messages that wait for the node's first start, or until it is ready after a start; `null` otherwise. */
   #held: (() => void)[] | null = [];
-  /** The nodes to which all messages are lost. */
-  #dropped: readonly string[] = [];
   readonly #counts: { clients: number; messages: number };
   #output = { bytes: 0, sinceMs: 0, messagesSince: 0 };
 
@@ -53,9 +53,20 @@ export class Agent implements RunningAgent {
     this.link = new ControllerLink(run, toController, (line) => this.#carryOut(parseExact(line) as Order));
     this.#clock = this.link.clock;
     this.#node = new RunningNode(board, boards, workspace, setup.network, {
-      record: (happening) => this.record(happening),
+      record: (happening) => {
+        this.record(happening);
+        if (happening.kind === "error line") this.#faults.onErrorLine(happening.line);
+      },
       send: (messages) => this.#send(messages),
       onReady: () => this.#prepare(),
+      isExcused: () => this.#faults.excuses(),
+    });
+    this.#faults = new NodeFaults(setup, {
+      ...parts,
+      node: this.#node,
+      start: (seed) => this.#start(seed),
+      kill: () => this.#kill(),
+      record: (happening) => this.record(happening),
     });
     this.#node.saved = handover.saved;
     this.#clients = new OwnClients({
@@ -86,12 +97,27 @@ export class Agent implements RunningAgent {
     const payload = parsePayload<PeerPayload>(text, this.#setup.run);
     if (typeof payload?.message?.dest !== "string") return;
     this.#clock.witness(payload.atUs);
-    this.#arrive(payload.id, payload.message);
+    const { id, message } = payload;
+    if (!this.#faults.noise.pass(() => this.#arrive(id, message))) this.record({ kind: "arrived", id, lost: "noise" });
   }
 
   end(): boolean {
     this.#kill();
     return this.#leaving?.keepsFiles === true;
+  }
+
+  #start(seed: string): void {
+    if (this.#node.isAlive || this.#leaving !== null) return;
+    this.#held ??= [];
+    this.#node.start(seed);
+  }
+
+  async #leave(keepsFiles: boolean): Promise<void> {
+    const { card } = this.#parts.workspace;
+    this.#kill();
+    if (keepsFiles && typeof card !== "string") await card.close();
+    this.record({ kind: "left", handover: { saved: this.#node.saved, hasFiles: true, ...this.#counts } });
+    this.#leaving = { keepsFiles };
   }
 
   #kill(): void {
@@ -102,20 +128,8 @@ export class Agent implements RunningAgent {
 
   #carryOut(order: Order): void {
     switch (order.kind) {
-      case "start":
-        if (!this.#node.isAlive) this.#held ??= [];
-        this.#node.start(order.seed);
-        return;
-      case "kill":
-        this.#kill();
-        return;
-      case "pause":
-      case "resume":
-        this.#node.setPaused(order.kind === "pause");
-        return;
-      case "eraseCard":
-        this.#node.saved = null;
-        this.#parts.workspace.unpack();
+      case "act":
+        this.#faults.carryOut(order);
         return;
       case "deliver":
         // A request that a cut has delayed must not follow a later one: checks of order rely on that.
@@ -124,16 +138,13 @@ export class Agent implements RunningAgent {
         else this.record({ kind: "arrived", id: order.id, lost: "cut" });
         return;
       case "drop":
-        this.#dropped = order.to;
-        this.#parts.workspace.overlay?.dropPacketsTo(order.to);
+        this.#faults.drop(order.to);
         return;
       case "stock":
         this.#clients.stock = order;
         return;
       case "leave":
-        this.#kill();
-        this.record({ kind: "left", handover: { saved: this.#node.saved, hasFiles: true, ...this.#counts } });
-        this.#leaving = order;
+        this.#faults.queue(() => this.#leave(order.keepsFiles));
         return;
       default:
         order satisfies never;
@@ -143,6 +154,7 @@ export class Agent implements RunningAgent {
   /** Sends the workload's setup request, and then the messages that have waited. */
   #prepare(): void {
     const { setup } = this.#setup;
+    this.#faults.onReady();
     const release = (): void => {
       const held = this.#held ?? [];
       this.#held = null;
@@ -184,7 +196,7 @@ export class Agent implements RunningAgent {
       const to = boardOf(message.dest, boards);
       const payload: PeerPayload = { run: this.#setup.run, atUs: this.#clock.stamp(), id, message };
       if (to === board) this.#arrive(id, message);
-      else if (to !== undefined && !this.#dropped.includes(to)) toBoard(to, stringifyExact(payload));
+      else if (to !== undefined && !this.#faults.drops(to)) toBoard(to, stringifyExact(payload));
     }
   }
 

@@ -1,11 +1,13 @@
 /** The agent that runs a learner's program on a board, for one trial. */
 
+import { readFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { messageOf } from "../../../../device/errors.ts";
 import { Connection } from "../../../../device/mqtt/connection.ts";
 import { parseExact } from "../../../../device/node/exact-json.ts";
 import { controllerName, topicsOf } from "../../../../device/transport/topics.ts";
 import { type AgentPlace, print, runAgent } from "../../../benches/agents/agent-process.ts";
+import { orElse } from "../../../benches/cards/files.ts";
 import type { AgentGreeting, AgentSetup } from "../protocol.ts";
 import { Agent } from "./agent.ts";
 import { Overlay } from "./overlay.ts";
@@ -14,7 +16,7 @@ import { Workspace } from "./workspace.ts";
 
 runAgent((line, place) => {
   const setup = parseExact(line) as AgentSetup;
-  const overlay = overlayOf(setup, place);
+  const overlay = missingUser(setup) ?? overlayOf(setup, place);
   if (typeof overlay === "string") {
     print(JSON.stringify({ problem: overlay, unconfined: null } satisfies AgentGreeting));
     return null;
@@ -25,10 +27,24 @@ runAgent((line, place) => {
   return greeting.problem === null ? connect(setup, place, workspace) : null;
 });
 
+/** Without root, a netns bench has only the subordinate ids of its user. */
+function missingUser({ mustConfine, userId }: AgentSetup): string | null {
+  const hasId = (map: string): boolean =>
+    Array.from(map.matchAll(/(\d+) +\d+ +(\d+)/g)).some(
+      ([, first, count]) => userId >= Number(first) && userId < Number(first) + Number(count),
+    );
+  const isMapped = ["uid_map", "gid_map"].every((file) =>
+    orElse(() => hasId(readFileSync(`/proc/self/${file}`, "utf8")), true),
+  );
+  return !mustConfine || isMapped
+    ? null
+    : "has no user for the program. Give your user 65,536 ids in /etc/subuid and /etc/subgid, or use sudo.";
+}
+
 /** The node's network, if it has one; or why the board cannot create it. */
-function overlayOf({ network }: AgentSetup, { configuration }: AgentPlace): Overlay | string | null {
+function overlayOf({ network, faults }: AgentSetup, { configuration }: AgentPlace): Overlay | string | null {
   try {
-    return network && new Overlay(configuration.board, network);
+    return network && new Overlay(configuration.board, network, faults.includes("noise"));
   } catch (error) {
     return `cannot give the program a network, which needs iproute2 and a kernel with VXLAN: ${messageOf(error)}`;
   }

@@ -1,7 +1,10 @@
 /** A learner's node on a board, over all its starts. It runs in real time, also if it acts in turns. */
 
+import { readFileSync } from "node:fs";
 import type { Readable } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Message } from "../../../../device/node/message.ts";
+import { orElse } from "../../../benches/cards/files.ts";
 import { messageIds } from "../../message-ids.ts";
 import { type HostTools, ProcessHost } from "../../process-host.ts";
 import { EndlessTurn, NodeFailure, Runaway } from "../../trial-types.ts";
@@ -15,6 +18,8 @@ export type NodeListener = {
   send(messages: readonly Message[]): void;
   /** The program has answered `init`. */
   onReady(): void;
+  /** The program has failed. If a fault excuses that, kills the node and returns true. */
+  isExcused(): boolean;
 };
 
 const limitsCheckMs = 500;
@@ -26,6 +31,8 @@ const startSecondsDefault = 30;
 export class RunningNode {
   /** The state that the program saved last, as JSON. The agent outlives crashes, so it keeps the state in memory. */
   saved: string | null = null;
+  /** While its card completes no write, reading its folders could block this process. */
+  isCardStalled = false;
   readonly #id: string;
   readonly #ids: readonly string[];
   readonly #workspace: Workspace;
@@ -35,6 +42,8 @@ export class RunningNode {
   /** `null` while the node is dead. */
   #host: ProcessHost | null = null;
   #pid: number | null = null;
+  /** The first process in the namespace that was killed last, until `ended` has seen its end. */
+  #dying: number | null = null;
   /** Whether the program acts in turns; `null` until its first answer to `init`. */
   #keepsTurns: boolean | null;
   /** Whether its server leads, by its last report since its start. */
@@ -69,6 +78,18 @@ export class RunningNode {
 
   get isAlive(): boolean {
     return this.#host !== null;
+  }
+
+  /** See `Workspace.processesOf`. */
+  get processes(): readonly string[] {
+    return this.#pid === null ? [] : this.#workspace.processesOf(this.#pid);
+  }
+
+  /** Resolves when no process of a killed, confined program is left. The first one of its namespace ends last. */
+  async ended(): Promise<void> {
+    const stateOf = (): string => orElse(() => readFileSync(`/proc/${this.#dying}/status`, "latin1"), "");
+    while (this.#dying !== null && /^State:\s+[^ZX\s]/m.test(stateOf())) await sleep(5);
+    this.#dying = null;
   }
 
   start(seed: string): void {
@@ -202,7 +223,7 @@ export class RunningNode {
   }
 
   #checkLimits(): void {
-    const excess = this.#pid === null ? null : this.#workspace.excess(this.#pid);
+    const excess = this.#pid === null || this.isCardStalled ? null : this.#workspace.excess(this.#pid);
     if (excess === null) return;
     this.kill();
     this.#listener.record({ kind: "overrun", reason: `${this.#id} ${excess}.` });
@@ -214,12 +235,16 @@ export class RunningNode {
       this.#startPlainly();
       return;
     }
+    if (this.#listener.isExcused()) return;
     this.#end();
     const { message, lastErrors } = error;
     this.#listener.record({ kind: "fails", failure: { message, lastErrors }, isLate: error instanceof Runaway });
   }
 
   #end(): void {
+    const children = `/proc/${this.#pid}/task/${this.#pid}/children`;
+    if (this.#workspace.unconfined === null)
+      this.#dying = Number(orElse(() => readFileSync(children, "latin1"), "")) || null;
     this.#host?.kill();
     this.#host = null;
     this.#inputs = [];

@@ -1,14 +1,20 @@
 /** A learner's program on a board: its files, and the confinement in which it runs. */
 
 import { spawnSync } from "node:child_process";
-import { chmodSync, chownSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { totalmem } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { platform } from "../../../../device/board/platform.ts";
+import { messageOf } from "../../../../device/errors.ts";
+import { entriesIn, orElse } from "../../../benches/cards/files.ts";
+import { LoopCard } from "../../../benches/cards/loop-card.ts";
+import { MountSpace } from "../../../benches/cards/mount-space.ts";
 import type { ProgramCommand } from "../../program-process.ts";
 import { withPythonSettings } from "../../python.ts";
 import type { AgentSetup, NetworkSetup } from "../protocol.ts";
+import { mirrorMachine } from "./mirror.ts";
 import type { Overlay } from "./overlay.ts";
+import { WallClock } from "./wall-clock.ts";
 
 /** What a confined program may use, with all processes that it starts. */
 const limits = { threads: 512, filesMib: 128, files: 5_000 };
@@ -29,6 +35,9 @@ export function memoryKibIn(status: string): number {
   return Array.from(parts, ([, kib]) => Number(kib)).reduce((sum, kib) => sum + kib, 0);
 }
 
+/** A program meets its limit for files before its card is full. */
+const cardSpareMib = 128;
+
 /** Where the confined program sees its folder. */
 const inside = "/var/tmp";
 
@@ -41,18 +50,18 @@ export const dataFolder = `${inside}/data`;
  * as the user: `setpriv` itself still has the rights of root.
  */
 const enter = `
-home=$1 node=$2 user=$3 start=$4 threads=$5 bytes=$6
-shift 6
+root=$1 home=$2 node=$3 user=$4 start=$5 threads=$6 bytes=$7
+shift 7
 if [ -d "$home/etc" ]; then
-  for file in hosts passwd; do mount -n --bind "$home/etc/$file" /etc/$file; done
+  for file in hosts passwd; do mount -n --bind "$home/etc/$file" "$root/etc/$file"; done
   hostname -F "$home/etc/hostname"
 fi
 mount -n --bind "$node" "$home/bin/node"
-mount -n --rbind "$home" ${inside}
-for shared in /tmp /dev/shm /run; do mount -n -t tmpfs -o size=16m,nr_inodes=1k tmpfs $shared; done
-cd "${inside}/files/$start"
+mount -n --rbind "$home" "$root${inside}"
+mount -n --bind /proc "$root/proc"
+for shared in /tmp /dev/shm /run; do mount -n -t tmpfs -o size=16m,nr_inodes=1k tmpfs "$root$shared"; done
 echo 1000 >/proc/self/oom_score_adj
-prlimit --nproc="$threads" --fsize="$bytes" --core=0 -- \\
+unshare --root="$root" --wd="${inside}/files/$start" prlimit --nproc="$threads" --fsize="$bytes" --core=0 -- \\
   setpriv --reuid="$user" --regid="$user" --clear-groups --no-new-privs --bounding-set=-all -- sh -c 'exec "$@"' sh "$@"
 exit $?`;
 
@@ -66,6 +75,13 @@ export class Workspace {
   readonly unconfined: string | null;
   /** `null` if the program has no network. */
   readonly overlay: Overlay | null;
+  /** The file system of the program's files, or why they are in a plain folder. */
+  readonly card: LoopCard | string;
+  /** `null` unless the run has faults of clocks. */
+  readonly clock: WallClock | null;
+  /** The mounts of a confined program: what starts a command among them, and its root and its home there. */
+  readonly #mounts: { readonly prefix: readonly string[]; readonly root: string; readonly home: string };
+  /** The home, for this process. */
   readonly #home: string;
   readonly #board: string;
   readonly #setup: AgentSetup;
@@ -77,16 +93,43 @@ export class Workspace {
     this.overlay = overlay;
     this.#board = board;
     this.#limits = overlay === null ? limits : serverLimits;
-    this.#home = join(folder, "home");
     this.#setup = setup;
     this.#memoryMibMax = setup.network?.memoryMib ?? memoryMibMax(setup.isRemote, totalmem());
+    const root = join(folder, "root");
+    const space = canChangeUser ? orReason(() => new MountSpace()) : "that needs root on Linux";
+    if (typeof space === "string") {
+      [this.card, this.clock, this.unconfined] = [space, null, space];
+      this.#home = join(folder, "home");
+      this.#mounts = { prefix: [], root, home: this.#home };
+      if (!setup.handover.hasFiles) this.unpack();
+      return;
+    }
+    const has = (...kinds: readonly string[]): boolean => kinds.some((kind) => setup.faults.includes(kind));
+    const unmirrored = orReason(() => mirrorMachine(space, root)) ?? null;
+    const sizeMib = setup.handover.hasFiles ? null : this.#limits.filesMib + cardSpareMib;
+    const openCard = (): LoopCard => new LoopCard(space, join(folder, "card"), sizeMib);
+    this.card = unmirrored ?? (has("power-cut", "disk-full") ? orReason(openCard) : "no fault needs that");
+    this.clock =
+      unmirrored === null && overlay !== null && has("clock-jump", "clock-drift")
+        ? new WallClock(space.outside(root))
+        : null;
+    const home = join(typeof this.card === "string" ? folder : this.card.path, "home");
+    this.#mounts = { prefix: space.prefix, root, home };
+    this.#home = typeof this.card === "string" ? home : space.outside(home);
     if (!setup.handover.hasFiles) this.unpack();
-    this.unconfined = canChangeUser ? this.#whyNoNamespaces() : "that needs root on Linux";
+    this.unconfined = unmirrored ?? this.#whyNoNamespaces();
+  }
+
+  /** The lasting folder of a server, for this process. */
+  get data(): string {
+    return join(this.#home, "data");
   }
 
   get command(): ProgramCommand {
     const { command, folder } = this.#setup.program;
-    if (this.unconfined === null) return this.#confined(command);
+    const variables = this.clock?.variables ?? [];
+    if (this.unconfined === null)
+      return this.#confined(variables.length === 0 ? command : ["env", ...variables, ...command]);
     const [file = "", ...args] = command;
     const environment = withPythonSettings(
       { ...process.env, PATH: searchPath.join(delimiter) },
@@ -140,20 +183,29 @@ export class Workspace {
   /** Which limit the confined program with this process exceeds, as part of a sentence; `null` if none. */
   excess(pid: number): string | null {
     if (this.unconfined !== null) return null;
-    const memoryMib = this.#memoryKib(pid) >> 10;
+    const memoryMib = this.processesOf(pid).reduce((sum, each) => sum + memoryKibIn(statusOf(each)), 0) >> 10;
     if (memoryMib > this.#memoryMibMax) {
       const advice = this.overlay === null ? "" : ". --memory-limit, or memoryLimit in an experiment, raises that";
       return `uses ${memoryMib} MiB of memory, more than the ${this.#memoryMibMax} MiB that this board allows${advice}`;
     }
     const { files, filesMib } = this.#limits;
     let [count, bytes] = [0, 0];
-    for (const { size } of entriesIn(this.#home)) {
-      [count, bytes] = [count + 1, bytes + size];
+    for (const { stats } of entriesIn(this.#home)) {
+      [count, bytes] = [count + 1, bytes + stats.size];
       if (count > files || bytes >= filesMib << 20) {
         return `has more than the ${files} files or ${filesMib} MiB that a board allows`;
       }
     }
     return null;
+  }
+
+  /** The folders in `/proc` of the confined program with this process, and of all that it has started. */
+  processesOf(pid: number): readonly string[] {
+    const processes = `/proc/${pid}/root/proc`;
+    return orElse(() => readdirSync(processes), [])
+      .filter((name) => /^\d+$/.test(name))
+      .map((name) => join(processes, name))
+      .filter((each) => statusOf(each).includes(`\nUid:\t${this.#setup.userId}\t`));
   }
 
   /** Servers look up the names of their machine and their user. */
@@ -173,17 +225,6 @@ export class Workspace {
     }
   }
 
-  /** The memory of all processes in the program's namespace. */
-  #memoryKib(pid: number): number {
-    const processes = `/proc/${pid}/root/proc`;
-    const statuses = orElse(() => readdirSync(processes), [])
-      .filter((name) => /^\d+$/.test(name))
-      .map((name) => orElse(() => readFileSync(join(processes, name, "status"), "latin1"), ""));
-    return statuses
-      .filter((status) => status.includes(`\nUid:\t${this.#setup.userId}\t`))
-      .reduce((sum, status) => sum + memoryKibIn(status), 0);
-  }
-
   #whyNoNamespaces(): string | null {
     const { status, stderr, error } = this.#run(["true"]);
     return status === 0 ? null : (error?.message ?? stderr.trim().split("\n").at(-1) ?? "");
@@ -197,13 +238,26 @@ export class Workspace {
   #confined(command: readonly string[]): ProgramCommand {
     const { program, userId } = this.#setup;
     const { threads, filesMib } = this.#limits;
-    const values = [this.#home, process.execPath, userId, program.folder, threads, filesMib << 20].map(String);
-    const unshare = this.overlay === null ? ["unshare", "--net"] : ["nsenter", `--net=${this.overlay.path}`, "unshare"];
+    const { prefix, root, home } = this.#mounts;
+    const values = [root, home, process.execPath, userId, program.folder, threads, filesMib << 20].map(String);
+    const unshare = this.overlay === null ? ["unshare", "--net"] : [`--net=${this.overlay.path}`, "unshare"];
     // The last folder has the agent's own Node.js, which may be installed where the program's user cannot reach it.
     const path = [...searchPath, "/usr/bin", "/bin", `${inside}/bin`].join(":");
     return {
       file: "setpriv",
-      args: ["--pdeathsig", "KILL", ...unshare, ...namespaces, "sh", "-ec", enter, "sh", ...values, ...command],
+      args: [
+        "--pdeathsig",
+        "KILL",
+        ...prefix,
+        ...unshare,
+        ...namespaces,
+        "sh",
+        "-ec",
+        enter,
+        "sh",
+        ...values,
+        ...command,
+      ],
       folder: "/",
       // `unshare`, and the shell that runs `enter`.
       wrappers: 2,
@@ -218,18 +272,14 @@ export class Workspace {
 const canChangeUser = process.platform === "linux" && process.getuid?.() === 0;
 const searchPath = [...(process.env["PATH"]?.split(delimiter) ?? []), dirname(process.execPath)];
 
-/** A folder and everything in it. Follows no links, and skips what disappears meanwhile. */
-function* entriesIn(path: string): Generator<{ readonly path: string; readonly size: number }> {
-  const stats = orElse(() => lstatSync(path), null);
-  yield { path, size: stats?.size ?? 0 };
-  if (stats?.isDirectory() !== true) return;
-  for (const name of orElse(() => readdirSync(path), [])) yield* entriesIn(join(path, name));
+function statusOf(process: string): string {
+  return orElse(() => readFileSync(join(process, "status"), "latin1"), "");
 }
 
-function orElse<Value, Other>(read: () => Value, other: Other): Value | Other {
+function orReason<Value>(create: () => Value): Value | string {
   try {
-    return read();
-  } catch {
-    return other;
+    return create();
+  } catch (error) {
+    return messageOf(error);
   }
 }

@@ -1,10 +1,10 @@
 /** Carries out the actions of all faults, random or scheduled, on learners' nodes. */
 
-import type { NodeWorld } from "../../sim/nodes/nodes.ts";
-import type { BenchAction, NoiseSettings } from "../base/bench-action.ts";
-import { setCondition } from "../experiment/simulated-bench.ts";
-import type { Liars } from "./liars.ts";
-import type { Traffic } from "./traffic.ts";
+import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import type { BenchAction, NoiseSettings } from "../../base/bench-action.ts";
+import { setCondition } from "../../experiment/simulated-bench.ts";
+import type { Liars } from "../liars.ts";
+import type { Traffic } from "../traffic.ts";
 
 /** The executor of one trial. */
 export class Executor {
@@ -63,6 +63,8 @@ export class Executor {
         return;
       case "withhold":
       case "deliver":
+        this.#traffic.setWithheld(action.from, action.to, action.kind === "withhold");
+        return;
       case "switchOff":
       case "switchOn":
       case "stopBroker":

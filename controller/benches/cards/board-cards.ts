@@ -1,0 +1,55 @@
+/** Cards for Raft's own boards on this machine, so that a power cut takes what they have not flushed. */
+
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { messageOf } from "../../../device/errors.ts";
+import { createRandom } from "../../../device/random.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { LoopCard } from "./loop-card.ts";
+import { MountSpace } from "./mount-space.ts";
+
+const sizeMib = 4_096;
+
+/** The cards of one bench. */
+export class BoardCards {
+  readonly #space = new MountSpace();
+  readonly #cards = new Map<string, LoopCard>();
+  readonly #random = createRandom(Date.now());
+
+  /** Creates an empty card for each board in a temporary folder. Returns `null` if this machine or user cannot have them. */
+  static create(folder: string, boards: readonly string[]): BoardCards | null {
+    const created = new BoardCards();
+    try {
+      for (const board of boards) created.#cards.set(board, new LoopCard(created.#space, join(folder, board), sizeMib));
+      return created;
+    } catch {
+      // The run then reports that its power cuts only kill.
+      created.close();
+      return null;
+    }
+  }
+
+  /** Moves each board's data folder within `folder` onto its card, and leaves a link in its place. */
+  async insert(folder: string): Promise<void> {
+    for (const [board, card] of this.#cards) {
+      const [plain, moved] = [join(folder, board), join(card.path, "data")];
+      await this.#space.run('mkdir -p "$1"; mv "$1" "$2"', plain, moved);
+      symlinkSync(this.#space.outside(moved), plain);
+      await card.flush();
+    }
+  }
+
+  /** Call when the board's process has ended. @throws {BenchFailure} */
+  async cutPower(board: string): Promise<void> {
+    await this.#cards
+      .get(board)
+      ?.cutPower(() => Promise.resolve(), this.#random)
+      .catch((error: unknown) => {
+        throw new BenchFailure(`The card of ${board} did not return after its power cut: ${messageOf(error)}`);
+      });
+  }
+
+  close(): void {
+    this.#space.close();
+  }
+}

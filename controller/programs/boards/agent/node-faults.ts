@@ -1,0 +1,215 @@
+/** Starts an agent's node and carries out the faults on it, one step after the other. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { messageOf } from "../../../../device/errors.ts";
+import { createRandom, type Random } from "../../../../device/random.ts";
+import type { ActionOrder, AgentSetup, Happening } from "../protocol.ts";
+import { damageFile } from "./file-damage.ts";
+import { Noise } from "./noise.ts";
+import { tunnelPort } from "./overlay.ts";
+import { RunningNode } from "./running-node.ts";
+import { Workspace } from "./workspace.ts";
+
+/** What the faults act on. */
+export type NodeFaultParts = {
+  readonly board: string;
+  readonly boards: readonly string[];
+  readonly workspace: Workspace;
+  readonly node: RunningNode;
+  start(seed: string): void;
+  kill(): void;
+  record(happening: Happening): void;
+};
+
+/** No flush completes for this long before a power cut. So all that a server acknowledges before its flush is lost. */
+const stallMs = 300;
+/** A server may take this long to exit after an error of its disk. */
+const exitMsMax = 5_000;
+
+/** The faults of one node. */
+export class NodeFaults {
+  readonly noise: Noise;
+  readonly #parts: NodeFaultParts;
+  readonly #relayPort: number;
+  #steps = Promise.resolve();
+  /** The nodes to which all messages are lost. */
+  #dropped: readonly string[] = [];
+  /** What the last order has asked for. A server that has ended by itself is still meant to run. */
+  #meant: "running" | "killed" | "off" = "killed";
+  #seed = "";
+  #hasBeenReady: boolean;
+  #isDamaged = false;
+  /** Until when the server may end because of a full disk. Infinite while the disk is full. */
+  #mayEndUntilMs = 0;
+
+  constructor({ run, network, faults, handover }: AgentSetup, parts: NodeFaultParts) {
+    this.#parts = parts;
+    this.#hasBeenReady = handover.hasFiles;
+    this.noise = new Noise(createRandom(`${run}/${parts.board}`));
+    const hasRelay = network !== null && faults.includes("noise");
+    this.#relayPort = hasRelay ? this.noise.relay(network.id, (error) => this.#fail(error)) : tunnelPort;
+  }
+
+  /** Runs a step after all earlier ones. */
+  queue(step: () => Promise<void> | void): void {
+    this.#steps = this.#steps.then(step).catch((error: unknown) => this.#fail(error));
+  }
+
+  carryOut(order: ActionOrder): void {
+    this.queue(async () => {
+      const why = await this.#act(order);
+      if (why !== null && order.fault !== null) this.#parts.record({ kind: "spared", fault: order.fault, why });
+    });
+  }
+
+  drops(receiver: string): boolean {
+    return this.#dropped.includes(receiver);
+  }
+
+  /** Replaces the nodes to which all messages are lost. A node without power sends nothing, not even the ends of its connections. */
+  drop(receivers: readonly string[]): void {
+    const { workspace, boards } = this.#parts;
+    this.#dropped = receivers;
+    workspace.overlay?.dropPacketsTo(this.#meant === "off" ? boards : receivers);
+  }
+
+  /** Call when the node has answered `init`. What it has written at its first start counts as installed long ago. */
+  onReady(): void {
+    const { card } = this.#parts.workspace;
+    if (!this.#hasBeenReady && typeof card !== "string") this.queue(() => card.flush());
+    this.#hasBeenReady = true;
+  }
+
+  /** Call with each line of standard error. A server that clashes with libfaketime begins again without it. */
+  onErrorLine(line: string): void {
+    const { workspace, node, start } = this.#parts;
+    if (this.#hasBeenReady || workspace.clock?.givesUpAfter(line) !== true) return;
+    node.kill();
+    this.queue(async () => {
+      await node.ended();
+      workspace.unpack();
+      start(this.#seed);
+    });
+  }
+
+  /** See `NodeListener.isExcused`. Stopping is a safe reaction to a bad disk. */
+  excuses(): boolean {
+    const isFull = performance.now() < this.#mayEndUntilMs;
+    if (!isFull && !this.#isDamaged) return false;
+    this.#parts.kill();
+    this.#parts.record({ kind: "resigns", cause: isFull ? "a full disk" : "a damaged file" });
+    if (isFull && Number.isFinite(this.#mayEndUntilMs)) this.queue(() => this.#revive());
+    return true;
+  }
+
+  /** Returns why the action has had no effect, or `null`. */
+  async #act({ action, seed }: ActionOrder): Promise<string | null> {
+    const { workspace, node, kill } = this.#parts;
+    const { clock, overlay } = workspace;
+    const down = node.isAlive ? null : "the server was not running";
+    switch (action.kind) {
+      case "start":
+        this.#seed = seed;
+        this.#setMeant("running");
+        await this.#revive();
+        return null;
+      case "kill":
+        this.#setMeant("killed");
+        kill();
+        return null;
+      case "powerOff":
+        return await this.#cutPower(createRandom(seed));
+      case "pause":
+      case "resume":
+        node.setPaused(action.kind === "pause");
+        return down;
+      case "eraseCard":
+        await node.ended();
+        node.saved = null;
+        [this.#isDamaged, this.#hasBeenReady] = [false, false];
+        workspace.unpack();
+        return null;
+      case "setDisk":
+        return await this.#setFull(action.condition.kind === "full");
+      case "flipBit":
+      case "loseFlush":
+        return await this.#damage(action.kind, createRandom(seed));
+      case "jumpClock":
+      case "setClockDrift":
+        if (action.kind === "jumpClock") clock?.jump(action.byUs);
+        else clock?.setDrift(action.driftPpm);
+        return clock?.whyUnmoved(node.processes) ?? null;
+      case "setNoise":
+        this.noise.settings = action.noise;
+        overlay?.sendToPort(action.noise === null ? tunnelPort : this.#relayPort);
+        return null;
+      default:
+        return action satisfies never;
+    }
+  }
+
+  async #cutPower(random: Random): Promise<string | null> {
+    const { workspace, node, kill } = this.#parts;
+    const { card } = workspace;
+    const switchOff = (): void => {
+      this.#setMeant("off");
+      kill();
+    };
+    if (typeof card === "string") {
+      switchOff();
+      return withoutCard(card);
+    }
+    node.isCardStalled = true;
+    await card.cutPower(() => sleep(stallMs).then(switchOff), random);
+    node.isCardStalled = false;
+    return null;
+  }
+
+  async #setFull(isFull: boolean): Promise<string | null> {
+    const { card } = this.#parts.workspace;
+    if (typeof card === "string") return withoutCard(card);
+    if (isFull) this.#mayEndUntilMs = Number.POSITIVE_INFINITY;
+    await card.setFull(isFull);
+    if (isFull) return null;
+    this.#mayEndUntilMs = performance.now() + exitMsMax;
+    await this.#revive();
+    return null;
+  }
+
+  async #damage(kind: "flipBit" | "loseFlush", random: Random): Promise<string | null> {
+    const { workspace, node, kill, record } = this.#parts;
+    kill();
+    await node.ended();
+    const done = damageFile(workspace.data, kind, random);
+    if (done !== null) {
+      this.#isDamaged = true;
+      record({ kind: "error line", line: `(Adrift has ${done}.)` });
+    }
+    await this.#revive();
+    return done === null ? 'the server had no data in its "folder"' : null;
+  }
+
+  /** Starts the node if it is meant to run. Its last processes must have released their ports and locks. */
+  async #revive(): Promise<void> {
+    const { node, start } = this.#parts;
+    await node.ended();
+    if (this.#meant === "running") start(this.#seed);
+  }
+
+  #setMeant(meant: "running" | "killed" | "off"): void {
+    const switchesPower = (meant === "off") !== (this.#meant === "off");
+    this.#meant = meant;
+    if (switchesPower) this.drop(this.#dropped);
+  }
+
+  #fail(error: unknown): void {
+    this.#parts.record({
+      kind: "overrun",
+      reason: `A fault could not be carried out on ${this.#parts.board}: ${messageOf(error)}`,
+    });
+  }
+}
+
+function withoutCard(why: string): string {
+  return `a file system for each node needs root on Linux, and loop devices (${why})`;
+}

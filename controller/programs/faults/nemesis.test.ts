@@ -1,0 +1,99 @@
+/** The shapes of drawn faults, by their actions. */
+
+import { expect, test } from "vitest";
+import { createRandom } from "../../../device/random.ts";
+import { createFaultInjector } from "../../experiment/fault-injector.ts";
+import { faultActions } from "../../planner/fault-actions.ts";
+import { nodeFaultKinds, survivableFaultKinds } from "../../workload/trial-result.ts";
+import { meshBench } from "../node-bench.ts";
+import { Nemesis } from "./nemesis.ts";
+
+const nodes = ["n0", "n1", "n2", "n3", "n4"];
+const second = 1_000_000;
+
+/** All changes of a run in which n2 leads, each with its time. */
+function changesOf(options, successesAt = (atUs) => atUs) {
+  const usual = { bench: meshBench(5), faults: [], network: {}, clientCount: 5, seed: 1 };
+  const settings = { ...usual, durationUs: 120 * second, faultIntervalUs: 3 * second, ...options };
+  const injector = createFaultInjector(settings.bench, createRandom(1), faultActions);
+  const nemesis = new Nemesis(settings, injector, false);
+  const changes = [];
+  for (let atUs = nemesis.nextUs; atUs !== null; atUs = nemesis.nextUs) {
+    const change = nemesis.take({ leader: "n2", successes: successesAt(atUs) });
+    if (change !== null) changes.push({ ...change, atUs });
+    expect(atUs).toBeLessThanOrEqual(settings.durationUs);
+  }
+  expect(injector.isWhole()).toBe(true);
+  return changes;
+}
+
+const beginsOf = (...given) => changesOf(...given).filter(({ begins }) => begins !== null);
+const reachOf = (node, actions) => nodes.length - actions.filter(({ from }) => from === node).length;
+
+test("partitions have Jepsen's shapes, and the first puts the leader into a minority", () => {
+  const begins = beginsOf({ faults: ["partition"] }).slice(0, 6);
+  const reaches = begins.map(({ actions }) =>
+    nodes
+      .map((node) => reachOf(node, actions))
+      .sort()
+      .join(""),
+  );
+  expect(reaches).toEqual(["22333", "14444", "33333", "33335", "22333", "14444"]);
+  expect([0, 1, 5].map((at) => reachOf("n2", begins[at].actions))).toEqual([2, 4, 1]);
+});
+
+test.each(["crash", "pause", "power-cut"])("%s hits the leader, a follower, a minority, a majority and all", (kind) => {
+  const groups = beginsOf({ faults: [kind] }).map(({ actions }) => actions.map(({ board }) => board));
+  const shapes = groups.map((group) => `${group.length}${group.includes("n2") ? " with the leader" : ""}`);
+  expect(new Set(shapes)).toEqual(new Set(["1", "3", ...[1, 2, 3, 5].map((size) => `${size} with the leader`)]));
+});
+
+test("five short runs have all shapes between them", () => {
+  const seconds = [1, 2, 3, 4, 5].map((seed) => beginsOf({ faults: ["partition"], seed, durationUs: 12 * second })[1]);
+  expect(seconds.map(({ actions }) => actions.length)).toEqual([8, 10, 8, 12, 8]);
+});
+
+test.each([1, 2, 3])(
+  "given that a majority is spared, then three nodes always run and reach each other (seed %i)",
+  (seed) => {
+    const [stopped, dropped] = [new Set(), new Set()];
+    const triples = nodes.flatMap((one, at) =>
+      nodes.slice(at + 1).map((two) => nodes.filter((node) => node !== one && node !== two)),
+    );
+    const changes = changesOf({ hasAllFaults: true, sparesMajority: true, seed, durationUs: 400 * second });
+    for (const { kind, board, from, to } of changes.flatMap(({ actions }) => actions)) {
+      if (["kill", "powerOff", "pause"].includes(kind)) stopped.add(board);
+      if (["start", "resume"].includes(kind)) stopped.delete(board);
+      if (from !== undefined) dropped[kind === "withhold" ? "add" : "delete"](from + to);
+      const works = (triple) =>
+        triple.every((one) => !stopped.has(one) && triple.every((two) => !dropped.has(one + two)));
+      expect(triples.some(works)).toBe(true);
+    }
+  },
+);
+
+test("all faults fit into 50 s, overlap, and leave the clocks right", () => {
+  const changes = changesOf({ hasAllFaults: true, durationUs: 50 * second });
+  expect(new Set(changes.flatMap(({ begins }) => begins?.kind ?? []))).toEqual(new Set(survivableFaultKinds));
+  expect(changes.slice(0, 2).map(({ ends }) => ends)).toEqual([false, false]);
+  expect(changes.flatMap(({ actions }) => actions).reduce((sum, { byUs = 0 }) => sum + byUs, 0)).toBe(0);
+});
+
+test("given all faults, then the next one waits for answers, but at most for five intervals", () => {
+  const powerCutUs = (recoveredUs) =>
+    beginsOf({ hasAllFaults: true }, (atUs) => (atUs < recoveredUs ? 0 : atUs))[2].atUs;
+  expect([0, 10 * second, Infinity].map(powerCutUs)).toEqual([5.25 * second, 10 * second, 19.5 * second]);
+});
+
+test.each([2, 3, 4, 6, 7])(
+  "given %i nodes, then every fault has an effect, and only one node's files are damaged",
+  (count) => {
+    const bench = meshBench(Array.from({ length: count }, (_, at) => `n${at + 1}`));
+    const begins = beginsOf({ bench, faults: nodeFaultKinds, durationUs: 800 * second });
+    expect(begins.filter(({ actions }) => actions.length === 0)).toEqual([]);
+    const damages = begins.flatMap(({ actions }) =>
+      actions.filter(({ kind }) => kind === "flipBit" || kind === "loseFlush"),
+    );
+    expect(new Set(damages.map(({ board }) => board)).size).toBe(1);
+  },
+);

@@ -1,0 +1,125 @@
+/** The faults that `--nemesis` chooses from, with the shapes of Jepsen's `nemesis.combined`. */
+
+import type { NoiseSettings } from "../../base/bench-action.ts";
+import type { NodeFaultKind } from "../../workload/trial-result.ts";
+
+/** Which nodes a fault hits. If no node reports that it leads, the nodes take turns as the leader. */
+export type Group =
+  | "leader"
+  | "follower"
+  | "leader's minority"
+  | "followers' minority"
+  | "half"
+  | "leader's majority"
+  | "followers' majority"
+  | "all";
+
+/** One fault. `during` is its start and its end, in intervals since the start of its scene. Default: from 0 to 1. */
+export type Shape = { readonly during?: readonly [from: number, to: number] } & (
+  | { readonly kind: "partition"; readonly of: Group | "bridge" | "ring" }
+  | { readonly kind: "one-way"; readonly of: Group; readonly loses: "incoming" | "outgoing" }
+  | { readonly kind: "noise"; readonly noise: NoiseSettings }
+  | { readonly kind: "crash" | "pause" | "power-cut" | "disk-full" | "lie"; readonly of: Group }
+  | { readonly kind: "clock-jump"; readonly of: Group; readonly byUs: number }
+  | { readonly kind: "clock-drift"; readonly of: Group; readonly driftPpm: number }
+  | { readonly kind: "bit-rot" | "lost-flush" }
+);
+
+/** Faults that overlap, or follow each other closely. */
+export type Scene = readonly Shape[];
+
+const minute = 60_000_000;
+
+function noise(lost: number, repeated: number, late: number, lateMsMax: number): Shape {
+  const ppm = { lossPpm: lost * 10_000, duplicationPpm: repeated * 10_000, delayPpm: late * 10_000 };
+  return { kind: "noise", noise: { ...ppm, delayUsMax: lateMsMax * 1_000 } };
+}
+
+const mixedNoise = noise(10, 10, 20, 500);
+const duplicates = noise(0, 100, 50, 300);
+const stoppedGroups = ["leader's majority", "follower", "leader's minority", "followers' majority"] as const;
+
+/** The single faults of each kind, the most revealing one first. */
+const shapes: readonly Shape[] = [
+  ...(["leader's minority", "follower", "ring", "bridge", "half", "leader"] as const).map(
+    (of) => ({ kind: "partition", of }) as const,
+  ),
+  ...(["leader", "follower"] as const).flatMap((of) =>
+    (["incoming", "outgoing"] as const).map((loses) => ({ kind: "one-way", of, loses }) as const),
+  ),
+  mixedNoise,
+  duplicates,
+  noise(30, 0, 0, 0),
+  noise(0, 0, 100, 200),
+  ...(["crash", "power-cut", "disk-full"] as const).flatMap((kind) =>
+    (["all", "leader", ...stoppedGroups] as const).map((of) => ({ kind, of })),
+  ),
+  ...(["leader", ...stoppedGroups, "all"] as const).map((of) => ({ kind: "pause", of }) as const),
+  ...(["leader", "followers' majority"] as const).flatMap((of) =>
+    [-1, 1].flatMap((sign): Shape[] => [
+      { kind: "clock-jump", of, byUs: sign * minute },
+      { kind: "clock-drift", of, driftPpm: sign * 500_000 },
+    ]),
+  ),
+  { kind: "bit-rot" },
+  { kind: "lost-flush" },
+  { kind: "lie", of: "leader" },
+];
+
+/** The old leader's lease does not end by its wall clock, while the others elect a new leader. */
+function stretchedLease(of: Group): Scene {
+  return [
+    { kind: "partition", of },
+    { kind: "clock-jump", of: "leader", byUs: -minute, during: [0.02, 1] },
+  ];
+}
+
+/** The old leader returns to a majority that has restarted, and must remember what it has promised. */
+const restartBehindCut: Scene = [
+  { kind: "partition", of: "leader's minority", during: [0, 1.2] },
+  { kind: "crash", of: "followers' majority", during: [0.05, 0.1] },
+];
+
+/** Nodes that have missed writes return just when a leader is needed. */
+const staleCandidates: Scene = [
+  { kind: "partition", of: "followers' minority", during: [0, 0.5] },
+  { kind: "crash", of: "leader", during: [0.5, 0.8] },
+];
+
+/** Only a restart shows what a full disk has not stored. */
+const crashOnFullDisk: Scene = [
+  { kind: "disk-full", of: "all", during: [0, 0.7] },
+  { kind: "crash", of: "all", during: [0.6, 0.7] },
+];
+
+const blackout: Scene = [{ kind: "power-cut", of: "all", during: [0, 0.2] }];
+
+/** The beginning of `--nemesis all`. What a power cut shows depends on its moment, so there are several. */
+export const openingScenes: readonly Scene[] = [
+  stretchedLease("leader's minority"),
+  blackout,
+  [mixedNoise],
+  restartBehindCut,
+  [{ kind: "pause", of: "leader" }],
+  blackout,
+  staleCandidates,
+  crashOnFullDisk,
+  [{ kind: "one-way", of: "leader", loses: "incoming" }],
+  blackout,
+  [
+    { kind: "partition", of: "ring" },
+    { kind: "clock-jump", of: "followers' minority", byUs: minute },
+  ],
+  stretchedLease("leader"),
+  blackout,
+  [{ kind: "partition", of: "bridge" }, duplicates],
+];
+
+/** The scenes for the turns of one kind. Those with a second kind need that among `kinds`. */
+export function scenesOf(kind: NodeFaultKind, kinds: readonly NodeFaultKind[]): readonly Scene[] {
+  const combined = [stretchedLease("leader"), restartBehindCut, staleCandidates, crashOnFullDisk].filter(
+    (scene) => scene.at(-1)?.kind === kind && scene.every((shape) => kinds.includes(shape.kind)),
+  );
+  const single = shapes.filter((shape) => shape.kind === kind).map((shape) => [shape]);
+  return [...single.slice(0, 1), ...combined, ...single.slice(1)];
+}

@@ -1,0 +1,116 @@
+/** What the end of a trial finds, and how long it waits. */
+
+import { expect, test } from "vitest";
+import { createRandom } from "../../device/random.ts";
+import { EventQueue } from "../../sim/kernel/queue.ts";
+import { judgeTrial } from "../analysis/trial.ts";
+import { parseExperiment } from "../experiment/experiment.ts";
+import { evidenceRows } from "../report/trial/trial-evidence.ts";
+import { workloads } from "../workload/index.ts";
+import { linearizableStore } from "../workload/registers.ts";
+import { Clients } from "./clients.ts";
+import { FinalRequests } from "./final-requests.ts";
+import { meshBench } from "./node-bench.ts";
+import { noFaults, tryProgram } from "./trial.fixture.ts";
+
+const second = 1_000_000;
+const { faults: scheduled } = parseExperiment(
+  "duration: 10s\nfaults: [{ fault: crash, target: n0, at: 9s, for: 100ms }]",
+  "tried.yaml",
+);
+const options = { bench: meshBench(1), scheduled, requestsPerSecond: 100 };
+const refusal = (code) => ({ type: "error", code });
+
+/** A store on one node. After its crash it has lost some keys, and refuses requests for a while. */
+function store({ loses = (_key) => false, recoveryMs = 0 } = {}) {
+  return (node) => {
+    const values = new Map(node.saved?.filter(([key]) => !loses(key)));
+    let isReady = node.saved === null || recoveryMs === 0;
+    node.after(recoveryMs + 1, () => {
+      isReady = true;
+    });
+    const set = (key, value) => {
+      node.save([...values.set(key, value)]);
+      return {};
+    };
+    const step = ([kind, key, value]) => {
+      if (kind === "append") set(key, [...(values.get(key) ?? []), value]);
+      return [kind, key, value ?? values.get(key) ?? null];
+    };
+    const ifReady = (handle) => (body) => (isReady ? handle(body) : refusal(11));
+    return {
+      read: ifReady(({ key }) => (values.has(key) ? { value: values.get(key) } : refusal(20))),
+      write: ifReady(({ key, value }) => set(key, value)),
+      cas: ifReady(({ key, from, to }) => (values.get(key) === from ? set(key, to) : refusal(22))),
+      txn: ifReady(({ txn }) => ({ txn: txn.map(step) })),
+    };
+  };
+}
+
+test.each(["lin-kv", "txn-list-append"])(
+  "given %s, then the loss of a key that is no longer in use is found",
+  async (workload) => {
+    expect((await tryProgram(workload, store(), options)).verdict).toBe("valid");
+    expect((await tryProgram(workload, store({ loses: (key) => key === 0 }), options)).verdict).toBe("invalid");
+  },
+);
+
+test("given a store that needs 50 s to recover, then it is valid, and the verdict says what it rests on", async () => {
+  const { verdict, result } = await tryProgram("lin-kv", store({ recoveryMs: 50_000 }), options);
+  expect(verdict).toBe("valid");
+  expect(Object.fromEntries(evidenceRows(result))).toEqual({
+    faults: "1 crash",
+    "not tried": expect.stringMatching(/^partition, one-way, noise, pause, power-cut/),
+    succeeded: expect.stringMatching(/^0 of \d+ requests during faults, 0 of \d+ after them$/),
+    "final reads": "every key at each node: 8 answers",
+  });
+});
+
+test("given a store that never recovers, then it is unknown, or invalid if any availability is demanded", async () => {
+  const { verdict, promises, result } = await tryProgram("lin-kv", store({ recoveryMs: 1e9 }), options);
+  expect([verdict, promises.at(-1).reason]).toEqual(["unknown", expect.stringMatching(/^n0 did not answer .* 60 s/)]);
+  expect(judgeTrial(result, { ...noFaults, workload: linearizableStore, availability: 0.1 }).verdict).toBe("invalid");
+});
+
+/** The end of a trial of servers that answer at once with `answerOf(node, nowUs)`, or not at all after `null`. */
+function endWith(name, answerOf, conditions = {}) {
+  const queue = new EventQueue();
+  const receivers = new Map();
+  const world = {
+    queue,
+    attach: (client, receive) => receivers.set(client, receive),
+    get nowUs() {
+      return queue.nowUs;
+    },
+  };
+  const clients = new Clients(world, workloads[name], ({ src, dest, body }) => {
+    const answer = answerOf(dest, queue.nowUs);
+    if (answer !== null) receivers.get(src)({ src: dest, dest: src, body: { ...answer, in_reply_to: body.msg_id } });
+  });
+  const requests = workloads[name].start(createRandom(1), {});
+  for (let count = 0; count < 50; count += 1) requests.next(0);
+  const boards = { quietSinceUs: () => 0, stalledUs: () => 0, hasResigned: () => false, ...conditions };
+  let [names, ended] = [0, null];
+  const parts = { world, clients, requests, boards, patienceUs: second, newClient: () => `c${names++}` };
+  new FinalRequests({ bench: meshBench(2), network: {}, requestsPerSecond: 20 }, parts, (_, recovery) => {
+    ended = { ...recovery, seconds: Math.floor(recovery.toUs / second) };
+  }).begin(true);
+  while (queue.step());
+  return ended;
+}
+
+const value = { type: "read_ok", value: [] };
+const atN1 = (answer) => (node) => (node === "n1" ? answer : value);
+
+test("a server may refuse the final reads if another one answers them, but it may not hang, unless its files are damaged", () => {
+  expect(endWith("lin-kv", atN1(refusal(11)))).toMatchObject({ answering: ["n0"], lacking: [], seconds: 2 });
+  expect(endWith("lin-kv", atN1(null))).toMatchObject({ answering: ["n0"], lacking: ["n1"] });
+  expect(endWith("lin-kv", atN1(null), { hasResigned: () => true })).toMatchObject({ answering: ["n0"], lacking: [] });
+});
+
+test("the quiet time of a set begins when all servers answer, and stalls of the machine extend it", () => {
+  const late = (node, nowUs) => (node === "n1" && nowUs < 30 * second ? refusal(11) : value);
+  expect(endWith("g-set", late)).toMatchObject({ lacking: [], seconds: 40 });
+  expect(endWith("g-set", late, { stalledUs: () => 7 * second })).toMatchObject({ seconds: 47, hasSettled: true });
+  expect(endWith("g-set", atN1(refusal(11)))).toMatchObject({ lacking: ["n1"], seconds: 60 });
+});

@@ -1,0 +1,183 @@
+/** The end of a trial: after the last fault, waits until the nodes answer again, and reads their data. */
+
+import { keyOf } from "../../device/node/exact-json.ts";
+import type { Body } from "../../device/node/message.ts";
+import { NodeWorld } from "../../sim/nodes/nodes.ts";
+import type { Call } from "../check/workloads/calls.ts";
+import type { Recovery } from "../workload/trial-result.ts";
+import { type Requests, settleUs } from "../workload/workload.ts";
+import { Clients } from "./clients.ts";
+import { drawnKinds } from "./faults/nemesis.ts";
+import type { TrialSettings } from "./trial-types.ts";
+
+/** What the final requests use. */
+export type FinalParts = {
+  readonly world: Pick<NodeWorld, "queue" | "nowUs">;
+  readonly clients: Clients;
+  readonly requests: Requests;
+  readonly patienceUs: number;
+  newClient(): string;
+  /** Missing unless the nodes are on boards. */
+  readonly boards?: BoardConditions | undefined;
+};
+
+/** What can delay the answers of nodes on boards. */
+export type BoardConditions = {
+  /** When the last fault ended. A person may pull a cable at any time. */
+  quietSinceUs(): number;
+  /** The time that stalls of the machine have taken since this one. */
+  stalledUs(sinceUs: number): number;
+  /** Whether a server refuses to run with its damaged files, as it may. */
+  hasResigned(node: string): boolean;
+};
+
+/** One sequence of requests to each node. */
+type Round = {
+  /** The request after these calls of one node; `null` after the last. */
+  next(calls: readonly Call[]): Body | null;
+  /** Whose answers are needed. With `none`, no request is repeated, and one that fails is recorded. */
+  readonly needs: "one" | "all" | "none";
+};
+
+/** `calls` are in the order of their ends. */
+type Outcome = { readonly calls: Call[]; readonly answering: string[]; readonly lacking: string[]; progressUs: number };
+
+/** How long the nodes may go without any success. */
+const recoveryUsMin = 60_000_000;
+/** Once a node has answered all, how long the others may refuse. Some servers answer only at their leader. */
+const refusalUsMax = 2_000_000;
+/** The pause before a request that equals the one before it. */
+const repeatUs = 200_000;
+/** Each timeout lengthens the next one, up to this many times the usual. */
+const patiencesMax = 5;
+
+/** The final requests of one trial. */
+export class FinalRequests {
+  readonly #settings: TrialSettings;
+  readonly #parts: FinalParts;
+  readonly #nodes: readonly string[];
+  readonly #fromUs: number;
+  readonly #onEnd: (calls: readonly Call[], recovery?: Recovery) => void;
+
+  constructor(
+    settings: TrialSettings,
+    parts: FinalParts,
+    onEnd: (calls: readonly Call[], recovery?: Recovery) => void,
+  ) {
+    this.#settings = settings;
+    this.#parts = parts;
+    this.#nodes = settings.bench.boards.map(({ name }) => name);
+    this.#fromUs = parts.world.nowUs;
+    this.#onEnd = onEnd;
+  }
+
+  /** @param hasServed Whether any request has succeeded. Otherwise there is nothing to wait for. */
+  begin(hasServed: boolean): void {
+    const { network, scheduled, isFormer } = this.#settings;
+    const { requests } = this.#parts;
+    const waits = hasServed && isFormer !== true;
+    const [first, reads] = [requests.final(null), requests.readBack?.() ?? []];
+    if (first !== null && waits && network !== undefined) {
+      this.#run(roundOf([first], "all"), (probed) => {
+        if (probed.lacking.length > 0) this.#end("every node", { ...probed, calls: [] });
+        else this.#readEveryNode(this.#parts.world.nowUs, "all");
+      });
+    } else if (first !== null) this.#readEveryNode(this.#fromUs, "none");
+    else if (waits && reads.length > 0) this.#run(roundOf(reads, "one"), (read) => this.#end("every key", read));
+    else if (waits && scheduled.length + drawnKinds(this.#settings).length > 0) {
+      this.#run(roundOf([requests.next(0)], "one"), (probed) => this.#end("probe", { ...probed, calls: [] }));
+    } else this.#onEnd([]);
+  }
+
+  /** Asks each node for its state after a quiet time, once: a wrong final answer is wrong. */
+  #readEveryNode(healedUs: number, needs: Round["needs"]): void {
+    const { world, requests, boards } = this.#parts;
+    const sinceUs = Math.max(healedUs, boards?.quietSinceUs() ?? 0);
+    const stalledUs = this.#stalledUs(sinceUs);
+    const settledUs = sinceUs + settleUs + stalledUs;
+    if (settledUs > world.nowUs) {
+      world.queue.at(settledUs, () => this.#readEveryNode(healedUs, needs));
+      return;
+    }
+    const hasSettled = boards !== undefined && stalledUs < recoveryUsMin;
+    const next = (calls: readonly Call[]): Body | null =>
+      calls.at(-1)?.outcome === "info" ? null : requests.final(calls.at(-1) ?? null);
+    this.#run({ next, needs }, (read) => this.#end("every node", read, hasSettled));
+  }
+
+  #end(reads: Recovery["reads"], { calls, answering, lacking }: Outcome, hasSettled = false): void {
+    const inOrder = (nodes: readonly string[]): readonly string[] => this.#nodes.filter((node) => nodes.includes(node));
+    const times = { fromUs: this.#fromUs, toUs: this.#parts.world.nowUs, ...(hasSettled && { hasSettled }) };
+    this.#onEnd(calls, { reads, answering: inOrder(answering), lacking: inOrder(lacking), ...times });
+  }
+
+  #run(round: Round, then: (outcome: Outcome) => void): void {
+    const outcome: Outcome = { calls: [], answering: [], lacking: [], progressUs: this.#parts.world.nowUs };
+    let open = this.#nodes.length;
+    for (const node of this.#nodes) {
+      this.#askNode(node, round, outcome, () => {
+        open -= 1;
+        if (open === 0) then(outcome);
+      });
+    }
+  }
+
+  #askNode(node: string, { next, needs }: Round, outcome: Outcome, then: () => void): void {
+    const { world, clients, patienceUs, newClient } = this.#parts;
+    const calls: Call[] = [];
+    let client = newClient();
+    let timeoutUs = patienceUs;
+    const ask = (body: Body, pauseUs: number): void => {
+      world.queue.at(world.nowUs + pauseUs, () => clients.ask({ client, node, body, timeoutUs }, true, take));
+    };
+    const goOn = (): void => {
+      const [body, last] = [next(calls), calls.at(-1)];
+      if (body === null) {
+        if (last?.outcome === "ok") outcome.answering.push(node);
+        then();
+      } else if (keyOf(body) === keyOf(last?.request)) ask(body, repeatUs);
+      else ask(body, needs === "one" ? this.#gapUs : 1);
+    };
+    const take = (call: Call): void => {
+      if (call.outcome === "ok" || needs === "none") {
+        calls.push(call);
+        outcome.calls.push(call);
+        outcome.progressUs = world.nowUs;
+        goOn();
+      } else if (this.#givesUp(call, needs, outcome)) then();
+      else {
+        if (call.outcome === "info") client = newClient();
+        if (call.answer === null) timeoutUs = Math.min(timeoutUs + patienceUs, patiencesMax * patienceUs);
+        ask(call.request, repeatUs);
+      }
+    };
+    goOn();
+  }
+
+  /** Whether a failed call is a node's last. If its answer was needed, notes that. */
+  #givesUp({ node, answer }: Call, needs: Round["needs"], { answering, lacking, progressUs }: Outcome): boolean {
+    const { world, boards } = this.#parts;
+    const { network } = this.#settings;
+    // A node of Maelstrom may ignore requests unless it leads. An adapter does so only if it or its server hangs.
+    const isMissed = needs === "all" || (network !== undefined && answer === null);
+    const isNeeded = answering.length === 0 || (isMissed && boards?.hasResigned(node) !== true);
+    const limitUs = isNeeded ? Math.max(recoveryUsMin, (network?.startSeconds ?? 0) * 1_000_000) : refusalUsMax;
+    if (world.nowUs - progressUs - this.#stalledUs(progressUs) < limitUs) return false;
+    if (isNeeded) lacking.push(node);
+    return true;
+  }
+
+  /** Reads that follow each other at once would make the nodes' messages look like a flood. */
+  get #gapUs(): number {
+    return Math.min(repeatUs, Math.ceil((1_000_000 * this.#nodes.length) / this.#settings.requestsPerSecond));
+  }
+
+  /** However great the load of the machine is, a trial must end. */
+  #stalledUs(sinceUs: number): number {
+    return Math.min(this.#parts.boards?.stalledUs(sinceUs) ?? 0, recoveryUsMin);
+  }
+}
+
+function roundOf(bodies: readonly Body[], needs: Round["needs"]): Round {
+  return { next: ({ length }) => bodies[length] ?? null, needs };
+}
