@@ -10,7 +10,7 @@ const knownSeeds: Readonly<Record<string, number>> = {
   "expires-by-its-own-clock": 26,
   "forgets-ephemerals-at-expiry": 26,
   "answers-pings-alone": 26,
-  "lets-a-moved-session-write": 266,
+  "lets-a-moved-session-write": 15,
   "keeps-its-old-copy": 113,
   "truncates-to-its-high-watermark": 67,
   "trusts-a-rebooted-replica": 217,

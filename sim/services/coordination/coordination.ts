@@ -2,6 +2,7 @@
 
 import { createGateway, zookeeper } from "../../../device/gateway/zookeeper/protocol.ts";
 import type { Applied } from "../../../device/machine/host.ts";
+import { decodeCommand } from "../../../device/machine/log-command.ts";
 import type { Tree } from "../../../device/machine/tree/index.ts";
 import { controllerNode, type NodeName } from "../../../hardware/model.ts";
 import type { LivenessFailure } from "../../checks/violation.ts";
@@ -131,7 +132,9 @@ export class Coordination implements ServicePart {
   }
 
   #check(board: SimBoard, tree: Tree, applied: Applied): void {
-    this.#treeChecks.applied(board.name, tree);
+    const entry = board.replica?.raft?.entryAt(tree.latest.index);
+    const command = entry?.kind === "command" ? decodeCommand(entry.data, entry.index) : null;
+    this.#treeChecks.applied(board.name, tree, command?.kind === "command" ? command.client : null);
     const { nowUs } = this.#world.queue;
     const early = this.#lifetimes.applied(tree, nowUs);
     // Only the leader's own entries end a session or a node that its client has not ended.

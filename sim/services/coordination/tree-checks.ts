@@ -22,6 +22,8 @@ export class TreeChecks {
   readonly #numbered = new Set<string>();
   /** By session: the number of its last write that took effect. */
   readonly #lastWrite = new Map<number, number>();
+  /** By session: the client that has opened it, or was the last to take it over. */
+  readonly #owners = new Map<number, string>();
   readonly #ended = new Set<number>();
 
   constructor(history: TreeHistory, report: Report) {
@@ -29,14 +31,15 @@ export class TreeChecks {
     this.#report = report;
   }
 
-  /** Checks the steps of an entry. */
-  applied(board: string, tree: Tree): void {
+  /** Checks the steps of an entry. @param client `null` for an entry of the leader itself */
+  applied(board: string, tree: Tree, client: string | null): void {
     const { steps } = tree.latest;
     const wrong = (invariant: string, detail: string): void => this.#report(invariant, board, detail);
     for (const step of steps) {
       this.#note(step);
       this.#checkSession(step, tree, wrong);
       this.#checkWrites(step, wrong);
+      if (client !== null) this.#checkOwner(step, client, wrong);
     }
     for (const step of steps) this.#checkMulti(step, tree, wrong);
     this.#history.lastZxid = tree.lastZxid;
@@ -58,6 +61,13 @@ export class TreeChecks {
     this.#ended.add(session);
     const [left] = tree.nodes.ephemeralsOf(session);
     if (left !== undefined) wrong("an ephemeral node has a live session", `${left} outlives session ${session}`);
+  }
+
+  #checkOwner({ session, result, sessionChange }: AppliedStep, client: string, wrong: Wrong): void {
+    if (sessionChange !== null && sessionChange.kind !== "ended") this.#owners.set(sessionChange.session, client);
+    const owner = this.#owners.get(session) ?? client;
+    if (owner === client || hasFailed(result)) return;
+    wrong("a session acts only through its latest board", `session ${session} has moved from ${client} to ${owner}`);
   }
 
   #checkWrites({ session, result, operations }: AppliedStep, wrong: Wrong): void {
