@@ -47,6 +47,8 @@ export type FileEnd = FolderEntry & { readonly bytes: Buffer };
 
 const endBytesMax = 65_536;
 const endsMax = 32;
+/** More would give back whole records, whose loss a run must show. */
+const tornBytesMax = 128;
 
 /** Reads the ends of the newest files. */
 export function readEnds(folder: string): readonly FileEnd[] {
@@ -67,8 +69,9 @@ export function tearEnds(folder: string, ends: readonly FileEnd[], random: Rando
     const kept = end.bytes.subarray(0, -lostBytes);
     // Otherwise the file has not only grown.
     if (!kept.equals(readBytes(path, stats.size - kept.length, kept.length))) continue;
-    const missing = 1 + random.between(0, random.chance(2, 3) ? Math.min(4, lostBytes) : lostBytes);
+    const written = Math.min(lostBytes, tornBytesMax);
+    const length = written - 1 - random.between(0, random.chance(3, 4) ? Math.min(4, written) : written);
     // A full disk keeps nothing.
-    orElse(() => appendFileSync(path, end.bytes.subarray(kept.length, -missing)), undefined);
+    orElse(() => appendFileSync(path, end.bytes.subarray(kept.length, kept.length + length)), undefined);
   }
 }

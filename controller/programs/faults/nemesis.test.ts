@@ -79,10 +79,16 @@ test("all faults fit into 50 s, overlap, and leave the clocks right", () => {
   expect(changes.flatMap(({ actions }) => actions).reduce((sum, { byUs = 0 }) => sum + byUs, 0)).toBe(0);
 });
 
-test("given all faults, then the next one waits for answers, but at most for five intervals", () => {
-  const powerCutUs = (recoveredUs) =>
-    beginsOf({ hasAllFaults: true }, (atUs) => (atUs < recoveredUs ? 0 : atUs))[2].atUs;
-  expect([0, 10 * second, Infinity].map(powerCutUs)).toEqual([5.25 * second, 10 * second, 19.5 * second]);
+test("given all faults, then the end of a partition and the next fault wait for answers, each at most for five intervals", () => {
+  const secondsOf = (servingUs) => {
+    const [, , healed, , next] = changesOf({ hasAllFaults: true }, (atUs) => (atUs < servingUs ? 0 : atUs));
+    return [healed.atUs / second, next.atUs / second];
+  };
+  expect([0, 10 * second, Infinity].map(secondsOf)).toEqual([
+    [4.5, 5.25],
+    [10, 10.75],
+    [16.6, 31.6],
+  ]);
 });
 
 test.each([2, 3, 4, 6, 7])(

@@ -9,10 +9,12 @@ import { type IdleFault, type NodeFaultKind, survivableFaultKinds } from "../../
 import type { TrialSettings } from "../trial-types.ts";
 import { type CastFault, castFault } from "./cast.ts";
 import { type FaultChange, type FaultPlan, ownStorage, type TrialView, whyImpossible } from "./plan.ts";
-import { openingScenes, type Scene, scenesOf } from "./scenes.ts";
+import { openingScenes, type Scene, type Shape, scenesOf } from "./scenes.ts";
 
-/** With all faults: the calm time in intervals, and the successes for each client that end it. */
-const calm = { min: 0.25, max: 5, successesPerClient: 4 } as const;
+/** With all faults: the shortest calm time, and the longest wait for the nodes to serve again, in intervals. */
+const intervals = { calmMin: 0.25, waitMax: 5 } as const;
+/** After so many successes for each client, the nodes count as serving. */
+const successesPerClient = 4;
 const pollEveryUs = 50_000;
 
 /** The kinds of faults that a trial is asked to draw. */
@@ -36,7 +38,7 @@ export class Nemesis implements FaultPlan {
   readonly #standIns: string[];
   #victim: string | null = null;
   /** The rest of the present scene, in the order of time. */
-  readonly #changes: { readonly atUs: number; make(): FaultChange }[] = [];
+  readonly #changes: { atUs: number; readonly waits: boolean; make(): FaultChange }[] = [];
   /** The earliest start of the next scene. */
   #sceneUs: number;
   /** The last change, and the number of successes at its time; `null` before the first. */
@@ -72,22 +74,25 @@ export class Nemesis implements FaultPlan {
   }
 
   take({ leader, successes }: TrialView): FaultChange | null {
-    const change = this.#changes.shift();
-    if (change !== undefined) {
+    const [change] = this.#changes;
+    if (change?.waits !== false && this.#awaitsService(change?.atUs ?? this.#sceneUs, successes)) {
+      for (const each of this.#changes) each.atUs = Math.min(each.atUs + pollEveryUs, this.endUs);
+      this.#sceneUs += pollEveryUs;
+    } else if (change === undefined) this.#beginScene(leader);
+    else {
+      this.#changes.shift();
       this.#last = { atUs: change.atUs, successes };
       return change.make();
     }
-    if (this.#awaitsRecovery(successes)) this.#sceneUs += pollEveryUs;
-    else this.#beginScene(leader);
     return null;
   }
 
-  /** A fault shows little if no write was acknowledged just before it, and no read has looked for the last one's damage. */
-  #awaitsRecovery(successes: number): boolean {
+  /** A change shows little if no write was acknowledged just before it, and no read has looked for the last one's damage. */
+  #awaitsService(atUs: number, successes: number): boolean {
     const { hasAllFaults, faultIntervalUs, clientCount } = this.#settings;
     if (hasAllFaults !== true || this.#last === null) return false;
-    const isOverdue = this.#sceneUs - this.#last.atUs >= calm.max * faultIntervalUs;
-    return !isOverdue && successes - this.#last.successes < calm.successesPerClient * clientCount;
+    const isOverdue = atUs >= Math.min(this.#last.atUs + intervals.waitMax * faultIntervalUs, this.endUs);
+    return !isOverdue && successes - this.#last.successes < successesPerClient * clientCount;
   }
 
   #beginScene(known: string | null): void {
@@ -105,19 +110,23 @@ export class Nemesis implements FaultPlan {
     ];
     this.#victim ??= leader;
     const cast = { bench, nodes, victim: this.#victim, sparesMajority, cutsCables: this.#cutsCables, random };
-    const timeOf = (intervals: number): number =>
-      Math.min(this.#sceneUs + Math.round(intervals * faultIntervalUs), this.endUs);
+    const timeOf = (share: number): number => Math.min(this.#sceneUs + Math.round(share * faultIntervalUs), this.endUs);
     let length = 0;
     for (const shape of this.#scenes.next().value ?? []) {
       const [from, to] = shape.during ?? [0, 1];
-      if (timeOf(from) < this.endUs) this.#add(shape.kind, castFault(shape, cast), timeOf(from), timeOf(to));
+      if (timeOf(from) < this.endUs) this.#add(shape, castFault(shape, cast), timeOf(from), timeOf(to));
       length = Math.max(length, to);
     }
     this.#changes.sort((one, other) => one.atUs - other.atUs);
-    this.#sceneUs = timeOf(hasAllFaults === true ? length + calm.min : 2);
+    this.#sceneUs = timeOf(hasAllFaults === true ? length + intervals.calmMin : 2);
   }
 
-  #add(kind: NodeFaultKind, { faults, undoing, text, endText }: CastFault, beginUs: number, endUs: number): void {
+  #add(
+    { kind, awaitsFailover }: Shape,
+    { faults, undoing, text, endText }: CastFault,
+    beginUs: number,
+    endUs: number,
+  ): void {
     const occurrenceOf = (fault: Fault): Occurrence => {
       this.#ids += 1;
       return { id: this.#ids, fault, times: 0, beginUs, endUs, line: 0 };
@@ -133,7 +142,10 @@ export class Nemesis implements FaultPlan {
       return { id, actions, begins: null, ends: true };
     };
     // A bit flips in a moment, and its server starts again at once.
-    this.#changes.push({ atUs: beginUs, make: begin }, { atUs: kind === "bit-rot" ? beginUs : endUs, make: end });
+    this.#changes.push(
+      { atUs: beginUs, waits: false, make: begin },
+      { atUs: kind === "bit-rot" ? beginUs : endUs, waits: awaitsFailover === true, make: end },
+    );
   }
 
   #perform(kind: "begin" | "end", occurrences: readonly Occurrence[]): readonly BenchAction[] {

@@ -14,16 +14,24 @@ export type Group =
   | "followers' majority"
   | "all";
 
-/** One fault. `during` is its start and its end, in intervals since the start of its scene. Default: from 0 to 1. */
-export type Shape = { readonly during?: readonly [from: number, to: number] } & (
-  | { readonly kind: "partition"; readonly of: Group | "bridge" | "ring" }
-  | { readonly kind: "one-way"; readonly of: Group; readonly loses: "incoming" | "outgoing" }
-  | { readonly kind: "noise"; readonly noise: NoiseSettings }
-  | { readonly kind: "crash" | "pause" | "power-cut" | "disk-full" | "lie"; readonly of: Group }
-  | { readonly kind: "clock-jump"; readonly of: Group; readonly byUs: number }
-  | { readonly kind: "clock-drift"; readonly of: Group; readonly driftPpm: number }
-  | { readonly kind: "bit-rot" | "lost-flush" }
-);
+type Timing = {
+  /** The start and the end, in intervals since the start of the scene. Default: from 0 to 1. */
+  readonly during?: readonly [from: number, to: number];
+  /** With all faults, it lasts until the other nodes have taken over. */
+  readonly awaitsFailover?: true;
+};
+
+/** One fault. */
+export type Shape = Timing &
+  (
+    | { readonly kind: "partition"; readonly of: Group | "bridge" | "ring" }
+    | { readonly kind: "one-way"; readonly of: Group; readonly loses: "incoming" | "outgoing" }
+    | { readonly kind: "noise"; readonly noise: NoiseSettings }
+    | { readonly kind: "crash" | "pause" | "power-cut" | "disk-full" | "lie"; readonly of: Group }
+    | { readonly kind: "clock-jump"; readonly of: Group; readonly byUs: number }
+    | { readonly kind: "clock-drift"; readonly of: Group; readonly driftPpm: number }
+    | { readonly kind: "bit-rot" | "lost-flush" }
+  );
 
 /** Faults that overlap, or follow each other closely. */
 export type Scene = readonly Shape[];
@@ -69,14 +77,14 @@ const shapes: readonly Shape[] = [
 /** The old leader's lease does not end by its wall clock, while the others elect a new leader. */
 function stretchedLease(of: Group): Scene {
   return [
-    { kind: "partition", of },
+    { kind: "partition", of, awaitsFailover: true },
     { kind: "clock-jump", of: "leader", byUs: -minute, during: [0.02, 1] },
   ];
 }
 
 /** The old leader returns to a majority that has restarted, and must remember what it has promised. */
 const restartBehindCut: Scene = [
-  { kind: "partition", of: "leader's minority", during: [0, 1.2] },
+  { kind: "partition", of: "leader's minority", awaitsFailover: true },
   { kind: "crash", of: "followers' majority", during: [0.05, 0.1] },
 ];
 
@@ -98,20 +106,22 @@ const blackout: Scene = [{ kind: "power-cut", of: "all", during: [0, 0.2] }];
 export const openingScenes: readonly Scene[] = [
   stretchedLease("leader's minority"),
   blackout,
-  [mixedNoise],
+  [noise(5, 50, 40, 500)],
   restartBehindCut,
-  [{ kind: "pause", of: "leader" }],
   blackout,
-  staleCandidates,
+  [{ kind: "pause", of: "leader", during: [0, 0.5], awaitsFailover: true }],
   crashOnFullDisk,
-  [{ kind: "one-way", of: "leader", loses: "incoming" }],
+  staleCandidates,
+  blackout,
+  [{ kind: "one-way", of: "leader", loses: "incoming", during: [0, 0.5] }],
   blackout,
   [
     { kind: "partition", of: "ring" },
     { kind: "clock-jump", of: "followers' minority", byUs: minute },
   ],
-  stretchedLease("leader"),
   blackout,
+  blackout,
+  stretchedLease("leader"),
   [{ kind: "partition", of: "bridge" }, duplicates],
 ];
 

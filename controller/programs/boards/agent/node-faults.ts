@@ -23,6 +23,8 @@ export type NodeFaultParts = {
 
 /** No flush completes for this long before a power cut. So all that a server acknowledges before its flush is lost. */
 const stallMs = 300;
+/** A leader whose own flush hangs may send nothing further. The followers would then have no write that a cut could tear. */
+const leaderLaterMs = 120;
 /** A server may take this long to exit after an error of its disk. */
 const exitMsMax = 5_000;
 
@@ -159,6 +161,7 @@ export class NodeFaults {
       switchOff();
       return withoutCard(card);
     }
+    if (node.leads) await sleep(leaderLaterMs);
     node.isCardStalled = true;
     await card.cutPower(() => sleep(stallMs).then(switchOff), random);
     node.isCardStalled = false;

@@ -80,6 +80,10 @@ export class RunningNode {
     return this.#host !== null;
   }
 
+  get leads(): boolean {
+    return this.#leads;
+  }
+
   /** See `Workspace.processesOf`. */
   get processes(): readonly string[] {
     return this.#pid === null ? [] : this.#workspace.processesOf(this.#pid);
