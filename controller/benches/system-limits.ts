@@ -1,7 +1,7 @@
 /** What a kind of bench needs of this machine: programs, and for some faults a certain operating system. */
 
 import { type Platform, platform } from "../../device/board/platform.ts";
-import { type BenchKind } from "../base/bench.ts";
+import type { BenchKind } from "../base/bench.ts";
 import { UserError } from "../base/shell.ts";
 import type { Fault } from "../experiment/model.ts";
 

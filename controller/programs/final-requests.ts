@@ -2,11 +2,11 @@
 
 import { keyOf } from "../../device/node/exact-json.ts";
 import type { Body } from "../../device/node/message.ts";
-import { NodeWorld } from "../../sim/nodes/nodes.ts";
+import type { NodeWorld } from "../../sim/nodes/nodes.ts";
 import type { Call } from "../check/workloads/calls.ts";
 import type { Recovery } from "../workload/trial-result.ts";
 import { type Requests, settleUs } from "../workload/workload.ts";
-import { Clients } from "./clients.ts";
+import type { Clients } from "./clients.ts";
 import { drawnKinds } from "./faults/nemesis.ts";
 import type { TrialSettings } from "./trial-types.ts";
 

@@ -2,9 +2,9 @@
 
 import type { Random } from "../../device/random.ts";
 import type { NodeWorld } from "../../sim/nodes/nodes.ts";
-import { type Call } from "../check/workloads/calls.ts";
+import type { Call } from "../check/workloads/calls.ts";
 import type { Recovery } from "../workload/trial-result.ts";
-import { type Requests } from "../workload/workload.ts";
+import type { Requests } from "../workload/workload.ts";
 import type { Clients } from "./clients.ts";
 import { type BoardConditions, FinalRequests } from "./final-requests.ts";
 import type { Liars } from "./liars.ts";

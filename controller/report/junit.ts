@@ -1,7 +1,7 @@
 /** Verdicts as JUnit's XML, which CI servers read. */
 
 import type { VerdictName } from "../check/check.ts";
-import { Markup, markup } from "./markup.ts";
+import { type Markup, markup } from "./markup.ts";
 
 /** A promise and its verdict. */
 export type JunitCase = { readonly name: string; readonly verdict: VerdictName; readonly reason: string };

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Random } from "../../../device/random.ts";
 import { readEnds, tearEnds } from "./files.ts";
-import { MountSpace, systemEnvironment } from "./mount-space.ts";
+import { type MountSpace, systemEnvironment } from "./mount-space.ts";
 
 /**
  * The card is ext4 in a file on a second ext4, which can be frozen. That stops the card's flushes, but not its writes. Both files are

@@ -35,7 +35,7 @@ export class MountSpace {
     return ["nsenter", `--mount=/proc/${process.pid}/fd/${this.#descriptors[0]}`];
   }
 
-  /** The path by which root's processes outside reach an absolute path within. */
+  /** The path by which root's processes outside reach an absolute path within, which must have no link. */
   outside(path: string): string {
     return `/proc/${process.pid}/fd/${this.#descriptors[1]}${path}`;
   }

@@ -1,5 +1,6 @@
 /** The hardware of a netns bench: namespaces, cables and switches, with running boards and brokers. */
 
+import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import type { NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure, type Death } from "../../base/bench.ts";
@@ -74,7 +75,7 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
   const brokers = bench.brokers.map(({ name, node }) => ({ name, url: urlOf(endpointAt(node, plan).host, true) }));
   const advertised = await planAdvertised(bench, plan);
   const boards = bench.boards.map(({ name }) => name);
-  const cards = settings.cutsPower === true ? BoardCards.create(join(folder, ".cards"), boards) : null;
+  const cards = settings.cutsPower === true ? BoardCards.create(join(realpathSync(folder), ".cards"), boards) : null;
   atEnd(async () => cards?.close());
   const layout: HostLayout = {
     cards,

@@ -94,7 +94,10 @@ export class BoardFaults {
       );
     }
     for (const report of reports) report();
-    if (ends) this.log.end(id);
+    if (!ends) return;
+    // A power cut takes its time, and answers from before it must not count as answers after it.
+    await this.#parts.until(() => !this.#parts.nodes.some(({ isActing, isInReach }) => isActing && isInReach));
+    this.log.end(id);
   }
 
   /** Takes an agent's report that a fault has spared its node. */

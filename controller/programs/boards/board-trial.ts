@@ -306,8 +306,8 @@ class BoardTrial {
         this.#ready.add(node);
         this.#resigned.delete(node);
         return;
-      case "spared":
-        this.#faults.spare(record.fault, node, record.why);
+      case "acted":
+        if (record.fault !== null && record.spared !== null) this.#faults.spare(record.fault, node, record.spared);
         return;
       case "resigns":
         this.#resigned.add(node);

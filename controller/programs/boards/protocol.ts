@@ -115,8 +115,8 @@ export type Happening =
   | { readonly kind: "call"; readonly call: OwnCall }
   /** `isLate`: it has exceeded a time limit. */
   | { readonly kind: "fails"; readonly failure: ProgramFailure; readonly isLate?: boolean }
-  /** A fault has not affected this node, or a power cut has only killed it. `why` ends a sentence. */
-  | { readonly kind: "spared"; readonly fault: number; readonly why: string }
+  /** An action is complete. `spared` ends a sentence: why its fault has not affected this node, or a power cut has only killed it. */
+  | { readonly kind: "acted"; readonly fault: number | null; readonly spared: string | null }
   /** The server has ended on a full disk or with damaged files, as it may. */
   | { readonly kind: "resigns"; readonly cause: "a full disk" | "a damaged file" }
   /** The program exceeded what boards can carry or record. That is no proof of a mistake. */

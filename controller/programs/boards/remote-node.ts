@@ -19,6 +19,8 @@ export class RemoteNode {
   /** Whether the present agent has reported that it reaches all inboxes. */
   #reachesInboxes = false;
   #handover = noHandover;
+  /** The actions that the present agent has not completed yet. */
+  #openActions = 0;
   /** The nodes to which its board drops all packets. A new agent must do so too. */
   readonly #dropped = new Set<string>();
   /** The latest order of each kind whose effect lasts, for the same reason. */
@@ -30,6 +32,7 @@ export class RemoteNode {
     const onLine = (line: string): void => {
       const record = parseExact(line) as BoardRecord;
       if (record.kind === "connection") this.#reachesInboxes = record.isUp;
+      if (record.kind === "acted") this.#openActions -= 1;
       if (record.kind === "left") {
         this.#handover = record.handover;
         this.#agent.detach();
@@ -54,8 +57,12 @@ export class RemoteNode {
     return this.isInReach && (this.#reachesInboxes || (network !== null && !isRemote));
   }
 
+  get isActing(): boolean {
+    return this.hasAgent && this.#openActions > 0;
+  }
+
   get hasAllOrders(): boolean {
-    return this.#agent.channel?.isDrained ?? true;
+    return !this.isActing && (this.#agent.channel?.isDrained ?? true);
   }
 
   /** Starts an agent. Returns why it does not confine the program, or `null`. @throws {UserError} if it does not start */
@@ -63,6 +70,7 @@ export class RemoteNode {
     const setup: AgentSetup = { ...this.#setup, handover: this.#handover };
     this.#reachesInboxes = false;
     const { unconfined } = await this.#agent.launch<AgentGreeting>(setup);
+    this.#openActions = 0;
     if (this.#dropped.size > 0) this.order({ kind: "drop", to: [...this.#dropped] });
     for (const order of this.#conditions.values()) this.act(order);
     return unconfined;
@@ -81,6 +89,7 @@ export class RemoteNode {
     const isLasting = ["setNoise", "setDisk", "setClockDrift"].includes(kind);
     if (isLasting) this.#conditions.set(kind, { ...order, fault: null });
     if (kind === "eraseCard") this.#handover = { ...this.#handover, saved: null, hasFiles: false };
+    this.#openActions += 1;
     this.order({ kind: "act", ...order });
     return this.hasAgent || isLasting || kind === "kill";
   }

@@ -2,13 +2,13 @@
 
 import { type Random, shuffled } from "../../../device/random.ts";
 import type { Bench, Cable } from "../../../hardware/model.ts";
-import { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { type BenchAction, manners } from "../../base/bench-action.ts";
 import type { NodeFaultKind } from "../../workload/trial-result.ts";
 import type { Noise } from "../traffic.ts";
 import type { TrialSettings } from "../trial-types.ts";
 import { isMesh, trunksOf } from "./cast.ts";
-import { Executor } from "./executor.ts";
+import type { Executor } from "./executor.ts";
 
 type Drawn = readonly (readonly [action: BenchAction, undo: BenchAction])[];
 

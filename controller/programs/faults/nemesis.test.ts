@@ -7,17 +7,18 @@ import { faultActions } from "../../planner/fault-actions.ts";
 import { nodeFaultKinds, survivableFaultKinds } from "../../workload/trial-result.ts";
 import { meshBench } from "../node-bench.ts";
 import { Nemesis } from "./nemesis.ts";
+import type { FaultChange } from "./plan.ts";
 
 const nodes = ["n0", "n1", "n2", "n3", "n4"];
 const second = 1_000_000;
 
 /** All changes of a run in which n2 leads, each with its time. */
 function changesOf(options, successesAt = (atUs) => atUs) {
-  const usual = { bench: meshBench(5), faults: [], network: {}, clientCount: 5, seed: 1 };
+  const usual = { bench: meshBench(5), faults: [], network: {}, seed: 1 };
   const settings = { ...usual, durationUs: 120 * second, faultIntervalUs: 3 * second, ...options };
   const injector = createFaultInjector(settings.bench, createRandom(1), faultActions);
   const nemesis = new Nemesis(settings, injector, false);
-  const changes = [];
+  const changes: (FaultChange & { atUs: number })[] = [];
   for (let atUs = nemesis.nextUs; atUs !== null; atUs = nemesis.nextUs) {
     const change = nemesis.take({ leader: "n2", successes: successesAt(atUs) });
     if (change !== null) changes.push({ ...change, atUs });
@@ -72,12 +73,15 @@ test.each([1, 2, 3])(
   },
 );
 
-test("all faults fit into 50 s, overlap, and leave the clocks right", () => {
-  const changes = changesOf({ hasAllFaults: true, durationUs: 50 * second });
-  expect(new Set(changes.flatMap(({ begins }) => begins?.kind ?? []))).toEqual(new Set(survivableFaultKinds));
-  expect(changes.slice(0, 2).map(({ ends }) => ends)).toEqual([false, false]);
-  expect(changes.flatMap(({ actions }) => actions).reduce((sum, { byUs = 0 }) => sum + byUs, 0)).toBe(0);
-});
+test.each([4, 100])(
+  "given %i answers a second, then all faults fit into 50 s, overlap, and leave the clocks right",
+  (rate) => {
+    const changes = changesOf({ hasAllFaults: true, durationUs: 50 * second }, (atUs) => (rate * atUs) / second);
+    expect(new Set(changes.flatMap(({ begins }) => begins?.kind ?? []))).toEqual(new Set(survivableFaultKinds));
+    expect(changes.slice(0, 2).map(({ ends }) => ends)).toEqual([false, false]);
+    expect(changes.flatMap(({ actions }) => actions).reduce((sum, { byUs = 0 }) => sum + byUs, 0)).toBe(0);
+  },
+);
 
 test("given all faults, then the end of a partition and the next fault wait for answers, each at most for five intervals", () => {
   const secondsOf = (servingUs) => {

@@ -13,8 +13,8 @@ import { openingScenes, type Scene, type Shape, scenesOf } from "./scenes.ts";
 
 /** With all faults: the shortest calm time, and the longest wait for the nodes to serve again, in intervals. */
 const intervals = { calmMin: 0.25, waitMax: 5 } as const;
-/** After so many successes for each client, the nodes count as serving. */
-const successesPerClient = 4;
+/** The nodes count as serving after as many successes as they had in this time before the first fault, within these bounds. */
+const serving = { us: 750_000, min: 8, max: 60 } as const;
 const pollEveryUs = 50_000;
 
 /** The kinds of faults that a trial is asked to draw. */
@@ -43,6 +43,7 @@ export class Nemesis implements FaultPlan {
   #sceneUs: number;
   /** The last change, and the number of successes at its time; `null` before the first. */
   #last: { readonly atUs: number; readonly successes: number } | null = null;
+  #successesNeeded: number = serving.min;
   #ids = 0;
 
   /** @param cutsCables See `Cast`. */
@@ -75,6 +76,9 @@ export class Nemesis implements FaultPlan {
 
   take({ leader, successes }: TrialView): FaultChange | null {
     const [change] = this.#changes;
+    if (change !== undefined && this.#last === null) {
+      this.#successesNeeded = Math.min(Math.max((successes * serving.us) / change.atUs, serving.min), serving.max);
+    }
     if (change?.waits !== false && this.#awaitsService(change?.atUs ?? this.#sceneUs, successes)) {
       for (const each of this.#changes) each.atUs = Math.min(each.atUs + pollEveryUs, this.endUs);
       this.#sceneUs += pollEveryUs;
@@ -89,10 +93,10 @@ export class Nemesis implements FaultPlan {
 
   /** A change shows little if no write was acknowledged just before it, and no read has looked for the last one's damage. */
   #awaitsService(atUs: number, successes: number): boolean {
-    const { hasAllFaults, faultIntervalUs, clientCount } = this.#settings;
+    const { hasAllFaults, faultIntervalUs } = this.#settings;
     if (hasAllFaults !== true || this.#last === null) return false;
     const isOverdue = atUs >= Math.min(this.#last.atUs + intervals.waitMax * faultIntervalUs, this.endUs);
-    return !isOverdue && successes - this.#last.successes < successesPerClient * clientCount;
+    return !isOverdue && successes - this.#last.successes < this.#successesNeeded;
   }
 
   #beginScene(known: string | null): void {

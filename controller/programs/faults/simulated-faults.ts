@@ -1,12 +1,12 @@
 /** Carries out the faults of a trial in the simulator's world. */
 
 import type { Random } from "../../../device/random.ts";
-import { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createFaultInjector } from "../../experiment/fault-injector.ts";
 import { faultActions } from "../../planner/fault-actions.ts";
 import type { IdleFault, NodeFault } from "../../workload/trial-result.ts";
 import type { TrialSettings } from "../trial-types.ts";
-import { Executor } from "./executor.ts";
+import type { Executor } from "./executor.ts";
 import { ExperimentPlan } from "./experiment-plan.ts";
 import { drawnKinds, Nemesis } from "./nemesis.ts";
 import type { FaultChange, FaultPlan, TrialView } from "./plan.ts";

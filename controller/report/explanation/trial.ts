@@ -27,7 +27,11 @@ export function trialExplanationOf(trial: ReportedTrial): FailureExplanation | n
     observed: { atUs: endUsOf(last), text },
     impossible: { atUs: endUsOf(first), text: broken.reason },
   };
-  return { kind: "wrong answer", ...sentences, cause: causeOf(trial, endUsOf(last), time) };
+  return {
+    kind: "wrong answer",
+    ...sentences,
+    cause: causeOf(trial, last.isFinal ? endUsOf(first) : endUsOf(last), endUsOf(last), time),
+  };
 }
 
 function ofRegisters(calls: readonly Call[], beganUs: number): Sentences | null {
@@ -42,7 +46,13 @@ function ofRegisters(calls: readonly Call[], beganUs: number): Sentences | null 
   };
 }
 
-function causeOf({ judged, result }: ReportedTrial, failedUs: number, time: (atUs: number) => string): Cause {
+/** @param sinceUs A final read shows a loss that may have happened at any time since then. */
+function causeOf(
+  { judged, result }: ReportedTrial,
+  sinceUs: number,
+  failedUs: number,
+  time: (atUs: number) => string,
+): Cause {
   const start = "The cause is in the program, whose decisions Adrift cannot see";
   const { violation } = judged;
   if (violation !== null && violation.atUs <= failedUs) {
@@ -50,6 +60,11 @@ function causeOf({ judged, result }: ReportedTrial, failedUs: number, time: (atU
       `${start}. Before the answer, at ${time(violation.atUs)}, it broke “${violation.property}”.`,
       violation.atUs,
     );
+  }
+  const between = result.faults.filter(({ fromUs, toUs }) => toUs >= sinceUs && fromUs <= failedUs);
+  const kinds = [...new Set(between.map(({ kind }) => kind))];
+  if (kinds.length > 1) {
+    return unknownCause(`${start}. Any of these faults may have exposed it: ${kinds.join(", ")}.`, between[0]?.fromUs);
   }
   const fault = result.faults.findLast(({ fromUs }) => fromUs <= failedUs);
   if (fault === undefined) return unknownCause(`${start}. There was no fault before the answer.`);

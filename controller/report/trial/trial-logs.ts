@@ -3,12 +3,12 @@
 import { printable } from "../../../device/printable.ts";
 import { seconds, shortened } from "../../base/words.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
-import { Markup, markup } from "../markup.ts";
+import { type Markup, markup } from "../markup.ts";
 import { faultLines } from "./reported-story.ts";
 import { logPlot } from "./trial-plots.ts";
 
 /** Of each node. */
-const linesMax = { before: 25, after: 8 } as const;
+const linesMax = { before: 12, after: 4 } as const;
 const lineLengthMax = 400;
 
 /** What went wrong first, and when. */

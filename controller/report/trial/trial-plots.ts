@@ -152,10 +152,13 @@ ${axis(frame.scale, top, bottom)}${grid}${frame.faults.map((fault) => faultMark(
 </svg></div><ul class="legend">${legend}</ul></section>`;
 }
 
-function faultMark({ kind, text, fromUs, toUs }: NodeFault, { scale: { x }, beganAtUs }: Frame): Markup {
+function faultMark(fault: NodeFault, { scale: { x }, beganAtUs, faults }: Frame): Markup {
+  const { kind, text, fromUs, toUs } = fault;
+  const isCovered = faults.slice(0, faults.indexOf(fault)).some((earlier) => earlier.toUs > fromUs);
   const from = x(fromUs - beganAtUs);
   const wide = Math.max(1.5, rounded(x(toUs - beganAtUs) - from));
-  const label = wide > 10 + kind.length * labelUnit ? markup`<text x="${from + 5}" y="12">${kind}</text>` : null;
+  const label =
+    !isCovered && wide > 10 + kind.length * labelUnit ? markup`<text x="${from + 5}" y="12">${kind}</text>` : null;
   return markup`<g class="fault"><title>${seconds(Math.max(0, fromUs - beganAtUs))}: ${text}</title>
 <rect class="shade" x="${from}" y="0" width="${wide}" height="${bottom}"/>
 <rect class="bar" x="${from}" y="0" width="${wide}" height="${faultRow}" rx="2"/>${label}</g>`;

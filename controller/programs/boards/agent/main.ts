@@ -1,6 +1,6 @@
 /** The agent that runs a learner's program on a board, for one trial. */
 
-import { readFileSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { totalmem } from "node:os";
 import { messageOf } from "../../../../device/errors.ts";
 import { Connection } from "../../../../device/mqtt/connection.ts";
@@ -21,7 +21,7 @@ runAgent((line, place) => {
     print(JSON.stringify({ problem: overlay, unconfined: null } satisfies AgentGreeting));
     return null;
   }
-  const workspace = new Workspace(place.folder, place.configuration.board, setup, overlay);
+  const workspace = new Workspace(realpathSync(place.folder), place.configuration.board, setup, overlay);
   const greeting: AgentGreeting = { problem: problemOf(setup, place, workspace), unconfined: workspace.unconfined };
   print(JSON.stringify(greeting));
   return greeting.problem === null ? connect(setup, place, workspace) : null;

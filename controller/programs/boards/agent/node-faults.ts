@@ -7,8 +7,8 @@ import type { ActionOrder, AgentSetup, Happening } from "../protocol.ts";
 import { damageFile } from "./file-damage.ts";
 import { Noise } from "./noise.ts";
 import { tunnelPort } from "./overlay.ts";
-import { RunningNode } from "./running-node.ts";
-import { Workspace } from "./workspace.ts";
+import type { RunningNode } from "./running-node.ts";
+import type { Workspace } from "./workspace.ts";
 
 /** What the faults act on. */
 export type NodeFaultParts = {
@@ -59,8 +59,7 @@ export class NodeFaults {
 
   carryOut(order: ActionOrder): void {
     this.queue(async () => {
-      const why = await this.#act(order);
-      if (why !== null && order.fault !== null) this.#parts.record({ kind: "spared", fault: order.fault, why });
+      this.#parts.record({ kind: "acted", fault: order.fault, spared: await this.#act(order) });
     });
   }
 
@@ -77,7 +76,8 @@ export class NodeFaults {
 
   /** Call when the node has answered `init`. What it has written at its first start counts as installed long ago. */
   onReady(): void {
-    const { card } = this.#parts.workspace;
+    const { card, clock } = this.#parts.workspace;
+    clock?.inspect(this.#parts.node.processes);
     if (!this.#hasBeenReady && typeof card !== "string") this.queue(() => card.flush());
     this.#hasBeenReady = true;
   }
@@ -140,7 +140,7 @@ export class NodeFaults {
       case "setClockDrift":
         if (action.kind === "jumpClock") clock?.jump(action.byUs);
         else clock?.setDrift(action.driftPpm);
-        return clock?.whyUnmoved(node.processes) ?? null;
+        return clock?.inspect(node.processes) ?? null;
       case "setNoise":
         this.noise.settings = action.noise;
         overlay?.sendToPort(action.noise === null ? tunnelPort : this.#relayPort);

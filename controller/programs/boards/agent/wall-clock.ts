@@ -14,6 +14,7 @@ const driftStepMs = 20;
 export class WallClock {
   /** Why the program runs without the library; `null` if it has it. */
   #obstacle: string | null = null;
+  #unmoved: string | null = null;
   readonly #root: string;
   #offsetUs = 0;
   #drift: NodeJS.Timeout | undefined;
@@ -49,13 +50,14 @@ export class WallClock {
     return true;
   }
 
-  /** Why some of these processes, given by their folders in `/proc`, keep the machine's time; `null` if none does. */
-  whyUnmoved(processes: readonly string[]): string | null {
-    return (
-      this.#obstacle ??
-      processes.map((each) => orElse(() => obstacleOf(each), null)).find((why) => why !== null) ??
-      null
-    );
+  /**
+   * Returns why the node keeps the machine's time, or `null`. A reason stays, since the server may be down at the next call.
+   *
+   * @param processes Their folders in `/proc`.
+   */
+  inspect(processes: readonly string[]): string | null {
+    for (const each of processes) this.#unmoved ??= orElse(() => obstacleOf(each), null);
+    return this.#obstacle ?? this.#unmoved;
   }
 
   jump(byUs: number): void {
@@ -94,6 +96,8 @@ function obstacleOf(process: string): string | null {
   // The type and the name of the note with Go's build id.
   const isGo = readBytes(join(process, "exe"), 0, 65_536).includes("\x04\0\0\0Go\0\0");
   if (isGo) return `${name} is written in Go, which reads the clock without the C library`;
-  const hasLibrary = readFileSync(join(process, "maps"), "utf8").includes(library);
-  return hasLibrary ? null : `${name} is linked statically, or was started without LD_PRELOAD`;
+  const maps = readFileSync(join(process, "maps"), "utf8");
+  // A process that is just starting has only the dynamic linker, and one that is ending has nothing.
+  const isLoading = !maps.includes("[vdso]") || (maps.includes("/ld-") && !/\/libc[.-]/.test(maps));
+  return isLoading || maps.includes(library) ? null : `${name} is linked statically, or was started without LD_PRELOAD`;
 }
