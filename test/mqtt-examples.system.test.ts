@@ -155,7 +155,7 @@ function readLine(text: string): Line {
 }
 
 /** Texts in `varyingTexts`, and numbers in all fields except `fixedNumbers`, differ between runs. */
-const varyingTexts: ReadonlySet<string> = new Set(["crc", "version"]);
+const varyingTexts: ReadonlySet<string> = new Set(["crc", "version", "founding", "id"]);
 const fixedNumbers: ReadonlySet<string> = new Set(["v", "request"]);
 
 /** Whether a real line agrees with the document, except for values that differ between runs. */

@@ -33,9 +33,8 @@ export function encodePeer({ from, boot, connection, seq, atMs, stamp, messages 
   if (first === undefined) throw new RangeError("A payload must contain a message, which determines its receiver.");
   const to = boardOf(first.to);
   const written = messages.map((message) => writeMessage(message, from, to));
-  const head = toAsciiJson({ from, boot, connection, seq, atMs, to, messages: written, ...(stamp && { stamp }) }).slice(
-    1,
-  );
+  const content = { from, boot, connection, seq, atMs, to, messages: written, ...(stamp && { stamp }) };
+  const head = toAsciiJson(content).slice(1);
   let checksum = crc32cOfText(head, 0);
   let lines = "";
   for (const message of messages) {

@@ -128,7 +128,8 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
     "given the workload %s, then it runs beside the boards, and starts afresh",
     (kind) => {
       const faults = kind === "queue" ? "[]" : "[{ fault: pause, target: holder, at: 1s, for: 3s }]";
-      return runOnBoards(kind, `duration: 5s\nworkload: { kind: ${kind} }\nfaults: ${faults}\nexpect: [linearizable]`);
+      // Only the holder works, so the run needs enough time beside the pause.
+      return runOnBoards(kind, `duration: 9s\nworkload: { kind: ${kind} }\nfaults: ${faults}\nexpect: [linearizable]`);
     },
   );
 

@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
@@ -84,11 +84,22 @@ test("given a bench with a trunk, then its boards are the nodes, and the cut sep
 });
 
 test("given a bench with switches, then adrift test cuts its cables, and repeats the run", async () => {
-  const words = ["-w", "g-set", "--time-limit", "5", "--nemesis", "partition", "saving-set.mjs"];
+  const words = [
+    "-w",
+    "g-set",
+    "--time-limit",
+    "5",
+    "--nemesis",
+    "partition",
+    "--nemesis-interval=0.4",
+    "saving-set.mjs",
+  ];
   const { out } = await adrift(["test", "--bench", "two-switches", "--json", ...words]);
   const { verdict, faults: happened } = JSON.parse(out);
   expect(verdict).toBe("valid");
-  expect(happened[0].text).toMatch(/^The cables? (trunk|pi-\d).* (is|are) cut\.$/);
+  expect(happened.map(({ text }) => text)).toContain("Cable trunk is cut.");
+  const events = readFileSync(join(folder, "runs/latest/events.jsonl"), "utf8");
+  expect(events).toMatch(/"kind":"cut".*"cable":"pi-\d"/);
   expect((await adrift(["replay", "latest"])).out).toContain("THE SAME");
   const { err } = await adrift(["test", "--bench", "two-switches", "--node-count", "3", ...words]);
   expect(err).toContain(
