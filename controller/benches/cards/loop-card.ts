@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Random } from "../../../device/random.ts";
-import { readEnds, tearEnds } from "./files.ts";
+import { type FileEnd, orElse, readEnds, tearEnds } from "./files.ts";
 import { type MountSpace, systemEnvironment } from "./mount-space.ts";
 
 /**
@@ -39,8 +39,9 @@ fallocate -l $(($(stat -f -c %a .) - 64))K filler-0 || true
 for size in 32 4 1; do number=0; while fallocate -l \${size}K filler-$size-$number; do number=$((number + 1)); done; done`;
 
 /**
- * Stops flushes at once, and shuts the card down when the input ends. Node has no `ioctl`. These calls would stop the machine's own
- * file system just as well, so each folder must be the root of one on a loop device. Flushes continue after 5 s in any case.
+ * Stops flushes at once, and shuts the card down when the input ends, or 0.5 s after its first byte. Node has no `ioctl`. These calls
+ * would stop the machine's own file system just as well, so each folder must be the root of one on a loop device. Flushes continue
+ * after 5 s in any case.
  */
 const cut = `
 use constant { FREEZE => 0xC0045877, THAW => 0xC0045878, SHUTDOWN => 0x8004587D, NOLOGFLUSH => 2 };
@@ -54,7 +55,8 @@ my ($device, $card) = map {
 ioctl($device, FREEZE, 0) or die "$!\\n";
 syswrite(STDOUT, "frozen");
 select(my $input = "\\1", undef, undef, 5) or ioctl($device, THAW, 0);
-<STDIN>;
+sysread(STDIN, my $killed, 1);
+select($input = "\\1", undef, undef, 0.5);
 # The shutdown takes effect at once, but returns only when the device works again.
 my $child = fork;
 exit !ioctl($card, SHUTDOWN, my $flags = pack("L", NOLOGFLUSH)) if defined $child && $child == 0;
@@ -83,13 +85,17 @@ export class LoopCard {
   /** Stops all flushes, awaits `kill`, which must end all users of the card, and then loses what they have not flushed. */
   async cutPower(kill: () => Promise<void>, random: Random): Promise<void> {
     const files = this.#space.outside(this.path);
+    const readAll = (): readonly FileEnd[] => orElse(() => readEnds(files), []);
+    // This fills the cache. A read that needs the frozen device blocks until the shutdown, and then no file is torn.
+    readAll();
     // A warden kills all processes of a bench's networks, which must not leave the device frozen.
     const words = ["--net", ...this.#space.prefix, "perl", "-e", cut, this.#folder];
     const child = spawn("unshare", words, { env: systemEnvironment, detached: true });
     const ended = Promise.all([text(child.stderr), once(child, "close")]);
     const ends = await Promise.race([once(child.stdout, "data"), ended])
       .then(kill)
-      .then(() => readEnds(files))
+      .then(() => new Promise((resolve) => child.stdin.on("error", resolve).write("k", resolve)))
+      .then(readAll)
       .finally(() => child.stdin.destroy());
     const [errors, [status]] = await ended;
     if (status !== 0) throw new Error(errors.trim());
