@@ -167,8 +167,9 @@ export class FinalRequests {
     return true;
   }
 
-  /** Reads that follow each other at once would make the nodes' messages look like a flood. */
+  /** Reads that follow each other at once would make the nodes' messages look like a flood. Packets are not counted. */
   get #gapUs(): number {
+    if (this.#settings.network !== undefined) return 1;
     return Math.min(repeatUs, Math.ceil((1_000_000 * this.#nodes.length) / this.#settings.requestsPerSecond));
   }
 

@@ -95,6 +95,9 @@ export class Load {
     else this.#askFinally();
   }
 
+  /** See `Requests.writeApart`. */
+  readonly writeApart = (isOn: boolean): void => this.#parts.requests.writeApart?.(isOn);
+
   /** Ends the load early, without final requests. */
   stop(): void {
     this.#phase = "stopped";

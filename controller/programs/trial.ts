@@ -198,7 +198,11 @@ export class Trial {
       this.#director.begin();
       return;
     }
-    const endUs = this.#faults.begin(() => ({ leader: this.#leader, successes: this.load.successes }));
+    const endUs = this.#faults.begin(() => ({
+      leader: this.#leader,
+      successes: this.load.successes,
+      writeApart: this.load.writeApart,
+    }));
     this.load.schedule(endUs);
     this.#former?.schedule(endUs);
     queue.at(endUs, () => {

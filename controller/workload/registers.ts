@@ -3,13 +3,17 @@
 import type { Json } from "../../device/json.ts";
 import { type Body, errorCodes } from "../../device/node/message.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
-import { checkHistory } from "../check/check-events.ts";
+import { judge } from "../check/check.ts";
+import { historyOf } from "../check/history/operations.ts";
 import { broken, type Call } from "../check/workloads/calls.ts";
 import type { Workload } from "./workload.ts";
 
 /** How many keys clients use at a time, and how many requests each gets before another replaces it. */
 const keysAtATime = 4;
 const requestsPerKey = 120;
+/** The keys of each `writeApart`, and the first of all these. Each costs a final read at each node. */
+const keysApart = 12;
+const firstKeyApart = 1_000_000;
 
 /** Reads, writes, and compare-and-swaps. */
 export const linearizableStore: Workload = {
@@ -24,8 +28,19 @@ export const linearizableStore: Workload = {
     let latest = 0;
     const values = new Map<number, Json>();
     const written = new Set<number>();
+    const apart = { isOn: false, firstKey: firstKeyApart };
     return {
+      writeApart: (isOn) => {
+        apart.isOn = isOn;
+        if (!isOn) apart.firstKey += keysApart;
+      },
       next: () => {
+        if (apart.isOn) {
+          latest += 1;
+          const key = apart.firstKey + (latest % keysApart);
+          written.add(key);
+          return { type: "write", key, value: latest };
+        }
         const key =
           Math.floor(requests / (requestsPerKey * keysAtATime)) * keysAtATime + random.between(0, keysAtATime);
         requests += 1;
@@ -47,7 +62,7 @@ export const linearizableStore: Workload = {
   },
   judge: (calls) => {
     const { events, callOf } = registerHistory(calls);
-    const { verdict, reason, operations } = checkHistory(events);
+    const { verdict, reason, operations } = judge(historyOf(events));
     if (verdict !== "invalid") return { name: "linearizable", verdict, reason, calls: [] };
     const shown = operations.flatMap(({ invokeLine }) => callOf.get(invokeLine) ?? []);
     return broken("linearizable", reason, shown);

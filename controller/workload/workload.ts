@@ -70,6 +70,8 @@ export type Requests = {
   final(previous: Call | null): Body | null;
   /** For a store without such requests: reads of every key that a client has tried to write. Any one node may answer them. */
   readBack?(): readonly Body[];
+  /** For a store in which the next write would hide a lost one. While on, clients write new keys that only `readBack` reads. */
+  writeApart?(isOn: boolean): void;
 };
 
 /** After the faults: the quiet time before the final requests. Nodes that gossip every few seconds need all of it. */

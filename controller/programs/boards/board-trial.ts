@@ -198,7 +198,11 @@ class BoardTrial {
     const { plan } = this.#faults;
     while (plan.nextUs !== null) {
       await this.#advanceSchedule(plan.nextUs);
-      const change = plan.take({ leader: this.#recording.leader, successes: load.successes });
+      const change = plan.take({
+        leader: this.#recording.leader,
+        successes: load.successes,
+        writeApart: load.writeApart,
+      });
       if (change !== null) await this.#faults.perform(change);
     }
     await this.#advanceSchedule(plan.endUs);

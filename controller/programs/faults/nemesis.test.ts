@@ -19,9 +19,13 @@ function changesOf(options, successesAt = (atUs) => atUs) {
   const injector = createFaultInjector(settings.bench, createRandom(1), faultActions);
   const nemesis = new Nemesis(settings, injector, false);
   const changes: (FaultChange & { atUs: number })[] = [];
+  let writesApart = false;
+  const writeApart = (isOn) => {
+    writesApart = isOn;
+  };
   for (let atUs = nemesis.nextUs; atUs !== null; atUs = nemesis.nextUs) {
-    const change = nemesis.take({ leader: "n2", successes: successesAt(atUs) });
-    if (change !== null) changes.push({ ...change, atUs });
+    const change = nemesis.take({ leader: "n2", successes: successesAt(atUs), writeApart });
+    if (change !== null) changes.push({ ...change, atUs, writesApart });
     expect(atUs).toBeLessThanOrEqual(settings.durationUs);
   }
   expect(injector.isWhole()).toBe(true);
@@ -107,3 +111,10 @@ test.each([2, 3, 4, 6, 7])(
     expect(new Set(damages.map(({ board }) => board)).size).toBe(1);
   },
 );
+
+test("given all faults, then clients write keys of their own at the first power cuts, and not during partitions", () => {
+  const begins = beginsOf({ hasAllFaults: true, durationUs: 55 * second });
+  const apartAt = (kind) => begins.filter((each) => each.begins.kind === kind).map(({ writesApart }) => writesApart);
+  expect(apartAt("power-cut")).toEqual([true, true, true, true]);
+  expect(apartAt("partition")).not.toContain(true);
+});

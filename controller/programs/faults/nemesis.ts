@@ -38,7 +38,7 @@ export class Nemesis implements FaultPlan {
   readonly #standIns: string[];
   #victim: string | null = null;
   /** The rest of the present scene, in the order of time. */
-  readonly #changes: { atUs: number; readonly waits: boolean; make(): FaultChange }[] = [];
+  readonly #changes: { atUs: number; readonly waits: boolean; make(view: TrialView): FaultChange | null }[] = [];
   /** The earliest start of the next scene. */
   #sceneUs: number;
   /** The last change, and the number of successes at its time; `null` before the first. */
@@ -74,7 +74,8 @@ export class Nemesis implements FaultPlan {
     return this.#changes[0]?.atUs ?? (this.#sceneUs < this.endUs ? this.#sceneUs : null);
   }
 
-  take({ leader, successes }: TrialView): FaultChange | null {
+  take(view: TrialView): FaultChange | null {
+    const { leader, successes } = view;
     const [change] = this.#changes;
     if (change !== undefined && this.#last === null) {
       this.#successesNeeded = Math.min(Math.max((successes * serving.us) / change.atUs, serving.min), serving.max);
@@ -86,7 +87,7 @@ export class Nemesis implements FaultPlan {
     else {
       this.#changes.shift();
       this.#last = { atUs: change.atUs, successes };
-      return change.make();
+      return change.make(view);
     }
     return null;
   }
@@ -118,11 +119,24 @@ export class Nemesis implements FaultPlan {
     let length = 0;
     for (const shape of this.#scenes.next().value ?? []) {
       const [from, to] = shape.during ?? [0, 1];
-      if (timeOf(from) < this.endUs) this.#add(shape, castFault(shape, cast), timeOf(from), timeOf(to));
       length = Math.max(length, to);
+      if (timeOf(from) >= this.endUs) continue;
+      if (hasAllFaults === true && shape.writesFrom !== undefined)
+        this.#addWrites(timeOf(shape.writesFrom), timeOf(to));
+      this.#add(shape, castFault(shape, cast), timeOf(from), timeOf(to));
     }
     this.#changes.sort((one, other) => one.atUs - other.atUs);
     this.#sceneUs = timeOf(hasAllFaults === true ? length + intervals.calmMin : 2);
+  }
+
+  #addWrites(beginUs: number, endUs: number): void {
+    for (const isOn of [true, false]) {
+      const make = ({ writeApart }: TrialView): null => {
+        writeApart?.(isOn);
+        return null;
+      };
+      this.#changes.push({ atUs: isOn ? beginUs : endUs, waits: isOn, make });
+    }
   }
 
   #add(

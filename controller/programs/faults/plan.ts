@@ -5,12 +5,14 @@ import type { FaultKind } from "../../experiment/model.ts";
 import type { IdleFault, NodeFault, NodeFaultKind } from "../../workload/trial-result.ts";
 import type { TrialSettings } from "../trial-types.ts";
 
-/** What a plan can know of the running nodes. */
+/** What a plan can know of the running nodes, and ask of their clients. */
 export type TrialView = {
   /** By the nodes' own reports. */
   readonly leader: string | null;
   /** How many requests have succeeded. */
   readonly successes: number;
+  /** See `Requests.writeApart`. */
+  readonly writeApart?: (isOn: boolean) => void;
 };
 
 /** A fault begins, ends, or both at once. With neither, a flapping cable turns. */

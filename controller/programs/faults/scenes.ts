@@ -19,6 +19,8 @@ type Timing = {
   readonly during?: readonly [from: number, to: number];
   /** With all faults, it lasts until the other nodes have taken over. */
   readonly awaitsFailover?: true;
+  /** With all faults, clients write keys of their own from this time until its end. The scene waits there until nodes serve. */
+  readonly writesFrom?: number;
 };
 
 /** One fault. */
@@ -84,8 +86,8 @@ function stretchedLease(of: Group): Scene {
 
 /** The old leader returns to a majority that has restarted, and must remember what it has promised. */
 const restartBehindCut: Scene = [
-  { kind: "partition", of: "leader's minority", awaitsFailover: true },
-  { kind: "crash", of: "followers' majority", during: [0.05, 0.1] },
+  { kind: "partition", of: "leader's minority" },
+  { kind: "crash", of: "followers' majority", during: [0.95, 1], writesFrom: 0.85 },
 ];
 
 /** Nodes that have missed writes return just when a leader is needed. */
@@ -100,7 +102,7 @@ const crashOnFullDisk: Scene = [
   { kind: "crash", of: "all", during: [0.6, 0.7] },
 ];
 
-const blackout: Scene = [{ kind: "power-cut", of: "all", during: [0, 0.2] }];
+const blackout: Scene = [{ kind: "power-cut", of: "all", during: [0, 0.2], writesFrom: 0 }];
 
 /** The beginning of `--nemesis all`. What a power cut shows depends on its moment, so there are several. */
 export const openingScenes: readonly Scene[] = [
@@ -119,8 +121,6 @@ export const openingScenes: readonly Scene[] = [
     { kind: "partition", of: "ring" },
     { kind: "clock-jump", of: "followers' minority", byUs: minute },
   ],
-  blackout,
-  blackout,
   stretchedLease("leader"),
   [{ kind: "partition", of: "bridge" }, duplicates],
 ];
