@@ -28,6 +28,7 @@ const jobs = servers
 async function work(): Promise<void> {
   for (let job = jobs.shift(); job !== undefined; job = jobs.shift()) {
     const { server, seed } = job;
+    const startedMs = performance.now();
     const result = await runWithServers(`test --network --nemesis all --seed ${seed} -- python3 ${server.program}`);
     const problem = result.promises.find(({ verdict }) => verdict === result.verdict && verdict !== "valid");
     // A bug must show as a wrong answer, not as a crash of its server.
@@ -37,7 +38,7 @@ async function work(): Promise<void> {
       ? result.explanation?.observed.text
       : [problem?.reason, ...(result.failure?.lastErrors ?? [])].join(" ");
     process.stderr.write(
-      `${server.name}, seed ${seed}: ${result.verdict} with ${result.faults.length} faults. ${details}\n`,
+      `${server.name}, seed ${seed}: ${result.verdict} with ${result.faults.length} faults in ${Math.round((performance.now() - startedMs) / 1_000)} s. ${details}\n`,
     );
   }
 }

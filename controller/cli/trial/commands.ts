@@ -62,7 +62,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--rate <number>", "requests a second, of all clients together", numberFrom(0, 100_000), 20)
     .option(
       "--nemesis <faults>",
-      `${nodeFaultKinds.join(", ")}, or several with commas; or all, for 55 s of what a correct system with majorities must survive`,
+      `${nodeFaultKinds.join(", ")}, or several with commas; or all, for 50 s of what a correct system with majorities must survive`,
       faultsOption,
       [],
     )

@@ -57,7 +57,7 @@ export type TestOptions = {
 };
 
 /** The defaults with `--nemesis all`: time for each kind of fault, and requests in the moments that matter. */
-export const defaultsOfAllFaults = { timeLimit: 55, rate: 100, concurrency: "3n", nemesisInterval: 3 } as const;
+export const defaultsOfAllFaults = { timeLimit: 50, rate: 100, concurrency: "3n", nemesisInterval: 3 } as const;
 
 /** Limited, because each node is a process. */
 export const nodeCountMax = 100;

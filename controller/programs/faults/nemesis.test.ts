@@ -113,7 +113,7 @@ test.each([2, 3, 4, 6, 7])(
 );
 
 test("given all faults, then clients write keys of their own at the first power cuts, and not during partitions", () => {
-  const begins = beginsOf({ hasAllFaults: true, durationUs: 55 * second });
+  const begins = beginsOf({ hasAllFaults: true, durationUs: 50 * second });
   const apartAt = (kind) => begins.filter((each) => each.begins.kind === kind).map(({ writesApart }) => writesApart);
   expect(apartAt("power-cut")).toEqual([true, true, true, true]);
   expect(apartAt("partition")).not.toContain(true);
