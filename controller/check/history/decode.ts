@@ -60,7 +60,7 @@ export async function forEachLine(
 }
 
 /** The number of line feeds from `start` to before `end`. */
-export function countLineEnds(text: string, start: number, end: number): number {
+function countLineEnds(text: string, start: number, end: number): number {
   const part = text.slice(start, end);
   let count = 0;
   for (let at = part.indexOf("\n"); at >= 0; at = part.indexOf("\n", at + 1)) count += 1;

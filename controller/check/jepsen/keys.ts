@@ -25,10 +25,13 @@ export function withKeys(operations: readonly JepsenOperation[]): readonly Jepse
 
 /** Turns a cas of `[key expected new]` into one of `[key [expected new]]`. */
 function withPairedCas(operation: JepsenOperation): JepsenOperation {
-  if (operation.f !== "cas") return operation;
-  const paired = (value: Json): Json =>
-    isList(value) && value.length === 3 ? [value[0] ?? null, value.slice(1)] : value;
+  if (operation.f !== "cas" || !(isTriple(operation.value) || isTriple(operation.result))) return operation;
+  const paired = (value: Json): Json => (isTriple(value) ? [value[0], value.slice(1)] : value);
   return { ...operation, value: paired(operation.value), result: paired(operation.result) };
+}
+
+function isTriple(value: Json): value is readonly [Json, Json, Json] {
+  return isList(value) && value.length === 3;
 }
 
 /** A read has no argument, so `[key nil]` can only name a key. */

@@ -1,7 +1,7 @@
 /** Reads files of maps in EDN or JSON: one map after another, or all in one vector, list or array. */
 
 import { isObject, type Json } from "../../../device/json.ts";
-import { countLineEnds, eventLengthMax } from "../history/decode.ts";
+import { eventLengthMax } from "../history/decode.ts";
 import { type Fields, HistoryError, show } from "../history/history.ts";
 import { type Notation, NotationError, Parser, UnfinishedError } from "./notation.ts";
 
@@ -70,8 +70,9 @@ class MapReader {
     const text = this.#rest;
     const parser = new Parser(text, this.#notation);
     let done = 0;
+    let lineEnd = text.indexOf("\n");
     const advance = (): void => {
-      this.#line += countLineEnds(text, done, parser.at);
+      for (; lineEnd >= 0 && lineEnd < parser.at; lineEnd = text.indexOf("\n", lineEnd + 1)) this.#line += 1;
       done = parser.at;
     };
     try {

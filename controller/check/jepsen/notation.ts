@@ -21,15 +21,26 @@ export class UnfinishedError extends NotationError {
   }
 }
 
-const closers: ReadonlyMap<string, string> = new Map([
-  ["[", "]"],
-  ["(", ")"],
-  ["{", "}"],
-]);
-const patterns = {
-  EDN: { gap: /[\s,]*/y, token: /\\?.[^\s,;"()[\]{}]*/sy },
-  JSON: { gap: /[\s,:]*/y, token: /.[^\s,:"[\]{}]*/sy },
+/** The classes of ASCII characters. A gap or a delimiter ends a token. */
+const [gap, delimiter, plain, other] = [0, 1, 2, 3];
+const syntaxes = {
+  EDN: { classes: classesOf(/[\s,]/, /[;"()[\]{}]/), token: /\\?.[^\s,;"()[\]{}]*/sy },
+  JSON: { classes: classesOf(/[\s,:]/, /["[\]{}]/), token: /.[^\s,:"[\]{}]*/sy },
 };
+const codes = {
+  hash: 35,
+  closingParenthesis: 41,
+  zero: 48,
+  semicolon: 59,
+  closingBracket: 93,
+  closingBrace: 125,
+} as const;
+
+/** A cache: the latest word with each hash. */
+type Words = ({ readonly token: string; readonly atom: Json } | undefined)[];
+const wordsMax = 256;
+const words: Readonly<Record<Notation, Words>> = { EDN: [], JSON: [] };
+
 const escapes: ReadonlyMap<string, string> = new Map(Object.entries({ b: "\b", f: "\f", n: "\n", r: "\r", t: "\t" }));
 
 /** The one value that a text has, in JSON or else in EDN. @throws NotationError */
@@ -54,51 +65,113 @@ export class Parser {
   at = 0;
   readonly #text: string;
   readonly #isEdn: boolean;
-  readonly #patterns: (typeof patterns)[Notation];
+  readonly #classes: Uint8Array;
+  readonly #token: RegExp;
+  readonly #words: Words;
 
   constructor(text: string, notation: Notation) {
     this.#text = text;
     this.#isEdn = notation === "EDN";
-    this.#patterns = patterns[notation];
+    this.#classes = syntaxes[notation].classes;
+    this.#words = words[notation];
+    this.#token = syntaxes[notation].token;
   }
 
   /** Skips spaces, separators, comments and discarded values. Returns the next character; `""` at the end. */
   peek(depth = 0): string {
-    for (;;) {
-      this.#skip(this.#patterns.gap);
-      const next = this.#text.charAt(this.at);
-      if (!this.#isEdn) return next;
-      if (next === ";") this.#skip(/[^\n]*/y);
-      else if (this.#text.startsWith("#_", this.at)) {
-        this.at += 2;
-        this.value(depth + 1);
-      } else return next;
-    }
+    this.#skipGap(depth);
+    return this.#text.charAt(this.at);
   }
 
   /** @throws NotationError, with `at` near the fault. */
   value(depth = 0): Json {
-    if (depth > depthMax) throw new NotationError(`values are nested more than ${depthMax} levels deep.`);
-    const first = this.peek(depth);
-    if (first === "") throw new UnfinishedError();
-    if (first === '"') return this.#string();
-    if (first === "{") return mapOf(this.#items(depth));
-    if (closers.has(first)) return this.#items(depth);
-    if (")]}".includes(first)) throw new NotationError(`"${first}" closes no bracket of its kind.`);
-    const token = this.#take(this.#patterns.token);
-    if (!this.#isEdn) return this.#jsonAtom(token);
-    if (token === "#" && this.#text[this.at] === "{") return this.#items(depth).sort(compare);
-    // A tag, as of a record, adds nothing that a model needs.
-    return first === "#" && !token.startsWith("##") ? this.value(depth + 1) : ednAtom(token);
+    requireDepth(depth);
+    return this.#valueAt(this.#skipGap(depth), depth);
   }
 
-  #items(depth: number): Json[] {
-    const closer = closers.get(this.#text.charAt(this.at));
+  /** Returns the code of the next character; -1 at the end. */
+  #skipGap(depth: number): number {
+    const text = this.#text;
+    while (this.at < text.length) {
+      const code = text.charCodeAt(this.at);
+      if (code < 128 ? this.#classes[code] === gap : /\s/.test(text.charAt(this.at))) this.at += 1;
+      else if (code === codes.semicolon && this.#isEdn) this.#skip(/[^\n]*/y);
+      else if (code === codes.hash && this.#isEdn && text[this.at + 1] === "_") {
+        this.at += 2;
+        this.value(depth + 1);
+      } else return code;
+    }
+    return -1;
+  }
+
+  #valueAt(first: number, depth: number): Json {
+    requireDepth(depth);
+    if (first < 0) throw new UnfinishedError();
+    const atom = this.#classes[first] === plain ? this.#plainAtom() : undefined;
+    if (atom !== undefined) return atom;
+    const character = this.#text.charAt(this.at);
+    if (character === '"') return this.#string();
+    if (character === "{") return this.#map(depth);
+    if (character === "[") return this.#items(codes.closingBracket, depth);
+    if (character === "(") return this.#items(codes.closingParenthesis, depth);
+    if (")]}".includes(character)) throw new NotationError(`"${character}" closes no bracket of its kind.`);
+    const token = this.#take(this.#token);
+    if (token === "#" && this.#isEdn && this.#text[this.at] === "{")
+      return this.#items(codes.closingBrace, depth).sort(compare);
+    // A tag, as of a record, adds nothing that a model needs.
+    return character === "#" && this.#isEdn && !token.startsWith("##") ? this.value(depth + 1) : this.#atomOf(token);
+  }
+
+  /** The fast path for whole numbers and for words that repeat; `undefined` unless the token consists of plain characters. */
+  #plainAtom(): Json | undefined {
+    const text = this.#text;
+    const start = this.at;
+    let end = start;
+    let number = 0;
+    let hash = 0;
+    for (; end < text.length; end += 1) {
+      const code = text.charCodeAt(end);
+      if (code > 127 || this.#classes[code] === other) return undefined;
+      if (this.#classes[code] !== plain) break;
+      number = code >= codes.zero && code <= codes.zero + 9 ? 10 * number + (code - codes.zero) : Number.NaN;
+      hash = (31 * hash + code) & (wordsMax - 1);
+    }
+    if (end === text.length) return undefined;
+    this.at = end;
+    if (number <= Number.MAX_SAFE_INTEGER) return number;
+    const known = this.#words[hash];
+    if (known?.token.length === end - start && text.startsWith(known.token, start)) return known.atom;
+    const token = text.slice(start, end);
+    const atom = this.#atomOf(token);
+    this.#words[hash] = { token, atom };
+    return atom;
+  }
+
+  #items(closer: number, depth: number): Json[] {
     const items: Json[] = [];
     this.at += 1;
-    while (this.peek(depth) !== closer) items.push(this.value(depth + 1));
+    for (let next = this.#skipGap(depth); next !== closer; next = this.#skipGap(depth)) {
+      items.push(this.#valueAt(next, depth + 1));
+    }
     this.at += 1;
-    return items;
+    // An array that has grown keeps room for 16 more items, and a history has millions of pairs.
+    return items.slice();
+  }
+
+  #map(depth: number): Json {
+    const map: Record<string, Json> = {};
+    this.at += 1;
+    for (let next = this.#skipGap(depth); next !== codes.closingBrace; next = this.#skipGap(depth)) {
+      const key = nameOf(this.#valueAt(next, depth + 1));
+      const first = this.#skipGap(depth);
+      if (first === codes.closingBrace) throw new NotationError("a map has a key without a value.");
+      const value = this.#valueAt(first, depth + 1);
+      if (Object.hasOwn(map, key)) throw new NotationError(`a map has the key ${show(key)} twice.`);
+      if (key === "__proto__") Object.defineProperty(map, key, { value, enumerable: true });
+      else map[key] = value;
+    }
+    this.at += 1;
+    return map;
   }
 
   #string(): string {
@@ -115,7 +188,8 @@ export class Parser {
     return content;
   }
 
-  #jsonAtom(token: string): Json {
+  #atomOf(token: string): Json {
+    if (this.#isEdn) return ednAtom(token);
     if (this.at === this.#text.length) throw new UnfinishedError();
     if (token === "null") return null;
     if (token === "true" || token === "false") return token === "true";
@@ -133,6 +207,19 @@ export class Parser {
     pattern.lastIndex = this.at;
     if (pattern.test(this.#text)) this.at = pattern.lastIndex;
   }
+}
+
+function classesOf(gaps: RegExp, delimiters: RegExp): Uint8Array {
+  return Uint8Array.from({ length: 128 }, (_, code) => {
+    const character = String.fromCharCode(code);
+    if (gaps.test(character)) return gap;
+    if (delimiters.test(character)) return delimiter;
+    return /[\w:-]/.test(character) ? plain : other;
+  });
+}
+
+function requireDepth(depth: number): void {
+  if (depth > depthMax) throw new NotationError(`values are nested more than ${depthMax} levels deep.`);
 }
 
 function ednAtom(token: string): Json {
@@ -153,22 +240,9 @@ function numberOf(digits: string): number | string {
   return Math.abs(number) > Number.MAX_SAFE_INTEGER ? digits : number;
 }
 
-function mapOf(items: readonly Json[]): Json {
-  if (items.length % 2 === 1) throw new NotationError("a map has a key without a value.");
-  const map: Record<string, Json> = {};
-  for (let index = 0; index < items.length; index += 2) {
-    const key = nameOf(items[index] ?? null);
-    const value = items[index + 1] ?? null;
-    if (Object.hasOwn(map, key)) throw new NotationError(`a map has the key ${show(key)} twice.`);
-    if (key === "__proto__") Object.defineProperty(map, key, { value, enumerable: true });
-    else map[key] = value;
-  }
-  return map;
-}
-
 /** A value as the name of a key or a process. */
 export function nameOf(value: Json): string {
-  return typeof value === "string" ? value : JSON.stringify(value);
+  return typeof value === "object" ? JSON.stringify(value) : String(value);
 }
 
 /** Orders the elements of a set, so that equal sets become equal arrays. */

@@ -31,7 +31,9 @@ export class Pairing {
   /** Whether the first event of a client has the field `process`. All others must agree. */
   #namesProcesses: boolean | undefined;
   #events = 0;
-  #originNs: bigint | null = null;
+  readonly #keywords = new Map<string, string>();
+  /** The first time, exactly and as a number. */
+  #originNs: readonly [bigint, number] | null = null;
   #latestNs = 0;
   /** The first line whose time is far before that of an earlier line. */
   #disorderLine: number | null = null;
@@ -77,8 +79,8 @@ export class Pairing {
   /** `null` for an event of the nemesis. */
   #eventOf(fields: Fields, line: number): JepsenEvent | null {
     const { process = null, f = null, key = null, value, time } = fields;
-    if (keywordOf(process) === "nemesis") return null;
-    const type = eventTypes.get(keywordOf(fields["type"]));
+    if (typeof process === "string" && this.#keywordOf(process) === "nemesis") return null;
+    const type = eventTypes.get(this.#keywordOf(fields["type"]));
     if (type === undefined) throw this.#refuse(line, misfit(fields, "type", "invoke, ok, fail or info"));
     this.#namesProcesses ??= process !== null;
     if (this.#namesProcesses !== (process !== null)) {
@@ -96,8 +98,17 @@ export class Pairing {
     const timeNs = this.#sinceOriginNs(time);
     if (timeNs !== null && timeNs < this.#latestNs - disorderNsMax) this.#disorderLine ??= line;
     this.#latestNs = Math.max(this.#latestNs, timeNs ?? 0);
-    const event = { type, f: keywordOf(f), value: value ?? null, key: key === null ? null : nameOf(key), timeNs, line };
-    return { process: process === null ? this.#processOf(event) : nameOf(process), ...event };
+    const event = {
+      process: "",
+      type,
+      f: this.#keywordOf(f),
+      value: value ?? null,
+      key: key === null ? null : nameOf(key),
+      timeNs,
+      line,
+    };
+    event.process = process === null ? this.#processOf(event) : nameOf(process);
+    return event;
   }
 
   /** The process of an event that names none. Each operation has its own, so that no order within a client is assumed. */
@@ -112,12 +123,23 @@ export class Pairing {
     );
   }
 
+  /** Some converters to JSON keep the colon of a keyword, and some languages print its name in capitals. */
+  #keywordOf(value: Json | undefined): string | null {
+    if (value === undefined || value === null) return null;
+    const name = nameOf(value);
+    const known = this.#keywords.get(name);
+    if (known !== undefined) return known;
+    const keyword = name.replace(/^:/, "").toLowerCase();
+    this.#keywords.set(name, keyword);
+    return keyword;
+  }
+
   /** Nanoseconds since 1970 are too large for a number, but their differences are not. */
   #sinceOriginNs(time: Json | undefined): number | null {
     const isDigits = typeof time === "string" && /^-?\d{1,30}$/.test(time);
     if (typeof time !== "number" && !isDigits) return null;
-    this.#originNs ??= BigInt(typeof time === "number" ? Math.trunc(time) : time);
-    return typeof time === "number" ? time - Number(this.#originNs) : Number(BigInt(time) - this.#originNs);
+    this.#originNs ??= [BigInt(typeof time === "number" ? Math.trunc(time) : time), Math.trunc(Number(time))];
+    return typeof time === "number" ? time - this.#originNs[1] : Number(BigInt(time) - this.#originNs[0]);
   }
 
   #invoke(event: JepsenEvent, open: Draft | undefined): void {
@@ -154,8 +176,9 @@ export class Pairing {
   }
 
   #complete(open: Draft, event: JepsenEvent): void {
-    for (const field of ["f", "key"] as const) {
-      if (event[field] === null || event[field] === open[field]) continue;
+    const hasSameFunction = (event.f ?? open.f) === open.f;
+    if (!hasSameFunction || (event.key ?? open.key) !== open.key) {
+      const field = hasSameFunction ? "key" : "f";
       throw this.#refuse(
         event.line,
         `"${field}" is ${show(event[field])}, but ${show(open[field])} in the invocation of process ` +
@@ -179,11 +202,6 @@ export class Pairing {
   #refuse(line: number, problem: string): HistoryError {
     return new HistoryError(this.#place, line, problem);
   }
-}
-
-/** Some converters to JSON keep the colon of a keyword, and some languages print its name in capitals. */
-function keywordOf(value: Json | undefined): string | null {
-  return value === undefined || value === null ? null : nameOf(value).replace(/^:/, "").toLowerCase();
 }
 
 function isTransaction({ f, value }: JepsenEvent): boolean {
