@@ -8,7 +8,7 @@ import { withFormerLosses } from "../report/former-fields.ts";
 import { painter } from "../report/paint.ts";
 import { type CampaignListener, runCampaign } from "./campaign/campaign.ts";
 import { testMutants } from "./campaign/test-mutants.ts";
-import { type Campaign, campaignText, earlyFailureText, strengthText } from "./campaign/text.ts";
+import { type Campaign, campaignText, earlyFailureText, earlyStepsText, strengthText } from "./campaign/text.ts";
 import { watchCampaigns } from "./campaign/watch.ts";
 import { findMutant, requireRule } from "./mutant.ts";
 
@@ -67,6 +67,7 @@ export async function fuzz(shell: Shell, options: FuzzOptions): Promise<ExitStat
 function printerFor({ out, err }: Shell): CampaignListener {
   return {
     firstFailure: (failure) => err.write(earlyFailureText(failure, painter(err.isColoured), err.columns)),
+    firstShrunk: (failure) => err.write(earlyStepsText(failure, err.columns)),
     verdict: (campaign) => out.write(campaignText(campaign, painter(out.isColoured), out.columns)),
     startsStrength: () => out.write("\nWhich mutants do these seeds catch? Ctrl-C skips this; the verdict stands.\n"),
   };

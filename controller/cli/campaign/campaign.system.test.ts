@@ -53,6 +53,18 @@ describe("a campaign that finds something", () => {
     expect(totals.seeds).toBeLessThan(10_000);
   });
 
+  it("shows the steps of the first failure while other seeds have not yet run", async () => {
+    const interruption = { isRequested: false };
+    const shown = [];
+    const { totals } = await runCampaign(
+      { ...shell, noteInterruption: () => interruption },
+      { ...unlimited, from: 1, seedsMax: 10_000, mutant: "takes-half-for-a-majority" },
+      { firstShrunk: ({ faults }) => (interruption.isRequested = shown.push(faults) > 0) },
+    );
+    expect(shown).toEqual([expect.arrayContaining([expect.any(String)])]);
+    expect(totals.seeds).toBeLessThan(10_000);
+  });
+
   it("given a mutant, then the first failing seed is shrunk and stored, and the others are listed", async () => {
     // Its damage shows only when a board restarts, so the failure needs at least one fault.
     const mutant = "forgets-its-term";

@@ -7,6 +7,7 @@ import { adrift } from "../../base/invocation.ts";
 import { createProgressBar } from "../../base/progress.ts";
 import type { Shell } from "../../base/shell.ts";
 import type { SeedSummary, ShrunkFailure } from "../../fuzz/jobs.ts";
+import { type Job } from "../../fuzz/jobs.ts";
 import { WorkerPool } from "../../fuzz/pool.ts";
 import { cheapSeedsFirst, replicationOfMutant, replicationOfSeed } from "../../fuzz/seed.ts";
 import type { Failure } from "../../fuzz/seed-run.ts";
@@ -32,10 +33,14 @@ export type CampaignSettings = {
 export type CampaignListener = {
   /** The first seed that fails, before it is shrunk. */
   firstFailure?(failure: FailureReport): void;
+  /** The same seed with the faults that it needs, unless all other seeds have ended by then. */
+  firstShrunk?(failure: FailureReport): void;
   /** Everything but the strength. */
   verdict?(campaign: Campaign): void;
   startsStrength?(): void;
 };
+
+type ShrinkJob = Extract<Job, { readonly kind: "shrink" }>;
 
 /** Runs a campaign. Ctrl-C ends it early, with the results so far. */
 export async function runCampaign(
@@ -55,33 +60,46 @@ export async function runCampaign(
   // A campaign that can end at any time must leave no gaps, or its range would not name the seeds that ran.
   const seeds = Number.isFinite(durationMs) ? seedsInOrder(from, seedsMax) : cheapSeedsFirst(from, seedsMax);
   let ended = 0;
+  /** Precedes all seeds that are left. */
+  const urgent: ShrinkJob[] = [];
+  const shrunk = new Map<number, ShrunkFailure>();
+  const takeShrunk = (answer: ShrunkFailure, seed: number): void => {
+    shrunk.set(seed, answer);
+    if (ended === seedsMax) return;
+    bar.clear();
+    listener.firstShrunk?.({ ...reportOf(seed, answer.failure, replicationOf(seed), mutant), faults: answer.faults });
+  };
+  const takeSeed = (summary: SeedSummary): void => {
+    ended += 1;
+    tally.add(summary);
+    const { seed, failure, crashed } = summary;
+    if (failure !== null) failed.push(summary);
+    if (failure !== null && failed.length === 1) {
+      bar.clear();
+      listener.firstFailure?.(reportOf(seed, failure, replicationOf(seed), mutant));
+      if (!crashed && listener.firstShrunk)
+        urgent.push({ kind: "shrink", seed, failure, mutant, replication: replicationOf(seed) });
+    }
+    const failures = failed.length === 0 ? "none failed" : `${failed.length} failed`;
+    bar.show(Math.max(ended / seedsMax, elapsedMs() / durationMs), `${ended} seeds, ${failures}`);
+  };
   // After the seeds, this also ends the shrinking of a failure, and the measurement of the strength.
   const watch = setInterval(() => {
     if (interruption.isRequested) pool.stop();
   }, 100);
   try {
-    await pool.work(
+    await pool.work<Extract<Job, { readonly seed: number }>>(
       () => {
         if (interruption.isRequested || elapsedMs() > durationMs) return null;
+        if (urgent.length > 0) return urgent.pop() ?? null;
         const { done, value: seed } = seeds.next();
         return done === true ? null : { kind: "seed", seed, mutant, replication: replicationOf(seed) };
       },
-      (summary) => {
-        ended += 1;
-        tally.add(summary);
-        const { seed, failure } = summary;
-        if (failure !== null) failed.push(summary);
-        if (failure !== null && failed.length === 1) {
-          bar.clear();
-          listener.firstFailure?.(reportOf(seed, failure, replicationOf(seed), mutant));
-        }
-        const failures = failed.length === 0 ? "none failed" : `${failed.length} failed`;
-        bar.show(Math.max(ended / seedsMax, elapsedMs() / durationMs), `${ended} seeds, ${failures}`);
-      },
+      (answer, { seed }) => (answer.kind === "seed" ? takeSeed(answer) : takeShrunk(answer, seed)),
     );
     const wallSeconds = elapsedMs() / 1_000;
     const interrupted = interruption.isRequested;
-    const failures = await explainFailures(pool, failed, mutant, replicationOf, shell);
+    const failures = await explainFailures(pool, failed, shrunk, mutant, replicationOf, shell);
     const totals = tally.totals();
     const figures = { totals, failures, strength: null, interrupted, wallSeconds, cores: pool.size };
     const campaign: Campaign = { from, replication: replication ?? "both", ...figures };
@@ -117,6 +135,7 @@ function reportOf(seed: number, failure: Failure, replication: Replication, muta
 async function explainFailures(
   pool: WorkerPool,
   summaries: readonly SeedSummary[],
+  shrunkEarly: ReadonlyMap<number, ShrunkFailure>,
   mutant: string | null,
   replicationOf: (seed: number) => Replication,
   shell: Shell,
@@ -124,7 +143,9 @@ async function explainFailures(
   const failed = summaries.toSorted((one, other) => one.seed - other.seed);
   const [first] = failed;
   const shrunk =
-    first === undefined || first.crashed ? null : await shrinkFirst(pool, first, mutant, replicationOf(first.seed));
+    first === undefined || first.crashed
+      ? null
+      : (shrunkEarly.get(first.seed) ?? (await shrinkFirst(pool, first, mutant, replicationOf(first.seed))));
   const source = { mutant, onlyFaults: shrunk?.faultNumbers ?? [] };
   const folder =
     first === undefined || shrunk === null

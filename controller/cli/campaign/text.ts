@@ -97,7 +97,13 @@ export function strengthText(strength: Strength, seeds: number, columns: number)
 
 /** The first failure, while the campaign still runs. */
 export function earlyFailureText(failure: FailureReport, paint: Paint, columns: number): string {
-  return `${[...findingLines(failure, paint, columns), "The campaign goes on, and then shrinks a failure."].join("\n")}\n\n`;
+  return `${findingLines(failure, paint, columns).join("\n")}\n\n`;
+}
+
+/** What follows it. Shrinking may have changed the details. */
+export function earlyStepsText({ seed, faults, detail, command }: FailureReport, columns: number): string {
+  const lines = [...faultLines(seed, faults), ...indented(detail, columns), "", `  ${command}`];
+  return `${lines.join("\n")}\n\nThe campaign goes on; Ctrl-C ends it.\n\n`;
 }
 
 function findingLines(failure: FailureReport, paint: Paint, columns: number): readonly string[] {
