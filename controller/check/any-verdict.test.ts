@@ -132,9 +132,31 @@ describe.each<[string, (event: Event) => object]>([
           state = invoked[3] ?? state;
           return [process, "ok", invoked[2], state, time];
         });
+        fc.pre(events.some(([, type]) => type === "ok"));
         const sorted = events.toSorted((a, b) => a[4] - b[4] || a[0] - b[0]);
         expect((await verdictOn(textOf(sorted), concurrent)).verdict).toBe("valid");
       }),
     );
   });
+});
+
+it.each([
+  ["cas-register", "write 1"],
+  ["mutex", "acquire nil"],
+  ["kv", 'put "a"'],
+  ["counter", "add 1"],
+  ["set", "add 1"],
+  ["bank", "read nil"],
+  ["list-append", "txn [[:append 1 1]]"],
+  ["rw-register", "txn [[:w 1 1]]"],
+])("given no success, then the verdict of %s is unknown", async (model, call) => {
+  for (const outcome of [":fail", ":info"]) {
+    const verdict = await verdictOn(inTurn(`${call} → ${outcome}`), { model });
+    expect(verdict).toMatchObject({ verdict: "unknown", checks: [{ verdict: "unknown" }] });
+  }
+});
+
+it("given no success in our own format, then the verdict is unknown", async () => {
+  const { verdict, reason } = await verdictOn('{"process":"c","type":"invoke","op":"read","key":"x","atUs":1}');
+  expect([verdict, reason]).toEqual(["unknown", expect.stringContaining("No operation completed with ok")]);
 });

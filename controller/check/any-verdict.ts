@@ -2,8 +2,9 @@
 
 import type { Json } from "../../device/json.ts";
 import { type FailureExplanation, unknownCause } from "../base/failure-explanation.ts";
-import { judge, type Verdict, type VerdictName } from "./check.ts";
+import { type CheckOptions, judge, type Verdict, type VerdictName } from "./check.ts";
 import { judgeEpochs } from "./epochs.ts";
+import { withEvidence } from "./evidence.ts";
 import { concurrentOrder, firstTie, type Moment } from "./history/equal-times.ts";
 import type { AnyHistory } from "./history/formats.ts";
 import { HistoryError } from "./history/history.ts";
@@ -17,7 +18,7 @@ import { withKeys } from "./jepsen/keys.ts";
 import type { Finding, Model, ModelOptions } from "./jepsen/model.ts";
 import type { JepsenHistory } from "./jepsen/pairing.ts";
 import { checkKeys, diagramOfFinding } from "./jepsen/verdict.ts";
-import { Budget, checkLimits } from "./linearizability/budget.ts";
+import { Budget, type CheckClock, limitsFor } from "./linearizability/budget.ts";
 import { judgeWithLogs } from "./logs/logs.ts";
 import { wrongAnswerOf } from "./wrong-answer/wrong-answer.ts";
 
@@ -25,6 +26,7 @@ import { wrongAnswerOf } from "./wrong-answer/wrong-answer.ts";
 export type Question = Omit<ModelOptions, "budget"> & {
   readonly model?: string;
   readonly equalTimes?: "ordered" | "concurrent";
+  readonly timeLimitMs?: number;
 };
 
 /** The verdict on a file. Plain JSON. */
@@ -48,11 +50,11 @@ type JepsenVerdict = Required<Omit<Finding, "name">> & {
  * @param file The name of the file, for messages.
  * @throws ChoiceError if the question does not suit the history; HistoryError if an operation does not suit the model.
  */
-export function judgeAny(read: AnyHistory, file: string, question: Question, nowMs: () => number): AnyVerdict {
+export function judgeAny(read: AnyHistory, file: string, question: Question, nowMs: CheckClock): AnyVerdict {
   if (read.history.operations.length === 0) return undecided("The file has no operations, so nothing was checked.");
-  if (read.format === "history.jsonl") return judgeOwn(read.history, file, question, nowMs);
+  if (read.format === "history.jsonl") return withEvidence(judgeOwn(read.history, file, question, nowMs));
   try {
-    return judgeJepsen(read.history, file, question, nowMs);
+    return withEvidence(judgeJepsen(read.history, file, question, nowMs));
   } catch (error) {
     if (!(error instanceof OperationError)) throw error;
     throw new HistoryError(`${file}, line`, error.operation.invokeLine, error.message);
@@ -64,7 +66,7 @@ export function undecided(reason: string): AnyVerdict {
   return { ...judge(historyOf([])), verdict: "unknown", reason, checks: [], model: null, notes: [] };
 }
 
-function judgeOwn(history: History, file: string, question: Question, nowMs: () => number): AnyVerdict {
+function judgeOwn(history: History, file: string, question: Question, nowMs: CheckClock): AnyVerdict {
   if (question.model !== undefined && question.model !== "cas-register" && question.model !== "kv") {
     throw new ChoiceError(
       `${file} has the fields of a history.jsonl, which is checked for linearizability. ` +
@@ -73,7 +75,7 @@ function judgeOwn(history: History, file: string, question: Question, nowMs: () 
   }
   requireConsistencyModels([], question.consistencyModels);
   const { initialValue = null } = question;
-  const options = { initialValue, nowMs };
+  const options = { initialValue, nowMs, limits: limitsFor(question.timeLimitMs) };
   const { result, notes } = withEqualTimes<Operation, Verdict>(history.operations, question, {
     momentsOf: ({ process, invokeLine, completeLine, invokedAtUs, completedAtUs }) =>
       momentsOfEnds(process, [invokeLine, invokedAtUs, invokeLine], [completeLine, completedAtUs, completeLine]),
@@ -97,8 +99,8 @@ function judgeOwn(history: History, file: string, question: Question, nowMs: () 
   const ofStart = notesOnInitialValue(result, suspects, (value) =>
     judgeOwn(history, file, { ...question, initialValue: value }, nowMs),
   );
-  const ofEpochs = result.verdict === "invalid" && initialValue === null ? notesOnEpochs(history, nowMs) : [];
-  const allNotes = [...notes, ...ofStart, ...ofEpochs, ...notesOnOutcomes(result.statistics)];
+  const ofEpochs = result.verdict === "invalid" && initialValue === null ? notesOnEpochs(history, options) : [];
+  const allNotes = [...notes, ...ofStart, ...ofEpochs];
   const verdict = { ...result, model: null, notes: allNotes };
   const answer = wrongAnswerOf(withInitialValue(history, initialValue), result);
   if (answer === null) return verdict;
@@ -112,9 +114,9 @@ function judgeOwn(history: History, file: string, question: Question, nowMs: () 
 }
 
 /** Explains why a run can be valid although its history is not linearizable. */
-function notesOnEpochs(history: History, nowMs: () => number): readonly string[] {
+function notesOnEpochs(history: History, options: CheckOptions): readonly string[] {
   if (history.operations.every((each) => each.epoch === undefined || isOnLog(each))) return [];
-  const { verdict, reason } = judgeEpochs(history, { nowMs });
+  const { verdict, reason } = judgeEpochs(history, options);
   if (verdict === "invalid") return [`Changes of the leader do not explain this history either. ${reason}`];
   if (verdict === "unknown") return [];
   return [
@@ -132,7 +134,7 @@ function movedLines(operation: Operation, moved: Moves): Operation {
   };
 }
 
-function judgeJepsen(history: JepsenHistory, file: string, question: Question, nowMs: () => number): AnyVerdict {
+function judgeJepsen(history: JepsenHistory, file: string, question: Question, nowMs: CheckClock): AnyVerdict {
   const operations = withKeys(history.operations);
   const model = question.model === undefined ? inferModel(operations, file) : modelNamed(question.model);
   requireConsistencyModels([model], question.consistencyModels);
@@ -146,7 +148,7 @@ function judgeJepsen(history: JepsenHistory, file: string, question: Question, n
       ),
     check(moved) {
       const ordered = moved.size === 0 ? operations : movedPositions(operations, moved);
-      return checkKeys(ordered, model, { ...question, budget: new Budget(checkLimits, nowMs) });
+      return checkKeys(ordered, model, { ...question, budget: new Budget(limitsFor(question.timeLimitMs), nowMs) });
     },
   });
   const ofStart = notesOnInitialValue(
@@ -163,7 +165,7 @@ function judgeJepsen(history: JepsenHistory, file: string, question: Question, n
     fail: count("fail"),
     info: count("info"),
     processes: new Set(operations.map(({ process }) => process)).size,
-    keys: new Set(operations.flatMap(({ key }) => key ?? [])).size,
+    keys: new Set(operations.map(({ key }) => key).filter((key) => key !== null)).size,
   };
   const check = { ...result, diagram: diagramOfFinding(result) };
   return {
@@ -174,7 +176,7 @@ function judgeJepsen(history: JepsenHistory, file: string, question: Question, n
     checks: [check],
     statistics,
     model: model.name,
-    notes: [...history.notes, ...notes, ...ofStart, ...notesOnOutcomes(statistics)],
+    notes: [...history.notes, ...notes, ...ofStart],
   };
 }
 
@@ -195,18 +197,16 @@ function movedPositions(operations: readonly JepsenOperation[], moved: Moves): r
     .sort((a, b) => a.invokePosition - b.invokePosition);
 }
 
-function notesOnOutcomes({ ok }: { readonly ok: number }): readonly string[] {
-  return ok === 0 ? ["No operation completed with ok, so the history shows nothing about the system."] : [];
-}
-
 type Moves = ReadonlyMap<number, number>;
 type LinedMoment = Moment & { readonly line: number };
 type End = readonly [position: number | null, time: number | null, line: number | null];
 
 function momentsOfEnds(process: string, ...ends: readonly [invocation: End, completion: End]): readonly LinedMoment[] {
-  return ends.flatMap(([position, time, line], index) =>
-    position === null || line === null ? [] : [{ process, isInvocation: index === 0, position, time, line }],
-  );
+  return ends
+    .map(([position, time, line], index) =>
+      position === null || line === null ? null : { process, isInvocation: index === 0, position, time, line },
+    )
+    .filter((moment) => moment !== null);
 }
 
 /** What differs between the formats when events change their places. */
@@ -232,7 +232,8 @@ function withEqualTimes<Op, Result extends { readonly verdict: VerdictName; read
   }
   const result = check(new Map());
   if (result.verdict !== "invalid") return { result, notes: [] };
-  const moments = operations.flatMap(momentsOf);
+  const moments: LinedMoment[] = [];
+  for (const operation of operations) moments.push(...momentsOf(operation));
   const tie = firstTie(result.operations.flatMap(momentsOf)) ?? firstTie(moments);
   const otherwise = tie === null ? "invalid" : check(concurrentOrder(moments).moved).verdict;
   if (tie === null || otherwise === "invalid") return { result, notes: [] };

@@ -1,6 +1,7 @@
 /** The verdict on a list of events. */
 
 import type { CheckOptions, Verdict } from "./check.ts";
+import { withEvidence } from "./evidence.ts";
 import type { HistoryEvent } from "./history/history.ts";
 import { historyOf } from "./history/operations.ts";
 import { judgeWithLogs } from "./logs/logs.ts";
@@ -11,5 +12,5 @@ import { judgeWithLogs } from "./logs/logs.ts";
  * @throws HistoryError if the events are not a valid history.
  */
 export function checkHistory(events: Iterable<HistoryEvent>, options: CheckOptions = {}): Verdict {
-  return judgeWithLogs(historyOf(events), options);
+  return withEvidence(judgeWithLogs(historyOf(events), options));
 }

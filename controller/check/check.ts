@@ -8,8 +8,9 @@ import { isOnLog } from "./history/log-operations.ts";
 import type { History, Operation } from "./history/operations.ts";
 import { withInitialValue } from "./initial-value.ts";
 import { contradictionBy, findLateWrites, hasTokens, type LateWrite } from "./late-writes.ts";
-import { Budget, type CheckLimits, checkLimits } from "./linearizability/budget.ts";
-import { linearize } from "./linearizability/linearize.ts";
+import { Budget, type CheckClock, type CheckLimits, checkLimits } from "./linearizability/budget.ts";
+import { checkInRounds, undecidedText } from "./linearizability/keys.ts";
+import { linearize, type Undecided } from "./linearizability/linearize.ts";
 import { shrink } from "./linearizability/shrink.ts";
 import { type Progress, progressOf } from "./progress.ts";
 
@@ -63,7 +64,7 @@ export type CheckOptions = {
    * The clock for `durationMsMax`. Without it, only counted limits apply, and the verdict is the same on every
    * machine.
    */
-  readonly nowMs?: () => number;
+  readonly nowMs?: CheckClock;
 };
 
 /** Checks the keys of a history for linearizability. */
@@ -72,7 +73,7 @@ export function judge(recorded: History, options: CheckOptions = {}): Verdict {
   const budget = new Budget({ ...checkLimits, ...options.limits }, options.nowMs ?? null);
   const miscounts = findMiscounts(history);
   const lateWrites = findLateWrites(history);
-  const { result: linearizable, frontierMax } = checkLinearizable(history, budget, miscounts, lateWrites);
+  const linearizable = checkLinearizable(history, budget, miscounts, lateWrites);
   const checks = [
     linearizable,
     checkExactlyOnce(miscounts, linearizable.verdict),
@@ -98,7 +99,7 @@ export function judge(recorded: History, options: CheckOptions = {}): Verdict {
       keys: history.byKey.size,
       durationUs: history.endUs - history.startUs,
       configurationsExplored: budget.explored,
-      configurationsMax: frontierMax,
+      configurationsMax: budget.keptMax,
     },
   };
 }
@@ -112,34 +113,33 @@ function checkLinearizable(
   budget: Budget,
   [miscount]: readonly Miscount[],
   lateWrites: readonly LateWrite[],
-): { result: CheckResult; frontierMax: number } {
+): CheckResult {
   const name = "linearizable";
-  if (miscount !== undefined) return { result: invalid(name, miscount.reason, miscount.operations), frontierMax: 0 };
-  let frontierMax = 0;
-  let undecided: CheckResult | null = null;
-  for (const [key, operations] of history.byKey) {
-    if (operations.some(isOnLog)) {
-      const reason = `Key "${showName(key)}" is a log of records, which this check does not cover.`;
-      undecided ??= { name, verdict: "unknown", reason, operations: [], diagram: "" };
-      continue;
-    }
-    const outcome = linearize(operations, budget);
-    frontierMax = Math.max(frontierMax, outcome.frontierMax);
-    if (outcome.verdict === "invalid") {
-      const contradiction = shrink(operations, outcome.at);
-      const late = lateWrites.find((each) => each.key === key && contradiction.includes(each.operations[1]));
-      const reason = late === undefined ? contradictionOf(key, contradiction) : contradictionBy(late);
-      return { result: invalid(name, reason, contradiction), frontierMax };
-    }
-    if (outcome.verdict === "unknown") {
-      const reason =
-        `Key "${showName(key)}" could not be checked: ${outcome.reason}. ` +
-        "Try a shorter history, or one with fewer concurrent or unanswered operations.";
-      undecided ??= { name, verdict: "unknown", reason, operations: [], diagram: "" };
-    }
+  if (miscount !== undefined) return invalid(name, miscount.reason, miscount.operations);
+  const keys = new Map([...history.byKey].filter(([, operations]) => !operations.some(isOnLog)));
+  const undecided: [string, Undecided][] = [];
+  for (const [key, outcome] of checkInRounds(keys, budget, (operations) => linearize(operations, budget))) {
+    if (outcome.verdict === "unknown") undecided.push([`"${showName(key)}"`, outcome]);
+    if (outcome.verdict !== "invalid") continue;
+    const contradiction = shrink(keys.get(key) ?? [], outcome.at);
+    const late = lateWrites.find((each) => each.key === key && contradiction.includes(each.operations[1]));
+    return invalid(
+      name,
+      late === undefined ? contradictionOf(key, contradiction) : contradictionBy(late),
+      contradiction,
+    );
   }
-  const reason = explanationOf(history);
-  return { result: undecided ?? { name, verdict: "valid", reason, operations: [], diagram: "" }, frontierMax };
+  const result = (verdict: VerdictName, reason: string): CheckResult => ({
+    name,
+    verdict,
+    reason,
+    operations: [],
+    diagram: "",
+  });
+  if (undecided.length > 0) return result("unknown", undecidedText(undecided, keys.size, budget));
+  const log = [...history.byKey.keys()].find((key) => !keys.has(key));
+  if (log === undefined) return result("valid", explanationOf(history));
+  return result("unknown", `Key "${showName(log)}" is a log of records, which this check does not cover.`);
 }
 
 function explanationOf({ operations, byKey }: History): string {

@@ -5,13 +5,14 @@ import { basename, resolve } from "node:path";
 import type { Json } from "../../device/json.ts";
 import { thousandsDoubtOfValue } from "../../device/spelling/thousands.ts";
 import { commandText } from "../base/command-text.ts";
-import { createProgressBar } from "../base/progress.ts";
+import { createProgressBar, type ProgressBar } from "../base/progress.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
 import { count, grouped, seconds } from "../base/words.ts";
 import type { AnyVerdict, Question } from "../check/any-verdict.ts";
 import { ChoiceError, modelNamed, requireConsistencyModels } from "../check/jepsen/choice.ts";
 import { models } from "../check/jepsen/models.ts";
 import { NotationError, parseValue } from "../check/jepsen/notation.ts";
+import { type SearchProgress } from "../check/linearizability/budget.ts";
 import type { JunitSuite } from "../report/junit.ts";
 import { painter } from "../report/paint.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../report/text.ts";
@@ -21,7 +22,9 @@ import { JunitFile } from "./junit-file.ts";
 import { statusOf } from "./status.ts";
 
 /** The options of `adrift check`. */
-export type CheckCommandOptions = Omit<Question, "initialValue"> & {
+export type CheckCommandOptions = Omit<Question, "initialValue" | "timeLimitMs"> & {
+  /** In seconds. */
+  readonly timeLimit: number;
   readonly initialValue?: string;
   readonly json?: true;
   readonly junit?: string;
@@ -32,9 +35,13 @@ const historyBytesMax = 4 * 2 ** 30;
 
 /** Prints the verdict on the history in each file; `-` is standard input. */
 export async function check(shell: Shell, files: readonly string[], options: CheckCommandOptions): Promise<ExitStatus> {
-  const { json, junit: junitPath, initialValue, ...rest } = options;
+  const { json, junit: junitPath, initialValue, timeLimit, ...rest } = options;
   const junit = JunitFile.open(shell.folder, junitPath, files.length);
-  const question = initialValue === undefined ? rest : { ...rest, initialValue: initialValueOf(initialValue) };
+  const question = {
+    ...rest,
+    timeLimitMs: Math.round(timeLimit * 1_000),
+    ...(initialValue !== undefined && { initialValue: initialValueOf(initialValue) }),
+  };
   requireAnswerable(question);
   if (files.indexOf("-") !== files.lastIndexOf("-"))
     throw new UserError("Standard input can be read once: give one -.");
@@ -130,7 +137,7 @@ async function verdictOn(shell: Shell, checker: Checker, given: string, question
       yield piece;
     }
     const startedMs = performance.now();
-    ticker = setInterval(() => checking.show(null, `${Math.round((performance.now() - startedMs) / 1_000)} s`), 100);
+    ticker = setInterval(() => showSearch(checking, checker.progress, performance.now() - startedMs), 100);
   }
 
   try {
@@ -146,6 +153,12 @@ async function verdictOn(shell: Shell, checker: Checker, given: string, question
     reading.clear();
     checking.clear();
   }
+}
+
+function showSearch(bar: ProgressBar, progress: SearchProgress | null, elapsedMs: number): void {
+  const { keys = 1, keysDone = 0, shareOfKey = 0 } = progress ?? {};
+  const ofKeys = keys > 1 ? `${grouped(keysDone)} of ${grouped(keys)} keys, ` : "";
+  bar.show(progress === null ? null : (keysDone + shareOfKey) / keys, `${ofKeys}${Math.round(elapsedMs / 1_000)} s`);
 }
 
 /** Opens the file only when its first piece is needed, so that an error of opening has a receiver. */

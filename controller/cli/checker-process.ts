@@ -1,24 +1,41 @@
 /** The process that reads and checks histories for `checker.ts`, one after another. */
 
 import { on } from "node:events";
+import { Worker } from "node:worker_threads";
 import { stackOf } from "../../device/errors.ts";
 import { judgeAny } from "../check/any-verdict.ts";
 import { readAnyHistory } from "../check/history/formats.ts";
 import { HistoryError } from "../check/history/history.ts";
 import { ChoiceError } from "../check/jepsen/choice.ts";
+import { type SearchProgress } from "../check/linearizability/budget.ts";
 import type { CheckerMessage, Job } from "./checker.ts";
 
 const inbox = on(process, "message");
 process.on("disconnect", () => process.exit());
+// A check occupies this thread, so another one waits for the command's end of the input pipe to close.
+const guard = `new (require("node:net").Socket)({ fd: 0 }).on("error", () => {}).on("close", () => process.kill(process.pid, "SIGKILL")).resume()`;
+new Worker(guard, { eval: true, execArgv: [] }).unref();
+
+const reportEveryMs = 200;
+let reportedMs = 0;
 
 for (;;) {
   const { name, question } = await ask<Job>({ kind: "ready" });
   try {
     const history = await readAnyHistory(pieces(), name);
-    send({ kind: "verdict", verdict: judgeAny(history, name, question, () => performance.now()) });
+    send({ kind: "verdict", verdict: judgeAny(history, name, question, readClock) });
   } catch (error) {
     send(explain(error));
   }
+}
+
+function readClock(progress: SearchProgress): number {
+  const nowMs = performance.now();
+  if (nowMs - reportedMs >= reportEveryMs && progress.keysDone + progress.shareOfKey > 0) {
+    reportedMs = nowMs;
+    send({ kind: "progress", progress });
+  }
+  return nowMs;
 }
 
 async function* pieces(): AsyncGenerator<Uint8Array> {

@@ -9,6 +9,7 @@ import { getHeapStatistics } from "node:v8";
 import { UserError } from "../base/shell.ts";
 import { grouped } from "../base/words.ts";
 import { type AnyVerdict, type Question, undecided } from "../check/any-verdict.ts";
+import { type SearchProgress } from "../check/linearizability/budget.ts";
 
 /** A history to check. Its bytes follow on request. */
 export type Job = { readonly name: string; readonly question: Question };
@@ -16,6 +17,7 @@ export type Job = { readonly name: string; readonly question: Question };
 /** What the process sends. It waits for a `Job` after `ready`, and for the next piece after `more`. */
 export type CheckerMessage =
   | { readonly kind: "ready" | "more" | "full" }
+  | { readonly kind: "progress"; readonly progress: SearchProgress }
   | { readonly kind: "verdict"; readonly verdict: AnyVerdict }
   | { readonly kind: "refusal"; readonly message: string }
   | { readonly kind: "fault"; readonly stack: string };
@@ -24,6 +26,8 @@ type Running = { readonly child: ChildProcess; receive(): Promise<CheckerMessage
 
 /** Checks one history after another. Call `end` afterwards. */
 export class Checker {
+  /** How far the search in the current history is; `null` until it reports, and for models without a search. */
+  progress: SearchProgress | null = null;
   /** `null` before the first history, and after one that left the process in the middle of a job. */
   #running: Running | null = null;
 
@@ -50,11 +54,16 @@ export class Checker {
   }
 
   async #exchange(job: Job, pieces: AsyncGenerator<Uint8Array>): Promise<CheckerMessage> {
+    this.progress = null;
     this.#running ??= start();
     const { child, receive } = this.#running;
     try {
       for (;;) {
         const message = await receive();
+        if (message.kind === "progress") {
+          this.progress = message.progress;
+          continue;
+        }
         if (message.kind !== "ready" && message.kind !== "more") return message;
         const answer = message.kind === "ready" ? job : { piece: (await pieces.next()).value ?? null };
         // Sending fails only if the process has ended, which `receive` reports.
@@ -70,7 +79,7 @@ export class Checker {
 function start(): Running {
   const child = fork(new URL("./checker-entry.mjs", import.meta.url), {
     serialization: "advanced",
-    stdio: ["ignore", "ignore", "pipe", "ipc"],
+    stdio: ["pipe", "ignore", "pipe", "ipc"],
   });
   const events = new EventEmitter();
   const inbox = on(events, "message");

@@ -35,6 +35,7 @@ import { respellArguments } from "./respell-arguments.ts";
 import { serviceCommands } from "./services/commands.ts";
 import { addSpeedCommand } from "./speed/commands.ts";
 import { addTestCommand } from "./trial/commands.ts";
+import { numberFrom } from "./trial/options.ts";
 import type { ReplayOptions } from "./trial/replay.ts";
 
 /** All commands of `adrift`, ready to run. */
@@ -152,6 +153,12 @@ export function createCommandLine(shell: Shell): CommandLine {
         "--equal-times <meaning>",
         "whether events with the same time are ordered as in the file (the default)",
       ).choices(["ordered", "concurrent"]),
+    )
+    .option(
+      "--time-limit <seconds>",
+      "how long the search for an order may take, for each file",
+      numberFrom(0.1, 10_000_000, "s"),
+      60,
     )
     .option("--json", "print one JSON document and nothing else")
     .addOption(junitOption())

@@ -4,6 +4,7 @@ import { createReadStream } from "node:fs";
 import { basename } from "node:path";
 import { performance } from "node:perf_hooks";
 import type { CheckOptions, Verdict } from "../check.ts";
+import { withEvidence } from "../evidence.ts";
 import { judgeWithLogs } from "../logs/logs.ts";
 import { forEachLine, type Pieces, textsOf } from "./decode.ts";
 import { parseEvent } from "./history.ts";
@@ -17,7 +18,7 @@ import { type History, HistoryBuilder } from "./operations.ts";
  */
 export async function checkHistoryFile(path: string, options: CheckOptions = {}): Promise<Verdict> {
   const history = await readHistory(createReadStream(path), basename(path));
-  return judgeWithLogs(history, { nowMs: () => performance.now(), ...options });
+  return withEvidence(judgeWithLogs(history, { nowMs: () => performance.now(), ...options }));
 }
 
 /**

@@ -80,7 +80,9 @@ export function linearizableModel(name: string, typical: readonly string[], tabl
   }
   function asOwn(operations: readonly JepsenOperation[]): readonly Operation[] {
     const hasAppends = operations.some(({ f }) => f === "append");
-    return operations.flatMap((operation) => translate(operation, meaningOf(operation, hasAppends)));
+    return operations
+      .map((operation) => translate(operation, meaningOf(operation, hasAppends)))
+      .filter((own) => own !== null);
   }
   return {
     name,
@@ -97,7 +99,7 @@ function check(
   operations: readonly JepsenOperation[],
   own: readonly Operation[],
   { budget, initialValue = null }: ModelOptions,
-): Finding {
+): ReturnType<Model["check"]> {
   const name = "linearizable";
   const translated = afterInitialWrite(own, initialValue);
   const invalid = (contradiction: readonly Operation[]): Finding => {
@@ -121,31 +123,28 @@ function check(
   if (miscount !== undefined) return invalid(miscount.operations);
   const outcome = linearize(translated, budget);
   if (outcome.verdict === "invalid") return invalid(shrink(translated, outcome.at));
-  const reason =
-    outcome.verdict === "valid"
-      ? `One order of ${countOf(operations.length, "operation")} explains all results, and agrees with real time.`
-      : `No verdict, because ${outcome.reason}. Try a shorter history, or one with fewer concurrent or unanswered operations.`;
+  if (outcome.verdict === "unknown")
+    return { name, verdict: "unknown", reason: "", operations: [], undecided: outcome };
+  const reason = `One order of ${countOf(operations.length, "operation")} explains all results, and agrees with real time.`;
   return { name, verdict: outcome.verdict, reason, operations: [] };
 }
 
 /** Positions take the place of lines, which define real time for the search. */
-function translate(operation: JepsenOperation, meaning: Meaning): readonly Operation[] {
-  if (meaning === null) return [];
+function translate(operation: JepsenOperation, meaning: Meaning): Operation | null {
+  if (meaning === null) return null;
   const { process, outcome, invokePosition, completePosition } = operation;
-  return [
-    {
-      process,
-      op: meaning.op,
-      key: "",
-      value: meaning.value,
-      result: outcome === "ok" ? meaning.result : undefined,
-      outcome,
-      board: null,
-      token: null,
-      invokedAtUs: invokePosition,
-      completedAtUs: completePosition,
-      invokeLine: invokePosition,
-      completeLine: completePosition,
-    },
-  ];
+  return {
+    process,
+    op: meaning.op,
+    key: "",
+    value: meaning.value,
+    result: outcome === "ok" ? meaning.result : undefined,
+    outcome,
+    board: null,
+    token: null,
+    invokedAtUs: invokePosition,
+    completedAtUs: completePosition,
+    invokeLine: invokePosition,
+    completeLine: completePosition,
+  };
 }

@@ -4,6 +4,7 @@ import type { Json } from "../../../device/json.ts";
 import type { VerdictName } from "../check.ts";
 import type { Operation } from "../history/operations.ts";
 import type { Budget } from "../linearizability/budget.ts";
+import type { Undecided } from "../linearizability/linearize.ts";
 import type { JepsenOperation } from "./event.ts";
 
 /** The meaning of operations, and the check of their promises. */
@@ -16,10 +17,14 @@ export type Model = {
   readonly fits: (operations: readonly JepsenOperation[]) => boolean;
   /**
    * Checks the operations of one key, or of a history without keys. They are in the order of their invocations.
+   * `undecided` is set if a search has reached a limit.
    *
    * @throws OperationError at an operation that the model does not know, as `--model` does not ask `fits`.
    */
-  readonly check: (operations: readonly JepsenOperation[], options: ModelOptions) => Finding;
+  readonly check: (
+    operations: readonly JepsenOperation[],
+    options: ModelOptions,
+  ) => Finding & { readonly undecided?: Undecided };
   /** The same operations as those of our own histories. Only for a model of registers, which takes `initialValue`. */
   readonly asOwn?: (operations: readonly JepsenOperation[]) => readonly Operation[];
 };

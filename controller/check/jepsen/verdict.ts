@@ -5,20 +5,26 @@ import { groupBy } from "../../../device/lists.ts";
 import { isEqual } from "../../../device/machine/json-equal.ts";
 import { barsOf, countOf } from "../explain.ts";
 import { show, showName } from "../history/history.ts";
+import { checkInRounds, undecidedText } from "../linearizability/keys.ts";
+import type { Undecided } from "../linearizability/linearize.ts";
 import type { JepsenOperation } from "./event.ts";
 import type { Finding, Model, ModelOptions } from "./model.ts";
 
-/** The finding of the first invalid key; otherwise that of the first undecided one; otherwise one for all keys. */
+/** The finding of the first invalid key; otherwise one for the undecided keys; otherwise one for all keys. */
 export function checkKeys(operations: readonly JepsenOperation[], model: Model, options: ModelOptions): Finding {
   const keys = groupBy(operations, ({ key }) => key);
   let decisive: Finding | null = null;
-  for (const [key, ofKey] of keys) {
-    const finding = model.check(ofKey, options);
+  const undecided: [string | null, Undecided][] = [];
+  for (const [key, { undecided: limit, ...finding }] of checkInRounds(keys, options.budget, (ofKey) =>
+    model.check(ofKey, options),
+  )) {
+    if (limit !== undefined) undecided.push([key === null ? null : show(key), limit]);
     const named = key === null ? finding : { ...finding, reason: `Key ${show(key)}: ${finding.reason}` };
     if (named.verdict === "invalid") return named;
     if (decisive === null || (decisive.verdict === "valid" && named.verdict === "unknown")) decisive = named;
   }
   if (decisive === null) return model.check([], options);
+  if (undecided.length > 0) return { ...decisive, reason: undecidedText(undecided, keys.size, options.budget) };
   if (decisive.verdict !== "valid" || keys.size === 1) return decisive;
   return { ...decisive, reason: `Each of ${keys.size} keys is valid by itself. ${decisive.reason}` };
 }

@@ -73,6 +73,19 @@ export function isPossible(action: Action, state: State, values: Values): boolea
   }
 }
 
+/** The state that an action sets whatever the previous one was; `null` if there is none. */
+export function leftBy(action: Action): State | null {
+  if (action.kind === "set") return action.state;
+  if (action.kind === "swap") return action.to;
+  return action.kind === "remove" ? absent : null;
+}
+
+/** The state that a read or a swap has found; `null` for other actions. */
+export function foundBy(action: Action): State | null {
+  if (action.kind === "equals") return action.state;
+  return action.kind === "swap" ? action.from : null;
+}
+
 /** An absent key counts as 0; a value that is not a number as `NaN`. */
 function numberIn(state: State, values: Values): number {
   const value = state === absent ? 0 : values.valueOf(state);

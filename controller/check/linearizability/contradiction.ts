@@ -5,6 +5,7 @@ import { describeTogether, lastAnswerOf } from "../explain.ts";
 import type { HistoryEvent } from "../history/history.ts";
 import { type History, historyOf, type Operation } from "../history/operations.ts";
 import { Budget, checkLimits } from "./budget.ts";
+import { checkInRounds } from "./keys.ts";
 import { linearize } from "./linearize.ts";
 
 /** The first wrong answer of a history. Plain JSON. */
@@ -30,7 +31,8 @@ const limits = { ...checkLimits, configurationsMax: 100_000 };
  */
 export function isContradictory(history: History): boolean {
   const budget = new Budget(limits, null);
-  return [...history.byKey.values()].some((operations) => linearize(operations, budget).verdict === "invalid");
+  const verdicts = checkInRounds(history.byKey, budget, (operations) => linearize(operations, budget));
+  return [...verdicts.values()].some(({ verdict }) => verdict === "invalid");
 }
 
 /**

@@ -4,20 +4,32 @@ import { createRandom, type Random } from "../../../device/random.ts";
 import { drawn } from "../histories.fixture.ts";
 import type { HistoryEvent } from "../history/history.ts";
 import { historyOf, type Operation } from "../history/operations.ts";
-import { type RandomHistoryOptions, randomHistory } from "../random-history.fixture.ts";
+import { randomHistory } from "../random-history.fixture.ts";
+import { breadthFirst } from "./breadth-first/search.ts";
 import { isLinearizable } from "./brute-force.fixture.ts";
 import { Budget, checkLimits } from "./budget.ts";
 import { denseHistory } from "./dense.fixture.ts";
 import { linearize } from "./linearize.ts";
+import { planOf } from "./plan.ts";
+import { outcomeOf } from "./search.ts";
+import { mutated, small, smallOptions } from "./small.fixture.ts";
+import { searchRelaxed } from "./window.ts";
 
-function verdictOn(operations: readonly Operation[], doubted: ReadonlySet<Operation> = new Set()): string {
-  return linearize(operations, new Budget(checkLimits, null), doubted).verdict;
+function verdictOn(operations: readonly Operation[], doubted?: ReadonlySet<Operation>, beginning = "absent"): string {
+  const budget = new Budget(checkLimits, null);
+  if (doubted === undefined) return linearize(operations, budget).verdict;
+  return outcomeOf(searchRelaxed({ operations, doubted, beginning }, budget)).verdict;
+}
+
+function breadthFirstOn(operations: readonly Operation[], budget: Budget) {
+  return outcomeOf(breadthFirst(planOf(operations), budget));
 }
 
 /** Expects a verdict of the search, and of the brute-force checker. */
 function expectVerdict(drawing: string, verdict: string): void {
   const { operations } = historyOf(drawn(drawing));
   expect(verdictOn(operations)).toBe(verdict);
+  expect(breadthFirstOn(operations, new Budget(checkLimits, null)).verdict).toBe(verdict);
   expect(isLinearizable(operations)).toBe(verdict === "valid");
 }
 
@@ -240,12 +252,12 @@ function lateAdds(random: Random): readonly HistoryEvent[] {
   });
 }
 
-test("the search explores only what can matter", () => {
+test("the breadth-first search explores only what can matter", () => {
   const budget = new Budget(checkLimits, null);
   for (let seed = 0; seed < 300; seed += 1) {
     const random = createRandom(`dense ${seed}`);
     const options = { ...smallOptions(random), clients: 6, operations: 20 };
-    linearize(historyOf(mutated(randomHistory(random, options), random)).operations, budget);
+    breadthFirstOn(historyOf(mutated(randomHistory(random, options), random)).operations, budget);
   }
   // Each condition that only saves work saves some of it here.
   expect(budget.explored).toBeLessThanOrEqual(6_727);
@@ -269,8 +281,13 @@ describe("limits", () => {
     const history = adds.map((amount, index) => `c${index}: |add ${amount}?`).join(";");
     const { operations } = historyOf(drawn(`${history}; r:                              |read ${seen}|`));
     const budget = new Budget({ ...checkLimits, frontierMax: 1_000 }, null);
-    expect(linearize(operations, budget)).toMatchObject({ verdict: "unknown" });
+    expect(breadthFirstOn(operations, budget)).toMatchObject({ verdict: "unknown" });
     expect(budget.explored).toBeLessThan(20_000);
+    for (const limits of [{ frontierMax: 10 }, { frontierMax: 1_000, valuesMax: 1_000 }]) {
+      const ofAll = new Budget({ ...checkLimits, ...limits }, null);
+      expect(linearize(operations, ofAll)).toMatchObject({ verdict: "unknown" });
+      expect(ofAll.explored).toBeLessThan(20_000);
+    }
   });
 
   it("given a sum to which some of many lost adds contributed late, then few configurations suffice", () => {
@@ -297,7 +314,7 @@ describe("limits", () => {
     const drawing = "a: |add 1?; b: |add 2?; c: |add 4?; d: |add 8?; r:           |read 11|";
     const { operations } = historyOf(drawn(drawing));
     expect(verdictOn(operations)).toBe("valid");
-    expect(linearize(operations, new Budget({ ...checkLimits, valuesMax: 1 }, null))).toMatchObject({
+    expect(breadthFirstOn(operations, new Budget({ ...checkLimits, valuesMax: 1 }, null))).toMatchObject({
       verdict: "unknown",
       reason: expect.stringContaining("more than 1 values"),
     });
@@ -309,7 +326,7 @@ describe("limits", () => {
       nowMs += 1_000;
       return nowMs;
     };
-    const options = { ...small, clients: 20, operations: 4_000, values: 0 };
+    const options = { ...small, clients: 20, operations: 4_000, values: 20 };
     const { operations } = historyOf(randomHistory(createRandom("clock"), options));
     const budget = new Budget({ ...checkLimits, durationMsMax: 2_000 }, clock);
     expect(linearize(operations, budget)).toMatchObject({
@@ -366,7 +383,7 @@ describe("compared with the brute-force checker", () => {
         );
         const begun = new Set(later.filter(({ invokeLine, outcome }) => invokeLine < from && outcome === "ok"));
         const seen = later.filter((each) => !begun.has(each) || (each.op !== "read" && each.result !== false));
-        const { verdict } = linearize(seen, new Budget(checkLimits, null), begun, "any");
+        const verdict = verdictOn(seen, begun, "any");
         if (verdict !== "invalid") return;
         impossible += 1;
         expect(isLinearizable(operations)).toBe(false);
@@ -392,63 +409,6 @@ describe("compared with the brute-force checker", () => {
     );
   });
 });
-
-const small: RandomHistoryOptions = {
-  clients: 3,
-  keys: 1,
-  operations: 8,
-  mix: { read: 1, write: 1 },
-  indefinitePercent: 0,
-  failPercent: 5,
-  values: 2,
-  appendResults: false,
-};
-
-const mixes: readonly RandomHistoryOptions["mix"][] = [
-  { read: 1, write: 1 },
-  { read: 2, write: 1, cas: 2 },
-  { read: 1, append: 1 },
-  { read: 2, append: 2, delete: 1 },
-  { read: 1, add: 1 },
-  { read: 1, add: 1, write: 1, delete: 1 },
-  { read: 1, write: 1, delete: 1, cas: 1 },
-  { read: 2, write: 1, cas: 1, add: 1, append: 1, delete: 1 },
-];
-
-function smallOptions(random: Random): RandomHistoryOptions {
-  return {
-    ...small,
-    clients: random.between(2, 6),
-    operations: random.between(3, 9),
-    mix: random.pick(mixes),
-    indefinitePercent: random.pick([0, 20, 50]),
-    values: random.pick([0, 2, 3]),
-    appendResults: random.chance(1, 2),
-  };
-}
-
-/** The history with some results exchanged, and some invocations moved after a completion. */
-function mutated(history: readonly HistoryEvent[], random: Random): HistoryEvent[] {
-  const events = [...history];
-  for (let change = random.between(1, 4); change > 0; change -= 1) {
-    const places = events.flatMap(({ type, result }, place) => (type === "ok" && result !== undefined ? [place] : []));
-    if (places.length === 0) return events;
-    const place = random.pick(places);
-    const event = events[place];
-    const other = random.pick(places.map((each) => events[each]).filter((each) => each?.op === event?.op));
-    if (event === undefined) continue;
-    const result = typeof event.result === "boolean" ? !event.result : other?.result;
-    events[place] = { ...event, result };
-  }
-  for (let change = random.between(0, 4); change > 0; change -= 1) {
-    const place = random.between(0, events.length - 1);
-    const [first, second] = events.slice(place, place + 2);
-    if (first?.type !== "invoke" || second === undefined || second.type === "invoke") continue;
-    if (first.process === second.process) continue;
-    events.splice(place, 2, { ...second, atUs: first.atUs }, { ...first, atUs: second.atUs });
-  }
-  return events;
-}
 
 /** All histories in which each doubted operation either happened, with an unknown result, or did not happen. */
 function choices(operations: readonly Operation[], doubted: ReadonlySet<Operation>): (readonly Operation[])[] {

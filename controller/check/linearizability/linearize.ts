@@ -1,221 +1,123 @@
 /**
- * Searches for an order of the operations on one key that explains all results, where each operation takes effect at one
- * moment between its invocation and its completion.
- *
- * This is the search of Wing and Gong ("Testing and Verifying Concurrent Objects", 1993) with Lowe's just-in-time
- * linearization ("Testing for Linearizability", 2017). It follows the events and keeps every configuration that is possible
- * so far. An operation takes effect only when a completing one needs it, so a configuration is a state and the few open
- * operations that have taken effect. Four optimizations keep their number small:
- *
- * - An observer takes effect as soon as the state allows it, since waiting gains nothing.
- * - A setter (a write) that was overwritten unseen is not decided when it happens. When it completes, it may still be
- *   placed just before the latest setter, together with the observers of its value.
- * - Indefinite operations that do the same are interchangeable, and a configuration that used fewer of them is better.
- * - A configuration that allows everything that another one allows replaces it.
- *
- * Linearizability is local (Herlihy and Wing, 1990), so each key is searched separately.
+ * Decides whether one order of the operations on a key explains all results, where each operation takes effect at one
+ * moment between its invocation and its completion. Shortcuts come first, then searches take turns: see decision 0009.
  */
 
+import { grouped } from "../../base/words.ts";
 import type { Operation } from "../history/operations.ts";
-import { withoutBit } from "./bits.ts";
+import { breadthFirst } from "./breadth-first/search.ts";
 import type { Budget } from "./budget.ts";
-import { Antichain, type Configuration, isDone, spentByAll, withoutSpent } from "./configuration.ts";
-import { type OpenStep, OpenSteps } from "./open-steps.ts";
-import { type Plan, planOf, type Step } from "./plan.ts";
-import { Successors } from "./successors.ts";
-import { absent, type State, unobserved } from "./values.ts";
-import { beginningsOf } from "./window.ts";
+import { depthFirst, type Strategy } from "./depth-first/search.ts";
+import { type Plan, planOf } from "./plan.ts";
+import { explains } from "./replay.ts";
+import type { Outcome, Refutation, Search } from "./search.ts";
+import { findSourceless } from "./sources.ts";
+import { decideUnique } from "./unique-values.ts";
+import { endOf, searchAround } from "./window.ts";
 
 /** The verdict on one key. */
-export type KeyVerdict = {
-  /** How many configurations were kept at a time, at most. */
-  readonly frontierMax: number;
-} & (
-  | { readonly verdict: "valid" }
-  /** No order explains the history up to about the completion of `at`. */
-  | { readonly verdict: "invalid"; readonly at: Operation }
-  | { readonly verdict: "unknown"; readonly reason: string }
-);
+export type KeyVerdict = { readonly verdict: "valid" } | Refutation | Undecided;
 
-/**
- * Checks the operations of one key, given in the order of their invocations.
- *
- * @param doubted Operations that may or may not have taken effect between their invocation and completion; their
- * results are ignored.
- * @param beginning What the key holds at the beginning: nothing, or any value.
- */
-export function linearize(
-  operations: readonly Operation[],
-  budget: Budget,
-  doubted: ReadonlySet<Operation> = new Set(),
-  beginning: "absent" | "any" = "absent",
-): KeyVerdict {
-  const plan = planOf(operations, doubted);
-  const beginnings = beginning === "absent" ? [absent] : beginningsOf(plan);
-  if (beginnings === null)
-    return { verdict: "unknown", reason: "the key has too many possible initial states", frontierMax: 0 };
-  const search = (extent: Extent): KeyVerdict => new Search(plan, budget, extent, beginnings).run();
-  const widthMax = budget.limits.frontierMax;
+/** A key without a verdict. Both texts are parts of a sentence: which limit was reached, and how far the searches came. */
+export type Undecided = { readonly verdict: "unknown"; readonly reason: string; readonly extent: string };
 
-  // The shortest explanations suffice for most histories. `invalid` is certain here too, unless configurations were
-  // dropped.
-  for (const width of narrowWidths) {
-    const narrow = search({ width: Math.min(width, widthMax), enough: 1, spends: true });
-    if (narrow.verdict !== "unknown" || budget.isSpent) return narrow;
-  }
-  // If no order explains the history even when each indefinite operation may take effect repeatedly, none does.
-  if (plan.groups.length > 0) {
-    // Repeated adds give countless states, also in a small history that a complete search decides at once.
-    const small = search({ width: Math.min(smallWidth, widthMax), enough: smallWidth, spends: true });
-    if (small.verdict !== "unknown" || budget.isSpent) return small;
-    const lenient = search({ width: widthMax, enough: widthMax, spends: false });
-    if (lenient.verdict === "invalid") return lenient;
-  }
-  return search({ width: widthMax, enough: widthMax, spends: true });
+/** Checks the operations of one key, given in the order of their invocations. */
+export function linearize(operations: readonly Operation[], budget: Budget): KeyVerdict {
+  const plan = planOf(operations);
+  const turns = new Turns(operations, plan, budget);
+  const outcome = findSourceless(plan) ?? decideUnique(plan) ?? turns.run();
+  if (outcome.verdict === "invalid") return outcome;
+  if (outcome.verdict === "unknown") return { ...outcome, extent: extentOf(operations, turns.reachedLine) };
+  if (
+    explains(
+      outcome.order.map(({ operation }) => operation),
+      operations,
+    )
+  )
+    return { verdict: "valid" };
+  const reason = "the order that was found failed its verification, which is a bug in Adrift";
+  return { verdict: "unknown", reason, extent: extentOf(operations, 0) };
 }
 
-const narrowWidths = [8, 32, 128];
-const smallWidth = 32;
+function extentOf(operations: readonly Operation[], line: number): string {
+  const answers = operations.filter(({ outcome, invokeLine }) => outcome === "ok" && invokeLine > 0);
+  return `the first ${grouped(answers.filter((each) => endOf(each) < line).length)} of ${grouped(answers.length)} answers have an order`;
+}
 
-/** How much one search considers. */
-type Extent = {
-  /** How many configurations are kept at a time. */
-  readonly width: number;
-  /** After so many explanations of an operation, no longer ones are searched: those in which more steps took effect. */
-  readonly enough: number;
-  /** Whether an indefinite step takes effect at most once. Otherwise the search is faster, but accepts more. */
-  readonly spends: boolean;
-};
+/** A search, and how many configurations it may still explore in this round. It is negative after a long step. */
+type Runner = { readonly search: Search; credit: number };
 
-/** How many configurations may be reached between two frontiers, for each one that is kept. */
-const roomFactor = 8;
-
-class Search {
+/** Gives each search the same number of configurations in each round, until one decides. */
+class Turns {
+  /** Some search has explained all answers before this line. */
+  reachedLine = 0;
+  readonly #operations: readonly Operation[];
   readonly #plan: Plan;
   readonly #budget: Budget;
-  readonly #width: number;
-  readonly #enough: number;
-  readonly #open: OpenSteps;
-  readonly #successors: Successors;
-  #frontier: readonly Configuration[];
-  #frontierMax: number;
-  /** Configurations were dropped for lack of room, so an empty frontier no longer proves a contradiction. */
-  #isIncomplete = false;
+  readonly #runners = new Map<Strategy | "breadth" | "window", Runner>();
+  /** Why the breadth-first search has given up. */
+  #reason = "";
 
-  /** @param beginnings The possible initial states of the key. */
-  constructor(plan: Plan, budget: Budget, { width, enough, spends }: Extent, beginnings: readonly State[]) {
+  constructor(operations: readonly Operation[], plan: Plan, budget: Budget) {
+    this.#operations = operations;
     this.#plan = plan;
     this.#budget = budget;
-    this.#width = width;
-    this.#enough = enough;
-    this.#open = new OpenSteps(plan);
-    this.#successors = new Successors(plan, this.#open, spends);
-    // No step can be hidden before the first setter, not even the write of an initial value, which is invoked in line -1.
-    this.#frontier = beginnings.map((state) => ({ state, done: [0], spent: [], setAt: -1 }));
-    this.#frontierMax = beginnings.length;
   }
 
-  run(): KeyVerdict {
-    for (const event of this.#plan.events) {
-      const step = this.#plan.steps[event >= 0 ? event : ~event];
-      if (step === undefined) continue;
-      if (event >= 0) this.#invoke(step);
-      else this.#complete(step);
-      const frontierMax = this.#frontierMax;
-      if (this.#budget.isSpent) return { verdict: "unknown", reason: this.#budget.reason, frontierMax };
-      if (this.#plan.values.size - this.#plan.valuesNamed > this.#budget.limits.valuesMax) {
-        const reason = `the search needs more than ${this.#budget.limits.valuesMax} values that no client observed`;
-        return { verdict: "unknown", reason, frontierMax };
+  run(): Outcome {
+    // Only the breadth-first search looks ahead to find the order of appends and adds.
+    for (const name of this.#plan.grows
+      ? (["breadth", "lazy", "eager"] as const)
+      : (["lazy", "breadth", "eager"] as const)) {
+      const search = name === "breadth" ? breadthFirst(this.#plan, this.#budget) : this.#depthFirst(name);
+      this.#runners.set(name, { search, credit: 0 });
+    }
+    for (let windowLine = 0; this.#runners.size > 0; ) {
+      const lineBefore = this.reachedLine;
+      const outcome = this.#round();
+      if (outcome !== null) return outcome;
+      // No search passes a contradiction, so there may be one where all are stuck.
+      if (this.reachedLine !== windowLine && (this.reachedLine === lineBefore || this.#runners.size === 0)) {
+        windowLine = this.reachedLine;
+        this.#runners.set("window", { search: searchAround(this.#operations, windowLine, this.#budget), credit: 0 });
       }
-      if (this.#frontier.length > 0) continue;
-      if (!this.#isIncomplete) return { verdict: "invalid", at: step.operation, frontierMax };
-      const reason = `the search needs to keep more than ${this.#width} configurations at a time`;
-      return { verdict: "unknown", reason, frontierMax };
     }
-    return { verdict: "valid", frontierMax: this.#frontierMax };
+    return { verdict: "unknown", reason: this.#reason };
   }
 
-  #invoke(step: Step): void {
-    if (step.group >= 0) {
-      this.#open.openIndefinite(step);
-      return;
+  #round(): Outcome | null {
+    for (const [name, runner] of this.#runners) {
+      const outcome = this.#turn(runner);
+      if (outcome !== null && outcome.verdict !== "unknown") return outcome;
+      if (this.#budget.isSpent) return { verdict: "unknown", reason: this.#budget.reason };
+      if (outcome === null) continue;
+      this.#runners.delete(name);
+      if (name === "breadth") this.#reason = outcome.reason;
     }
-    this.#open.open(step);
-    if (step.role === "observer") this.#frontier = this.#frontier.map((each) => this.#successors.seen(each));
+    return null;
   }
 
-  /** Keeps the configurations in which `step` has taken effect by now. */
-  #complete(step: Step): void {
-    this.#open.removeUseless(step.complete);
-    const slot = this.#open.slotOf(step);
-    const explained = this.#explanations({ step, slot });
-    this.#open.close(step);
-    const spentBefore = spentByAll(explained);
-    for (const group of spentBefore) this.#open.spend(group);
-    this.#frontier = explained.map(({ state, done, spent, setAt }) => ({
-      state: state !== absent && this.#plan.lastUseOf(state) <= step.complete ? unobserved : state,
-      done: withoutBit(done, slot),
-      spent: spentBefore.length === 0 ? spent : withoutSpent(spent, spentBefore),
-      setAt,
-    }));
-  }
-
-  /** The configurations after `target`, which completes now, has taken effect. */
-  #explanations(target: OpenStep): readonly Configuration[] {
-    return this.#onlyExplanation(target) ?? this.#allExplanations(target);
-  }
-
-  /** The fast path for a single configuration without a choice; `null` if there is a choice. */
-  #onlyExplanation(target: OpenStep): readonly Configuration[] | null {
-    const [only, ...others] = this.#frontier;
-    if (only === undefined || others.length > 0 || target.step.optional) return null;
-    if (isDone(only, target.slot)) return this.#frontier;
-    if (target.step.invoke < only.setAt || !this.#open.isAlone(target.step)) return null;
-    return this.#budget.take() ? this.#successors.after(only, target) : [];
-  }
-
-  #allExplanations(target: OpenStep): readonly Configuration[] {
-    const found = new Antichain(this.#open.slots);
-    const reached = new Antichain(this.#open.slots);
-    const waiting: Configuration[] = [];
-    for (const configuration of this.#frontier) {
-      if (isDone(configuration, target.slot)) found.add(configuration);
-      else if (reached.add(configuration)) waiting.push(configuration);
+  /** A turn is long enough for a search that meets no difficulty, so the others usually never start. */
+  #turn(runner: Runner): Outcome | null {
+    const { steps, grows } = this.#plan;
+    const end = this.#budget.explored + runner.credit + 64 + steps.length * (grows ? 4 : 1);
+    while (this.#budget.explored < end) {
+      const next = runner.search.next();
+      if (next.done === true) return next.value;
+      if (next.value <= this.reachedLine) continue;
+      this.reachedLine = next.value;
+      const firstLine = steps[0]?.invoke ?? 0;
+      this.#budget.progress.shareOfKey = Math.min(
+        1,
+        (next.value - firstLine) / (1 + (steps.at(-1)?.invoke ?? 0) - firstLine),
+      );
     }
-    for (const configuration of waiting) {
-      if (target.step.optional) found.add(configuration);
-      for (const hidden of this.#successors.hiding(configuration, target)) found.add(hidden);
-    }
-    const isFull = (): boolean => found.size + reached.size > this.#width * roomFactor;
-    let round: readonly Configuration[] = waiting;
-    while (round.length > 0) {
-      const following: Configuration[] = [];
-      for (const configuration of round) {
-        if (!this.#budget.take()) return [];
-        if (isFull()) {
-          this.#isIncomplete = true;
-          break;
-        }
-        for (const successor of this.#successors.after(configuration, target)) {
-          if (isDone(successor, target.slot)) found.add(successor);
-          else if (reached.add(successor)) following.push(successor);
-        }
-      }
-      if (following.length > 0 && (found.size >= this.#enough || isFull())) {
-        this.#isIncomplete = true;
-        break;
-      }
-      round = this.#withinWidth(following);
-    }
-    const members = this.#withinWidth(found.members());
-    this.#frontierMax = Math.max(this.#frontierMax, members.length);
-    return members;
+    runner.credit = end - this.#budget.explored;
+    return null;
   }
 
-  /** The best configurations that fit: those that have spent fewer indefinite steps allow more. */
-  #withinWidth(configurations: Configuration[]): readonly Configuration[] {
-    if (configurations.length <= this.#width) return configurations;
-    this.#isIncomplete = true;
-    return configurations.sort((a, b) => a.spent.length - b.spent.length).slice(0, this.#width);
+  /** The values that one search invents must not count against the limit of another. */
+  *#depthFirst(strategy: Strategy): Search {
+    return yield* depthFirst(this.#plan.grows ? planOf(this.#operations) : this.#plan, this.#budget, strategy);
   }
 }

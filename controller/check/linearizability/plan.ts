@@ -36,13 +36,16 @@ export type Group = {
 /** The input of the search. */
 export type Plan = {
   readonly values: Values;
-  /** How many values the operations name; the search finds the others. */
+  /** How many values the operations name, and the length of their texts; the search finds the others. */
   readonly valuesNamed: number;
+  readonly charactersNamed: number;
   /** In the order of their invocations. */
   readonly steps: readonly Step[];
   /** In real-time order: `i` where step `i` is invoked, `~i` where it completes. */
   readonly events: Int32Array;
   readonly groups: readonly Group[];
+  /** Some step appends or adds, so that there are states which no operation names. */
+  readonly grows: boolean;
   /** Some appends or adds have no known result, so only later reads show their order. */
   readonly hasUnknownGrowth: boolean;
   /** The last line at which a step requires this state. Afterwards it need not be distinguished from others. */
@@ -94,13 +97,20 @@ export function planOf(operations: readonly Operation[], doubted: ReadonlySet<Op
   return {
     values,
     valuesNamed: values.size,
+    charactersNamed: values.characters,
     steps,
     events: eventsOf(steps, shape),
     lastUseOf: (state) => (shape.grows ? never : liveness.lastUseOf(state)),
     groups,
+    grows: shape.grows,
     hasUnknownGrowth: steps.some(({ action }) => isUnknownGrowth(action)),
     avoids: steps.some(({ action }) => action.kind === "differs" || action.kind === "remove"),
   };
+}
+
+/** Whether a step must take effect between its invocation and its completion. */
+export function isCertain({ group, optional }: Step): boolean {
+  return group < 0 && !optional;
 }
 
 const never = Number.POSITIVE_INFINITY;

@@ -1,22 +1,11 @@
-/**
- * Shrinks a contradictory history to a few operations that already contradict each other.
- *
- * Leaving out an operation must not create a new contradiction: without the write of 7, a read of 7 would look wrong. So an
- * operation is never assumed not to have happened. Instead, less is assumed about it:
- *
- * - a read (or a cas that did not swap) is dropped, as it only constrains;
- * - any other operation is doubted: it may or may not have taken effect between its invocation and its completion, and its
- *   result is ignored.
- *
- * If no order explains the history even so, the operations that are still believed contradict each other, whatever the
- * others did. As none of the others need have taken effect, the believed ones are contradictory by themselves.
- */
+/** Shrinks a contradictory history to a few operations that already contradict each other, in the sense of `window.ts`. */
 
 import type { Json } from "../../../device/json.ts";
 import { isEqual } from "../../../device/machine/json-equal.ts";
 import { isPair, type Operation } from "../history/operations.ts";
 import { Budget, type CheckLimits, checkLimits } from "./budget.ts";
-import { linearize } from "./linearize.ts";
+import { outcomeOf } from "./search.ts";
+import { believing, endOf, farthestFirst, type Relaxed, searchRelaxed, windowMax, windowOf } from "./window.ts";
 
 /** The work limits of a single trial and of all trials, in configurations, so that the result is reproducible. */
 const trialLimits: CheckLimits = { ...checkLimits, configurationsMax: 100_000, frontierMax: 2_000 };
@@ -37,31 +26,14 @@ export function shrink(operations: readonly Operation[], at: Operation): Operati
   let trialMax = trialLimits.configurationsMax;
   const hasBudget = (): boolean => left > 0;
 
-  function isContradictory(trial: readonly Operation[], kept: ReadonlySet<Operation>, from: "absent" | "any"): boolean {
-    const doubted = new Set(trial.filter((operation) => !kept.has(operation)));
-    const limits = { ...trialLimits, configurationsMax: Math.min(trialMax, left) };
-    const budget = new Budget(limits, null);
-    const { verdict } = linearize(trial, budget, doubted, from);
-    left -= budget.explored + trial.length;
+  function isContradictory(trial: Relaxed): boolean {
+    const budget = new Budget({ ...trialLimits, configurationsMax: Math.min(trialMax, left) }, null);
+    const { verdict } = outcomeOf(searchRelaxed(trial, budget));
+    left -= budget.explored + trial.operations.length;
     return verdict === "invalid";
   }
-
-  /** Whether the `believed` operations contradict each other, whatever the others of `all` did. */
-  function isContradiction(all: readonly Operation[], believed: readonly Operation[]): boolean {
-    const kept = new Set(believed);
-    const trial = all.filter((operation) => kept.has(operation) || canChange(operation));
-    return isContradictory(trial, kept, "absent");
-  }
-
-  /** Whether they do so from any initial state. This is faster, as only operations around them matter. */
-  function isContradictionAnywhere(believed: readonly Operation[]): boolean {
-    const kept = new Set(believed);
-    const first = believed.reduce((line, { invokeLine }) => Math.min(line, invokeLine), Number.POSITIVE_INFINITY);
-    const last = believed.reduce((line, each) => Math.max(line, endOf(each)), 0);
-    const meanwhile = known.filter((each) => endOf(each) > first && each.invokeLine < last);
-    const trial = meanwhile.filter((operation) => kept.has(operation) || canChange(operation));
-    return isContradictory(trial, kept, "any");
-  }
+  const isContradictionAnywhere = (believed: readonly Operation[]): boolean =>
+    isContradictory(windowOf(known, believed));
 
   const believable = farthestFirst(known, place);
   const window = nearContradiction(believable, windowMax, isContradictionAnywhere);
@@ -70,29 +42,12 @@ export function shrink(operations: readonly Operation[], at: Operation): Operati
 
   const before = around ?? believable.filter((each) => endOf(each) <= place);
   // Thanks to its lookahead, the search may find the contradiction before the answer that completes it.
-  const isEarly = around === null && isContradiction(prefix, before);
+  const isEarly = around === null && isContradictory(believing(prefix, before));
   const all = isEarly ? prefix : known;
-  const shows = (believed: readonly Operation[]): boolean => isContradiction(all, believed);
+  const shows = (believed: readonly Operation[]): boolean => isContradictory(believing(all, believed));
   const candidates = around ?? (isEarly ? before : believable);
   const near = around ?? nearContradiction(candidates, candidates.length, shows) ?? candidates;
   return withSources(minimal(near, shows, hasBudget), all);
-}
-
-/** How many operations around the contradiction are tried without the history before them. */
-const windowMax = 1_024;
-
-function endOf({ outcome, completeLine }: Operation): number {
-  return outcome === "ok" ? (completeLine ?? Number.POSITIVE_INFINITY) : Number.POSITIVE_INFINITY;
-}
-
-/** The operations with a known outcome, sorted so that those closest to `line` come last. */
-function farthestFirst(operations: readonly Operation[], line: number): Operation[] {
-  const distance = ({ completeLine }: Operation): number => Math.abs((completeLine ?? 0) - line);
-  return operations.filter(({ outcome }) => outcome === "ok").sort((a, b) => distance(b) - distance(a));
-}
-
-function canChange({ op, result }: Operation): boolean {
-  return op !== "read" && !(op === "cas" && result === false);
 }
 
 /**

@@ -30,6 +30,7 @@ export class Values {
    */
   readonly #longTexts = new Map<string, { readonly text: string; readonly state: State }>();
   readonly #values: Json[] = [null, null, null, null];
+  #characters = 0;
 
   constructor() {
     this.#primitives.set(null, absent);
@@ -53,6 +54,11 @@ export class Values {
     return this.#values.length;
   }
 
+  /** The length of all texts that have a number. */
+  get characters(): number {
+    return this.#characters;
+  }
+
   #stateOfLong(text: string): State {
     const end = `${text.length} ${text.slice(-shortTextMax)}`;
     const known = this.#longTexts.get(end);
@@ -72,6 +78,7 @@ export class Values {
   }
 
   #add(value: Json): State {
+    if (typeof value === "string") this.#characters += value.length;
     return this.#values.push(value) - 1;
   }
 }

@@ -2,8 +2,9 @@
 
 import type { Json } from "../../../device/json.ts";
 import type { Call, ClientRequest, Judge, SmallCase, SmallRun } from "../../../sim/nodes/surprises.ts";
-import { checkHistory } from "../check-events.ts";
+import { judge } from "../check.ts";
 import type { HistoryEvent } from "../history/history.ts";
+import { historyOf } from "../history/operations.ts";
 
 /**
  * `majority`: a read sees every write that had finished before. `atomic`: all reads and writes happen in one order that
@@ -49,7 +50,7 @@ function judgeOrder({ calls }: SmallRun): string | null {
     if (call.answeredUs === null) return [invoke];
     return [invoke, { ...operation, type: "ok", result: readValue(call), atUs: call.answeredUs }];
   });
-  const { verdict, reason } = checkHistory(events.sort((one, other) => one.atUs - other.atUs));
+  const { verdict, reason } = judge(historyOf(events.sort((one, other) => one.atUs - other.atUs)));
   return verdict === "valid" ? null : reason;
 }
 

@@ -1,14 +1,17 @@
 /** Finds the configurations that can follow a configuration when an operation completes. */
 
-import { type Action, isPossible, next } from "./actions.ts";
-import { type Bits, withBit } from "./bits.ts";
+import { type Action, isPossible, next } from "../actions.ts";
+import type { Plan } from "../plan.ts";
+import type { State } from "../values.ts";
+import { withBit } from "./bits.ts";
 import { type Configuration, isDone, withSpent } from "./configuration.ts";
 import { Lookahead, type Prediction } from "./lookahead.ts";
 import type { OpenStep, OpenSteps } from "./open-steps.ts";
-import type { Plan } from "./plan.ts";
-import type { State } from "./values.ts";
 
 const never = Number.POSITIVE_INFINITY;
+
+/** An open step, or the number of a group of indefinite ones. */
+type Taken = OpenStep | number;
 
 /** Finds successors among the open steps of one key. */
 export class Successors {
@@ -29,11 +32,12 @@ export class Successors {
    * The configurations in which `step` took effect just before the latest setter, alone or with the setter that it
    * observed.
    */
-  hiding(start: Configuration, { step, slot }: OpenStep): Configuration[] {
+  hiding(start: Configuration, target: OpenStep): Configuration[] {
+    const { step } = target;
     const found: Configuration[] = [];
     if (step.invoke >= start.setAt) return found;
     if (step.hideable) {
-      const hidden = { ...start, done: withBit(start.done, slot) };
+      const hidden = this.#taking(start, target, true);
       found.push(step.action.kind === "set" ? this.#seenBefore(start.setAt, step.action.state, hidden) : hidden);
     }
     if (step.role !== "observer") return found;
@@ -41,13 +45,13 @@ export class Successors {
       const { action, invoke } = setter.step;
       if (action.kind !== "set" || invoke >= start.setAt || isDone(start, setter.slot)) continue;
       if (!this.#isPossible(step.action, action.state)) continue;
-      found.push(this.#seenBefore(start.setAt, action.state, { ...start, done: withBit(start.done, setter.slot) }));
+      found.push(this.#seenBefore(start.setAt, action.state, this.#taking(start, setter, true)));
     }
     for (const group of this.#open.setterGroups) {
       const { action } = this.#open.group(group);
       if (action.kind !== "set" || !this.#isPossible(step.action, action.state)) continue;
       if (!this.#open.isAvailable(group, start, start.setAt)) continue;
-      found.push(this.#seenBefore(start.setAt, action.state, { ...start, spent: this.#spending(start, group) }));
+      found.push(this.#seenBefore(start.setAt, action.state, this.#taking(start, group, true)));
     }
     return found;
   }
@@ -59,72 +63,82 @@ export class Successors {
     // An observer that is possible has already taken effect.
     if (target.step.role !== "observer") {
       const isWanted = !target.step.optional || this.#plan.avoids;
-      this.#add(found, from, target.step.action, withBit(from.done, target.slot), from.spent, now, isWanted);
+      this.#add(found, from, target.step.action, target, now, isWanted);
     }
     if (target.step.role === "setter" && !this.#isWaitedFor(from)) return found;
-    for (const { step, slot } of this.#open.changers) {
+    for (const open of this.#open.changers) {
+      const { step, slot } = open;
       if (slot === target.slot || isDone(from, slot)) continue;
       const isWanted = !step.hideable || this.#plan.avoids;
-      this.#add(found, from, step.action, withBit(from.done, slot), from.spent, now, isWanted);
+      this.#add(found, from, step.action, open, now, isWanted);
     }
     for (const groups of this.#changerGroups(from.state)) {
       for (const group of groups) {
         const { action } = this.#open.group(group);
         if (!this.#open.isAvailable(group, from, never)) continue;
-        this.#add(found, from, action, from.done, this.#spending(from, group), now, this.#plan.avoids);
+        this.#add(found, from, action, group, now, this.#plan.avoids);
       }
     }
-    for (const { step, slot } of this.#open.setters) {
+    for (const open of this.#open.setters) {
+      const { step, slot } = open;
       if (slot === target.slot || isDone(from, slot) || !this.#isUseful(step.action, from, target)) continue;
-      this.#add(found, from, step.action, withBit(from.done, slot), from.spent, now, true);
+      this.#add(found, from, step.action, open, now, true);
     }
     for (const group of this.#open.setterGroups) {
       const { action } = this.#open.group(group);
       if (!this.#open.isAvailable(group, from, never) || !this.#isUseful(action, from, target)) continue;
-      this.#add(found, from, action, from.done, this.#spending(from, group), now, true);
+      this.#add(found, from, action, group, now, true);
     }
     return found;
   }
 
   /** Applies every open observer that is possible in the configuration's state. */
   seen(configuration: Configuration): Configuration {
-    let done = configuration.done;
-    for (const { step, slot } of this.#open.observers) {
-      if (!isDone(configuration, slot) && this.#isPossible(step.action, configuration.state))
-        done = withBit(done, slot);
-    }
-    return done === configuration.done ? configuration : { ...configuration, done };
+    return this.#seenBefore(never, configuration.state, configuration);
   }
 
   /** Applies every open observer that can have observed `state` just before line `setAt`. */
   #seenBefore(setAt: number, state: State, configuration: Configuration): Configuration {
-    let done = configuration.done;
-    for (const { step, slot } of this.#open.observers) {
+    let after = configuration;
+    for (const observer of this.#open.observers) {
+      const { step, slot } = observer;
       if (step.invoke >= setAt || isDone(configuration, slot)) continue;
-      if (this.#isPossible(step.action, state)) done = withBit(done, slot);
+      if (this.#isPossible(step.action, state)) after = this.#taking(after, observer, setAt !== never);
     }
-    return { ...configuration, done };
+    return after;
   }
 
-  /**
-   * Adds to `found` the configuration after `action`, unless it is impossible, has no future, or is not needed.
-   *
-   * @param done The steps that have taken effect after `action`; `spent` lists the indefinite ones.
-   */
+  /** Marks a step as done, or one of a group as spent. */
+  #taking(
+    { state, done, spent, setAt, trail: earlier }: Configuration,
+    taken: Taken,
+    isHidden: boolean,
+  ): Configuration {
+    const isGroup = typeof taken === "number";
+    return {
+      state,
+      done: isGroup ? done : withBit(done, taken.slot),
+      spent: isGroup && this.#spends ? withSpent(spent, taken) : spent,
+      setAt,
+      trail: { step: isGroup ? taken : taken.step, isHidden, earlier },
+    };
+  }
+
+  /** Adds to `found` the configuration after `action`, unless it is impossible, has no future, or is not needed. */
   #add(
     found: Configuration[],
     from: Configuration,
     action: Action,
-    done: Bits,
-    spent: readonly number[],
+    taken: Taken,
     now: number,
     isWanted: boolean,
   ): void {
     if (!this.#isPossible(action, from.state)) return;
+    const { done, spent, trail } = this.#taking(from, taken, false);
     const setAt = action.kind === "set" ? now : from.setAt;
-    const prediction = this.#predict(from.state, action, { state: from.state, done, spent, setAt }, now);
+    const prediction = this.#predict(from.state, action, { state: from.state, done, spent, setAt, trail }, now);
     if (prediction.kind === "impossible") return;
-    const reached = { state: prediction.state, done, spent, setAt };
+    const reached = { state: prediction.state, done, spent, setAt, trail };
     const after = this.seen(reached);
     // An unobserved step that is not needed now can be hidden later, when it completes.
     if (prediction.kind === "seen" || isWanted || after !== reached) found.push(after);
@@ -166,10 +180,6 @@ export class Successors {
   #changerGroups(state: State): readonly (readonly number[])[] {
     const swaps = this.#open.swapGroups.get(state);
     return swaps === undefined ? [this.#open.growthGroups] : [swaps, this.#open.growthGroups];
-  }
-
-  #spending({ spent }: Configuration, group: number): readonly number[] {
-    return this.#spends ? withSpent(spent, group) : spent;
   }
 
   #isPossible(action: Action, state: State): boolean {

@@ -3,9 +3,10 @@
  * configuration; a configuration that allows everything that another one allows replaces it.
  */
 
+import type { Step } from "../plan.ts";
+import type { State } from "../values.ts";
 import { type Bits, hasBit } from "./bits.ts";
-import type { Step } from "./plan.ts";
-import type { State } from "./values.ts";
+import type { Trail } from "./trail.ts";
 
 /** One possible state of the key after the events so far. */
 export type Configuration = {
@@ -19,6 +20,7 @@ export type Configuration = {
    * taken effect just before the setter, without a trace.
    */
   readonly setAt: number;
+  readonly trail: Trail;
 };
 
 /** The open definite steps, by slot. */

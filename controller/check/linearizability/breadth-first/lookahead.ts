@@ -3,12 +3,13 @@
  * effect; without them, the search would have to keep every order of the open ones.
  */
 
-import { countLeading } from "../../../device/lists.ts";
-import type { Action } from "./actions.ts";
+import { countLeading } from "../../../../device/lists.ts";
+import type { Action } from "../actions.ts";
+import { leftBy } from "../actions.ts";
+import type { Plan, Step } from "../plan.ts";
+import { absent, lostNumber, lostText, type State, type Values } from "../values.ts";
 import { type Configuration, isDone } from "./configuration.ts";
 import type { OpenSteps } from "./open-steps.ts";
-import type { Plan, Step } from "./plan.ts";
-import { absent, lostNumber, lostText, type State, type Values } from "./values.ts";
 
 /**
  * What follows for a state: a later step may observe it (as this state), no step observes it before it is overwritten
@@ -183,13 +184,6 @@ function directionOf(steps: readonly Step[]): Direction {
 /** Sums of fractions are inexact, so the number before an add is known only approximately. */
 function tolerance(value: number): number {
   return Number.isInteger(value) ? 0 : Math.abs(value) * 1e-9 + 1e-9;
-}
-
-/** The state that an action sets whatever the previous one was; `null` if there is none. */
-function leftBy(action: Action): State | null {
-  if (action.kind === "set") return action.state;
-  if (action.kind === "swap") return action.to;
-  return action.kind === "remove" ? absent : null;
 }
 
 function witnessesOf(observers: readonly Step[]): readonly (Step | null)[] {

@@ -1,9 +1,9 @@
 /** The steps that can take effect at the current event: the open definite ones, and the indefinite ones. */
 
-import type { Action } from "./actions.ts";
+import type { Action } from "../actions.ts";
+import type { Group, Plan, Step } from "../plan.ts";
+import type { State } from "../values.ts";
 import { type Configuration, timesSpent } from "./configuration.ts";
-import type { Group, Plan, Step } from "./plan.ts";
-import type { State } from "./values.ts";
 
 /** An open step and its slot, which is its bit in the `done` set of configurations. */
 export type OpenStep = { readonly step: Step; readonly slot: number };
