@@ -27,6 +27,14 @@ test.each([
   expect([verdict, operations.map(({ process }) => process)]).toEqual(["invalid", ["a", "b", "c"]]);
 });
 
+test("given many lost adds, and then concurrent ones whose sums contain most of them, then a short search finds the order", () => {
+  const lost = Array.from({ length: 36 }, (_, at) => `lost${at}: |add ${1 + (at % 9)}?`);
+  // The first in order completes last.
+  const chain = Array.from({ length: 12 }, (_, at) => `c${at}: |${`add 5 = ${105 + 5 * at}`.padEnd(40 - at)}|`);
+  const { verdict } = checkHistory(drawn([...lost, ...chain].join(";")), { limits: { configurationsMax: 5_000 } });
+  expect(verdict).toBe("valid");
+});
+
 test("given hard keys before a violation, then it is found after little work", () => {
   const { verdict, statistics } = checkHistory([...hopeless("p"), ...hopeless("q"), ...drawn(twoSwaps)]);
   expect(verdict).toBe("invalid");

@@ -1,9 +1,10 @@
 /**
  * The depth-first search for an order (Wing and Gong, with Lowe's cache). It is the best at finding one, since it
- * follows a single order as long as that works. Two rules remove choices without losing an order:
+ * follows a single order as long as that works. Three rules remove choices without losing an order:
  *
  * - An observer takes effect as soon as the state allows it.
  * - Of the open steps that do the same, only the one that completes first is tried.
+ * - A counter that can only rise must not pass the number that an open step has found.
  */
 
 import { type Action, isPossible, leftBy, next } from "../actions.ts";
@@ -47,6 +48,8 @@ class Descent {
   readonly #visited = new Visited();
   /** Above all lines. */
   readonly #lineSpan: number;
+  /** All steps that complete after this line observe a counter or raise it. */
+  readonly #risesAfterLine: number;
   /** The rank of the last choice that has failed at the end of the path. */
   #triedRank = untried;
   /** The latest step that was ever due. */
@@ -59,6 +62,11 @@ class Descent {
     this.#budget = budget;
     this.#isLazy = strategy === "lazy";
     this.#path = new Path(plan);
+    this.#risesAfterLine = plan.steps.reduce(
+      (line, { role, action, complete }) =>
+        role === "observer" || (action.kind === "add" && action.amount >= 0) ? line : Math.max(line, complete),
+      0,
+    );
     this.#lineSpan = 2 + plan.steps.reduce((line, step) => Math.max(line, lastLineOf(step)), 0);
   }
 
@@ -101,6 +109,7 @@ class Descent {
     if (this.#triedRank === untried) {
       const observer = this.#possibleObserver(due);
       if (observer !== null) return observer;
+      if (due.complete > this.#risesAfterLine && this.#hasOvershot(due)) return null;
       if (!this.#visited.visit(this.#path.state, this.#path.spent)) return null;
     }
     for (;;) {
@@ -118,6 +127,19 @@ class Descent {
       return move;
     }
     return null;
+  }
+
+  #hasOvershot(due: Step): boolean {
+    const { values } = this.#plan;
+    const number = values.valueOf(this.#path.state);
+    if (typeof number !== "number") return false;
+    for (let move = this.#path.firsts[0]; move && move.step.invoke < due.complete; move = move.later) {
+      const { action } = move.step;
+      if (action.kind === "add" && action.result !== null && number + action.amount > action.result) return true;
+      const read = action.kind === "equals" ? values.valueOf(action.state) : null;
+      if (typeof read === "number" && number > read) return true;
+    }
+    return false;
   }
 
   #bestUntried(due: Step): Move | null {
