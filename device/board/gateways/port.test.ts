@@ -175,3 +175,13 @@ test.each(["TCP", "TLS"])(
     await half.close();
   },
 );
+
+test("given a client that goes on sending after its connection was closed, then it is not reset before it has read", async () => {
+  const last: Buffer[] = [];
+  socket.removeAllListeners("data").pause().allowHalfOpen = true;
+  port.execute({ send: [{ connection: 1, bytes: Buffer.from("error") }], close: [1] });
+  await pass(3);
+  expect(await new Promise((resolve) => socket.write(Buffer.alloc(8_000_000), resolve))).toBeFalsy();
+  await once(socket.on("data", (bytes) => last.push(bytes)).resume(), "end");
+  expect(last.join("")).toBe("error");
+});

@@ -28,6 +28,9 @@ const connectionsMax = 16_384;
 /** After one side has ended it, a connection is closed when nothing was written to it for this long. */
 const halfOpenMs = 20_000;
 
+/** How long a client may go on sending after the last bytes to it were written. */
+const lingerMs = 2_000;
+
 /** The sockets of one gateway's clients. */
 export class GatewayPort {
   readonly #settings: GatewayPortSettings;
@@ -95,11 +98,7 @@ export class GatewayPort {
       socket?.write(bytes);
       if (socket !== undefined && socket.writableLength > waitingBytesLimit) resetSocket(socket);
     }
-    for (const id of close) {
-      const socket = this.#sockets.get(id);
-      // A client that does not read its last bytes would never free the socket and its buffer.
-      socket?.setTimeout(halfOpenMs, () => socket.destroy()).destroySoon();
-    }
+    for (const id of close) this.#end(id);
     if (this.#waiting.size === 0) return;
     for (const id of this.#waiting) {
       if (!this.#settings.gateway.mayRead(id)) continue;
@@ -138,12 +137,30 @@ export class GatewayPort {
     }
     // The end of the connection follows.
     socket.on("error", () => undefined);
-    socket.on("close", () => {
-      this.#sockets.delete(id);
-      this.#readable.delete(id);
-      this.#waiting.delete(id);
-      this.#settings.gateway.disconnected(id);
+    socket.on("close", () => this.#forget(id));
+  }
+
+  /**
+   * Sends the end, and discards further input. Closing a socket with unread input would reset it, and a proxy or the
+   * client's system would then drop the last reply, such as the error that explains the end.
+   */
+  #end(id: number): void {
+    const socket = this.#sockets.get(id);
+    if (socket === undefined || socket.writableEnded) return;
+    // A client that does not read its last bytes would never free the socket and its buffer.
+    socket.setTimeout(halfOpenMs, () => socket.destroy());
+    socket.end(() => {
+      this.#forget(id);
+      socket.removeAllListeners("readable").on("data", () => undefined);
+      const timer = setTimeout(() => socket.destroy(), lingerMs).unref();
+      socket.once("close", () => clearTimeout(timer));
     });
+  }
+
+  #forget(id: number): void {
+    this.#readable.delete(id);
+    this.#waiting.delete(id);
+    if (this.#sockets.delete(id)) this.#settings.gateway.disconnected(id);
   }
 
   #wantToRead(id: number): void {
