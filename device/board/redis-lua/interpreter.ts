@@ -1,5 +1,7 @@
 /** Compiles and runs scripts. Each begins with the same memory, so none can leave a value or garbage for the next. */
 
+import { structLibrary } from "./struct.ts";
+import { cmsgpackLibrary } from "./cmsgpack.ts";
 import type { Reply, RespVersion } from "../../gateway/redis/resp/reply.ts";
 import type { Source } from "../../gateway/redis/scripts/messages.ts";
 import { cjsonLibrary } from "./cjson.ts";
@@ -124,6 +126,8 @@ export class Interpreter {
       math: randomLibrary(() => this.#script),
       bit: bitLibrary,
       cjson: cjsonLibrary(() => this.#script.json),
+      cmsgpack: cmsgpackLibrary,
+      struct: structLibrary,
       redis: redisLibrary(call, () => this.#script),
     };
   }

@@ -1,9 +1,10 @@
 /** `cjson.encode`. */
 
+import { Output } from "./output.ts";
 import type { JsonSettings } from "./json-settings.ts";
 import { formatNumber } from "./numbers.ts";
 import { bytesAt, forEachEntry, pop, raise, type State, typeAt } from "./stack.ts";
-import { c, checkHeap } from "./wasm.ts";
+import { c } from "./wasm.ts";
 
 /** The escape of each byte that needs one. */
 const escapes = Array.from({ length: 128 }, (_, byte): string | undefined => {
@@ -14,27 +15,17 @@ const escapes = Array.from({ length: 128 }, (_, byte): string | undefined => {
 
 /** Encodes the value on top of the stack. Raises a Lua error if JSON cannot express it. */
 export function encodeJson(L: State, settings: JsonSettings): Uint8Array {
-  // Bytes, not strings: a large text must reach the limit of scripts, not that of the thread's heap.
-  let output = Buffer.allocUnsafe(256);
-  let length = 0;
-
-  function writeByte(byte: number): void {
-    if (length === output.length) {
-      checkHeap(4 * length);
-      output = Buffer.concat([output], 2 * length);
-    }
-    output[length++] = byte;
-  }
+  const output = new Output();
 
   function write(text: string): void {
-    for (let at = 0; at < text.length; at += 1) writeByte(text.charCodeAt(at));
+    for (let at = 0; at < text.length; at += 1) output.addByte(text.charCodeAt(at));
   }
 
   function writeString(index: number): void {
     write('"');
     for (const byte of bytesAt(L, index)) {
       const escaped = escapes[byte];
-      if (escaped === undefined) writeByte(byte);
+      if (escaped === undefined) output.addByte(byte);
       else write(escaped);
     }
     write('"');
@@ -75,16 +66,16 @@ export function encodeJson(L: State, settings: JsonSettings): Uint8Array {
     }
     const count = arrayLength(table);
     write(count > 0 ? "[" : "{");
-    const start = length;
+    const start = output.length;
     for (let at = 1; at <= count; at += 1) {
-      if (length > start) write(",");
+      if (output.length > start) write(",");
       c.lua_rawgeti(L, table, at);
       writeValue(depth);
       pop(L);
     }
     if (count === 0) {
       forEachEntry(L, table, () => {
-        if (length > start) write(",");
+        if (output.length > start) write(",");
         if (typeAt(L, -2) === "string") writeString(-2);
         else if (typeAt(L, -2) === "number") write(`"${numberAt(-2)}"`);
         else refuse(-2, "table key must be a number or string");
@@ -106,5 +97,5 @@ export function encodeJson(L: State, settings: JsonSettings): Uint8Array {
   }
 
   writeValue(0);
-  return output.subarray(0, length);
+  return output.bytes;
 }

@@ -43,6 +43,12 @@ describe("given a script's result", () => {
       "{bit.band(255, 15, 7), bit.lshift(1, 31), bit.tobit(2.5), bit.tohex(bit.bswap(0xab), -8)}",
       [7, -(2 ** 31), 2, "AB000000"],
     ],
+    ["cmsgpack.pack({1, -200, 1.5, true, {k = 'v'}})", "\x95\x01\xd1\xff\x38\xca\x3f\xc0\0\0\xc3\x81\xa1k\xa1v"],
+    ["{cmsgpack.unpack(cmsgpack.pack(2^40, ARGV[1], {{}}))}", [2 ** 40, everyByte, [[]]]],
+    ["{cmsgpack.unpack_one('\\1\\2\\3', 1)}", [2, 2]],
+    ["{pcall(cmsgpack.unpack, '\\221\\255\\255\\255\\255')}", [null, "Missing bytes in input."]],
+    ["struct.pack('>I2<i3c2s', 258, -2, 'abc', 'end')", "\x01\x02\xfe\xff\xffabend\0"],
+    ["{struct.size('!bd'), struct.unpack('<HBc0', '\\1\\2\\2hi')}", [16, 513, "hi", 6]],
     ["loadstring('return KEYS')()", ["key"]],
   ])("when it is %s, then the reply is that of Redis", async (expression, reply) => {
     expect(await run(`return ${expression}`)).toEqual(reply);

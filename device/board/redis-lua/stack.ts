@@ -32,6 +32,17 @@ export function textAt(L: State, index: number): string {
   return bytesAt(L, index).toString("latin1");
 }
 
+/** Like `bytesAt`, but raises Lua's error for an argument that is no string. */
+export function stringArgument(L: State, index: number): Buffer {
+  c.luaL_checklstring(L, index, 0);
+  return bytesAt(L, index);
+}
+
+/** An optional argument that is a number, without its fraction. */
+export function integerArgument(L: State, index: number, absent: number): number {
+  return typeAt(L, index) === "nil" ? absent : Math.trunc(c.luaL_checknumber(L, index)) || 0;
+}
+
 /** Removes values from the top of the stack. */
 export function pop(L: State, count = 1): void {
   c.lua_settop(L, -count - 1);
