@@ -1,55 +1,15 @@
 /** Scripts through the gateway, in virtual time but with Lua's real thread. */
 
-import { createHash } from "node:crypto";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import { afterAll, expect, test } from "vitest";
-import { type TestClient, TestCluster } from "../../device/gateway/redis/cluster.fixture.ts";
 import { ok } from "../../device/gateway/redis/resp/index.ts";
-import type { CacheSettings } from "../../device/gateway/redis/settings.ts";
-import type { Json } from "../../device/json.ts";
 import { luaThreads } from "../lua-threads.fixture.ts";
+import { sha1, startWithLua } from "./scripted-cluster.fixture.ts";
 
 const threads = await luaThreads();
 afterAll(() => threads.close());
 
-const sha1 = (data: Uint8Array | string) => createHash("sha1").update(data).digest("hex");
+const started = (settings = {}) => startWithLua(threads, settings);
 const errorWith = (text: RegExp) => ({ kind: "error", text: expect.stringMatching(text) });
-
-/** Time stands still while a script runs, so that a slow machine cannot end it. */
-function started(settings: Partial<CacheSettings> = {}) {
-  const cluster = new TestCluster(settings);
-  const lua = { calls: 0 };
-  const startThread = (program: string) => {
-    const thread = threads.start(program);
-    const receive = () => {
-      const message = thread.receive();
-      const { kind } = (message ?? {}) as { kind?: string };
-      if (kind === "call") lua.calls += 1;
-      return message;
-    };
-    return { send: (message: Json) => thread.send(message), stop: () => thread.stop(), receive };
-  };
-  cluster.scripting = { sha1, startThread };
-  for (const board of [cluster.a, cluster.b, cluster.c]) cluster.restart(board);
-  const client = cluster.connect();
-  client.call("SET k old", "RPUSH list a b", "HSET hash f 1");
-  cluster.pass(20);
-  cluster.stepsPerTurn = 3;
-  const until = async (condition: () => boolean) => {
-    while (!condition()) {
-      await nextTurn();
-      cluster.settle();
-    }
-  };
-  const ask = async (request: readonly string[], asker: TestClient = client) => {
-    const count = asker.replies.length;
-    cluster.pass(20);
-    asker.send(request);
-    await until(() => asker.replies.length > count);
-    return asker.replies[count];
-  };
-  return { cluster, client, lua, until, ask };
-}
 
 test("a script's effects are logged without its text, and a successor has them but not the script", async () => {
   const { cluster, ask } = started();
@@ -92,13 +52,34 @@ test("an endless script ends after 2 s without any effect, and the next one runs
   expect(cluster.connect(cluster.b).call(...contents)).toEqual([3, "old", ["a", "b", "c"]]);
 });
 
-test("a script that fills the cache has no effect, while one that raises an error keeps its changes", async () => {
-  const { client, ask } = started({ maxmemoryMegabytes: 0.01 });
+test("a script that fills the quota has no effect, while one that raises an error keeps its changes", async () => {
+  const { cluster, client, ask } = started();
+  cluster.quotaBytes = 20_000;
+  client.call("SET k new");
   expect(await ask(["EVAL", "for i = 1, 1000 do redis.pcall('set', i, i) end", "0"])).toEqual(errorWith(/^OOM/));
   expect(await ask(["EVAL", "redis.call('del', 'k') redis.call('incr', 'list')", "0"])).toEqual(
     errorWith(/^WRONGTYPE/),
   );
   expect(client.call("DBSIZE")).toBe(2);
+});
+
+const largeWrite = "redis.call('set', 'report', ('x'):rep(9950))";
+
+test.each([
+  ["script", [["EVAL", `${largeWrite} return {'OK', redis.call('hincrby', 'hash', 'f', 1)}`, "0"]]],
+  ["transaction", [["MULTI"], ["EVAL", `return ${largeWrite}.ok`, "0"], ["HINCRBY", "hash", "f", "1"], ["EXEC"]]],
+])("no key is evicted within a %s, but before the next one", async (_name, requests) => {
+  const { client, ask } = started({ maxmemoryMegabytes: 0.01, eviction: "allkeys-lru" });
+  for (const request of requests) await ask(request);
+  expect(client.replies.at(-1)).toEqual(["OK", 2]);
+  expect(await ask(["EVAL", "return {redis.call('exists', 'k'), redis.call('incr', 'n')}", "0"])).toEqual([0, 1]);
+});
+
+test("given nothing to evict, then one script may exceed maxmemory, and the next ones can only read and delete", async () => {
+  const { ask } = started({ maxmemoryMegabytes: 0.01 });
+  expect(await ask(["EVAL", `${largeWrite} return redis.call('incr', 'n')`, "0"])).toBe(1);
+  expect(await ask(["EVAL", "redis.call('del', 'k') redis.call('incr', 'n')", "0"])).toEqual(errorWith(/^OOM/));
+  expect(await ask(["EVAL", "return redis.call('del', 'k', 'report')", "0"])).toBe(2);
 });
 
 test.each([

@@ -21,6 +21,8 @@ export interface Caller {
   database: number;
   /** 2 at first. */
   version: RespVersion;
+  /** Whether a command such as `BLPOP` waits for an element. */
+  readonly awaitsElement: boolean;
   /**
    * Executes a command of the table in `commands`, or of `leaderCommands`. Any other request, and one of the wrong
    * length, gets Redis's error. Replies may settle in another order than that of their requests.

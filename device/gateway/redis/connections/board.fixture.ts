@@ -64,6 +64,7 @@ export class TestBoard implements Backend {
     const caller: Caller = {
       database: 0,
       version: 2,
+      awaitsElement: false,
       end: () => undefined,
       execute: (request) => {
         const reply = this.fixedReply ?? this.#run(caller.database, request);

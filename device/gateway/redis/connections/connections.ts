@@ -80,6 +80,8 @@ export class Connections {
   mayRead(id: number): boolean {
     const connection = this.#byId.get(id);
     if (connection === undefined || connection.requests === null) return true;
+    // The end of a connection arrives only behind its requests. `limits.totalBytes` bounds these.
+    if (connection.caller.awaitsElement) return true;
     const { unreadBytes } = connection.requests;
     return unreadBytes < limits.unreadBytes || (unreadBytes < limits.pipelineBytes && this.#congested.has(connection));
   }
@@ -100,6 +102,8 @@ export class Connections {
     const connection = this.#byId.get(id);
     if (connection === undefined) return;
     connection.hasEnded = true;
+    // As in Redis, the requests behind a wait are dropped. They could pop elements for a client that has left.
+    if (connection.caller.awaitsElement) connection.requests = null;
     connection.caller.end();
     this.#withOutput.add(connection);
   }

@@ -72,3 +72,28 @@ test("while a member lacks format 5, no list, set or sorted set can be created",
   }
   expect(client.call("LLEN q")).toBe(0);
 });
+
+test("given a push and a pop that wait behind a long command, then a blocked client gets the element", () => {
+  const { cluster, client, waiting } = started();
+  const worker = waiting("BLPOP q 0");
+  const [producer, later] = [cluster.connect(), cluster.connect()];
+  client.call("MULTI", ...new Array(300).fill("GET k"));
+  cluster.stepsPerTurn = 3;
+  client.send("EXEC");
+  producer.send("RPUSH q job");
+  later.send("LPOP q");
+  expect(producer.replies).toEqual([]);
+  cluster.stepsPerTurn = Number.POSITIVE_INFINITY;
+  cluster.pass(100);
+  expect([worker.replies, later.replies]).toEqual([[["q", "job"]], [null]]);
+});
+
+test("given a long pipeline behind a wait, then the client's end is noticed, and the pipeline dropped", () => {
+  const { cluster, client, waiting } = started();
+  client.call("RPUSH other 1");
+  const worker = waiting("BLPOP q 0", cluster.b);
+  worker.send("BLPOP other 0", ...new Array(50).fill(`SET k ${"x".repeat(10_000)}`));
+  worker.end();
+  cluster.pass(200);
+  expect([client.call("RPUSH q 1", "EXISTS q other"), worker.isClosed]).toEqual([2, true]);
+});

@@ -66,11 +66,11 @@ export class Blocked {
     if (line !== undefined) this.#changed.add(line);
   }
 
-  /** Call at the end of a command: its waiters are served before any command that arrives later. */
+  /** Call at the end of a command: its waiters are served before any other command. */
   schedule(): void {
     if (this.#changed.size === 0 || this.#isScheduled) return;
     this.#isScheduled = true;
-    this.#jobs.add(this.#serve());
+    this.#jobs.addUrgent(this.#serve());
   }
 
   /** Ends the waits whose time is over. */

@@ -44,6 +44,10 @@ export class CacheCaller implements Caller {
     this.onSettled = onSettled;
   }
 
+  get awaitsElement(): boolean {
+    return this.interrupt !== null;
+  }
+
   execute(request: Request): Reply | Pending {
     return this.#executor().execute(this, request);
   }

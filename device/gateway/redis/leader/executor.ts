@@ -28,7 +28,15 @@ import type { Growth, Memory } from "./memory.ts";
 import type { HeldMessages } from "./messages.ts";
 import { once } from "./once.ts";
 import { type OriginRequest, type OriginRequests, replyOf } from "./origin-requests.ts";
-import { type Call, type CommandCall, fetchExpiryOf, growthOf, outdatesAtMsOf, parseCall } from "./requests.ts";
+import {
+  argumentBytesOf,
+  type Call,
+  type CommandCall,
+  fetchExpiryOf,
+  growthOf,
+  outdatesAtMsOf,
+  parseCall,
+} from "./requests.ts";
 import type { Uploads } from "./uploads.ts";
 import type { Waits } from "./waits.ts";
 import type { Watches } from "./watches.ts";
@@ -50,6 +58,8 @@ export type ExecutionParts = {
   /** Ends the copy's current command. Returns its reply, or holds it. */
   readonly finish: (caller: CacheCaller, steps: readonly TransactionStep[], reply: Reply) => Reply | Pending;
 };
+
+type QueuedCall = Call | ErrorReply | (() => Reply);
 
 /** A command that boards before format 5 cannot apply. */
 const ofFormat5 = { changes: [["list"]] };
@@ -180,13 +190,21 @@ export class LeaderExecutor implements Executor {
   }
 
   *#script(caller: CacheCaller, request: Request): Job {
-    const { copy, clock, finish } = this.#parts;
+    const { copy, clock, memory } = this.#parts;
     copy.begin(clock);
+    // A script runs in a full cache too, since it may only read or delete.
+    yield* memory.makeRoom({ bytes: argumentBytesOf(request), keys: 0 });
+    return yield* this.#atomically(caller, [request], this.#runScript(caller, request));
+  }
+
+  /** Runs a script or a transaction. Its messages follow its reply. */
+  *#atomically(caller: CacheCaller, requests: readonly TransactionStep[], steps: Steps): Job {
+    const { memory, finish } = this.#parts;
     const messages: Message[] = [];
     caller.messages = messages;
-    const reply = yield* this.#runScript(caller, request);
+    const reply = yield* memory.atomically(steps);
     caller.messages = null;
-    const result = finish(caller, [request], reply);
+    const result = finish(caller, requests, reply);
     for (const message of messages) this.publish(caller, message);
     return result;
   }
@@ -226,28 +244,34 @@ export class LeaderExecutor implements Executor {
   }
 
   *#transact(caller: CacheCaller, steps: readonly TransactionStep[]): Job {
-    const { copy, clock, watches, finish } = this.#parts;
+    const { copy, clock, memory, watches, finish } = this.#parts;
     copy.begin(clock);
-    const calls: (Call | ErrorReply | (() => Reply))[] = [];
+    const calls: QueuedCall[] = [];
+    let scriptBytes = 0;
     const growth = { bytes: 0, keys: 0 };
     for (const step of steps) {
       const call = typeof step === "function" ? step : parseCall(step);
       if (calls.push(call) % 256 === 0) yield;
-      if (typeof call === "function" || call.kind !== "command") continue;
+      if (typeof call === "function") continue;
+      if (call.kind === "script") scriptBytes += argumentBytesOf(call.request);
+      if (call.kind !== "command") continue;
       const { bytes, keys } = this.#growthOf(caller, call);
       growth.bytes += bytes;
       growth.keys += keys;
     }
     const hasRoom = yield* this.#makeRoom(growth);
+    if (hasRoom && scriptBytes > 0) yield* memory.makeRoom({ bytes: growth.bytes + scriptBytes, keys: growth.keys });
     // The watches of a connection that has closed meanwhile are gone.
     const isClean = watches.end(caller, copy) && !caller.isClosed;
     if (!hasRoom)
       return finish(caller, steps, error(`EXECABORT Transaction discarded because of: ${outOfMemory.text}`));
     if (!isClean) return finish(caller, steps, nullArray);
+    return yield* this.#atomically(caller, steps, this.#runAll(caller, calls));
+  }
+
+  *#runAll(caller: CacheCaller, calls: readonly QueuedCall[]): Steps {
     const replies: Reply[] = [];
     let replyBytes = 0;
-    const messages: Message[] = [];
-    caller.messages = messages;
     for (const call of calls) {
       const result = typeof call === "function" ? call() : this.#runWithin(caller, call);
       const reply = isSteps(result) ? yield* result : result;
@@ -257,10 +281,7 @@ export class LeaderExecutor implements Executor {
       replies.push(fits ? reply : replyTooLarge);
       yield;
     }
-    caller.messages = null;
-    const result = finish(caller, steps, replies);
-    for (const message of messages) this.publish(caller, message);
-    return result;
+    return replies;
   }
 
   /** Runs a command of a transaction, which cannot wait. */

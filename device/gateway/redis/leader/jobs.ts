@@ -9,12 +9,17 @@ import { type CacheCaller, Deferred } from "./caller.ts";
 /** The steps of a command, up to its reply. */
 export type Job = Steps<Reply | Pending>;
 
-/** The commands that have not finished. Only the first has started, so each is atomic. */
+type Task = { readonly job: Job; readonly pending: Deferred | null };
+
+/** The commands that have not finished. Only one has started, so each is atomic. */
 export class Jobs {
   readonly #hasTime: () => boolean;
   readonly #mayStart: () => boolean;
-  readonly #queue = new Queue<{ readonly job: Job; readonly pending: Deferred | null }>();
-  #isRunning = false;
+  readonly #queue = new Queue<Task>();
+  /** They precede the queue. */
+  readonly #urgent = new Queue<Task>();
+  /** The one that is between two of its steps. It is in neither queue. */
+  #running: Task | null = null;
 
   constructor(hasTime: () => boolean, mayStart: () => boolean) {
     this.#hasTime = hasTime;
@@ -23,32 +28,33 @@ export class Jobs {
 
   /** Whether a command may run now, outside of this queue. */
   get isIdle(): boolean {
-    return this.#queue.size === 0 && this.#mayStart();
+    return this.#running === null && this.#queue.size + this.#urgent.size === 0 && this.#mayStart();
   }
 
   /** Whether a command is between two of its steps. */
   get isRunning(): boolean {
-    return this.#isRunning;
+    return this.#running !== null;
   }
 
   get canContinue(): boolean {
-    return this.#isRunning || (this.#queue.size > 0 && this.#mayStart());
+    return this.isRunning || (this.#queue.size + this.#urgent.size > 0 && this.#mayStart());
   }
 
   /** Runs a job now, as far as possible. */
   run(caller: CacheCaller, job: Job): Reply | Pending {
-    const result = this.isIdle ? this.#advance(job) : undefined;
+    const { isIdle } = this;
+    const result = isIdle ? this.#advance(job) : undefined;
     if (result !== undefined) return result;
     const pending = new Deferred(caller, true);
-    this.#queue.add({ job, pending });
+    if (isIdle) this.#running = { job, pending };
+    else this.#queue.add({ job, pending });
     caller.queuedAt = this;
     return pending;
   }
 
   /** Drops a caller's job unless it has started: the client may already have repeated it on another connection. */
   cancel(caller: CacheCaller): void {
-    const started = this.#isRunning ? this.#queue.first : undefined;
-    this.#queue.removeAll((each) => each.pending?.caller === caller && each !== started);
+    this.#queue.removeAll((each) => each.pending?.caller === caller);
   }
 
   /** Adds a job whose result no caller waits for. */
@@ -56,21 +62,35 @@ export class Jobs {
     this.#queue.add({ job, pending: null });
   }
 
+  /** The same, before all commands that have not started. */
+  addUrgent(job: Job): void {
+    this.#urgent.add({ job, pending: null });
+  }
+
   /** Takes at least one step if there is any, and further ones while the board has time. */
   continue(): void {
-    for (let first = this.#queue.first; first !== undefined && this.canContinue; first = this.#queue.first) {
-      const result = this.#advance(first.job);
+    while (this.canContinue) {
+      const task = this.#running ?? this.#takeNext();
+      if (task === undefined) return;
+      this.#running = task;
+      const result = this.#advance(task.job);
       if (result === undefined) return;
-      this.#queue.removeFirst();
-      first.pending?.settle(result);
+      this.#running = null;
+      task.pending?.settle(result);
       if (!this.#hasTime()) return;
     }
+  }
+
+  #takeNext(): Task | undefined {
+    const queue = this.#urgent.size > 0 ? this.#urgent : this.#queue;
+    const { first } = queue;
+    queue.removeFirst();
+    return first;
   }
 
   #advance(job: Job): Reply | Pending | undefined {
     let step = job.next();
     while (step.done !== true && this.#hasTime()) step = job.next();
-    this.#isRunning = step.done !== true;
     return step.value;
   }
 }

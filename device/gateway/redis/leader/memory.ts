@@ -22,6 +22,8 @@ const sampleSize = 512;
 
 /** The cache leaves the rest of the quota to the nodes of its election, and to writes that are on their way. */
 const quotaShare = 0.95;
+/** What a script or a transaction may take beyond that, since it cannot evict. */
+const atomicShare = 0.02;
 
 /** The memory of one leader. */
 export class Memory {
@@ -30,6 +32,9 @@ export class Memory {
   readonly #bytesMax: number;
   /** The heap that the quota leaves to the cache. */
   #heapBytesMax = 0;
+  #atomicBytes = 0;
+  /** Set while a script or a transaction runs: whether the cache was within `maxmemory` at its start. */
+  #atomic: { readonly hadRoom: boolean } | null = null;
   /** The keys to evict next, the least recently used last. */
   #victims: Sampled[] = [];
   /** Where the last samples ended. They take a bucket of each database in turn. */
@@ -46,6 +51,7 @@ export class Memory {
   measure(): void {
     const { quotaBytes, stateBytes } = this.#context.host.cluster();
     this.#heapBytesMax = quotaShare * quotaBytes - (stateBytes - this.#copy.machine.heapBytes);
+    this.#atomicBytes = atomicShare * quotaBytes;
   }
 
   fits(growth: Growth): boolean {
@@ -54,21 +60,35 @@ export class Memory {
 
   fitsQuota({ bytes, keys }: Growth): boolean {
     const { usedBytes, keyCount, answerBytes } = this.#copy;
-    return usedBytes + bytes + heapBytesPerKey * (keyCount + keys) + answerBytes <= this.#heapBytesMax;
+    const bytesMax = this.#heapBytesMax + (this.#atomic === null ? 0 : this.#atomicBytes);
+    return usedBytes + bytes + heapBytesPerKey * (keyCount + keys) + answerBytes <= bytesMax;
+  }
+
+  /** Runs steps during which no key is evicted. As in Redis, they may exceed `maxmemory` if they begin within it. */
+  *atomically<Result>(steps: Steps<Result>): Steps<Result> {
+    this.#atomic = { hadRoom: this.#copy.usedBytes <= this.#bytesMax };
+    const result = yield* steps;
+    this.#atomic = null;
+    return result;
   }
 
   /** Evicts keys for a command, and returns whether it may run. As in Redis, the last one may exceed `maxmemory`. */
   *makeRoom(growth: Growth): Steps<boolean> {
-    const copy = this.#copy;
     if (this.fits(growth)) return true;
+    const hasRoom = this.#atomic === null ? yield* this.#evictFor(growth) : this.#atomic.hadRoom;
+    if (hasRoom && this.fitsQuota(growth)) return true;
+    this.#copy.showAll();
+    return false;
+  }
+
+  *#evictFor(growth: Growth): Steps<boolean> {
+    const copy = this.#copy;
     if (copy.usedBytes + growth.bytes <= this.#bytesMax) {
       this.#context.host.warn("the cluster's quota leaves the cache less than its maxmemory; raise the quota", {});
     }
     const isPossible = growth.bytes <= Math.min(this.#bytesMax, this.#heapBytesMax - copy.answerBytes);
     for (let count = 1; isPossible && !this.fits(growth) && this.#evict(); count += 1) if (count % 32 === 0) yield;
-    if (isPossible && copy.usedBytes <= this.#bytesMax && this.fitsQuota(growth)) return true;
-    copy.showAll();
-    return false;
+    return isPossible && copy.usedBytes <= this.#bytesMax;
   }
 
   /** Deletes the expired keys of one sample. Returns whether they were so many that the next should follow at once. */

@@ -112,6 +112,11 @@ export function growthOf(command: Command, request: Request, layer: Layer): Grow
   return { bytes, keys: keys.step === 2 ? pairs : 1 };
 }
 
+/** An estimate of what a script adds to the cache: the size of what follows its text. */
+export function argumentBytesOf(request: Request): number {
+  return request.reduce((bytes, { length }, at) => (at < 2 ? bytes : bytes + length), 0);
+}
+
 function parseWait([, replicasText = "", timeoutText = ""]: Request): Call | ErrorReply {
   const [replicas, timeoutMs] = [parseInteger(replicasText), parseInteger(timeoutText)];
   if (replicas === null) return notAnInteger;
