@@ -12,7 +12,7 @@ import type { AnyVerdict, Question } from "../check/any-verdict.ts";
 import { ChoiceError, modelNamed, requireConsistencyModels } from "../check/jepsen/choice.ts";
 import { models } from "../check/jepsen/models.ts";
 import { NotationError, parseValue } from "../check/jepsen/notation.ts";
-import { type SearchProgress } from "../check/linearizability/budget.ts";
+import type { SearchProgress } from "../check/linearizability/budget.ts";
 import type { JunitSuite } from "../report/junit.ts";
 import { painter } from "../report/paint.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../report/text.ts";

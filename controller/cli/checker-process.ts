@@ -7,7 +7,7 @@ import { judgeAny } from "../check/any-verdict.ts";
 import { readAnyHistory } from "../check/history/formats.ts";
 import { HistoryError } from "../check/history/history.ts";
 import { ChoiceError } from "../check/jepsen/choice.ts";
-import { type SearchProgress } from "../check/linearizability/budget.ts";
+import type { SearchProgress } from "../check/linearizability/budget.ts";
 import type { CheckerMessage, Job } from "./checker.ts";
 
 const inbox = on(process, "message");

@@ -9,7 +9,7 @@ import { getHeapStatistics } from "node:v8";
 import { UserError } from "../base/shell.ts";
 import { grouped } from "../base/words.ts";
 import { type AnyVerdict, type Question, undecided } from "../check/any-verdict.ts";
-import { type SearchProgress } from "../check/linearizability/budget.ts";
+import type { SearchProgress } from "../check/linearizability/budget.ts";
 
 /** A history to check. Its bytes follow on request. */
 export type Job = { readonly name: string; readonly question: Question };

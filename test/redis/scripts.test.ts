@@ -23,6 +23,39 @@ test("a script's effects are logged without its text, and a successor has them b
   expect(next.replies).toEqual(["new", errorWith(/^NOSCRIPT/)]);
 });
 
+test("a loaded script survives FLUSHALL, a snapshot and a failover, until SCRIPT FLUSH", async () => {
+  const { cluster, ask } = started();
+  cluster.b.isStuck = true;
+  const sha = await ask(["SCRIPT", "LOAD", "#!lua\nreturn redis.call('incr', 'n')"]);
+  await ask(["FLUSHALL"]);
+  expect([cluster.cache.stateFormat(), await ask(["INFO", "keyspace"])]).toEqual([6, "# Keyspace\r\n"]);
+  cluster.healBySnapshot(cluster.b);
+  cluster.b.isStuck = false;
+  cluster.a.isCut = true;
+  const next = cluster.connect(cluster.b);
+  expect(next.call(`SCRIPT EXISTS ${sha}`)).toEqual([1]);
+  expect(await ask(["EVALSHA", sha, "0"], next)).toBe(1);
+  expect([next.call("SCRIPT FLUSH", `SCRIPT EXISTS ${sha}`), cluster.cache.stateFormat()]).toEqual([[0], 3]);
+});
+
+test("while a member lacks format 6, a loaded script works, but is not logged", async () => {
+  const { cluster, ask } = started();
+  cluster.membersFormat = 5;
+  expect(await ask(["EVALSHA", await ask(["SCRIPT", "LOAD", "return 7"]), "0"])).toBe(7);
+  expect(cluster.log.join()).not.toContain("return 7");
+});
+
+test("loaded scripts take at most an eighth of the cache, and one that is in use stays", async () => {
+  const { cluster, ask } = started({ maxmemoryMegabytes: 0.01 });
+  const texts = [1, 2, 3].map((number) => `return ${number}`.padEnd(500));
+  for (const text of texts) {
+    await ask(["SCRIPT", "LOAD", text]);
+    await ask(["EVALSHA", sha1(texts[0]), "0"]);
+  }
+  cluster.a.isCut = true;
+  expect(cluster.connect(cluster.b).call(["SCRIPT", "EXISTS", ...texts.map(sha1)])).toEqual([1, 0, 1]);
+});
+
 test("an endless script ends after 2 s without any effect, and the next one runs", async () => {
   const { cluster, client, lua, until, ask } = started();
   const subscriber = cluster.connect();

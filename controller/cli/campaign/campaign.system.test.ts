@@ -55,7 +55,7 @@ describe("a campaign that finds something", () => {
 
   it("shows the steps of the first failure while other seeds have not yet run", async () => {
     const interruption = { isRequested: false };
-    const shown = [];
+    const shown: unknown[] = [];
     const { totals } = await runCampaign(
       { ...shell, noteInterruption: () => interruption },
       { ...unlimited, from: 1, seedsMax: 10_000, mutant: "takes-half-for-a-majority" },

@@ -1,10 +1,9 @@
 /** Compiles and runs scripts. Each begins with the same memory, so none can leave a value or garbage for the next. */
 
-import { structLibrary } from "./struct.ts";
-import { cmsgpackLibrary } from "./cmsgpack.ts";
 import type { Reply, RespVersion } from "../../gateway/redis/resp/reply.ts";
 import type { Source } from "../../gateway/redis/scripts/messages.ts";
 import { cjsonLibrary } from "./cjson.ts";
+import { cmsgpackLibrary } from "./cmsgpack.ts";
 import { pushReply, ReplyReader } from "./conversions.ts";
 import { defaultJsonSettings, type JsonSettings } from "./json-settings.ts";
 import { bitLibrary, type RandomState, randomLibrary, wideFormat, wideToNumber } from "./numbers.ts";
@@ -23,6 +22,7 @@ import {
   type State,
   textAt,
 } from "./stack.ts";
+import { structLibrary } from "./struct.ts";
 import { c, takeSnapshot } from "./wasm.ts";
 
 /** All that a script can change outside of Lua's memory. */

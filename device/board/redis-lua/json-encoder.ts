@@ -1,8 +1,8 @@
 /** `cjson.encode`. */
 
-import { Output } from "./output.ts";
 import type { JsonSettings } from "./json-settings.ts";
 import { formatNumber } from "./numbers.ts";
+import { Output } from "./output.ts";
 import { bytesAt, forEachEntry, pop, raise, type State, typeAt } from "./stack.ts";
 import { c } from "./wasm.ts";
 

@@ -38,7 +38,7 @@ export class TestCluster extends GatewayCluster<TestBoard> {
   /** Why the cache cannot be used: a member must be updated. */
   obstacle: string | null = null;
   /** The newest format that all members read. */
-  membersFormat = 5;
+  membersFormat = 6;
   /** What the boards that are restarted from now on have for scripts. */
   scripting: Pick<GatewayHost, "sha1" | "startThread"> = {};
   readonly a: TestBoard;

@@ -94,7 +94,7 @@ describe("entries", () => {
     ["another token than its fence", { ...entry(1, []), token: 8 }],
     ["an unknown field", { ...entry(1, []), set: [] }],
     ["a time beyond the limit", entry(1, [], { nowMs: Number.MAX_SAFE_INTEGER })],
-    ["a 17th database", entry(1, [set("a", "1"), ["flush", 16]])],
+    ["a database behind that of the scripts", entry(1, [set("a", "1"), ["flush", 17]])],
     ["text that is not printable ASCII", entry(1, [set("k", "\u20ac")])],
     ["invalid base64", entry(1, [["delete", 0, { base64: "a=b=" }]])],
     ["a value that is not in pieces", entry(1, [set("k", "x".repeat(15_001))])],

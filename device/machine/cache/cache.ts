@@ -15,6 +15,7 @@ import {
   jumpMaxMs,
   lengthOf,
   type Operation,
+  scriptDatabase,
 } from "./entry.ts";
 import { type Answer, bytesOf, type Database, heapBytesPerKey, type Item, overheadBytes } from "./item.ts";
 import { answerOperations, itemOperations, pack } from "./operations.ts";
@@ -141,6 +142,7 @@ export class CacheMachine implements Machine, Contents {
 
   /** A snapshot has whole values, so only an upload has format 4. */
   stateFormat(): number {
+    if (this.#draft.changes(scriptDatabase) || (this.#databases[scriptDatabase]?.items.size ?? 0) > 0) return 6;
     if (this.#draft.hasFormat5 || this.#databases.some((each) => (each?.keysOfFormat5 ?? 0) > 0)) return 5;
     return this.#draft.uploadBytes > 0 ? 4 : 3;
   }

@@ -65,6 +65,10 @@ export class Draft {
     return this.puts.some(({ item }) => isOfFormat5(item?.value));
   }
 
+  changes(database: number): boolean {
+    return this.flushes.has(database) || this.puts.some((put) => put.database === database);
+  }
+
   /** An upload counts as the pieces that it has in a snapshot. */
   get pieceCount(): number {
     return this.#pieces.flat().reduce((count, { length }) => count + Math.max(1, Math.ceil(length / pieceBytes)), 0);

@@ -60,6 +60,9 @@ export type Operation =
 /** The number of databases. */
 export const databaseCount = 16;
 
+/** A further database, which no client can select. It has the text of each loaded script under its SHA-1. Format 6. */
+export const scriptDatabase: number = databaseCount;
+
 /** The limit of the cache's time and of write numbers, 2⁴⁸, so that sums with them stay exact. */
 export const countMax = 281_474_976_710_656;
 
@@ -86,9 +89,15 @@ export function formatOfEntry(command: Json): number {
   const changes = isObject(command) ? command["changes"] : null;
   let format = 3;
   for (const change of isList(changes) ? changes : []) {
-    if (isList(change)) format = Math.max(format, formats.get(change[0]) ?? 3);
+    if (isList(change)) format = Math.max(format, namesScripts(change) ? 6 : (formats.get(change[0]) ?? 3));
   }
   return format;
+}
+
+function namesScripts(change: readonly Json[]): boolean {
+  const kind = change[0];
+  if (kind === "copy" && change[3] === scriptDatabase) return true;
+  return change[1] === scriptDatabase && kind !== "splice" && kind !== "upload" && kind !== "uploaded";
 }
 
 /** Returns what is wrong with a command, or `null`. */
@@ -160,7 +169,7 @@ function namesKey(operation: readonly Json[]): boolean {
 }
 
 function isDatabase(value: Json | undefined): boolean {
-  return isCount(value) && value < databaseCount;
+  return isCount(value) && value <= scriptDatabase;
 }
 
 function isUploadId(value: Json | undefined): boolean {

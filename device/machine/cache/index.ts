@@ -13,7 +13,15 @@ export {
   type Value,
   type ValueType,
 } from "./collections.ts";
-export { type CacheEntry, countMax, databaseCount, jumpMaxMs, type Operation, rangesMax } from "./entry.ts";
+export {
+  type CacheEntry,
+  countMax,
+  databaseCount,
+  jumpMaxMs,
+  type Operation,
+  rangesMax,
+  scriptDatabase,
+} from "./entry.ts";
 export type { Hash, Page } from "./hash.ts";
 export { type Answer, bytesOf, type Database, heapBytesPerKey, Item, overheadBytes } from "./item.ts";
 export {

@@ -11,6 +11,7 @@ import {
   type Contents,
   databaseCount,
   type Item,
+  scriptDatabase,
   type Uploaded,
 } from "../../../machine/cache/index.ts";
 import type { Steps } from "../commands/index.ts";
@@ -61,7 +62,7 @@ export class Copy implements Contents, Shared {
   constructor(machine: CacheMachine, settings: CopySettings) {
     this.machine = machine;
     this.settings = settings;
-    for (let index = 0; index < databaseCount; index += 1) {
+    for (let index = 0; index <= scriptDatabase; index += 1) {
       this.keyCount += machine.database(index)?.items.size ?? 0;
       this.usedBytes += machine.database(index)?.bytes ?? 0;
     }

@@ -7,6 +7,7 @@ import type { AddressedMessage, GatewayMessage } from "../../gateway.ts";
 import type { Candidate, Pending, TransactionStep } from "../backend.ts";
 import type { Execution } from "../observer.ts";
 import type { Reply } from "../resp/index.ts";
+import { LoadedScripts } from "../scripts/loaded.ts";
 import { Scripts } from "../scripts/scripts.ts";
 import { Blocked } from "./blocked.ts";
 import type { CacheCaller } from "./caller.ts";
@@ -96,7 +97,7 @@ export class Leader {
     this.#memory = new Memory(context, copy);
     this.#waits = new Waits(context, token, copy);
     this.#blocked = new Blocked(copy, this.#jobs, (caller, call) => this.executor.retry(caller, call));
-    this.#scripts = new Scripts(host, copy, clock);
+    this.#scripts = new Scripts(host, copy, clock, new LoadedScripts(context, copy, this.#memory));
     this.#patienceUs = sessionsOfPatience * sessionUsOf(context);
     this.#expireAtUs = clock.nowUs;
     this.#changed = { changes: 0, atUs: clock.nowUs };

@@ -1,4 +1,4 @@
-/** The scripts that one leader has seen. They are not logged: after a failover, clients get `NOSCRIPT` and send them again. */
+/** The scripts that one leader has seen. Its successor has only those of `loaded.ts`. */
 
 import { type ErrorReply, error } from "../resp/index.ts";
 import type { Source } from "./messages.ts";
@@ -21,7 +21,7 @@ export class Library {
   #bytes = 0;
 
   get(sha: string): Script | undefined {
-    return sha.length === 40 ? this.#scripts.get(sha.toLowerCase()) : undefined;
+    return this.#scripts.get(sha);
   }
 
   /** Adds a script, or notes its use. */

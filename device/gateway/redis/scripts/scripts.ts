@@ -22,6 +22,7 @@ import {
   type RespVersion,
 } from "../resp/index.ts";
 import { Library, parseScript, type Script } from "./library.ts";
+import type { LoadedScripts } from "./loaded.ts";
 import type { FromLua, ToLua } from "./messages.ts";
 
 /** Executes a command of a script. */
@@ -49,15 +50,17 @@ export class Scripts {
   readonly #host: GatewayHost;
   readonly #copy: Copy;
   readonly #clock: Clock;
+  readonly #loaded: LoadedScripts;
   #library = new Library();
   /** `null` until the first script, and again after one has failed or none has come for long. */
   #thread: Thread | null = null;
   #usedUs = 0;
 
-  constructor(host: GatewayHost, copy: Copy, clock: Clock) {
+  constructor(host: GatewayHost, copy: Copy, clock: Clock, loaded: LoadedScripts) {
     this.#host = host;
     this.#copy = copy;
     this.#clock = clock;
+    this.#loaded = loaded;
   }
 
   /** Executes `EVAL`, `EVALSHA`, their `_RO` forms or `SCRIPT`. The caller must collect its messages. */
@@ -69,7 +72,7 @@ export class Scripts {
     if (isError(keyCount)) return keyCount;
     if (keyCount > request.length - 3) return error("ERR Number of keys can't be greater than number of args");
     if (keyCount < 0) return error("ERR Number of keys can't be negative");
-    const script = name.startsWith("evalsha") ? (this.#library.get(text) ?? noScript) : yield* this.#load(text);
+    const script = name.startsWith("evalsha") ? this.#find(text) : yield* this.#load(text);
     if (isError(script)) return script;
     this.#library.keep(script);
     const { sha, body } = script;
@@ -109,11 +112,13 @@ export class Scripts {
     switch (word) {
       case "load": {
         const script = request.length === 3 ? yield* this.#load(request[2] ?? "") : wrongArity("script|load");
-        return isError(script) ? script : script.sha;
+        if (isError(script)) return script;
+        this.#loaded.add(script.sha, request[2] ?? "");
+        return script.sha;
       }
       case "exists": {
         const found: number[] = [];
-        yield* eachArgument(request, 2, 1, (sha) => found.push(Number(this.#library.get(sha) !== undefined)));
+        yield* eachArgument(request, 2, 1, (sha) => found.push(Number(!isError(this.#find(sha)))));
         return found.length === 0 ? wrongArity("script|exists") : found;
       }
       case "flush":
@@ -121,6 +126,7 @@ export class Scripts {
           return error("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         }
         this.#library = new Library();
+        this.#loaded.flush();
         return ok;
       case "kill":
         // Commands run one at a time, so no script is running now.
@@ -130,6 +136,13 @@ export class Scripts {
           `ERR unknown subcommand '${quotable(request[1] ?? "")}'. This cache has SCRIPT LOAD, EXISTS, FLUSH, KILL.`,
         );
     }
+  }
+
+  #find(name: string): Script | ErrorReply {
+    if (name.length !== 40) return noScript;
+    const sha = name.toLowerCase();
+    const text = this.#loaded.textOf(sha);
+    return this.#library.get(sha) ?? (text === undefined ? noScript : parseScript(text, sha));
   }
 
   *#load(text: string): Steps<Script | ErrorReply> {
