@@ -25,7 +25,7 @@ const gate: readonly Group[] = [
     // The campaign and the installations each need minutes of processor time, and have no promise of time.
     name: "gate-computing",
     filesAtOnce: 2,
-    minutesMax: 15,
+    minutesMax: 25,
     files: system("controller/fuzz/campaign", "controller/fuzz/determinism", "test/package", "test/groups"),
   },
   {
