@@ -58,7 +58,7 @@ describe("a campaign that finds something", () => {
     const shown: unknown[] = [];
     const { totals } = await runCampaign(
       { ...shell, noteInterruption: () => interruption },
-      { ...unlimited, from: 1, seedsMax: 10_000, mutant: "takes-half-for-a-majority" },
+      { ...unlimited, from: 1, seedsMax: 10_000, mutant: "votes-without-looking-at-the-log" },
       { firstShrunk: ({ faults }) => (interruption.isRequested = shown.push(faults) > 0) },
     );
     expect(shown).toEqual([expect.arrayContaining([expect.any(String)])]);
