@@ -12,3 +12,7 @@ test("given some seeds of a campaign, then no check fails", { timeout: 120_000 }
   });
   expect(failures).toEqual([]);
 });
+
+test("given a SET that is repeated after its key has expired, then the earlier null reply is not blamed", () => {
+  expect(runSeed(831_552_467, { replication: "push" }).failure).toBeNull();
+});

@@ -14,7 +14,7 @@ type Executed = {
   readonly isLeader: boolean;
   /** The last batch with a change that the reply shows, as far as the checks can determine. */
   readonly batch: number;
-  /** The item in the log, if the reply says that its key is gone. */
+  /** The item in the log, if the reply says that its key is gone. A repeated `SET` may store its value again, as another write. */
   readonly gone: Item | undefined;
 };
 
@@ -82,7 +82,7 @@ export class LeaderChecks {
       this.#wrong("no reply precedes the commit of its change", `${reply} from a change that the log did not have yet`);
     } else if (!isLeader) {
       this.#wrong("a deposed leader gives no reply", `${reply} although it no longer led the cache`);
-    } else if (typeof gone?.expiresAtMs === "number" && gone.value === this.#log.item(0, key)?.value) {
+    } else if (typeof gone?.expiresAtMs === "number" && gone.write === this.#log.item(0, key)?.write) {
       this.#wrong("an expired key stays gone", `${reply} as if the key had expired, but the log still has it`);
     }
   }
