@@ -6,7 +6,7 @@
 import { countLeading } from "../../../../device/lists.ts";
 import type { Action } from "../actions.ts";
 import { leftBy } from "../actions.ts";
-import type { Plan, Step } from "../plan.ts";
+import { isCertain, type Plan, type Step } from "../plan.ts";
 import { absent, lostNumber, lostText, type State, type Values } from "../values.ts";
 import { type Configuration, isDone } from "./configuration.ts";
 import type { OpenSteps } from "./open-steps.ts";
@@ -190,7 +190,7 @@ function witnessesOf(observers: readonly Step[]): readonly (Step | null)[] {
   const witnesses: (Step | null)[] = [];
   let first: Step | null = null;
   for (const observer of observers.toReversed()) {
-    const mustHappen = observer.group < 0 && !observer.optional && observer.action.kind !== "differs";
+    const mustHappen = isCertain(observer) && observer.action.kind !== "differs";
     if (mustHappen && (first === null || observer.complete < first.complete)) first = observer;
     witnesses.push(first);
   }
