@@ -18,6 +18,11 @@ export class BoardClock implements Clock {
   /** The given time minus the monotonic clock; `null` while the machine's wall clock is right. The board may not set that. */
   #givenUs: number | null = null;
 
+  /** Whether a simulated drift or jump has made the clocks wrong. */
+  get hasFault(): boolean {
+    return this.#drift !== null || this.#jumpedUs !== 0;
+  }
+
   monotonicUs(): number {
     return this.#drift === null ? trueUs() : this.#drift.monotonicUs + elapsedUs(this.#drift);
   }

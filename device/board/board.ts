@@ -38,6 +38,7 @@ import { SharedTime } from "./shared-time.ts";
 import type { FlightRecorder } from "./telemetry/flight-recorder.ts";
 import type { Happening } from "./telemetry/happening.ts";
 import { ReplicaRecorder } from "./telemetry/replica-recorder.ts";
+import { TrustedClock } from "./trusted-clock.ts";
 import { Turn } from "./turn.ts";
 import { version } from "./version.ts";
 
@@ -149,6 +150,7 @@ export class Board {
         otherReplication: (peer, reason) => handlers.warn("another board uses another replication", { peer, reason }),
       },
     });
+    const trusted = new TrustedClock(configuration.trustsClock);
     this.#gateways = new Gateways({
       configuration,
       keys,
@@ -157,6 +159,7 @@ export class Board {
       settling: (disk) => this.#settling(disk),
       nowUs: () => clock.monotonicUs(),
       wallMs: () => clock.wallMs(),
+      trustedMs: () => (clock.hasFault ? null : trusted.read()),
       replica: () => this.#replica,
       links: this.#links,
       onInput: () => this.#turn.serveClients(),

@@ -23,6 +23,8 @@ export type ClientEnd = { isClosed: boolean; read(bytes: Uint8Array): void };
 
 /** Stands in for Raft, the network and the boards' loops. A subclass adds the gateway and the clients of its protocol. */
 export abstract class GatewayCluster<Board extends GatewayBoard, Client extends ClientEnd = ClientEnd> {
+  /** The wall time of Raft's leader at `nowUs` 0. */
+  startMs = 0;
   nowUs = 1_000_000;
   quotaBytes = Number.POSITIVE_INFINITY;
   /** How many steps a board may take in one turn. */
@@ -52,7 +54,7 @@ export abstract class GatewayCluster<Board extends GatewayBoard, Client extends 
   /** Does what Raft's leader does with a request. */
   handle(request: Request): Outcome {
     const { machines } = this;
-    const timeMs = Math.floor(this.nowUs / 1_000);
+    const timeMs = this.startMs + Math.floor(this.nowUs / 1_000);
     if (request.type === "register") return this.append({ kind: "register", client: request.client, timeMs });
     if (request.type === "query") {
       const active = this.#upkeep?.activeIn(request.query, request.client);

@@ -137,6 +137,8 @@ export type GatewayHost = {
   readonly whyNotUsable?: (machine: string, command?: Json) => string | null;
   /** The newest format that all members read: see `Machine.formatOf`. Absent if they all have this version. */
   readonly membersFormat?: () => number;
+  /** The id of the cluster's founding; `null` until this board has stored it. */
+  readonly founding?: () => string | null;
   readonly standing: () => Standing;
   /** What this board knows of the cluster. Call it only while the board has its machines. */
   readonly cluster: () => ClusterFigures;
@@ -144,6 +146,8 @@ export type GatewayHost = {
   readonly memoryBytes?: number;
   /** The board's wall clock in milliseconds. It may jump. */
   readonly wallMs: () => number;
+  /** The machine's wall clock if it is known to be right; otherwise `null`. Slow. Absent on a simulated board. */
+  readonly trustedMs?: () => number | null;
   readonly random: Random;
   /** Creates 32 hexadecimal digits that clients cannot predict. */
   readonly createSecret: () => string;
@@ -173,7 +177,7 @@ export type Thread = {
   stop(): void;
 };
 
-/** What a board also provides to a gateway that keeps data outside Raft's log. `replica/view.ts` has the last four. */
+/** What a board also provides to a gateway that keeps data outside Raft's log. `replica/view.ts` has the last three. */
 export type StoringHost = GatewayHost & {
   /** A folder for this gateway alone. The board settles its gateways after each completed operation. */
   readonly disk: SegmentDisk;
@@ -187,8 +191,6 @@ export type StoringHost = GatewayHost & {
   readonly decompressors: Decompressors;
   /** The board of Raft's leader; `null` if this board has none. */
   readonly leader: () => string | null;
-  /** The id of the cluster's founding; `null` until this board has stored it. */
-  readonly founding?: () => string | null;
   /** The boards of Raft's members. */
   readonly members: () => readonly string[];
   /** The last index that this board has applied, and the highest one that it knows to be committed. */

@@ -355,5 +355,5 @@ function restoreItem(state: HostState, line: string): void {
   if (owner === undefined || item === undefined) {
     throw new Error(`This is not a part of a snapshot: "${line.slice(0, 40)}".`);
   }
-  owner.restore(item);
+  owner.restore(item, state.nowMs);
 }

@@ -42,8 +42,8 @@ export interface Machine {
   /** Ends a part of a snapshot after this many items, if they take long for their size: a board creates a part in one step. */
   readonly itemsPerPartMax?: number;
 
-  /** Adds the next item of a snapshot to a new machine. Throws if the item is invalid. */
-  restore(item: Json): void;
+  /** Adds the next item of a snapshot to a new machine. Throws if the item is invalid. `timeMs`: that of its last entry. */
+  restore(item: Json, timeMs?: number): void;
 
   /** Returns why this command must not enter the log, such as its size, or `null`. Independent of the state. */
   check(command: Json): string | null;

@@ -210,6 +210,7 @@ function configurationOf(
       (protocol) => layout.listenAddressOf(protocol, name),
       (protocol) => layout.advertisedBy(protocol, name),
     ),
+    trustsClock: true,
     interfaces: layout.interfacesOf(name),
   };
 }

@@ -99,6 +99,7 @@ export const boardFile = mapping({
   keys: orNull(mapping({ authority: path, certificate: path, privateKey: path })),
   metricsPort: orNull(metricsPort),
   logLevel: z._default(logLevel, "info"),
+  trustsClock: z.optional(flag()),
   interfaces: z._default(list(networkInterface, 0, "names of network interfaces"), []),
   leds: z._default(
     list(

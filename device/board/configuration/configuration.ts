@@ -37,6 +37,8 @@ export type BoardConfiguration = PortsConfiguration & {
   /** The port for Prometheus, on loopback; `null`: no metrics; 0: any free port. */
   readonly metricsPort: number | null;
   readonly logLevel: "trace" | "debug" | "info" | "warn" | "error" | "silent";
+  /** Whether the machine's wall clock is known to be right. Without this, it is once a time server has set it. */
+  readonly trustsClock?: boolean | undefined;
   /** The network interfaces whose carrier is watched; empty: all wired ones. */
   readonly interfaces: readonly string[];
   /**

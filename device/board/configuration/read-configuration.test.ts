@@ -100,7 +100,7 @@ logLevel: loud
 `;
     expect(errorsOf(text)).toEqual([
       'board.yaml:1:8: `board` is "Pi_1", but must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters).',
-      "board.yaml:2:1: `colour` is not a setting; use one of board, cluster, data, boards, founders, brokers, serves, zookeeper, redis, kafka, timing, raft, quotaMegabytes, rejoinAfterDamage, keys, metricsPort, logLevel, interfaces, leds, console.",
+      "board.yaml:2:1: `colour` is not a setting; use one of board, cluster, data, boards, founders, brokers, serves, zookeeper, redis, kafka, timing, raft, quotaMegabytes, rejoinAfterDamage, keys, metricsPort, logLevel, trustsClock, interfaces, leds, console.",
       "board.yaml:4:5: `boards[0].inbox` is missing; it must be a name (lower-case letters, digits and hyphens, starting with a letter, at most 32 characters).",
       'board.yaml:5:10: `brokers` is "broker", but must be a list of 1 to 32 brokers, each with name and url.',
       'board.yaml:6:24: `timing.heartbeatMs` is "soon", but must be a whole number of milliseconds, 1 to 600000.',
@@ -277,6 +277,7 @@ function configurations(): fc.Arbitrary<BoardConfiguration> {
           snapshotAfterEntries: count,
           trailingEntries: count,
         }),
+        trustsClock: fc.boolean(),
         rejoinAfterDamage: fc.boolean(),
         keys: hasKeys ? fc.record({ authority: path, certificate: path, privateKey: path }) : fc.constant(null),
         metricsPort: fc.option(fc.integer({ min: 0, max: 65_535 })),

@@ -35,6 +35,7 @@ export type GatewaysSettings = {
   /** Microseconds on the board's monotonic clock. */
   readonly nowUs: () => number;
   readonly wallMs: () => number;
+  readonly trustedMs: () => number | null;
   /** The board's replica. Not called before the constructor has returned. */
   readonly replica: () => Replica;
   readonly links: Pick<Links, "sendToGateway" | "olderBoards">;
@@ -150,6 +151,7 @@ export class Gateways {
       cluster: () => replica().cluster,
       memoryBytes: memoryBytesHere(),
       wallMs: this.#settings.wallMs,
+      trustedMs: this.#settings.trustedMs,
       random: createRandom(createSecret()),
       createSecret,
       sha1: (bytes) => createHash("sha1").update(bytes).digest("hex"),

@@ -3,11 +3,11 @@
  * board's partitions and the coordinator of groups, and takes their commands to Raft's leader.
  */
 
-import { foundingFormat } from "../../founding.ts";
 import type { Register } from "../../machine/topics/index.ts";
 import { BoardPartitions, type Partitions, type PartitionsHost, slownessOf } from "../../partitions/index.ts";
 import { type Logs, type LogsOptions, openLogs } from "../../partitions/log/index.ts";
 import type { Reply, Request } from "../../transport/protocol.ts";
+import { hasFormat6 } from "../formats.ts";
 import type { AddressedMessage, Gateway, GatewayEffects, GatewayMessage, Peer } from "../gateway.ts";
 import { Calls, laneRequests } from "./calls.ts";
 import { Connections } from "./connections/index.ts";
@@ -222,11 +222,9 @@ export class KafkaGateway implements Gateway {
     });
   }
 
-  /** Adds to a registration what the members' formats allow. An identity shows that all of them read format 6. */
+  /** Adds to a registration what the members' formats allow. */
   #completed(register: Register): Register | null {
-    const { founding, membersFormat } = this.#context.host;
-    const isAllowed = (founding?.() ?? null) !== null && (membersFormat?.() ?? foundingFormat) >= foundingFormat;
-    return withCluster(this.#context, isAllowed ? { ...register, holdsElr: true } : register);
+    return withCluster(this.#context, hasFormat6(this.#context.host) ? { ...register, holdsElr: true } : register);
   }
 
   #drainPartitions(requests: Request[], nowUs: number): readonly AddressedMessage[] {

@@ -14,7 +14,7 @@ import { bytesOf, encodeRequest, type Reply, ReplyParser } from "./resp/index.ts
 import { type CacheSettings, cacheDefaults } from "./settings.ts";
 
 /** A board whose wall clock a test can set. */
-export type TestBoard = GatewayBoard & { clockOffsetMs: number };
+export type TestBoard = GatewayBoard & { clockOffsetMs: number; isTrusted?: boolean };
 
 /** A connection, and what it has received. */
 export type TestClient = ClientEnd & {
@@ -164,12 +164,14 @@ export class TestCluster extends GatewayCluster<TestBoard> {
 
   #hostOf(name: string, machines: MachineHost, board: () => TestBoard): GatewayHost {
     this.#boots += 1;
+    const wallMs = () => 1_700_000_000_000 + Math.floor(this.nowUs / 1_000) + board().clockOffsetMs;
     return {
       ...this.commonHost(name, machines),
       name: `${name}.redis.${this.#boots}`,
       whyNotUsable: (machine, command = null) =>
         this.obstacle ?? (formatOf(machine, command) > this.membersFormat ? "c needs an update" : null),
       membersFormat: () => this.membersFormat,
+      founding: () => "0123456789abcdef",
       ...this.scripting,
       standing: () => "follower",
       cluster: () => ({
@@ -179,7 +181,8 @@ export class TestCluster extends GatewayCluster<TestBoard> {
         electionTimeoutMaxUs: 600_000,
       }),
       memoryBytes: this.memoryBytes,
-      wallMs: () => 1_700_000_000_000 + Math.floor(this.nowUs / 1_000) + board().clockOffsetMs,
+      wallMs,
+      trustedMs: () => (board().isTrusted === true ? wallMs() : null),
       random: createRandom(`${name} ${this.#boots}`),
       createSecret: () => "",
       isCongested: () => false,

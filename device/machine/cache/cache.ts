@@ -3,14 +3,15 @@
  * machine only stores them. It never deletes a key by itself, however long ago that has expired.
  */
 
-import { isCount, isList, isObject, type Json, toAsciiJson } from "../../json.ts";
+import { isCount, isList, isObject, type Json, type JsonObject, toAsciiJson } from "../../json.ts";
 import { bucketCount } from "../copy-on-write-map.ts";
-import type { Fitted, Footprint, Machine, MachineResult } from "../machine.ts";
+import type { ApplyContext, Fitted, Footprint, Machine, MachineResult } from "../machine.ts";
 import { type Databases, Draft, growthBytesMaxOf } from "./draft.ts";
 import {
   type CacheEntry,
   checkEntry,
   formatOfEntry,
+  isBehind,
   isOperation,
   jumpMaxMs,
   lengthOf,
@@ -77,6 +78,9 @@ export class CacheMachine implements Machine, Contents {
   readonly #numbers = new Map<number, number>();
   #token = 0;
   #nowMs = 0;
+  #behindMs: CacheEntry["behindMs"];
+  /** The cluster's wall time at the last entry, or at a later snapshot. Not part of the replicated state. */
+  #wallMs: number | undefined;
   /** The changes of entries with `more` under `#token`. Discarded when another token writes. */
   #draft = this.#newDraft();
 
@@ -92,6 +96,21 @@ export class CacheMachine implements Machine, Contents {
   /** The latest time of any entry. */
   get nowMs(): number {
     return this.#nowMs;
+  }
+
+  /** That of the last entry. */
+  get behindMs(): CacheEntry["behindMs"] {
+    return this.#behindMs;
+  }
+
+  /** Stands in for the `behindMs` that entries before format 6 lack; otherwise `null`. */
+  get estimatedBehindMs(): number | null {
+    return this.#behindMs === undefined && this.#wallMs !== undefined ? this.#wallMs - this.#nowMs : null;
+  }
+
+  /** Whether any key or saved reply depends on the time. */
+  get canExpire(): boolean {
+    return this.hasExpiringKeys || this.#answers.size > 0;
   }
 
   /** The estimated heap of the saved replies. */
@@ -142,6 +161,7 @@ export class CacheMachine implements Machine, Contents {
 
   /** A snapshot has whole values, so only an upload has format 4. */
   stateFormat(): number {
+    if (this.#behindMs !== undefined) return 6;
     if (this.#draft.changes(scriptDatabase) || (this.#databases[scriptDatabase]?.items.size ?? 0) > 0) return 6;
     if (this.#draft.hasFormat5 || this.#databases.some((each) => (each?.keysOfFormat5 ?? 0) > 0)) return 5;
     return this.#draft.uploadBytes > 0 ? 4 : 3;
@@ -154,13 +174,15 @@ export class CacheMachine implements Machine, Contents {
     return this.#rules.hasToken(fence.czxid, token) ? null : 'The "token" of an entry must be the czxid of its fence.';
   }
 
-  apply(command: Json): MachineResult {
+  apply(command: Json, context?: ApplyContext): MachineResult {
     const entry = command as CacheEntry;
     const error = this.check(command) ?? this.#whyRefused(entry);
     if (error !== null) return { ok: false, error };
     if (entry.token !== this.#token) this.#draft = this.#newDraft();
     this.#setNumber(entry.token, entry.number);
     this.#nowMs = Math.max(this.#nowMs, Math.min(entry.nowMs, Math.max(jumpMaxMs, this.#nowMs + stepMaxMs)));
+    this.#behindMs = entry.behindMs;
+    this.#wallMs = context?.timeMs;
     this.#add(entry.changes, entry.more === true);
     if (entry.more !== true) this.#removeOldAnswers();
     return { ok: true, value: null };
@@ -175,16 +197,25 @@ export class CacheMachine implements Machine, Contents {
 
   snapshot(): Iterable<Json> {
     if (this.#token === 0) return [];
-    const head = { nowMs: this.#nowMs, numbers: [...this.#numbers] };
+    const behind: JsonObject = this.#behindMs === undefined ? {} : { behindMs: this.#behindMs };
+    const head = { nowMs: this.#nowMs, ...behind, numbers: [...this.#numbers] };
     const views = Array.from(this.#databases, (database) => database?.items.view() ?? []);
     const answers = this.#rules.snapshotAnswers([...this.#answers.values()]);
     return itemsOf(head, groupsOf(views, answers), this.#draft.fork());
   }
 
-  restore(item: Json): void {
-    const { nowMs, numbers, changes, more } = isObject(item) ? item : {};
-    if (this.#token === 0 && isCount(nowMs) && isList(numbers) && numbers.every(isNumberOfToken)) {
+  restore(item: Json, timeMs?: number): void {
+    const { nowMs, behindMs, numbers, changes, more } = isObject(item) ? item : {};
+    if (
+      this.#token === 0 &&
+      isCount(nowMs) &&
+      isBehind(behindMs) &&
+      isList(numbers) &&
+      numbers.every(isNumberOfToken)
+    ) {
       this.#nowMs = nowMs;
+      this.#behindMs = behindMs;
+      this.#wallMs = timeMs;
       for (const [token, number] of numbers) this.#setNumber(token, number);
     } else if (this.#token !== 0 && isList(changes) && changes.every(isOperation)) {
       this.#add(changes, more === true);

@@ -12,6 +12,11 @@ export type CacheEntry = {
   readonly number: number;
   /** The time of the cache's leader. */
   readonly nowMs: number;
+  /**
+   * The true time was at most this far ahead of the leader's when the keys got their lives; `null` if that is unknown. So a
+   * later leader may skip to the true time minus this. Format 6.
+   */
+  readonly behindMs?: number | null;
   readonly changes: readonly Operation[];
   /** The changes take effect together with those of the next entry that lacks this. */
   readonly more?: true;
@@ -86,7 +91,8 @@ const formats: ReadonlyMap<Json | undefined, number> = new Map([
 
 /** The format of a command, which need not be valid. */
 export function formatOfEntry(command: Json): number {
-  const changes = isObject(command) ? command["changes"] : null;
+  const { changes, behindMs } = isObject(command) ? command : {};
+  if (behindMs !== undefined) return 6;
   let format = 3;
   for (const change of isList(changes) ? changes : []) {
     if (isList(change)) format = Math.max(format, namesScripts(change) ? 6 : (formats.get(change[0]) ?? 3));
@@ -102,13 +108,18 @@ function namesScripts(change: readonly Json[]): boolean {
 
 /** Returns what is wrong with a command, or `null`. */
 export function checkEntry(command: Json): string | null {
-  const { fence, token, number, nowMs, changes, more = true, ...rest } = isObject(command) ? command : {};
+  const { fence, token, number, nowMs, behindMs, changes, more = true, ...rest } = isObject(command) ? command : {};
   const hasHead = isObject(fence) && isCount(token) && token > 0 && isCount(number) && isBounded(nowMs);
-  if (!hasHead || !isList(changes) || more !== true || Object.keys(rest).length > 0) {
-    return 'An entry of the cache has "fence", "token", "number", "nowMs", "changes", and perhaps "more": true. Only the cache\'s leader writes them: use its Redis port.';
+  if (!hasHead || !isBehind(behindMs) || !isList(changes) || more !== true || Object.keys(rest).length > 0) {
+    return 'An entry of the cache has "fence", "token", "number", "nowMs", "changes", and perhaps "behindMs" and "more": true. Only the cache\'s leader writes them: use its Redis port.';
   }
   const wrong = changes.findIndex((change) => !isOperation(change));
   return wrong === -1 ? null : `"changes[${wrong}]" is not a change that this version of Adrift knows.`;
+}
+
+/** Whether a value is the `behindMs` of an entry. */
+export function isBehind(value: Json | undefined): value is CacheEntry["behindMs"] {
+  return value === undefined || value === null || (typeof value === "number" && isBounded(Math.abs(value)));
 }
 
 /** Whether a value is an `Operation`. */

@@ -8,12 +8,13 @@ import type { Backend, CacheFigures, Caller, Candidate, RunForScript } from "../
 import { maxmemoryBytesOf } from "../settings.ts";
 import { Between } from "./between.ts";
 import { CacheCaller, type Executor } from "./caller.ts";
-import { Clock } from "./clock.ts";
+import { type Bounds, Clock } from "./clock.ts";
 import { type Context, machineOf, sessionUsOf } from "./context.ts";
 import type { Copy } from "./copy.ts";
 import { Election } from "./election.ts";
 import { Leader, type LeaderLinks } from "./leader.ts";
 import { Offsets } from "./offsets.ts";
+import { answerTime, TrueTime } from "./true-time.ts";
 import { confirmEntry } from "./waits.ts";
 
 /** What the cache needs from its board. */
@@ -35,6 +36,8 @@ export class Cache implements Backend {
   /** Follows the log, also while this board leads. A leader has its own. */
   readonly #clock: Clock;
   #leader: Leader | null = null;
+  /** From this board's turn to lead until it is deposed. A simulated board has none. */
+  #trueTime: TrueTime | null = null;
   /** The copy of this board's last leadership. The correct rules keep none. */
   #formerCopy: Copy | null = null;
   /** Whether `#leader` takes commands. */
@@ -143,7 +146,9 @@ export class Cache implements Backend {
   message(from: string, message: GatewayMessage): void {
     this.#leader?.message(from, message);
     this.#offsets.message(from, message, this.#nowUs);
-    const answer = confirmEntry(machineOf(this.#context), from, message);
+    this.#trueTime?.message(from, message, this.#nowUs);
+    const answer =
+      confirmEntry(machineOf(this.#context), from, message) ?? answerTime(this.#context.host, from, message);
     if (answer !== null) this.#effects.messages.push(answer);
   }
 
@@ -158,6 +163,7 @@ export class Cache implements Backend {
       this.#between.jobs.canContinue ? this.#nowUs : this.#election.nextWakeUs,
       this.#leader?.nextWakeUs ?? Number.POSITIVE_INFINITY,
       this.#offsets.nextWakeUs,
+      this.#trueTime?.nextWakeUs ?? Number.POSITIVE_INFINITY,
       entries.nextDeadlineUs() ?? Number.POSITIVE_INFINITY,
       queries.nextDeadlineUs() ?? Number.POSITIVE_INFINITY,
     );
@@ -195,7 +201,8 @@ export class Cache implements Backend {
   /** Continues unfinished commands, and returns the effects since the last call. */
   drain(nowUs: number): CacheEffects {
     this.#between.jobs.continue();
-    this.#leader?.drain(this.#election.candidates, nowUs, this.#effects.messages);
+    const bounds = this.#askTime(nowUs);
+    this.#leader?.drain(this.#election.candidates, bounds, nowUs, this.#effects.messages);
     this.#offsets.drain(this.#election.candidates[0], nowUs, this.#effects.messages);
     this.#takeClientEffects(nowUs);
     const effects = this.#effects;
@@ -207,10 +214,22 @@ export class Cache implements Backend {
     this.#isServing && this.#leader !== null ? this.#leader.executor : this.#between;
 
   #takeOver(node: Candidate, nowUs: number): void {
+    const { host } = this.#context;
+    const machine = machineOf(this.#context);
+    if (host.trustedMs !== undefined) this.#trueTime ??= new TrueTime(host, nowUs);
+    const bounds = this.#askTime(nowUs);
+    // Otherwise the first commands could read keys that expired while the cluster was off.
+    if (machine.canExpire && machine.behindMs !== null && this.#trueTime?.isPending === true) return;
     this.setTime(nowUs);
-    this.#leader = new Leader(this.#context, this.#links, node, this.#clock.lead(machineOf(this.#context)));
+    this.#leader = new Leader(this.#context, this.#links, node, this.#clock.lead(machine, bounds));
     if (this.#formerCopy !== null) this.#leader.copy.adopt(this.#formerCopy);
     this.#context.observer?.elected?.(node.token, this.#leader.copy);
+  }
+
+  /** Asks the other boards for their time if that is due, and returns what their answers show so far. */
+  #askTime(nowUs: number): Bounds | null {
+    this.#trueTime?.ask(this.#election.candidates, nowUs, this.#effects.messages);
+    return this.#trueTime?.bounds(nowUs) ?? null;
   }
 
   #resign(reason: string | null): void {
@@ -221,6 +240,7 @@ export class Cache implements Backend {
 
   /** Drops the copy with its unlogged changes. The held replies are never sent: the gateway closes their connections. */
   #depose(): void {
+    this.#trueTime = null;
     if (this.#leader === null) return;
     const { node, copy } = this.#leader;
     this.#leader.end();

@@ -114,3 +114,98 @@ describe("absolute times refer to the leader's wall clock", () => {
     expect(cluster.connect().call("PEXPIRETIME k")).toBe(atMs);
   });
 });
+
+describe("the time for which no board ran", () => {
+  const hourMs = 3_600_000;
+
+  function trust(cluster: TestCluster, names: string): TestCluster {
+    for (const board of cluster.boards) board.isTrusted = names.includes(board.name);
+    return cluster;
+  }
+
+  function withKeys(cluster: TestCluster): TestCluster {
+    cluster.connect().call("SET token 1 EX 60", "SET day 1 EX 86400");
+    cluster.pass(200);
+    return cluster;
+  }
+
+  /** The token, and the hours that the other key has left. */
+  function state(cluster: TestCluster) {
+    const client = cluster.connect();
+    return [client.call("GET token"), Math.round(Number(client.call("PTTL day")) / hourMs)];
+  }
+
+  test.each([
+    ["abc", "abc", [null, 23]],
+    ["ab", "bc", [null, 23]],
+    ["bc", "ac", [null, 23]],
+    ["abc", "a", ["1", 24]],
+    ["a", "abc", ["1", 24]],
+  ])("with trusted clocks on %s before and on %s afterwards leaves %j", (before, after, expected) => {
+    const cluster = withKeys(trust(new TestCluster(), before));
+    restartAll(trust(cluster, after), hourMs);
+    expect(state(cluster)).toEqual(expected);
+  });
+
+  test("does not move PEXPIRETIME, also after a snapshot", () => {
+    const cluster = withKeys(trust(new TestCluster(), "abc"));
+    const atMs = cluster.connect().call("PEXPIRETIME day");
+    for (const board of cluster.boards) cluster.healBySnapshot(board);
+    restartAll(cluster, hourMs);
+    expect(cluster.connect().call("PEXPIRETIME day")).toBe(atMs);
+  });
+
+  test.each(["log", "snapshot"])("counts from the %s of an older release, whose time was a week behind", (source) => {
+    const cluster = Object.assign(new TestCluster(), { membersFormat: 5 });
+    cluster.connect().call("SET earlier 1 EX 600");
+    restartAll(cluster, weekMs);
+    cluster.startMs = 1_700_000_000_000 + weekMs;
+    const atMs = withKeys(cluster).connect().call("PEXPIRETIME day");
+    expect(cluster.cache.stateFormat()).toBe(3);
+    if (source === "snapshot") for (const board of cluster.boards) cluster.healBySnapshot(board);
+    cluster.membersFormat = 6;
+    restartAll(trust(cluster, "abc"), weekMs + hourMs);
+    expect(state(cluster)).toEqual([null, 23]);
+    expect(cluster.connect().call("PEXPIRETIME day")).toBeCloseTo(Number(atMs), -2);
+  });
+
+  describe.each(["a", "b", "c"] as const)("is not lengthened by a trusted clock on %s", (name) => {
+    test("that is ahead afterwards", () => {
+      const cluster = withKeys(trust(new TestCluster(), "abc"));
+      restartAll(cluster, hourMs);
+      cluster[name].clockOffsetMs = weekMs;
+      expect(state(cluster)).toEqual([null, 23]);
+    });
+
+    test("that was behind before", () => {
+      const cluster = trust(new TestCluster(), "abc");
+      cluster[name].clockOffsetMs = -weekMs;
+      restartAll(withKeys(cluster), hourMs);
+      expect(state(cluster)).toEqual([null, 23]);
+    });
+  });
+
+  test.each([
+    ["counts when the clocks are synchronised later", "GET token", [null, 23]],
+    ["does not count against a key that was written before that", "SET token 2 EX 60", ["2", 24]],
+  ])("%s", (_, command, expected) => {
+    const cluster = withKeys(trust(new TestCluster(), "abc"));
+    restartAll(trust(cluster, ""), hourMs);
+    cluster.connect().call(command);
+    failOver(cluster);
+    cluster.pass(2_000);
+    trust(cluster, "abc").pass(2_000);
+    expect(state(cluster)).toEqual(expected);
+  });
+
+  test("counts after a sleep, but not against a key that is written at the moment of waking", () => {
+    const cluster = withKeys(trust(new TestCluster(), "abc"));
+    for (const board of cluster.boards) board.clockOffsetMs = hourMs;
+    cluster.pass(100);
+    expect(state(cluster)).toEqual([null, 23]);
+    for (const board of cluster.boards) board.clockOffsetMs = 2 * hourMs;
+    cluster.connect().call("SET token 2 EX 60");
+    failOver(cluster);
+    expect(state(cluster)[0]).toBe("2");
+  });
+});

@@ -1,6 +1,6 @@
 /**
- * The cache's time, by which keys and saved replies expire. It continues from the log's last entry, and only monotonic
- * clocks advance it. So it never runs ahead of the time that has passed, whatever the boards' wall clocks show.
+ * The cache's time, by which keys and saved replies expire. It continues from the log's last entry, and monotonic clocks
+ * advance it. It skips only time that has passed by a majority of trusted clocks, so a wrong wall clock deletes nothing.
  */
 
 import { type CacheMachine, countMax, jumpMaxMs } from "../../../machine/cache/index.ts";
@@ -14,6 +14,9 @@ export type Moment = {
   readonly wallAheadMs: number;
 };
 
+/** The true time, in milliseconds since 1970, is within these bounds. */
+export type Bounds = { readonly earliestMs: number; readonly latestMs: number };
+
 /** `wallAheadMs` ignores smaller changes, so that `PEXPIRETIME` returns exactly what `PEXPIREAT` has set. */
 export const wallToleranceMs = 250;
 
@@ -23,6 +26,8 @@ export class Clock implements Moment {
   nowUs = 0;
   nowMs = 0;
   wallAheadMs = 0;
+  /** For a leader's entries: see `CacheEntry`. */
+  behindMs: number | null = null;
   readonly #context: Context;
   /** The cache's time was at least `ms` at the monotonic time `us`. */
   #origin = { ms: 0, us: 0 };
@@ -48,12 +53,29 @@ export class Clock implements Moment {
   }
 
   /** Returns the clock of a new leader. While nothing can expire, it may skip to the wall clock, which older releases use. */
-  lead(machine: CacheMachine): Clock {
+  lead(machine: CacheMachine, bounds: Bounds | null): Clock {
     const clock = new Clock(this.#context);
-    const canSkip = !machine.hasExpiringKeys && machine.oldestAnswer === undefined;
-    clock.#origin = canSkip ? { ms: Math.max(this.nowMs, this.#wallMs()), us: this.nowUs } : this.#origin;
+    clock.#origin = machine.canExpire ? this.#origin : { ms: Math.max(this.nowMs, this.#wallMs()), us: this.nowUs };
     clock.advance(this.nowUs);
+    // The estimate comes from clocks that were not checked, so it counts only if they are trusted from the start.
+    clock.behindMs = machine.behindMs ?? (bounds === null ? null : machine.estimatedBehindMs);
+    if (bounds !== null) clock.catchUp(bounds);
     return clock;
+  }
+
+  /** Skips the time that has certainly passed since `behindMs` was measured. No key may have been written meanwhile. */
+  catchUp(bounds: Bounds): void {
+    const ms = Math.min(bounds.earliestMs - (this.behindMs ?? Number.POSITIVE_INFINITY), jumpMaxMs);
+    if (ms > this.nowMs) {
+      this.#origin = { ms, us: this.nowUs };
+      this.wallAheadMs = 0;
+      this.advance(this.nowUs);
+    }
+    this.measure(bounds);
+  }
+
+  measure(bounds: Bounds | null): void {
+    this.behindMs = bounds === null ? null : Math.min(bounds.latestMs, jumpMaxMs) - this.nowMs;
   }
 
   advance(nowUs: number): void {

@@ -11,7 +11,7 @@ import { LoadedScripts } from "../scripts/loaded.ts";
 import { Scripts } from "../scripts/scripts.ts";
 import { Blocked } from "./blocked.ts";
 import type { CacheCaller } from "./caller.ts";
-import type { Clock } from "./clock.ts";
+import type { Bounds, Clock } from "./clock.ts";
 import { type Context, machineOf, sessionUsOf } from "./context.ts";
 import { Copy } from "./copy.ts";
 import { LeaderExecutor } from "./executor.ts";
@@ -65,6 +65,8 @@ export class Leader {
   #hasManyExpired = false;
   /** The number of changes by clients, and about when it last grew. */
   #changed: { readonly changes: number; readonly atUs: number };
+  /** The number of changes by clients at the last `#compareTime`, and whether that had the true time. */
+  #compared = { changes: 0, hadBounds: false };
 
   constructor(context: Context, links: LeaderLinks, node: Candidate, clock: Clock) {
     const { host, rules, observer } = context;
@@ -89,7 +91,7 @@ export class Leader {
     this.copy = copy;
     this.clock = clock;
     this.#context = context;
-    this.#writer = new Writer(context, links.entries, node, copy);
+    this.#writer = new Writer(context, links.entries, node, copy, clock);
     this.#held = new HeldReplies(context, links.queries, node, copy);
     this.#messages = new HeldMessages(context, copy);
     this.#jobs = new Jobs(host.hasTime, () => copy.sealedBytes < sealedBytesMax);
@@ -169,12 +171,13 @@ export class Leader {
   }
 
   /** Continues unfinished work, and sends what is due. */
-  drain(candidates: readonly Candidate[], nowUs: number, messages: AddressedMessage[]): void {
+  drain(candidates: readonly Candidate[], bounds: Bounds | null, nowUs: number, messages: AddressedMessage[]): void {
     this.clock.advance(nowUs);
     this.copy.sweep();
     this.#uploads.continue();
     this.#blocked.expire(nowUs);
     this.#jobs.continue();
+    this.#compareTime(bounds);
     if (!this.#jobs.isRunning) {
       this.#scripts.endIfIdle();
       this.copy.begin(this.clock);
@@ -192,6 +195,18 @@ export class Leader {
   /** Frees what outlives the last reference to this leader. */
   end(): void {
     this.#scripts.end();
+  }
+
+  /** Catches up when the true time becomes known, unless a key may have got its life from the time that was behind. */
+  #compareTime(bounds: Bounds | null): void {
+    const { clock, copy } = this;
+    const { changes, hadBounds } = this.#compared;
+    const isUnchanged = copy.changes === changes && !this.#jobs.isRunning;
+    const isNew = bounds !== null && !hadBounds;
+    if (isNew && isUnchanged) clock.catchUp(bounds);
+    else if (bounds !== null || !isUnchanged) clock.measure(bounds);
+    if (isNew) copy.requireEntry();
+    this.#compared = { changes: copy.changes, hadBounds: bounds !== null };
   }
 
   /** Whether replies wait for the open batch, or soon will. */

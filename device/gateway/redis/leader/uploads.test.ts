@@ -6,6 +6,8 @@ const large = Array.from({ length: 100_000 }, (_, number) => `${number} \x00\xff
 /** A cluster in which the log takes `entries.left` further entries of the cache. */
 function slowCluster(settings = {}) {
   const cluster = new TestCluster({ mode: "majority", ...settings });
+  // Before format 6, the format of the state shows whether it has an upload.
+  cluster.membersFormat = 5;
   const [client, other] = [cluster.connect(), cluster.connect()];
   client.call("SET k old");
   const entries = { left: Number.POSITIVE_INFINITY };

@@ -2,7 +2,9 @@
 
 import type { Call, Client, FinishedCall } from "../../../client/client.ts";
 import { type CacheEntry, outOfOrder, type Part, pack } from "../../../machine/cache/index.ts";
+import { hasFormat6 } from "../../formats.ts";
 import type { Candidate } from "../backend.ts";
+import type { Clock } from "./clock.ts";
 import type { Context } from "./context.ts";
 import type { Copy } from "./copy.ts";
 
@@ -24,17 +26,19 @@ export class Writer {
   readonly #client: Client;
   readonly #node: Candidate;
   readonly #copy: Copy;
+  readonly #clock: Clock;
   /** The unsent parts of the oldest sealed batch; `null` until its first entry is sent. */
   #parts: Iterator<Part, void> | null = null;
   #flight: Flight | null = null;
   /** The token and the number of the last entry that the machine should have. */
   #last: { readonly token: number; readonly number: number };
 
-  constructor(context: Context, client: Client, node: Candidate, copy: Copy) {
+  constructor(context: Context, client: Client, node: Candidate, copy: Copy, clock: Clock) {
     this.#context = context;
     this.#client = client;
     this.#node = node;
     this.#copy = copy;
+    this.#clock = clock;
     const { machine } = copy;
     this.#last = { token: machine.token, number: machine.numberOf(machine.token) };
   }
@@ -103,7 +107,8 @@ export class Writer {
     const { path, token } = this.#node;
     const fence = this.#context.rules.fenceOf({ path, czxid: token });
     const number = this.#last.token === token ? this.#last.number + 1 : 1;
-    const entry: CacheEntry = { fence, token, number, nowMs: batch.nowMs, ...part.value };
+    const behind = hasFormat6(this.#context.host) ? { behindMs: this.#clock.behindMs } : {};
+    const entry: CacheEntry = { fence, token, number, nowMs: batch.nowMs, ...behind, ...part.value };
     this.#context.observer?.sent?.(entry, batch.number);
     return { entry, sentUs: nowUs, handle: null, committedUs: Number.POSITIVE_INFINITY };
   }
