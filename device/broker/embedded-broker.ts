@@ -11,6 +11,7 @@ import { createServer as createTlsServer, TLSSocket } from "node:tls";
 import { Aedes, type AedesPublishPacket, type Client } from "aedes";
 import { createWebSocketStream, WebSocketServer } from "ws";
 import { errorCode } from "../errors.ts";
+import { cacheLengthOf } from "../mqtt/length-cache.ts";
 import { parseTopic, topicsOf } from "../transport/topics.ts";
 import { decodeWithhold, encodeWithheld } from "../transport/withhold-codec.ts";
 import { BoundedStream } from "./bounded-stream.ts";
@@ -214,6 +215,7 @@ class EmbeddedBroker {
     });
     aedes.authorizeForward = (client, packet) => {
       if (this.#isWithheld(packet.topic)) return null;
+      cacheLengthOf(packet.topic, packet.payload);
       const receiver = this.#clients.get(client);
       return receiver === undefined || this.#mayDeliver(receiver, packet.topic, packet.payload.length) ? packet : null;
     };

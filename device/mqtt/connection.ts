@@ -16,6 +16,7 @@ import { connect as connectTls, createSecureContext, type SecureContext } from "
 import { type IClientOptions, MqttClient } from "mqtt";
 import { errorCode } from "../errors.ts";
 import type { Keys } from "./keys.ts";
+import { cacheLengthOf } from "./length-cache.ts";
 import { PingPatience } from "./ping-patience.ts";
 import { resetSocket } from "./reset-socket.ts";
 
@@ -121,6 +122,7 @@ export class Connection implements BrokerConnection {
   publish(topic: string, payload: string | Buffer, retain = false): Published {
     if (!this.isUp || this.#socket === null) return "notConnected";
     if (this.waitingBytes > waitingBytesMax) return "congested";
+    cacheLengthOf(topic, payload);
     this.#client.publish(topic, payload, { qos: 0, retain });
     return "sent";
   }
