@@ -1,16 +1,22 @@
 /**
- * A long steady load: `npx tsx test/speed/soak.ts --minutes 60`. Prints a line of JSON each minute, to show that the
- * boards' memory, their disk space and the latencies do not grow. With `--small`, boards collect garbage as with 512 MB.
+ * A long load on `adrift up`, while clients of all services come and go: `npx tsx test/speed/soak.ts --minutes 60`. Prints a
+ * line of JSON each minute, to show that memory, disk space and latencies do not grow. `memoryMb` is resident, and `heapMb`
+ * and `buffersMb` are live after a collection. With `--small`, boards collect garbage as with 512 MB.
  */
 
-import { lstatSync, readdirSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { version } from "../../controller/base/version.ts";
-import { startAdrift } from "../../controller/speed/adrift-cluster.ts";
-import type { Contestant } from "../../controller/speed/contestant.ts";
+import { askBench } from "../../controller/benches/local/control-client.ts";
+import { realTime, waitUntil } from "../../controller/benches/time.ts";
+import { readPortAddresses, readUpFile, type UpFile } from "../../controller/cli/local/up-file.ts";
+import { LoadProcess } from "../../controller/speed/load/load-process.ts";
 import { keys, valueBytes } from "../../controller/speed/measure.ts";
-import { residentBytes } from "../../controller/speed/memory.ts";
+import { visits } from "./visitors.ts";
 
 const { values } = parseArgs({
   options: {
@@ -23,31 +29,82 @@ const minutes = Number(values.minutes);
 const inFlight = Number(values["in-flight"]);
 if (!(minutes >= 1) || !(inFlight >= 1)) throw new Error("--minutes and --in-flight must be numbers, 1 or more.");
 
-// The boards inherit this variable, and then see the limit of a container.
-if (values.small) process.env["NODE_OPTIONS"] = "--import=data:text/javascript,process.constrainedMemory=()=>512e6";
+const patienceUs = 120_000_000;
+const betweenVisitsUs = 100_000;
 
-const contestant = await startAdrift({
-  version,
-  layout: "one-broker",
-  replication: "push",
-  protocol: "mqtt",
-  cables: false,
-  historyFile: null,
-  inFlightMax: inFlight,
+const folder = mkdtempSync(join(tmpdir(), "adrift-soak-"));
+writeFileSync(join(folder, "bench.yaml"), "boards: 3\n");
+const preloads = [
+  `--import=${new URL("live-heap.mjs", import.meta.url)}`,
+  // The boards then see the limit of a container.
+  ...(values.small ? ["--import=data:text/javascript,process.constrainedMemory=()=>512e6"] : []),
+];
+const command = fileURLToPath(new URL("../../bin/adrift.mjs", import.meta.url));
+const up = spawn(process.execPath, [command, "up", "--bench", "bench.yaml", "--data", "data"], {
+  cwd: folder,
+  env: { ...process.env, HEAP_FOLDER: folder, NODE_OPTIONS: [process.env["NODE_OPTIONS"], ...preloads].join(" ") },
+  stdio: ["ignore", "ignore", "inherit"],
 });
+const ended = once(up, "exit");
+let load: LoadProcess | undefined;
 try {
+  await waitUntil(() => readUpFile(folder) !== null || up.exitCode !== null, patienceUs, realTime);
+  const bench = readUpFile(folder);
+  if (bench === null) throw new Error("adrift up did not start.");
+  const brokers = bench.brokers.map(({ url }) => url);
+  load = await LoadProcess.start({ kind: "adrift", cluster: bench.cluster, brokers, inFlightMax: inFlight }, null);
   for (let minute = 1; minute <= minutes; minute += 1) {
-    process.stdout.write(`${JSON.stringify({ minute, ...(await soakForAMinute(contestant)) })}\n`);
+    const [steady, visited] = await Promise.all([loadForAMinute(load), visitForAMinute(bench, minute)]);
+    process.stdout.write(`${JSON.stringify({ minute, ...steady, ...visited, ...(await measureMemory(bench)) })}\n`);
   }
 } finally {
-  await contestant.close();
+  await load?.kill();
+  up.kill("SIGINT");
+  await ended;
+  rmSync(folder, { recursive: true, force: true });
+}
+
+async function visitForAMinute({ cluster, brokers }: UpFile, minute: number) {
+  const endUs = realTime.nowUs() + 60_000_000;
+  let failedVisits = 0;
+  const counts = Object.entries(visits).map(async ([protocol, visit]) => {
+    const addresses = protocol === "mqtt" ? brokers.map(({ url }) => url) : [...readPortAddresses(folder, protocol)];
+    let count = 0;
+    for (; realTime.nowUs() < endUs; count += 1) {
+      addresses.push(...addresses.splice(0, 1));
+      await visit(`visit-${minute}-${count}`, addresses, cluster).catch((error: unknown) => {
+        failedVisits += 1;
+        process.stderr.write(`${protocol}: ${error}\n`);
+      });
+      await realTime.sleep(betweenVisitsUs);
+    }
+    return [protocol, count] as const;
+  });
+  return { visits: Object.fromEntries(await Promise.all(counts)), failedVisits };
+}
+
+async function measureMemory({ pid, control }: UpFile) {
+  const reply = await askBench(control, { do: "state" });
+  if (!reply.ok) throw new Error(reply.error);
+  const broker = Number.parseInt(readdirSync(folder).find((name) => name.includes("broker")) ?? "", 10);
+  const usages: [string, NodeJS.MemoryUsage][] = [];
+  for (const each of [...reply.state.boards, { name: "broker", pid: broker }, { name: "up", pid }]) {
+    if (each.pid === null) throw new Error(`${each.name} has ended.`);
+    const file = join(folder, `${each.pid}.json`);
+    process.kill(each.pid, "SIGUSR2");
+    await waitUntil(() => existsSync(file), patienceUs, realTime);
+    usages.push([each.name, JSON.parse(readFileSync(file, "utf8"))]);
+    rmSync(file);
+  }
+  const sizes = (part: keyof NodeJS.MemoryUsage) =>
+    Object.fromEntries(usages.map(([name, usage]) => [name, megabytes(usage[part])]));
+  return { memoryMb: sizes("rss"), heapMb: sizes("heapUsed"), buffersMb: sizes("arrayBuffers") };
 }
 
 /** Mostly writes, since these could accumulate data. */
-async function soakForAMinute({ load, members, folder }: Contestant) {
+async function loadForAMinute(load: LoadProcess) {
   const writes = await load.run({ operation: "write", inFlight, durationMs: 50_000, keys, valueBytes });
   const reads = await load.run({ operation: "read", inFlight, durationMs: 10_000, keys, valueBytes });
-  const memoryMb = Array.from(members(), ([name, pid]) => [name, megabytes(residentBytes(pid) ?? 0)] as const);
   return {
     writesPerSecond: Math.round(writes.operations / 50),
     writeP50Ms: milliseconds(writes.p50Us),
@@ -55,7 +112,6 @@ async function soakForAMinute({ load, members, folder }: Contestant) {
     readsPerSecond: Math.round(reads.operations / 10),
     readP99Ms: milliseconds(reads.p99Us),
     failed: writes.failed + reads.failed,
-    memoryMb: Object.fromEntries(memoryMb),
     diskMb: megabytes(sizeBytes(folder)),
   };
 }

@@ -11,6 +11,8 @@ declare module "node-zookeeper-client" {
     connect(): void;
     close(): void;
     create(path: string, data: Buffer, done: OnDone): void;
+    create(path: string, data: Buffer, mode: number, done: OnDone): void;
+    exists(path: string, onChange: () => void, done: OnDone): void;
     setData(path: string, data: Buffer, version: number, done: OnDone): void;
     getData(path: string, done: OnDone): void;
   };
