@@ -85,13 +85,6 @@ export class Columns<Types extends ColumnTypes> {
     return this.slice(this.countBefore(fromUs), this.countBefore(toUs + 1));
   }
 
-  /** The smallest number of a column, except 0; infinity without one. */
-  leastAboveZero(name: keyof Types & string): number {
-    let least = Number.POSITIVE_INFINITY;
-    for (const each of this.#arrays[name]?.subarray(0, this.#length) ?? []) if (each > 0 && each < least) least = each;
-    return least;
-  }
-
   /** Removes the first rows. */
   forget(count: number): void {
     for (const name of this.#names) this.#arrays[name]?.copyWithin(0, count, this.#length);

@@ -337,10 +337,13 @@ export class Film {
       rows.forget(Math.max(0, rows.countBefore(atUs) - valueRowsMax));
     }
     const used = [
-      ...this.logs.map((rows) => rows.leastAboveZero("command")),
-      ...this.values.flatMap((rows) => [rows.leastAboveZero("key"), rows.leastAboveZero("value")]),
+      ...this.logs.map((rows) => rows.between(0, atUs).command),
+      ...this.values.map((rows) => rows.between(0, atUs)).flatMap(({ key, value }) => [key, value]),
     ];
-    this.texts.forgetBelow(Math.min(...used));
+    this.texts.forgetBefore(
+      atUs,
+      used.flatMap((numbers) => Array.from(numbers)),
+    );
     this.operations.forgetBefore(atUs);
     for (const [name, events] of Object.entries(this.serviceEvents)) {
       const service = services.find((each) => each.name === name);

@@ -1,3 +1,5 @@
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
 import { encodeCommand } from "../../../device/machine/log-command.ts";
 import type { Entry } from "../../../device/raft/types.ts";
@@ -83,4 +85,25 @@ test("given a bench with an unknown past, then only the values that follow from 
   replicate(a, b, 1, 1, [{ kind: "command", index: 8, term: 1, data }, ...commands, ofOlderSession], 12);
   expect([...logOf(a).values]).toEqual([["x", "2"]]);
   expect([...logOf(b).values]).toEqual([]);
+});
+
+test("given large entries, then they are not retained once they are committed", () => {
+  setFlagsFromString("--expose-gc");
+  const heapBytes = (): number => {
+    runInNewContext("gc")();
+    return process.memoryUsage().heapUsed;
+  };
+  const { logOf, replicate } = watch();
+  const before = heapBytes();
+  for (let index = 1; index <= 300; index += 1)
+    replicate(
+      a,
+      b,
+      1,
+      1,
+      [{ kind: "command", index, term: 1, data: Buffer.alloc(100_000, "x").toString() }],
+      index - 1,
+    );
+  expect(heapBytes() - before).toBeLessThan(10_000_000);
+  expect(logOf(b).last).toBe(300);
 });

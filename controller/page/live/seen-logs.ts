@@ -9,7 +9,11 @@ import { entryWords } from "../film/entry-words.ts";
 import { SeenValues } from "./seen-values.ts";
 
 /** Of the entry before those of a message, only the term is known. */
-type SeenEntry = Entry | Pick<Entry, "index" | "term">;
+type SeenEntry = Pick<Entry, "index" | "term"> & {
+  readonly words: string | null;
+  /** Entries can be large, so this is `null` once a board has committed it. The boards' logs share this object. */
+  whole: Entry | null;
+};
 type SeenLog = { last: number; committed: number; readonly entries: Map<number, SeenEntry> };
 
 /** How many recent entries of each board are remembered. */
@@ -31,7 +35,13 @@ export class SeenLogs {
     const acknowledged = acknowledgementOf(message);
     if (carried !== null) {
       const { prevIndex, prevTerm, entries, commit } = carried;
-      for (const entry of [{ index: prevIndex, term: prevTerm }, ...entries]) store(this.#logOf(from), entry);
+      const log = this.#logOf(from);
+      store(log, { index: prevIndex, term: prevTerm, words: null, whole: null });
+      for (const entry of entries) {
+        if (isKnown(log, entry)) continue;
+        const whole = entry.index > log.committed ? entry : null;
+        store(log, { index: entry.index, term: entry.term, words: entryWords(entry), whole });
+      }
       this.#update(from, prevIndex + entries.length, commit, atUs);
     }
     if ("match" in message) {
@@ -61,19 +71,14 @@ export class SeenLogs {
     const applied = log.committed;
     log.last = Math.max(log.last, last);
     log.committed = Math.max(log.committed, committed);
-    const entryAt = (index: number): Entry | null => {
-      const entry = log.entries.get(index);
-      return entry !== undefined && "kind" in entry ? entry : null;
-    };
     const termAt = (index: number) => log.entries.get(index)?.term ?? null;
-    const wordsAt = (index: number) => {
-      const entry = entryAt(index);
-      return entry && entryWords(entry);
-    };
+    const wordsAt = (index: number) => log.entries.get(index)?.words ?? null;
     recorder?.read({ lastIndex: log.last, commitIndex: log.committed, snapshotIndex: 0, termAt, wordsAt }, atUs);
     if (log.committed - applied > entriesMax) recorder?.setValues([], atUs);
     for (let index = Math.max(applied, log.committed - entriesMax) + 1; index <= log.committed; index += 1) {
-      const change = this.#values.changeBy(index, entryAt(index));
+      const entry = log.entries.get(index);
+      const change = this.#values.changeBy(index, entry?.whole ?? null);
+      if (entry !== undefined) entry.whole = null;
       if (change === "unknown") recorder?.setValues([], atUs);
       else if (change !== null) recorder?.setValue(change.key, change.value, atUs);
     }
@@ -86,10 +91,15 @@ export class SeenLogs {
   }
 }
 
+function isKnown({ entries }: SeenLog, { index, term }: Pick<Entry, "index" | "term">): boolean {
+  const own = entries.get(index);
+  return own?.term === term && own.words !== null;
+}
+
 /** An entry of another term replaces the board's own, and removes all later ones (§3.5). */
 function store(log: SeenLog, entry: SeenEntry): void {
+  if (isKnown(log, entry)) return;
   const own = log.entries.get(entry.index);
-  if (own?.term === entry.term && "kind" in own) return;
   if (own !== undefined && own.term !== entry.term) {
     for (const index of log.entries.keys()) if (index > entry.index) log.entries.delete(index);
     log.last = entry.index;

@@ -20,7 +20,8 @@ const rememberedMax = 1_000;
 export class SeenValues {
   #host = createHost();
   #last = 0;
-  readonly #known = new Map<string, null>();
+  /** The only keys that the host retains, the oldest first. */
+  readonly #known = new Set<string>();
   /** By index, for the boards that apply an entry later. */
   readonly #changes = new Map<number, Change>();
 
@@ -47,10 +48,17 @@ export class SeenValues {
     const op = decoded?.kind === "command" && isObject(decoded.command) ? decoded.command["op"] : null;
     // This host has no tree, so it also refuses commands with a fence, which the boards may have executed.
     if (outcome.kind !== "ok") this.#known.delete(key);
-    else if (op === "write" || op === "delete") this.#known.set(key, null);
-    forgetOldest(this.#known, rememberedMax);
+    else if (op === "write" || op === "delete") this.#known.add(key);
+    const [oldest = key] = this.#known;
+    if (!this.#known.has(key)) this.#forget(key);
+    else if (this.#known.size > rememberedMax) this.#forget(oldest);
     const result = this.#host.query("kv", { op: "read", key });
     return { key, value: this.#known.has(key) && result.ok && result.value !== null ? shortText(result.value) : null };
+  }
+
+  #forget(key: string): void {
+    this.#known.delete(key);
+    this.#host.machines.get("kv")?.apply({ op: "delete", key }, { index: this.#last, timeMs: 0, client: "" });
   }
 }
 

@@ -56,7 +56,7 @@ test("given a branch that continues a film, then it shows the same as a run from
 
 test("given a film that forgets its start, then it and a new copy of it show the same logs and values as before", () => {
   const [film, copy] = [
-    record([], { experiment: { ...free, workload: { ...free.workload, operationsPerSecond: 100 } } }),
+    record([], { experiment: { ...free, workload: { ...free.workload, operationsPerSecond: 300 } } }),
     new Film(bench),
   ];
   const before = logsAt(film, 10_000_000, 20);
