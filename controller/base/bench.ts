@@ -36,6 +36,8 @@ export type ExperimentBench = {
   carryOut(action: BenchAction): Promise<string | null>;
   /** The current state of the cluster, which resolves targets such as `leader`. */
   view(): ClusterView;
+  /** Sends a query to Raft's leader as the controller. It fails if no leader answers within a few seconds. */
+  query(query: Query): Promise<CallOutcome>;
   /** Connects a new client at the controller's place in the network. */
   connectClient(name: string, workload: ExperimentWorkload): Promise<BenchClient>;
   /**
@@ -89,6 +91,9 @@ export type ExperimentBench = {
   /** Heals all cuts, stops all processes and removes all traces. */
   close(): Promise<BenchClosing>;
 };
+
+/** A call that only reads one of the cluster's machines. */
+export type Query = Extract<Call, { readonly kind: "query" }>;
 
 /** The boards of a bench, as places for agents. */
 export type Sites = {

@@ -8,7 +8,7 @@ import type { CutDirection } from "../../sim/network/network-types.ts";
 import { BenchFailure, type BoardAddress, type Death, type ExperimentBench, type RealKind } from "../base/bench.ts";
 import type { BenchAction } from "../base/bench-action.ts";
 import type { RackAccess } from "../cluster/access.ts";
-import { ClusterObserver } from "../cluster/observer.ts";
+import { ClusterObserver, type ClusterObserverSettings } from "../cluster/observer.ts";
 import type { OperatorAction, Refusal } from "../cluster/operator.ts";
 import type { CircuitState } from "../cutters/cutter.ts";
 import type { Person } from "../cutters/cutter-context.ts";
@@ -95,7 +95,7 @@ export type BenchParts = {
  */
 export async function connectCluster(
   bench: Bench,
-  access: RackAccess,
+  access: RackAccess & Pick<ClusterObserverSettings, "keepsRecords">,
   atEnd: AtEnd,
   nowUs?: () => number,
 ): Promise<ClusterObserver> {
@@ -117,6 +117,7 @@ export function createRealBench(parts: BenchParts): Omit<ExperimentBench, "close
       return carryOut(action, parts);
     },
     view: () => cluster.view(machines.running),
+    query: (query) => cluster.query(query),
     connectClient: (name, workload) => cluster.connectClient(name, workload),
     ...(brokersBeside === null
       ? {}

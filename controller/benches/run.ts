@@ -23,6 +23,7 @@ import type { HardwareFailure, RealRun, RunEvent, StepEvent } from "../experimen
 import type { Step } from "../experiment/schedule.ts";
 import { Targets } from "../experiment/targets.ts";
 import { faultActions } from "../planner/fault-actions.ts";
+import { Poller } from "../services/poller.ts";
 import { serviceOf } from "../services/service.ts";
 import { type AnyService, services } from "../services/services.ts";
 import { ActionQueue, subjectOf } from "./action-queue.ts";
@@ -68,6 +69,8 @@ const pollEveryUs = 20_000;
 const reportUsMax = { complete: 30_000_000, interrupted: 5_000_000 };
 /** A timer that is later than this shows a stall of the machine. */
 const stallUsMin = 250_000;
+/** In characters of `events.jsonl`: an hour of five busy clients of the tree. */
+const watchedLengthMax = 5_000_000;
 
 class RealTimeRun {
   readonly #experiment: Experiment;
@@ -75,6 +78,7 @@ class RealTimeRun {
   readonly #settings: RealTimeSettings;
   readonly #service: AnyService | undefined;
   readonly #agenda: Agenda;
+  readonly #poller: Poller;
   readonly #roles: Roles;
   readonly #targets: Targets;
   readonly #faultInjector: FaultInjector;
@@ -101,6 +105,7 @@ class RealTimeRun {
     this.#bench = bench;
     this.#settings = settings;
     this.#service = serviceOf(services, experiment.workload);
+    this.#poller = new Poller(bench, (us) => settings.time.sleep(us));
     this.#roles = new Roles(this.#service, false);
     this.#agenda = new Agenda(experiment);
     this.#actions = new ActionQueue((action) => this.#carryOut(action));
@@ -115,13 +120,6 @@ class RealTimeRun {
 
   async carryOut(): Promise<RealOutcome> {
     const { time, isInterrupted, progress } = this.#settings;
-    const message = this.#service?.watch(
-      () => this.#nowUs,
-      (event) => this.#recordOfService(event),
-      undefined,
-      this.#bench,
-    );
-    if (message !== undefined) this.#bench.watch({ message });
     const replication = replicationOf(this.#experiment, this.#bench.bench);
     this.#statusesAtStart = await awaitFirstLeader(this.#bench, replication, time, () => {
       progress?.({ kind: "starting" });
@@ -133,6 +131,14 @@ class RealTimeRun {
     this.#journal = this.#settings.openJournal?.() ?? null;
     const stalls = this.#settings.watchStalls?.(() => this.#nowUs) ?? [];
     this.#bench.watchLinks?.((cable, up, byPanel) => this.#recordLink(cable, up, byPanel));
+    this.#service?.watch({
+      poller: this.#poller,
+      bench: this.#bench,
+      prefix: this.#clients.prefix,
+      lengthMax: watchedLengthMax,
+      nowUs: () => this.#nowUs,
+      emit: (event) => this.#recordOfService(event),
+    });
     for (const client of this.#clients.all) client.startWork();
     const isComplete = await this.#followAgenda();
     await this.#endFaults();
@@ -148,6 +154,7 @@ class RealTimeRun {
   }
 
   close(): Promise<unknown> {
+    this.#poller.stop();
     for (const client of this.#clients.all) client.stopWork();
     this.#journal?.close();
     this.#journal = null;

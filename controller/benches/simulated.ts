@@ -11,7 +11,7 @@ import type { SimBoard } from "../../sim/cluster/sim-board.ts";
 import { World } from "../../sim/cluster/world.ts";
 import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import { simServices } from "../../sim/services/services.ts";
-import type { BenchWatcher, ExperimentBench, ShownBench } from "../base/bench.ts";
+import type { BenchWatcher, ExperimentBench, Query, ShownBench } from "../base/bench.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { replicationOf } from "../experiment/replication.ts";
 import { carryOut, viewOf } from "../experiment/simulated-bench.ts";
@@ -88,6 +88,7 @@ export function simulateInRealTime(
       return Promise.resolve(null);
     },
     view: () => viewOf(world),
+    query: (query) => Promise.resolve(queryLeader(world, query)),
     connectClient(name) {
       const client = world.clients.find((each) => each.name === name) ?? world.spareClient;
       return Promise.resolve({
@@ -114,4 +115,13 @@ export function statusOf(
   if (replica === null || raft === undefined || raft === null || state !== "running") return [];
   const { voters, learners } = raft.configuration;
   return [[name, { ...replica.status, voters, learners, replication, version: "0", carrier: null }]];
+}
+
+/** Reads the leader's machines without any message, so that watching a simulation does not change it. */
+export function queryLeader(world: World, { machine, query }: Query): CallOutcome {
+  const { leader } = viewOf(world);
+  const answer = world.boards.find(({ name }) => name === leader)?.replica?.machines?.query(machine, query);
+  return answer?.ok
+    ? { type: "ok", result: answer.value }
+    : { type: "fail", error: answer?.error ?? "No board leads." };
 }

@@ -10,7 +10,7 @@ import type { BenchAction } from "../base/bench-action.ts";
 import type { Experiment } from "../experiment/model.ts";
 import { replicationOf } from "../experiment/replication.ts";
 import { carryOut, viewOf } from "../experiment/simulated-bench.ts";
-import { statusOf } from "./simulated.ts";
+import { queryLeader, statusOf } from "./simulated.ts";
 import type { Time } from "./time.ts";
 
 export type StandIn = {
@@ -81,6 +81,7 @@ export function createStandIn(
         return null;
       },
       view: () => viewOf(world),
+      query: (query) => Promise.resolve(queryLeader(world, query)),
       connectClient: (name) =>
         Promise.resolve({
           perform: (operation) =>

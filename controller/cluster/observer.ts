@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { keyValueCall } from "../../device/client/key-value-call.ts";
-import { ConnectError, type ConnectedClient, connect } from "../../device/mqtt/client.ts";
+import { type CallOutcome, ConnectError, type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import type { Keys } from "../../device/mqtt/keys.ts";
 import type { BoardTime, FlightRecord } from "../../device/transport/envelope.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
@@ -21,6 +21,7 @@ import {
   type ClusterView,
   type ExperimentWorkload,
   type PlacedMoment,
+  type Query,
 } from "../base/bench.ts";
 import { adrift } from "../base/invocation.ts";
 import type { BrokerAddress } from "./access.ts";
@@ -41,6 +42,8 @@ export type ClusterObserverSettings = {
    * the controller's clock.
    */
   readonly nowUs?: () => number;
+  /** Whether `flightRecords` includes the records that boards have published. Default: true. */
+  readonly keepsRecords?: boolean;
 };
 
 /** How long a client may take to reach its first broker. */
@@ -72,13 +75,13 @@ export class ClusterObserver {
   }
 
   private constructor(settings: ClusterObserverSettings, client: ConnectedClient) {
-    const { bench, brokers, nowUs } = settings;
+    const { bench, brokers, nowUs, keepsRecords = true } = settings;
     this.#settings = settings;
     this.#client = client;
     this.boards = new BoardTable({ client, brokers, boards: bench.boards.map(({ name }) => name) });
     this.#operator = new Operator(client, this.boards);
     client.onEvent((board, record) => {
-      this.#received.push({ board, record });
+      if (keepsRecords) this.#received.push({ board, record });
       if (this.#received.length > receivedMax) this.#received.splice(0, receivedMax / 2);
       // The boot may end before the next regular sample.
       if (this.#clocks?.knows(board, record.boot) !== false) return;
@@ -119,6 +122,11 @@ export class ClusterObserver {
   /** Requests the status of every board. Boards that do not answer are missing. */
   statuses(): Promise<BoardStatuses> {
     return this.boards.ask();
+  }
+
+  /** Sends a query to the leader. */
+  query(query: Query): Promise<CallOutcome> {
+    return this.#client.submit(query);
   }
 
   /** Asks the leader for a change. Returns the reason if it refuses, or if there is no leader. */

@@ -2,7 +2,6 @@
 
 import type { ZodType } from "zod";
 import type { ProtocolName } from "../../device/gateway/protocols.ts";
-import type { PeerMessage } from "../../device/transport/protocol.ts";
 import type { NodeName } from "../../hardware/model.ts";
 import type { Problems } from "../../hardware/yaml-file.ts";
 import type { ClientPlace, PortWorkload, ServiceClient } from "../../sim/services/client.ts";
@@ -11,6 +10,7 @@ import type { CheckOptions, Verdict } from "../check/check.ts";
 import type { History } from "../check/history/operations.ts";
 import type { Terms } from "../check/history/terms.ts";
 import type { Analyst, AnyEvent, FaultyRun, PlannedRun } from "./findings.ts";
+import type { Ask, Poller } from "./poller.ts";
 
 /**
  * A service. `Written` has its own keys under `workload`, `Settings` is what its clients make of them, and `Event` is
@@ -40,17 +40,23 @@ export type Service<Written = object, Settings = unknown, Event extends AnyEvent
   /** What the faults of a run of its workloads allow. The history carries these terms, so that it can be checked alone. */
   termsOf?(events: readonly Event[], run: PlannedRun & FaultyRun): Terms;
   /**
-   * Derives events from the messages between real boards. In the simulator, the `SimService` emits them.
-   *
-   * @param lengthMax The limit of all its events, in characters. Default: its share of `events.jsonl`.
-   * @param bench Lets it watch the messages between gateways too.
+   * Starts to produce events from queries to real boards. They can be late and skip states, so a missing one must never
+   * break a promise. In the simulator, the `SimService` emits them.
    */
-  watch(
-    nowUs: () => number,
-    emit: (event: Event) => void,
-    lengthMax: number | undefined,
-    bench: Pick<ShownBench, "watch">,
-  ): (message: PeerMessage) => void;
+  watch(watching: Watching<Event>): void;
+};
+
+/** What a service needs to watch a running bench. */
+export type Watching<Event> = {
+  readonly poller: Pick<Poller, "follow">;
+  /** For pictures that need the messages between gateways. */
+  readonly bench: Pick<ShownBench, "watch">;
+  /** Begins the names of the run's data on boards that also have other data. Otherwise empty. */
+  readonly prefix: string;
+  /** The limit for each kind of frequent events, in characters of JSON. */
+  readonly lengthMax: number;
+  nowUs(): number;
+  emit(event: Event): void;
 };
 
 /** Gives the verdict on a history. Later events must never make an invalid history valid. */
@@ -80,7 +86,7 @@ export type WorkloadKind<Written = object, Settings = unknown> = {
 };
 
 /**
- * A role that one board has in a service. It is the board of the sighting with the highest rank. Campaigns record no
+ * A role that one board has in a service. In a run, it is the board of the sighting with the highest rank. Campaigns record no
  * events, and ask `ServicePart.boardOf` instead.
  */
 export type Role<Event = AnyEvent> = {
@@ -92,8 +98,10 @@ export type Role<Event = AnyEvent> = {
   readonly endsWithProcess?: true;
   /** The condition under which a fault hits this board, for dry runs: "if ...". */
   condition(board: NodeName): string;
-  /** What an event shows of the role; `null` for most events. With `subject`, such as a topic, each has its own board. */
-  sighting(event: Event): { readonly board: NodeName; readonly rank: number; readonly subject?: string } | null;
+  /** What an event shows of the role; `null` for most events. */
+  sighting(event: Event): { readonly board: NodeName; readonly rank: number } | null;
+  /** Asks which boards have the role now, by subject, such as a topic. Missing if only an experiment's clients show it. */
+  find?(ask: Ask): Promise<ReadonlyMap<string, NodeName>>;
 };
 
 /** The schemas of single values. A service receives them, so that its code does not add the parser to the page. */

@@ -14,6 +14,8 @@ import { WorkingClient } from "./working-client.ts";
 /** The clients, and where they run. */
 export type RunClients = {
   readonly all: readonly RealClient[];
+  /** Begins the names of the clients' data. */
+  readonly prefix: string;
   readonly areBesideBoards: boolean;
   /** `null` if they run in this process. */
   readonly onBoards: Pick<ClientsOnBoards, "catchUp" | "loss"> | null;
@@ -22,6 +24,7 @@ export type RunClients = {
 
 export const noClients: RunClients = {
   all: [],
+  prefix: "",
   areBesideBoards: false,
   onBoards: null,
   close: () => Promise.resolve(),
@@ -59,7 +62,7 @@ export async function connectClients(
     await waitUntil(() => removing.every(({ isQuiet }) => isQuiet), removalWithinUs, settings.time);
     await Promise.all([...all.map((client) => client.close()), onBoards?.close()]);
   }
-  return { all, areBesideBoards, onBoards, close };
+  return { all, prefix, areBesideBoards, onBoards, close };
 }
 
 /** `null` if that fails, and the workload also runs on the controller. */

@@ -6,6 +6,8 @@ import { platform } from "../../../device/board/platform.ts";
 import { UserError } from "../../base/shell.ts";
 import { type ControlReply, type ControlRequest, lineBytesMax, parseRequest } from "./control-protocol.ts";
 
+type CarryOut = (request: ControlRequest) => Promise<ControlReply>;
+
 /** The address of the socket of a bench. @throws {UserError} if the path of its temporary folder is too long */
 export function controlAddress(runFolder: string): string {
   const address = platform.socketIn(runFolder, "control");
@@ -19,13 +21,13 @@ export class ControlServer {
   readonly #sockets = new Set<Socket>();
 
   /** @param path the `controlAddress` of a folder that only this user can open */
-  static async open(path: string, carryOut: (request: ControlRequest) => ControlReply): Promise<ControlServer> {
+  static async open(path: string, carryOut: CarryOut): Promise<ControlServer> {
     const control = new ControlServer(carryOut);
     await once(control.#server.listen(path), "listening");
     return control;
   }
 
-  private constructor(carryOut: (request: ControlRequest) => ControlReply) {
+  private constructor(carryOut: CarryOut) {
     this.#server = createServer((socket) => {
       this.#sockets.add(socket);
       socket.on("close", () => this.#sockets.delete(socket));
@@ -40,20 +42,24 @@ export class ControlServer {
   }
 }
 
-function answer(socket: Socket, carryOut: (request: ControlRequest) => ControlReply): void {
+function answer(socket: Socket, carryOut: CarryOut): void {
   let text = "";
+  // Replies keep the order of their requests.
+  let replied: Promise<unknown> = Promise.resolve();
   socket.setEncoding("utf8");
   socket.on("data", (piece: string) => {
     text += piece;
     if (text.length > lineBytesMax) socket.destroy();
     const lines = text.split("\n");
     text = lines.pop() ?? "";
-    for (const line of lines) socket.write(`${JSON.stringify(replyTo(line, carryOut))}\n`);
+    for (const line of lines) {
+      replied = replied.then(async () => socket.write(`${JSON.stringify(await replyTo(line, carryOut))}\n`));
+    }
   });
 }
 
-function replyTo(line: string, carryOut: (request: ControlRequest) => ControlReply): ControlReply {
+async function replyTo(line: string, carryOut: CarryOut): Promise<ControlReply> {
   const request = parseRequest(line);
   if (request === null) return { ok: false, error: "This version of Adrift does not know this request." };
-  return carryOut(request);
+  return await carryOut(request);
 }

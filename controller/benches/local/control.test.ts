@@ -2,7 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { TopicsMachine } from "../../../device/machine/topics/index.ts";
+import { Tree } from "../../../device/machine/tree/index.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { readyBench } from "../../base/ready.ts";
@@ -11,11 +13,32 @@ import { askBench, NoBenchError } from "./control-client.ts";
 import type { ControlRequest } from "./control-protocol.ts";
 import { ControlServer, controlAddress } from "./control-server.ts";
 
-const roles: Record<string, Record<string, string>> = {
-  "cache-leader": { "": "pi-4" },
-  "partition-leader": { orders: "pi-1", payments: "pi-2" },
-};
+/** Registers the boards, and creates a topic for each list of replicas. */
+function topicsWith(replicas: Record<string, number[]>): TopicsMachine {
+  const machine = new TopicsMachine();
+  const fresh = { epoch: 0, boot: "b", disk: "d", timeoutMs: 1_000, damaged: [], members: [] };
+  const commands = [
+    ...["pi-1", "pi-2", "pi-3"].map((board) => ({ op: "register", board, ...fresh })),
+    ...Object.entries(replicas).map(([name, boards]) => ({
+      op: "create",
+      name,
+      partitions: 1,
+      replicas: 2,
+      settings: {},
+      assignment: [boards],
+    })),
+  ];
+  for (const [at, command] of commands.entries()) {
+    expect(machine.apply(command, { index: at + 1, timeMs: 0, client: "" })).toEqual({
+      ok: true,
+      value: { id: at + 1 },
+    });
+  }
+  return machine;
+}
 
+let topics: TopicsMachine;
+let on: Controllable;
 let folder: string;
 let path: string;
 let server: ControlServer;
@@ -28,10 +51,15 @@ beforeEach(async () => {
   cuts = new Map();
   const bench = parseBench(readyBench("two-switches")?.text ?? "", "two-switches.yaml");
   const boards = bench.boards.map(({ name }) => name);
-  const on: Controllable = {
+  topics = topicsWith({ orders: [1, 2], payments: [2, 3] });
+  on = {
     bench,
     machines: { boards: [] },
-    boardsOf: (role) => new Map(Object.entries(roles[role] ?? {})),
+    query({ machine, query, mode }) {
+      expect(mode).toBe("linearizable");
+      const answer = (machine === "topics" ? topics : new Tree()).query(query);
+      return Promise.resolve({ type: "ok", result: answer.ok ? answer.value : null });
+    },
     view: () => ({ boards, voters: boards, leader }),
     cabling: {
       get cuts() {
@@ -125,13 +153,40 @@ describe("a request over the socket", () => {
     expect(cuts.size).toBe(0);
   });
 
-  test("given a service's target, then its board is cut", async () => {
-    await askBench(path, { do: "cut", names: ["cache-leader"], from: null, ...lease });
-    expect([...cuts.keys()]).toEqual(["pi-4"]);
+  test("given a service's target, then the board that has the role now is cut", async () => {
+    const request: ControlRequest = {
+      do: "cut",
+      names: ["partition-leader", "partition-follower"],
+      from: null,
+      ...lease,
+    };
+    topics = topicsWith({ orders: [1, 2] });
+    expect((await did(request)).cables).toEqual(["pi-1", "pi-2"]);
+    topics = topicsWith({ payments: [3, 1] });
+    expect((await did(request)).cables).toEqual(["pi-3", "pi-1"]);
+  });
+
+  test("given a leader that answers too late, then a service's target is refused, and nothing is cut afterwards", async () => {
+    vi.useFakeTimers();
+    onTestFinished(() => void vi.useRealTimers());
+    topics = topicsWith({ orders: [1, 2] });
+    const query: Controllable["query"] = (asked) =>
+      new Promise((resolve) => setTimeout(resolve, 4_000, on.query(asked)));
+    const reply = carryOutRequest(
+      { ...on, query },
+      { do: "cut", names: ["pi-5", "partition-leader"], from: null, ...lease },
+    );
+    await vi.runAllTimersAsync();
+    expect(await reply).toEqual({ ok: false, error: expect.stringContaining("No leader answered within 3 s") });
+    expect(cuts.size).toBe(0);
   });
 
   test.each([
-    ["holder", 'This bench has seen no "holder" since its start. Name a board.'],
+    ["holder", 'Only the clients of an experiment can be "holder". Name a board.'],
+    [
+      "cache-leader",
+      'No board is "cache-leader" at the moment. The target needs clients of the cache, and is missing during a failover. Try again, or name a board.',
+    ],
     ["partition-leader", 'Several boards are "partition-leader": pi-1 for orders, pi-2 for payments. Name one.'],
   ])("given the target %s without exactly one board, then nothing is cut", async (name, message) => {
     expect(await errorOf({ do: "cut", names: [name], from: null, ...lease })).toBe(message);

@@ -4,12 +4,13 @@ import { findWord } from "../../../device/spelling/words.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
-import type { ClusterView } from "../../base/bench.ts";
+import type { ClusterView, ExperimentBench } from "../../base/bench.ts";
 import { UserError } from "../../base/shell.ts";
 import { capitalized } from "../../base/words.ts";
 import { parseTarget } from "../../experiment/file/target.ts";
 import { followersIn } from "../../experiment/resolve.ts";
-import { isRoleName } from "../../services/services.ts";
+import { askBoards, QueryFailure } from "../../services/poller.ts";
+import { isRoleName, type RoleName, roles } from "../../services/services.ts";
 import type { Cabling } from "./cabling.ts";
 import type { ControlReply, ControlRequest, ControlResult } from "./control-protocol.ts";
 import type { ProcessMachines } from "./machines.ts";
@@ -22,14 +23,16 @@ export type Controllable = {
   readonly machines: Pick<ProcessMachines, "boards">;
   /** The cluster as the controller sees it; `null` until it has connected. */
   view(): ClusterView | null;
-  /** The boards that have a service's role, by its subject. */
-  boardsOf(role: string): ReadonlyMap<string, string>;
+  readonly query: ExperimentBench["query"];
 };
 
+/** Shorter than the wait of `askBench`, so that no cable is cut after the command has given up. */
+const findWithinMs = 3_000;
+
 /** Carries out one request. */
-export function carryOutRequest(on: Controllable, request: ControlRequest): ControlReply {
+export async function carryOutRequest(on: Controllable, request: ControlRequest): Promise<ControlReply> {
   try {
-    const result = perform(on, request);
+    const result = await perform(on, request);
     return { ok: true, result, state: { cuts: on.cabling.cuts, boards: on.machines.boards } };
   } catch (error) {
     if (error instanceof UserError) return { ok: false, error: error.message };
@@ -37,12 +40,17 @@ export function carryOutRequest(on: Controllable, request: ControlRequest): Cont
   }
 }
 
-function perform(on: Controllable, request: ControlRequest): ControlResult {
+async function perform(on: Controllable, request: ControlRequest): Promise<ControlResult> {
   switch (request.do) {
     case "cut": {
+      // All roles are found at once, and so within one timeout.
+      const [end, ...targets] = await Promise.all([
+        request.from === null ? null : resolveRole(on, request.from),
+        ...request.names.map((typed) => resolveRole(on, typed)),
+      ]);
       const names: string[] = [];
-      for (const typed of request.names) names.push(resolveName(on, typed, names));
-      const from = request.from === null ? null : resolveName(on, request.from, []);
+      for (const typed of targets) names.push(resolveName(on, typed, names));
+      const from = end === null ? null : resolveName(on, end, []);
       const cables = cablesOf(on.bench, names);
       if (cables.length === 0) throw new UserError("Which cable? Name at least one.");
       // All names are checked before the first cut.
@@ -84,7 +92,6 @@ function resolveName(on: Controllable, typed: string, taken: readonly string[]):
   if (name !== undefined) return name;
   const { kind } = parseTarget(typed);
   if (kind === "follower") return selectFollower(on, taken);
-  if (isRoleName(kind)) return selectRole(on, kind);
   if (kind !== "leader") return typed;
   const board = on.view()?.leader ?? null;
   if (board === null)
@@ -92,13 +99,40 @@ function resolveName(on: Controllable, typed: string, taken: readonly string[]):
   return board;
 }
 
-function selectRole({ boardsOf }: Controllable, role: string): string {
-  const seen = [...boardsOf(role)];
+/** The board for a service's target. Any other name is returned unchanged. */
+async function resolveRole(on: Controllable, typed: string): Promise<string> {
+  if (findName(on.bench, typed) !== undefined) return typed;
+  const { kind: role } = parseTarget(typed);
+  if (!isRoleName(role)) return typed;
+  const seen = [...(await findRole(on, role))];
   const [board, other] = new Set(seen.map(([, each]) => each));
-  if (board === undefined) throw new UserError(`This bench has seen no "${role}" since its start. Name a board.`);
+  if (board === undefined) {
+    throw new UserError(
+      `No board is "${role}" at the moment. The target needs ${roles[role].needs}, and is missing during a failover. Try again, or name a board.`,
+    );
+  }
   if (other === undefined) return board;
   const some = seen.slice(0, 5).map(([subject, each]) => `${each} for ${subject}`);
   throw new UserError(`Several boards are "${role}": ${some.join(", ")}${seen.length > 5 ? ", …" : ""}. Name one.`);
+}
+
+async function findRole(on: Controllable, role: RoleName): Promise<ReadonlyMap<string, string>> {
+  const { find } = roles[role];
+  if (find === undefined) throw new UserError(`Only the clients of an experiment can be "${role}". Name a board.`);
+  let timer: NodeJS.Timeout | undefined;
+  const timeout = new Promise<never>((_, reject) => {
+    timer = setTimeout(reject, findWithinMs, new QueryFailure(`No leader answered within ${findWithinMs / 1_000} s.`));
+  });
+  try {
+    return await Promise.race([find((machine, query) => askBoards(on, machine, query)), timeout]);
+  } catch (error) {
+    if (!(error instanceof QueryFailure)) throw error;
+    throw new UserError(
+      `Finding "${role}" needs a leader with a majority. ${error.message} Try again after the election, or name a board.`,
+    );
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 function findName({ cables }: Bench, typed: string): string | undefined {

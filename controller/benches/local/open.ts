@@ -33,12 +33,16 @@ export function openBench({ bench, raft, protocols }: BenchSettings): Promise<Ex
 /** Connects to a local bench that runs, so that experiments and the page can use it. */
 export async function connectLocalBench(
   { bench, brokers, brokersFor, addressesFor, machines, cabling }: LocalBench,
-  { keys, deaths }: { readonly keys: Keys | null; readonly deaths: readonly Death[] },
+  {
+    keys,
+    deaths,
+    keepsRecords = true,
+  }: { readonly keys: Keys | null; readonly deaths: readonly Death[]; readonly keepsRecords?: boolean },
   atEnd: AtEnd,
 ): Promise<Omit<ExperimentBench, "close">> {
   const access = { brokers, keys };
   const cables = forwardedCables(bench, cabling, access, atEnd);
-  const cluster = await connectCluster(bench, access, atEnd);
+  const cluster = await connectCluster(bench, { ...access, keepsRecords }, atEnd);
   const forClients = { brokersBeside: async (board: string) => brokersFor(board), addressesFor, keys };
   const real = createRealBench({ kind: "local", bench, machines, cluster, ...cables, ...forClients, deaths });
   return { ...real, placeOf: machines.placeOf };

@@ -101,6 +101,24 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     await expectNothingLeft(started, pids);
   });
 
+  test("given a restart with data, then the boards name the services' targets, but not without a majority", async () => {
+    writeFileSync(join(folder, "bench.yaml"), "boards: 3\ntiming: sd-card\n");
+    const options = ["--bench", "bench.yaml", "--data", "data"];
+    const first = await up(...options);
+    await vi.waitFor(() => adrift("topics", "create", "orders"), patience);
+    first.child.kill("SIGINT");
+    await first.ended;
+    const { file } = await up(...options);
+    const cut = (...names: string[]) => askBench(file.control, { do: "cut", names, from: null, leaseMs: 600_000 });
+    // The targets are refused until the boards have elected a leader.
+    await expect
+      .poll(() => cut("partition-leader", "partition-follower"), patience)
+      .toMatchObject({ result: { cables: { length: 2 } } });
+    expect(await cut("cache-leader")).toMatchObject({
+      error: expect.stringContaining("needs a leader with a majority"),
+    });
+  });
+
   test("given kill -9 of adrift up and of its warden, then the next one removes the leftovers", async () => {
     const first = await up();
     const pids = childrenOf(first.file.pid);

@@ -10,7 +10,7 @@ import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { count, listed } from "../../base/words.ts";
-import { carryOutRequest } from "../../benches/local/control.ts";
+import { type Controllable, carryOutRequest } from "../../benches/local/control.ts";
 import { ControlServer, controlAddress } from "../../benches/local/control-server.ts";
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "../../benches/local/local-bench.ts";
 import { connectLocalBench } from "../../benches/local/open.ts";
@@ -66,16 +66,22 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
   const toClose: (() => Promise<unknown>)[] = [];
   try {
     const control = controlAddress(local.runFolder);
-    let connected: Pick<ExperimentBench, "view"> | null = null;
+    let connected: Pick<ExperimentBench, "view" | "query"> | null = null;
     const { cabling, machines } = local;
-    const boardsOf = (role: string) => page?.roles.boardsOf(role) ?? new Map();
-    const controlled = { bench, cabling, machines, boardsOf, view: () => connected?.view() ?? null };
+    const controlled: Controllable = {
+      bench,
+      cabling,
+      machines,
+      view: () => connected?.view() ?? null,
+      query: (query) => connected?.query(query) ?? Promise.resolve({ type: "fail", error: "The bench is starting." }),
+    };
     const server = await ControlServer.open(control, (request) => carryOutRequest(controlled, request));
     toClose.push(() => server.close());
     const ports = await portsOf(local);
     await writeUpFileOf(local, ports, shell.folder, keys);
     const identity = keys === null ? null : readKeys(keys, controllerName);
-    const running = await connectLocalBench(local, { keys: identity, deaths: [] }, (close) => toClose.unshift(close));
+    const observing = { keys: identity, deaths: [], keepsRecords: false };
+    const running = await connectLocalBench(local, observing, (close) => toClose.unshift(close));
     connected = running;
     const place = await portsFrom(pagePort)();
     page = await serveBenchPage(running, { place, hasClients: false, person: null });

@@ -9,7 +9,6 @@ import { servePage } from "../server.ts";
 import { readFreeExperiment, readSite } from "../site.ts";
 import { LiveFeed, type LiveSource } from "./live-feed.ts";
 import { panelRunOf } from "./live-panel.ts";
-import type { LiveRoles } from "./live-roles.ts";
 import { LiveRun } from "./live-run.ts";
 import type { PagePerson } from "./page-person.ts";
 import { refusalsOf } from "./refusals.ts";
@@ -26,7 +25,6 @@ export type BenchPage = Pick<LiveRun, "note"> & {
   readonly port: number;
   /** For the control panel, whose acts the page shows. */
   readonly panel: PanelBench;
-  readonly roles: LiveRoles;
   close(): Promise<void>;
 };
 
@@ -65,7 +63,6 @@ export async function serveBenchPage(
   return {
     port: page.port,
     panel: createPanelBench(bench, panelRun, realTime),
-    roles: run.recorder.roles,
     note: (action, leaseMs) => run.note(action, leaseMs),
     async close() {
       await page.close("The bench has ended. The page keeps what it has recorded.");

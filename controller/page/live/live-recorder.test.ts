@@ -15,7 +15,7 @@ const experiment = parseExperiment("duration: 10s", "free.yaml");
 const limitUs = 20_000_000;
 const cut = { kind: "cut", target: { kind: "named", names: ["pi-2"] } } as const;
 
-const unlimited = { us: 60 * limitUs, messages: 100_000, sentences: 1_000 };
+const unlimited = { us: 60 * limitUs, messages: 100_000, rows: 100_000, sentences: 1_000 };
 
 /** A recorder whose bench and clock are controlled by the test. */
 function createRecorder(limits: FilmLimits = unlimited) {
@@ -55,6 +55,7 @@ function follow(page: Film, { film }: LiveRecorder): Film {
 test.each([
   ["time", { us: limitUs }],
   ["messages", { messages: 2_000 }],
+  ["rows", { rows: 300 }],
   ["sentences", { sentences: 7 }],
 ])(
   "given a bench that runs longer than the film can be, by its %s, then the film has the latest, and each page has the same",
@@ -99,6 +100,7 @@ test.each([
     expect(film.fromUs).toBeGreaterThan(limitUs);
     expect(film.summary.endUs - film.fromUs).toBeLessThanOrEqual(limits.us);
     expect(film.messages.length).toBeLessThanOrEqual(limits.messages);
+    for (const log of film.logs) expect(log.length - log.countBefore(film.fromUs)).toBeLessThanOrEqual(limits.rows);
     expect(film.summary.story.length).toBeLessThanOrEqual(limits.sentences + 1);
     // Of the forgotten past, only the nodes are known that existed at its end.
     const past = (film.serviceEvents["coordination"] ?? []).filter(({ atUs }) => atUs < film.fromUs);

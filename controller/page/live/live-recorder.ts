@@ -5,7 +5,6 @@
  * short histories that are checked separately: see `beginHistory`.
  */
 
-import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { readHappening } from "../../analysis/flight-events.ts";
 import type { BenchWatcher, ShownBench } from "../../base/bench.ts";
@@ -15,13 +14,13 @@ import type { Time } from "../../benches/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { RealRun, RunEvent } from "../../experiment/run-result.ts";
 import { explanationOf } from "../../report/explanation/explanation.ts";
+import { Poller } from "../../services/poller.ts";
 import { serviceOf } from "../../services/service.ts";
 import { services } from "../../services/services.ts";
 import { FilmBuilder } from "../film/builder.ts";
 import { Film, type FilmContradiction, type FilmSummary } from "../film/film.ts";
 import { BoardFollower } from "./board-follower.ts";
 import { LiveCables } from "./live-cables.ts";
-import { LiveRoles } from "./live-roles.ts";
 import { SeenLogs } from "./seen-logs.ts";
 import { Unseen } from "./unseen.ts";
 
@@ -34,16 +33,20 @@ export type UndatedEvent = RunEvent extends infer Event
 export type PresentOperation = Omit<HistoryEvent, "atUs">;
 
 const updateEveryUs = 100_000;
-/** The film covers at most this much. */
-export type FilmLimits = { readonly us: number; readonly messages: number; readonly sentences: number };
-const usualLimits: FilmLimits = { us: 3_600_000_000, messages: 1_000_000, sentences: 1_000 };
+/** The film covers at most this much. `rows` applies to each table of a board, and to the events of each service. */
+export type FilmLimits = {
+  readonly us: number;
+  readonly messages: number;
+  readonly rows: number;
+  readonly sentences: number;
+};
+const usualLimits: FilmLimits = { us: 3_600_000_000, messages: 1_000_000, rows: 100_000, sentences: 1_000 };
 /** When a limit is reached, this share of it is kept. */
 const keptShare = 0.9;
 
 export class LiveRecorder {
   readonly film: Film;
   readonly cables: LiveCables;
-  readonly roles = new LiveRoles();
   /** How many operations have succeeded since the start. */
   answers = 0;
   readonly #bench: ShownBench;
@@ -53,8 +56,7 @@ export class LiveRecorder {
   readonly #builder: FilmBuilder;
   readonly #boards: BoardFollower;
   readonly #logs: SeenLogs;
-  /** Derive the events of services from messages. An experiment records those of its own service itself. */
-  readonly #watchers: readonly ((message: PeerMessage) => void)[];
+  readonly #experiment: Experiment;
   readonly #unseen = new Unseen();
   #history: HistoryEvent[] = [];
   /** The processes whose answers are not checked. */
@@ -69,24 +71,14 @@ export class LiveRecorder {
   constructor(experiment: Experiment, bench: ShownBench, time: Time, limits = usualLimits) {
     this.film = new Film(bench.bench);
     this.cables = new LiveCables(bench.bench.cables, bench.observeCable);
+    this.#experiment = experiment;
     this.#bench = bench;
     this.#time = time;
     this.#limits = limits;
     this.#zeroUs = time.nowUs();
     this.#builder = new FilmBuilder(experiment, bench.bench, services, explanationOf);
-    const emit = (event: RunEvent): void => this.#builder.addEvent(event);
-    this.#boards = new BoardFollower(emit);
+    this.#boards = new BoardFollower((event) => this.#builder.addEvent(event));
     this.#logs = new SeenLogs(this.#builder);
-    this.#watchers = services
-      .filter((service) => service !== serviceOf(services, experiment.workload))
-      .map((service) => {
-        const onEvent = (event: RunEvent): void => {
-          this.roles.add(service.targets, event);
-          emit(event);
-        };
-        // The film is limited by time.
-        return service.watch(() => this.nowUs, onEvent, Number.POSITIVE_INFINITY, bench);
-      });
     bench.watch({
       record: (board, { happening }) => {
         this.#unseen.saw(board, this.nowUs);
@@ -109,6 +101,24 @@ export class LiveRecorder {
   /** Whether no operation is open. */
   get isQuiet(): boolean {
     return this.#openOperations === 0;
+  }
+
+  /** Records the events of services until the returned poller is stopped. An experiment records those of its own service. */
+  watchServices(): Pick<Poller, "stop"> {
+    const poller = new Poller(this.#bench, (us) => this.#time.sleep(us));
+    for (const service of services) {
+      if (service === serviceOf(services, this.#experiment.workload)) continue;
+      service.watch({
+        poller,
+        bench: this.#bench,
+        prefix: "",
+        // The film has its own limits.
+        lengthMax: Number.POSITIVE_INFINITY,
+        nowUs: () => this.nowUs,
+        emit: (event) => this.#builder.addEvent(event),
+      });
+    }
+    return poller;
   }
 
   addEvent(event: UndatedEvent): void {
@@ -218,14 +228,21 @@ export class LiveRecorder {
   }
 
   #keptFromUs(): number {
-    const { fromUs, messages, summary } = this.film;
+    const { fromUs, messages, logs, values, progress, serviceEvents, summary } = this.film;
     const { endUs, story } = summary;
     const limits = this.#limits;
-    if (endUs - fromUs > limits.us) return endUs - limits.us * keptShare;
-    if (messages.length > limits.messages) {
-      return messages.column("endUs")[messages.length - limits.messages * keptShare] ?? fromUs;
-    }
-    return story.length > limits.sentences ? (story.at(-limits.sentences * keptShare)?.atUs ?? fromUs) : fromUs;
+    // Rows before `fromUs` do not count: they describe the state at that time, and cannot be forgotten.
+    const startOf = (length: number, limit: number, timeAt: (row: number) => number | undefined): number =>
+      (timeAt(length - limit - 1) ?? -1) < fromUs ? fromUs : (timeAt(length - Math.floor(limit * keptShare)) ?? fromUs);
+    return Math.max(
+      endUs - fromUs > limits.us ? endUs - limits.us * keptShare : fromUs,
+      startOf(messages.length, limits.messages, (row) => messages.column("endUs")[row]),
+      startOf(story.length, limits.sentences, (row) => story[row]?.atUs),
+      ...[...logs, ...values, ...progress].map((rows) =>
+        startOf(rows.length, limits.rows, (row) => rows.column("atUs")[row]),
+      ),
+      ...Object.values(serviceEvents).map((events) => startOf(events.length, limits.rows, (row) => events[row]?.atUs)),
+    );
   }
 
   #onMessage(...[message, end]: Parameters<BenchWatcher["message"]>): void {
@@ -233,8 +250,6 @@ export class LiveRecorder {
     // A real bench shows a message at its broker, which it may reach although its receiver is cut off.
     const { flightUs = 0, fate = this.#builder.isStopped(message) ? "lost" : "unobserved" } = end ?? {};
     this.#builder.addMessage(message, { sentUs: nowUs - flightUs, endUs: nowUs, fate });
-    if (fate === "lost") return;
-    this.#logs.add(message, nowUs);
-    for (const watch of this.#watchers) watch(message);
+    if (fate !== "lost") this.#logs.add(message, nowUs);
   }
 }

@@ -11,6 +11,7 @@ import { type Effect, effectsOf } from "../../experiment/actions.ts";
 import { type Act, effectOf } from "../../experiment/acts.ts";
 import type { Experiment, Fault } from "../../experiment/model.ts";
 import { faultActions } from "../../planner/fault-actions.ts";
+import type { Poller } from "../../services/poller.ts";
 import { onlySimulated, simulatedActs } from "../film/opened.ts";
 import { LiveClients } from "./live-clients.ts";
 import { LiveRecorder } from "./live-recorder.ts";
@@ -36,6 +37,7 @@ export class LiveRun {
   readonly recorder: LiveRecorder;
   readonly #bench: ShownBench;
   readonly #time: Time;
+  readonly #poller: Pick<Poller, "stop">;
   readonly #clients: LiveClients;
   readonly #actions = new ActionQueue(
     (action) => this.#carryOut(action),
@@ -63,6 +65,7 @@ export class LiveRun {
     this.#bench = bench;
     this.#time = time;
     this.#clients = clients;
+    this.#poller = recorder.watchServices();
     bench.watchLinks?.((cable, up) => recorder.addEvent({ kind: "link", cable, up }));
   }
 
@@ -113,9 +116,10 @@ export class LiveRun {
     }
   }
 
-  /** Stops the clients. The caller closes the bench. */
+  /** Stops the clients and the queries. The caller closes the bench. */
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#poller.stop();
     await this.#clients.close();
   }
 

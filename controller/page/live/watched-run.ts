@@ -25,7 +25,16 @@ export async function serveRunPage(
   const source = { recorder, notice: null, act: () => undefined };
   const { pulledByHand } = bench;
   const opened = { bench: bench.bench, experiment, pulledByHand, refusal, refusals: [] };
-  return { ...(await serveLivePage({ source, person, opened, place })), journal: journalOf(recorder) };
+  const page = await serveLivePage({ source, person, opened, place });
+  const poller = recorder.watchServices();
+  return {
+    port: page.port,
+    journal: journalOf(recorder),
+    close(sentence) {
+      poller.stop();
+      return page.close(sentence);
+    },
+  };
 }
 
 /** Records what a run adds to its journal. */

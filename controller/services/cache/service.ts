@@ -4,7 +4,8 @@ import { CountingClient, type CountingSettings } from "../../../sim/services/cac
 import type { CacheEvent } from "../../../sim/services/cache/events.ts";
 import type { Service } from "../service.ts";
 import { analyse, checkerOf } from "./analyse.ts";
-import { watchLeaders, withoutPast } from "./leaders.ts";
+import { withoutPast } from "./leaders.ts";
+import { findLeader, watchCache } from "./watch.ts";
 import { counting, type Written, workloadKeys } from "./workload.ts";
 
 export const cache = {
@@ -19,11 +20,12 @@ export const cache = {
       needs: "clients of the cache",
       endsWithProcess: true,
       condition: (board) => `if ${board} leads the cache`,
+      find: findLeader,
       sighting: (event) => (event.leader === null ? null : { board: event.leader.board, rank: event.leader.token }),
     },
   },
   createClient: (workload, place) => new CountingClient(workload, place),
-  watch: watchLeaders,
+  watch: watchCache,
   eventKinds: ["cacheLeader", "cacheReached"],
   checkerOf,
   analyse,

@@ -24,7 +24,7 @@ export function analyse(events: readonly CoordinationEvent[], run: AnalysedRun):
     story: [...story, ...lastTurnsLine(run)],
     lanes: holders.length === 0 ? [] : [{ name: "lock", spans: holders.map(laneSpanOf) }],
     ...(hasLock && { boardRoles: rolesOf(lockEvents, run.bench) }),
-    sections: [holdersSection(holders), sessionsSection(state)].filter((section) => section !== null),
+    sections: [holdersSection(holders), sessionsSection(state, run.isSimulated)].filter((section) => section !== null),
   };
 }
 

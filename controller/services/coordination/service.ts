@@ -3,12 +3,9 @@
 import { KeyClient, type KeyClientSettings } from "../../../sim/services/coordination/key-client.ts";
 import type { Service } from "../service.ts";
 import { analyse } from "./analyse.ts";
-import { watchTree } from "./seen-tree.ts";
 import { type CoordinationEvent, withoutPast } from "./state.ts";
+import { watchTree } from "./watch.ts";
 import { type Written, workloadKeys, workloads } from "./workloads.ts";
-
-/** The tree's part of `events.jsonl`, in characters: an hour of five busy clients. */
-const treeLengthMax = 5_000_000;
 
 export const coordination = {
   name: "coordination",
@@ -29,7 +26,7 @@ export const coordination = {
     },
   },
   createClient: (workload, place) => new KeyClient(workload, place),
-  watch: (nowUs, emit, lengthMax = treeLengthMax) => watchTree({ nowUs, emit, lengthMax }),
+  watch: watchTree,
   eventKinds: ["tree", "treeLost", "session", "lock"],
   analyse,
   withoutPast,

@@ -17,11 +17,11 @@ const columns: readonly Column[] = [
 ];
 
 /** The section of the report; `null` for a run without the coordination service. */
-export function sessionsSection(state: CoordinationState): Section | null {
+export function sessionsSection(state: CoordinationState, isSimulated: boolean): Section | null {
   const rows = [...state.sessions.values()].map(row);
   if (rows.length === 0 && state.nodes.size === 0) return null;
   const sessions: readonly Block[] = rows.length === 0 ? [] : [{ kind: "table", columns, rows }];
-  return { title: "Sessions and the tree", blocks: [...sessions, ...watches(state), ...tree(state)] };
+  return { title: "Sessions and the tree", blocks: [...sessions, ...watches(state, isSimulated), ...tree(state)] };
 }
 
 function row({ client, board, fromUs, end, activeUs, leastLeftUs }: SessionNow): readonly string[] {
@@ -29,12 +29,13 @@ function row({ client, board, fromUs, end, activeUs, leastLeftUs }: SessionNow):
   return [client, board, seconds(fromUs), end === null ? "" : seconds(end.atUs), end?.type ?? "", left];
 }
 
-function watches({ fired }: CoordinationState): readonly Block[] {
+function watches({ fired }: CoordinationState, isSimulated: boolean): readonly Block[] {
   if (fired.length === 0) return [];
   const delayOf = ({ firedUs, noticedUs }: (typeof fired)[number]): number => noticedUs - (firedUs ?? noticedUs);
   const slowest = fired.reduce((one, other) => (delayOf(other) > delayOf(one) ? other : one));
+  // A real bench records a deletion late, so its delays are no upper bounds.
   const delay =
-    slowest.firedUs === null
+    slowest.firedUs === null || !isSimulated
       ? ""
       : ` Each event reached its client within ${seconds(delayOf(slowest))}; the slowest was that for ${slowest.client} at ${seconds(slowest.noticedUs)}.`;
   return [{ kind: "text", text: `${count(fired.length, "watch", "watches")} fired.${delay}` }];

@@ -1,10 +1,14 @@
 /** The state of the coordination service at one moment: its tree, sessions, lock holders and watches. */
 
 import { type SessionState, sessionStateOf } from "../../../device/client/coordination/session.ts";
+import { appendTo } from "../../../device/lists.ts";
 import type { LockEvent } from "../../../sim/services/coordination/applications/application.ts";
 import type { SessionChange, SessionEvent, ShownNode, TreeEvent } from "../../../sim/services/coordination/events.ts";
-import type { TreeLostEvent } from "./seen-tree.ts";
 
+/** A real bench's tree is too large to record. It is unknown from the entry `index` until the next `TreeEvent`. */
+type TreeLostEvent = { readonly atUs: number; readonly kind: "treeLost"; readonly index: number };
+
+/** Any event of the coordination service. */
 export type CoordinationEvent = TreeEvent | TreeLostEvent | SessionEvent | LockEvent;
 
 /** A session as the leader and its client see it. Each side measures how long the other has been silent. */
@@ -25,7 +29,7 @@ export type SessionNow = Pick<Extract<SessionChange, { readonly type: "opened" }
 export type TreeWatch = {
   readonly client: string;
   readonly path: string;
-  /** When the node was deleted; `null` while it exists, and on benches that do not record the tree. */
+  /** When the node's deletion was first observed; `null` while it exists, and on benches that do not record the tree. */
   readonly firedUs: number | null;
 };
 
@@ -47,6 +51,8 @@ export class CoordinationState {
   readonly claims = new Map<string, Claim>();
   /** The clients that have died with their machines. */
   readonly dead = new Set<string>();
+  /** The paths that were ever deleted. On a real bench, any other absent node may exist, and be recorded a moment later. */
+  readonly deleted = new Set<string>();
   /** In the order of time. */
   readonly fired: FiredWatch[] = [];
   /** The time of the last event, and the last log entry that changed the tree (0 if none, or the tree is unknown). */
@@ -54,6 +60,8 @@ export class CoordinationState {
   index = 0;
   /** The first entry whose effect on the tree was not recorded; 0 if none was recorded, `null` if all were. */
   lost: number | null = null;
+  /** By path, until its deletion is recorded: the places in `fired` of the clients that noticed it before the controller. */
+  readonly #noticedEarly = new Map<string, number[]>();
 
   add(event: CoordinationEvent): void {
     this.atUs = event.atUs;
@@ -78,6 +86,7 @@ export class CoordinationState {
 
   #onTree({ atUs, index, path, node }: TreeEvent): void {
     this.index = index;
+    this.lost = null;
     if (node === null) this.#deleteNode(path, atUs);
     else this.nodes.set(path, node);
     // On a real bench, a client's watch on a node may be recorded before the node's creation.
@@ -93,6 +102,12 @@ export class CoordinationState {
       this.sessions.set(id, { ...session, deletedNodes: session.deletedNodes + 1 });
     }
     this.nodes.delete(path);
+    this.deleted.add(path);
+    for (const place of this.#noticedEarly.get(path) ?? []) {
+      const watch = this.fired[place];
+      if (watch !== undefined) this.fired[place] = { ...watch, firedUs: watch.noticedUs };
+    }
+    this.#noticedEarly.delete(path);
   }
 
   #onSession({ atUs, session: id, change }: SessionEvent): void {
@@ -127,14 +142,16 @@ export class CoordinationState {
   #onLock({ atUs, client, change }: LockEvent): void {
     switch (change.type) {
       case "waits": {
-        const isGone = this.index > 0 && !this.nodes.has(change.path);
+        const isGone = this.deleted.has(change.path) && !this.nodes.has(change.path);
         this.watches.set(client, { client, path: change.path, firedUs: isGone ? atUs : null });
         return;
       }
       case "wakes": {
         const watch = this.watches.get(client);
         this.watches.delete(client);
-        if (watch !== undefined && !this.#hasExpired(client)) this.fired.push({ ...watch, noticedUs: atUs });
+        if (watch === undefined || this.#hasExpired(client)) return;
+        if (watch.firedUs === null) appendTo(this.#noticedEarly, watch.path, this.fired.length);
+        this.fired.push({ ...watch, noticedUs: atUs });
         return;
       }
       case "holds":
@@ -189,7 +206,10 @@ export function timeLeftAt({ activeUs, confirmedUs, timeoutUs }: SessionNow, now
 /** Omits the events before `atUs`, except those that show what still exists then. */
 export function withoutPast(events: readonly CoordinationEvent[], atUs: number): CoordinationEvent[] {
   const last = new Map<string, CoordinationEvent>();
-  for (const event of events) if (event.atUs < atUs) last.set(subjectOf(event), event);
+  for (const event of events.filter((each) => each.atUs < atUs)) {
+    last.set(subjectOf(event), event);
+    if (event.kind === "tree") last.delete("treeLost");
+  }
   const isOver = (event: CoordinationEvent): boolean =>
     event.kind === "tree"
       ? event.node === null

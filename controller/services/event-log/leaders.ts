@@ -6,7 +6,7 @@ import type { Period } from "../findings.ts";
 /** One leader epoch of a partition. */
 export type LeaderSpan = Period & { readonly partition: number; readonly board: string; readonly epoch: number };
 
-/** The spans in the order of their starts. Where Raft's log was not observed, each begins when a client reached its leader. */
+/** The spans in the order of their starts. Each begins when the controller or a client first found its leader. */
 export function leadersOf(events: readonly EventLogEvent[], endUs: number): readonly LeaderSpan[] {
   const spans: LeaderSpan[] = [];
   const latest = new Map<number, { readonly epoch: number; toUs: number }>();
@@ -23,11 +23,25 @@ export function leadersOf(events: readonly EventLogEvent[], endUs: number): read
   return spans;
 }
 
-/** Omits the events before `atUs`, except the latest about each partition, replica, group and client. */
+/** Omits the events before `atUs`, except the latest about each partition, replica, group and client that exists then. */
 export function withoutPast(events: readonly EventLogEvent[], atUs: number): EventLogEvent[] {
   const earlier = events.filter((event) => event.atUs < atUs);
-  const latest = new Set(new Map(earlier.map((event) => [subjectOf(event), event])).values());
+  const latest = new Set<EventLogEvent>();
+  const [seen, deleted] = [new Set<string>(), new Set<string>()];
+  for (const event of earlier.reverse()) {
+    const [subject, owners] = [subjectOf(event), ownersOf(event)];
+    if (event.kind.endsWith("Deleted")) deleted.add(owners[0] ?? "");
+    else if (!seen.has(subject) && !owners.some((owner) => deleted.has(owner))) latest.add(event);
+    seen.add(subject);
+  }
   return events.filter((event) => event.atUs >= atUs || latest.has(event));
+}
+
+/** The things whose deletion makes an event obsolete, the smallest first. */
+function ownersOf(event: EventLogEvent): readonly string[] {
+  if (!("group" in event)) return "topic" in event ? [`topic ${event.topic}`] : [];
+  const group = `group ${event.group}`;
+  return "topic" in event ? [`offset ${event.topic} ${event.partition} of ${group}`, group] : [group];
 }
 
 function subjectOf(event: EventLogEvent): string {

@@ -7,7 +7,7 @@ import type { BoardRole } from "../findings.ts";
 
 type Roles = Pick<PartitionEvent, "leader" | "leaderEpoch" | "isr"> & Partial<Pick<PartitionEvent, "replicas" | "elr">>;
 
-/** Where Raft's log was not observed, the roles are those that clients found. */
+/** If the boards answered no query, the roles are those that clients found. */
 export function rolesOf(events: readonly EventLogEvent[], bench: Bench): readonly BoardRole[] {
   const logged = events.filter((event) => event.kind === "partition");
   const changes = logged.length > 0 ? logged : events.filter((event) => event.kind === "partitionReached");

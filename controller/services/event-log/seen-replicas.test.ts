@@ -33,7 +33,7 @@ function createWatcher() {
       isOverdue: false,
       parts: [[topicId, 0, epoch, end, lastEpoch, end, 0, 0, 1]],
     });
-  return { partition, ends, watermarks, send, fetch };
+  return { partition, ends, watermarks, send, fetch, refresh: () => replicas.setTopics(view) };
 }
 
 test("when a former leader returns, then its fetches show its longer log, and then the truncation", () => {
@@ -67,4 +67,14 @@ test("when the leader's responses were missed, then a follower's fetch shows its
   const { watermarks, send } = createWatcher();
   send("b", "a", { fetch: 1, epoch: 1, isOverdue: true, parts: [[7, 0, 0, 10, 0, 10, 9, 0, 1]] });
   expect(watermarks).toEqual({ a: 9, b: 9 });
+});
+
+test("given fetches of an epoch that no query has shown yet, then their samples wait for it", () => {
+  const { partition, ends, fetch, refresh } = createWatcher();
+  fetch("a", "b", 1, 19, 0);
+  fetch("a", "b", 1, 10, 0);
+  expect(ends).toEqual({});
+  partition.leaderEpoch = 1;
+  refresh();
+  expect(ends).toEqual({ a: [19, 10] });
 });

@@ -13,16 +13,20 @@ type Part = readonly [topic: number, partition: number, leaderEpoch: number, ...
 const sampleEveryUs = 200_000;
 /** Limits the rate of events when many partitions are busy. */
 const usPerSample = 10_000;
+const heldMax = 1_000;
 const emptyLog: Offsets = { startOffset: 0, highWatermark: 0, endOffset: 0, lastEpoch: -1 };
 
 /** A follower's fetch describes its log. A leader's log is known only as far as a follower has fetched it. */
 export class SeenReplicas {
-  readonly #topics: TopicsView;
+  #topics: TopicsView;
   readonly #nowUs: () => number;
   readonly #emit: (event: ReplicaLogEvent) => void;
+  /** By the topic's id, partition and board. */
   readonly #latest = new Map<string, Sample>();
   /** Those of `#latest` that are not emitted yet. */
   readonly #changed = new Map<string, Sample>();
+  /** The messages since the first one of a leader epoch that `#topics` lacks. Their samples must follow that epoch's event. */
+  readonly #held: GatewayHead[] = [];
   #emittedUs = Number.NEGATIVE_INFINITY;
 
   constructor(topics: TopicsView, nowUs: () => number, emit: (event: ReplicaLogEvent) => void) {
@@ -31,9 +35,27 @@ export class SeenReplicas {
     this.#emit = emit;
   }
 
-  add({ from, to, header }: GatewayHead): void {
+  /** Takes newer metadata, and forgets the replicas of deleted topics. */
+  setTopics(topics: TopicsView): void {
+    this.#topics = topics;
+    for (const key of this.#latest.keys()) {
+      if (topics.topic(Number.parseInt(key, 10)) !== undefined) continue;
+      this.#latest.delete(key);
+      this.#changed.delete(key);
+    }
+    for (const head of this.#held.splice(0)) this.add(head);
+  }
+
+  add(head: GatewayHead): void {
+    const { from, to, header } = head;
     const message = parseHeader(header);
     if (message === null) return;
+    const isAhead = ([id, partition, epoch]: Part): boolean =>
+      epoch > (this.#topics.topic(id)?.partitions[partition]?.leaderEpoch ?? epoch);
+    if (this.#held.length > 0 || message.parts.some(isAhead)) {
+      if (this.#held.length < heldMax) this.#held.push(head);
+      return;
+    }
     if ("fetch" in message) {
       for (const part of message.parts) {
         const [, , leaderEpoch, endOffset, lastEpoch, , highWatermark, startOffset] = part;

@@ -9,7 +9,7 @@ import type { Service } from "../service.ts";
 import { analyse, promises } from "./analyse.ts";
 import { withoutPast } from "./leaders.ts";
 import { openTerms, termsOf } from "./terms.ts";
-import { watchEventLog } from "./watch.ts";
+import { findReplicas, watchEventLog } from "./watch.ts";
 import { producing, type Written, workloadKeys } from "./workload.ts";
 
 export const eventLog = {
@@ -24,24 +24,25 @@ export const eventLog = {
       needs: "clients of the event log",
       endsWithProcess: true,
       condition: (board) => `if ${board} leads partition 0`,
+      find: (ask) => findReplicas(ask, ({ leader }) => leader),
       sighting: (event) =>
         (event.kind === "partition" || event.kind === "partitionReached") &&
         event.partition === 0 &&
         event.leader !== null
-          ? { board: event.leader, rank: event.leaderEpoch, subject: "topic" in event ? event.topic : "" }
+          ? { board: event.leader, rank: event.leaderEpoch }
           : null,
     },
     /** The last in-sync follower of partition 0 or, without one, the latest such board. */
     "partition-follower": {
       needs: "clients of the event log",
       condition: (board) => `if ${board} follows the leader of partition 0`,
+      find: (ask) => findReplicas(ask, ({ isr, leader }) => isr.findLast((each) => each !== leader)),
       sighting(event) {
         if ((event.kind !== "partition" && event.kind !== "partitionReached") || event.partition !== 0) return null;
         const board = event.isr.findLast((each) => each !== event.leader);
         if (board === undefined) return null;
-        // On a rack only clients see the ISR. Elsewhere, an entry's index is above any epoch.
-        if (event.kind === "partitionReached") return { board, rank: event.leaderEpoch };
-        return { board, rank: event.index, subject: event.topic };
+        // Within an epoch, a client's view of the ISR may be outdated.
+        return { board, rank: 2 * event.leaderEpoch + (event.kind === "partition" ? 1 : 0) };
       },
     },
     /** The board beside which the consumer of partition 0 runs, or ran last. */
@@ -67,7 +68,18 @@ export const eventLog = {
     });
   },
   watch: watchEventLog,
-  eventKinds: ["partition", "replicaLog", "generation", "groupOffset", "partitionReached", "assigned", "readToEnd"],
+  eventKinds: [
+    "partition",
+    "replicaLog",
+    "generation",
+    "groupOffset",
+    "topicDeleted",
+    "groupDeleted",
+    "offsetDeleted",
+    "partitionReached",
+    "assigned",
+    "readToEnd",
+  ],
   checkerOf: (run) => (history, options) => judgeWithLogs({ terms: openTerms(settingsOf(run)), ...history }, options),
   countLost: (history, run) => tallyOf({ terms: openTerms(settingsOf(run)), ...history }).lost,
   termsOf: (events, run) => termsOf(events, settingsOf(run), run),

@@ -24,12 +24,17 @@ function rolesOf(states: string): readonly EventLogEvent[] {
 }
 
 /** How the terms judge the loss of a record that pi-1 acknowledged at this time. */
-function judged(keys: string, faults: readonly ActiveFault[], states: string, { at = 50, isSimulated = true } = {}) {
+function judged(
+  keys: string,
+  faults: readonly ActiveFault[],
+  states: string,
+  { at = 50, isSimulated = true, events = rolesOf(states) } = {},
+) {
   const experiment = parseExperiment(`duration: 99s\nworkload: { kind: event-log, ${keys} }`, "mine.yaml");
   const leaders = [{ board: "pi-5", fromUs: 0, toUs: us(99) }];
   const run = { experiment, bench, faults, leaders, isSimulated, endUs: us(99) };
   const loss = eventLog
-    .termsOf(rolesOf(states), run)
+    .termsOf(events, run)
     .losses.find(({ board = "pi-1", fromUs, toUs }) => board === "pi-1" && fromUs <= us(at) && us(at) <= toUs);
   return loss === undefined ? "refused" : loss.doubtful === true ? "doubtful" : "allowed";
 }
@@ -96,4 +101,21 @@ describe("with acks=all, a loss is", () => {
     expect(judged(keys, [fault("power-cut", "1")], "123", real)).toBe("doubtful");
     expect(judged(keys, [fault("cut", "123")], "123", real)).toBe("refused");
   });
+});
+
+test.each([
+  ["acks: 1", [fault("cut", "1")], "123 23"],
+  ["uncleanElections: true", [fault("cut", "23"), fault("crash", "1", 51)], "123 1 / 2"],
+  ["flushFirst: false, eligibleLeaders: false", [fault("cut", "23"), fault("power-cut", "1", 51)], "123 12 1 1"],
+])("with %s on a real bench, no gap in the boards' events makes an allowed loss refused", (keys, faults, states) => {
+  expect(judged(keys, faults, states, real)).toBe("allowed");
+  const all = rolesOf(states).filter((event) => event.kind === "partition");
+  // A loss shows only in the answers of a later leader, so a client has reached one.
+  const reached = all
+    .slice(-1)
+    .map((last) => ({ ...last, kind: "partitionReached", client: "c1", leader: last.leader ?? "" }) as const);
+  for (let seen = 0; seen < 2 ** all.length; seen += 1) {
+    const events = [...all.filter((_, at) => seen & (1 << at)), ...reached];
+    expect(judged(keys, faults, states, { ...real, events })).not.toBe("refused");
+  }
 });

@@ -290,7 +290,9 @@ function isEmpty(group: StoredGroup | undefined): boolean {
 function summaryOf({ membership, topics }: StoredGroup): Json {
   return {
     ...membership,
-    members: membership.members.map(({ id, instance, clientId, address }) => ({ id, instance, clientId, address })),
+    members: membership.members.map(({ id, instance, clientId, address, assignment }) => {
+      return { id, instance, clientId, address, assignment };
+    }),
     topics: Array.from(topics, ([id, { name, offsets }]) => {
       return { id, name, offsets: Array.from(offsets.values(), ([partition, offset]) => ({ partition, offset })) };
     }),

@@ -15,7 +15,12 @@ const pathsLengthMax = 64 * changesMax;
 /** An answer has about this many changes. Those of one zxid are never separated. */
 const changesPerAnswer = 1_000;
 
-type PastChange = Pick<NodeChange, "kind" | "path"> & { readonly zxid: number };
+/** Whether a session's client or the leader has ended it. */
+export type SessionEnd = "closed" | "expired";
+
+type PastChange =
+  | (Pick<NodeChange, "kind" | "path"> & { readonly zxid: number })
+  | { readonly zxid: number; readonly kind: SessionEnd; readonly path: "/"; readonly session: number };
 
 /** The latest changes of one board's tree. Its clients have no identities, so it omits nodes that need one to be read. */
 export class ChangeHistory {
@@ -24,6 +29,12 @@ export class ChangeHistory {
   #pathsLength = 0;
   /** The history is complete after this zxid. */
   #completeAfter = 0;
+
+  /** Call before `add` for the same zxid. */
+  addSessionEnd(zxid: number, session: number, kind: SessionEnd): void {
+    this.#changes.push({ zxid, kind, path: "/", session });
+    this.#pathsLength += 1;
+  }
 
   add(zxid: number, changes: readonly NodeChange[]): void {
     const readable = changes.filter(({ acl }) => isPermitted(acl, permission.read, noIdentities));
@@ -49,13 +60,14 @@ export class ChangeHistory {
    * complete. `last` is the zxid of the last change. If some were already discarded, returns `{ oldest }`, the zxid
    * after which the history is complete.
    */
-  since(after: number, path: string, last: number): Json {
+  since(after: number, path: string, last: number, withSessions = false): Json {
     if (after < this.#completeAfter) return { oldest: this.#completeAfter };
     const found: PastChange[] = [];
     const first = this.#changes.findLastIndex(({ zxid }) => zxid <= after) + 1;
     for (let at = first; at < this.#changes.length; at += 1) {
       const change = this.#changes[at];
       if (change === undefined || !isWithin(change.path, path)) continue;
+      if ("session" in change && !withSessions) continue;
       const previous = found.at(-1)?.zxid ?? 0;
       if (found.length >= changesPerAnswer && change.zxid !== previous) return { zxid: previous, changes: found };
       found.push(change);

@@ -18,7 +18,7 @@ export {
 } from "./node.ts";
 export type { AppliedOperation, NodeChange } from "./operations.ts";
 export { ancestorsOf, childOf, isPath, nameOf, parentOf } from "./paths.ts";
-export type { TreeQuery } from "./query.ts";
+export { previewLength, type TreeQuery } from "./query.ts";
 export { type TreeRules, treeRules } from "./rules.ts";
 export type { TreeSession } from "./sessions.ts";
 export { type AppliedStep, type AppliedSteps, Tree } from "./tree.ts";

@@ -2,10 +2,16 @@
 
 import { isCount, isList, isObject, type Json } from "../../json.ts";
 
+/** The length of the text in a preview of a node. */
+export const previewLength = 60;
+
 /** A query. */
 export type TreeQuery =
-  /** Returns a node's data and metadata; `null` if there is no such node. */
-  | { readonly op: "get"; readonly path: string }
+  /**
+   * Returns a node's data and metadata; `null` if there is no such node. A `preview` has only the beginning of text, no
+   * other data, and the `owner` of the node's session.
+   */
+  | { readonly op: "get"; readonly path: string; readonly preview: boolean }
   /** Returns the names of a node's children, sorted; `null` if there is no such node. */
   | { readonly op: "list"; readonly path: string }
   /** Returns the zxid of the last change. */
@@ -13,8 +19,9 @@ export type TreeQuery =
   /**
    * Returns the changes to a node and its descendants after the zxid `after`, as `{ zxid, changes }`: they are complete
    * up to `zxid`. Returns `{ oldest }` if this board no longer has them all, but only those after `oldest`.
+   * With `sessions`, the end of a session counts as a change to `/`, of the kind `closed` or `expired`.
    */
-  | { readonly op: "changes"; readonly path: string; readonly after: number }
+  | { readonly op: "changes"; readonly path: string; readonly after: number; readonly sessions: boolean }
   /** Whether a node exists and was created by the change `czxid`: whether the holder of a lock still has it. */
   | { readonly op: "isHolder"; readonly path: string; readonly czxid: number }
   /**
@@ -25,16 +32,17 @@ export type TreeQuery =
 
 /** Parses a query. Returns what is wrong with it as a string. */
 export function readTreeQuery(query: Json): TreeQuery | string {
-  const { op, path, after, czxid, sessions } = isObject(query) ? query : {};
+  const { op, path, after, czxid, sessions, preview } = isObject(query) ? query : {};
   switch (op) {
     case "get":
     case "list":
-      return typeof path === "string" ? { op, path } : `A query "${op}" needs "path".`;
+      if (typeof path !== "string") return `A query "${op}" needs "path".`;
+      return op === "get" ? { op, path, preview: preview === true } : { op, path };
     case "last":
       return { op };
     case "changes":
       if (typeof path !== "string" || !isCount(after)) return 'A query "changes" needs "path" and "after".';
-      return { op, path, after };
+      return { op, path, after, sessions: sessions === true };
     case "isHolder":
       if (typeof path !== "string" || !isCount(czxid)) return 'A query "isHolder" needs "path" and "czxid".';
       return { op, path, czxid };

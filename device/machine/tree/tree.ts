@@ -12,7 +12,7 @@ import { checkTreeCommand, isTreeUpkeep, type Step, type StepResult, type TreeCo
 import { Endings, measuredFormat } from "./endings.ts";
 import { type TreeError, treeError } from "./errors.ts";
 import { TreeFootprint } from "./footprint.ts";
-import { ChangeHistory } from "./history.ts";
+import { ChangeHistory, type SessionEnd } from "./history.ts";
 import {
   type Acl,
   dataLengthOf,
@@ -34,7 +34,7 @@ import {
   refused,
 } from "./operations.ts";
 import { isPath, parentOf, permanentPaths } from "./paths.ts";
-import { readTreeQuery } from "./query.ts";
+import { previewLength, readTreeQuery } from "./query.ts";
 import { type TreeRules, treeRules } from "./rules.ts";
 import { type TreeSession, TreeSessions } from "./sessions.ts";
 import { itemsOf, readItem, withMore } from "./snapshot.ts";
@@ -109,7 +109,7 @@ export class Tree implements Machine {
     if (problem !== null) return { ok: false, error: problem };
     const { steps } = command as TreeCommand;
     const applied = steps.map((step, position) => this.#step(step, { zxid: zxidOf(index, position), timeMs, client }));
-    this.#finish(index, applied);
+    this.#finish(index, applied, "closed");
     return { ok: true, value: { zxid: zxidOf(index, 0), results: applied.map(({ result }) => result) } };
   }
 
@@ -118,13 +118,13 @@ export class Tree implements Machine {
     if (typeof query === "string") return { ok: false, error: query };
     switch (query.op) {
       case "get":
-        return this.#get(query.path);
+        return this.#get(query.path, query.preview);
       case "list":
         return this.#list(query.path);
       case "last":
         return { ok: true, value: this.#lastZxid };
       case "changes":
-        return { ok: true, value: this.#history.since(query.after, query.path, this.#lastZxid) };
+        return { ok: true, value: this.#history.since(query.after, query.path, this.#lastZxid, query.sessions) };
       case "isHolder":
         return { ok: true, value: this.#nodes.get(query.path)?.czxid === query.czxid };
       case "active":
@@ -162,9 +162,12 @@ export class Tree implements Machine {
     }
   }
 
-  #finish(index: number, steps: readonly AppliedStep[]): void {
+  #finish(index: number, steps: readonly AppliedStep[], end: SessionEnd): void {
     this.#latest = { index, steps };
-    for (const { zxid, changes } of steps) this.#history.add(zxid, changes);
+    for (const { zxid, changes, sessionChange } of steps) {
+      if (sessionChange?.kind === "ended") this.#history.addSessionEnd(zxid, sessionChange.session, end);
+      this.#history.add(zxid, changes);
+    }
     this.#lastZxid = steps.at(-1)?.zxid ?? this.#lastZxid;
   }
 
@@ -265,7 +268,7 @@ export class Tree implements Machine {
     return { ok: true, value: [...names].sort() };
   }
 
-  #get(path: string): MachineResult {
+  #get(path: string, isPreview: boolean): MachineResult {
     const node = this.#nodes.get(path);
     if (node === undefined) return { ok: true, value: null };
     if (!isPermitted(node.acl, permission.read, noIdentities)) return unreadable(path);
@@ -273,7 +276,12 @@ export class Tree implements Machine {
     const session = "session" in lifetime ? lifetime.session : null;
     const children = this.#nodes.childrenOf(path).size;
     const value = { data, version, czxid, mzxid, ctimeMs, mtimeMs, session, children, bytes: dataLengthOf(data) };
-    return { ok: true, value };
+    if (!isPreview) return { ok: true, value };
+    const owner = this.#sessions.get(session ?? 0)?.owner ?? null;
+    return {
+      ok: true,
+      value: { ...value, data: typeof data === "string" ? data.slice(0, previewLength) : null, owner },
+    };
   }
 
   #createUpkeep(): Upkeep {
@@ -318,7 +326,7 @@ export class Tree implements Machine {
       this.#operations.remove(path, { zxid, changes });
       steps.push({ ...nothing, zxid, session: 0, changes });
     }
-    this.#finish(index, steps);
+    this.#finish(index, steps, "expired");
   }
 
   /** Postpones the deletion of an expired session's nodes by their parent's lock-delay, if it has one. */

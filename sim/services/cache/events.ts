@@ -1,6 +1,6 @@
 /**
  * What happens in the cache, as in `events.jsonl`. In an event with an `index`, `atUs` is when the first board applied
- * that entry. Only the simulator has those.
+ * that entry. A real bench has the time of the controller's next query, and the commit index reported before it.
  */
 
 import type { NodeName } from "../../../hardware/model.ts";
@@ -10,7 +10,7 @@ export type CacheLeaderEvent = {
   readonly atUs: number;
   readonly kind: "cacheLeader";
   readonly index: number;
-  /** `null`: no board leads from now on, or a real bench's controller has missed an entry. A later token is higher. */
+  /** `null`: no board leads from now on. A later token is higher. */
   readonly leader: { readonly board: NodeName; readonly token: number } | null;
 };
 

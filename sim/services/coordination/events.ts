@@ -2,7 +2,10 @@
 
 import type { NodeName } from "../../../hardware/model.ts";
 
-/** An entry of the log has created, changed or deleted a node of the tree. `atUs`: when the first board applied it. */
+/**
+ * An entry of the log has created, changed or deleted a node of the tree. `atUs`: when the first board applied it. A real
+ * bench has the time and the node of the controller's next query.
+ */
 export type TreeEvent = {
   readonly atUs: number;
   readonly kind: "tree";

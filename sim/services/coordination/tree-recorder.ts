@@ -1,12 +1,10 @@
 /** Records events of the tree and its sessions: what each log entry changes, and the activity that the leader sees. */
 
+import type { Json } from "../../../device/json.ts";
 import type { Applied, MachineHost } from "../../../device/machine/host.ts";
-import { dataLengthOf, type NodeData, Tree } from "../../../device/machine/tree/index.ts";
+import { dataLengthOf, previewLength, Tree } from "../../../device/machine/tree/index.ts";
 import type { ServicePart } from "../service.ts";
 import type { SessionEvent, ShownNode, TreeEvent } from "./events.ts";
-
-/** Longer data is cut off. */
-const dataLengthMax = 60;
 
 type Emit = (event: TreeEvent | SessionEvent) => void;
 
@@ -20,7 +18,7 @@ export function recordTree(nowUs: () => number, emit: Emit): ServicePart {
 }
 
 /** The events of one cluster. Each entry is recorded when the first board applies it. */
-export class TreeRecorder {
+class TreeRecorder {
   readonly #nowUs: () => number;
   readonly #emit: Emit;
   #index = 0;
@@ -67,15 +65,14 @@ function shownNode(tree: Tree, path: string): ShownNode | null {
   if (node === undefined) return null;
   const { data, lifetime } = node;
   const owner = "session" in lifetime ? tree.sessions.get(lifetime.session)?.owner : undefined;
-  return { data: textOf(data), owner: owner === undefined ? null : clientOf(owner) };
+  return showNode(data, dataLengthOf(data), owner ?? null);
 }
 
-/** A board's gateway owns the sessions of ZooKeeper's clients, which have no names. */
-function clientOf(owner: string): string {
-  return owner.replace(/^(.+)\.zookeeper\.\w+$/, "a client of $1");
-}
-
-function textOf(data: NodeData): string {
-  if (data === null) return "";
-  return typeof data === "string" ? data.slice(0, dataLengthMax) : `(${dataLengthOf(data)} bytes)`;
+/** A node with `bytes` of data, as people see it. `owner` is that of its session. */
+export function showNode(data: Json, bytes: number, owner: string | null): ShownNode {
+  return {
+    data: typeof data === "string" ? data.slice(0, previewLength) : bytes === 0 ? "" : `(${bytes} bytes)`,
+    // A board's gateway owns the sessions of ZooKeeper's clients, which have no names.
+    owner: owner?.replace(/^(.+)\.zookeeper\.\w+$/, "a client of $1") ?? null,
+  };
 }

@@ -1,8 +1,11 @@
-/** What happens in the event log, as in `events.jsonl`. Names of topics and groups include the run's prefix. */
+/**
+ * What happens in the event log, as in `events.jsonl`. Names of topics and groups include the run's prefix. `index` is the
+ * entry of Raft's log that made a change. A real bench has the commit index reported before the query that found it.
+ */
 
 import type { NodeName } from "../../../hardware/model.ts";
 
-/** A partition is new, or its roles have changed. `index` is the entry of Raft's log that did it. */
+/** A partition is new, or its roles have changed. */
 export type PartitionEvent = {
   readonly atUs: number;
   readonly kind: "partition";
@@ -53,6 +56,13 @@ export type GroupOffsetEvent = {
   readonly offset: number;
 };
 
+/** A topic, a group, or one offset of a group no longer exists. */
+export type DeletedEvent = { readonly atUs: number; readonly index: number } & (
+  | { readonly kind: "topicDeleted"; readonly topic: string }
+  | { readonly kind: "groupDeleted"; readonly group: string }
+  | { readonly kind: "offsetDeleted"; readonly group: string; readonly topic: string; readonly partition: number }
+);
+
 /** A client has found a partition's leader in an epoch that is new to it, or another ISR. */
 export type PartitionReachedEvent = {
   readonly atUs: number;
@@ -92,4 +102,10 @@ export type ReadToEndEvent = {
 export type LogClientEvent = PartitionReachedEvent | AssignedEvent | ReadToEndEvent;
 
 /** Any event of the event log. */
-export type EventLogEvent = PartitionEvent | ReplicaLogEvent | GenerationEvent | GroupOffsetEvent | LogClientEvent;
+export type EventLogEvent =
+  | PartitionEvent
+  | ReplicaLogEvent
+  | GenerationEvent
+  | GroupOffsetEvent
+  | DeletedEvent
+  | LogClientEvent;

@@ -34,7 +34,8 @@ const contenderPath = /(?:__lock__|-lock-)\d{10}$/;
 export function locksOf(state: CoordinationState): readonly LockNow[] {
   const { claims, sessions } = state;
   const queued = queuedNodes(state);
-  const gone = [...claims].flatMap(([client, { path }]) => (queued.has(path) ? [] : [[path, client] as const]));
+  const isGone = (path: string): boolean => !queued.has(path) && (state.lost !== null || state.deleted.has(path));
+  const gone = [...claims].flatMap(([client, { path }]) => (isGone(path) ? [[path, client] as const] : []));
   const byFolder = groupBy([...queued, ...gone], ([path]) => path.slice(0, path.lastIndexOf("/")));
   const latest = new Map([...sessions.values()].map((session) => [session.client, session]));
   return [...byFolder].map(([folder, nodes]) => {

@@ -186,6 +186,13 @@ export class EventLogState {
     else if (event.kind === "generation") this.#groupOf(event.group).generation = event;
     else if (event.kind === "groupOffset") this.#addCommit(event);
     else if (event.kind === "assigned") this.#addBelief(event);
+    else if (event.kind === "topicDeleted") this.#deleteTopic(event.topic);
+    else if (event.kind === "groupDeleted") this.groups.delete(event.group);
+    else if (event.kind === "offsetDeleted") this.groups.get(event.group)?.offsets.delete(nameOf(event));
+  }
+
+  #deleteTopic(topic: string): void {
+    for (const [name, { roles }] of this.partitions) if (roles.topic === topic) this.partitions.delete(name);
   }
 
   #addCommit(event: GroupOffsetEvent): void {
