@@ -5,7 +5,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Threads } from "../../device/board/gateways/threads.ts";
 import { type TestClient, TestCluster } from "../../device/gateway/redis/cluster.fixture.ts";
 import type { CacheSettings } from "../../device/gateway/redis/settings.ts";
-import type { Json } from "../../device/json.ts";
+import { isList, type Json } from "../../device/json.ts";
 
 /** The name of a script. */
 export const sha1 = (data: Uint8Array | string) => createHash("sha1").update(data).digest("hex");
@@ -18,8 +18,7 @@ export function startWithLua(threads: Threads, settings: Partial<CacheSettings> 
     const thread = threads.start(program);
     const receive = () => {
       const message = thread.receive();
-      const { kind } = (message ?? {}) as { kind?: string };
-      if (kind === "call") lua.calls += 1;
+      if (isList(message)) lua.calls += 1;
       return message;
     };
     return { send: (message: Json) => thread.send(message), stop: () => thread.stop(), receive };

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../errors.ts";
 import type { Thread } from "../../gateway/gateway.ts";
-import { type ChannelEnd, createChannel, receive, send } from "./channel.ts";
+import { Channel, type ChannelEnd, createChannel } from "./channel.ts";
 
 /** Defined by the bundler: the SHA-256 of each program that was bundled with the board's. */
 declare const adriftPrograms: Readonly<Record<string, string>> | undefined;
@@ -40,6 +40,7 @@ export class Threads {
   /** Starts `PROGRAM.mjs`, whose `workerData` is its `ChannelEnd`. Never throws: the thread reports a failure. */
   readonly start = (program: string): Thread => {
     const [own, other] = createChannel();
+    const channel = new Channel(own);
     let worker: Worker | null = null;
     /** The first reason why the thread does not run. Never reset. */
     let reason: string | null = null;
@@ -55,9 +56,9 @@ export class Threads {
       reason = `${program}.mjs cannot be started (${messageOf(error)}). Install it on the board with "adrift deploy"`;
     }
     return {
-      send: (message) => send(own, message),
+      send: (message) => channel.send(message),
       receive: () => {
-        const message = receive(own, reason === null ? waitMsMax : 0);
+        const message = channel.receive(reason === null ? waitMsMax : 0);
         return message === undefined && reason !== null ? { kind: "failed", reason } : message;
       },
       stop: () => {

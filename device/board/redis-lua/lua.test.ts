@@ -4,6 +4,7 @@ import { luaThreads, nextMessage } from "../../../test/lua-threads.fixture.ts";
 import type { Thread } from "../../gateway/gateway.ts";
 import { double, error, map, members, nullArray, ok, type Reply, verbatim } from "../../gateway/redis/resp/reply.ts";
 import type { FromLua } from "../../gateway/redis/scripts/messages.ts";
+import { isList } from "../../json.ts";
 import type { Threads } from "../gateways/threads.ts";
 
 const everyByte = String.fromCharCode(...Array(256).keys());
@@ -199,7 +200,7 @@ describe("given the limits", () => {
       const busy = await start(own);
       busy.send({ kind: "run", sha: "a", body: `redis.call('a') ${endless}`, keys: [], values: [], version: 2 });
       await nextMessage(busy);
-      busy.send({ kind: "reply", reply: ok });
+      busy.send([ok]);
       for (let waits = 0; waits < 20; waits += 1) busy.receive();
       await own.close();
       expect(busy.receive()).toMatchObject({ kind: "failed" });
@@ -218,8 +219,8 @@ async function run(body: string, answer?: Reply): Promise<Reply | FromLua> {
   thread.send({ kind: "run", sha: shaOf(body), body, keys: ["key"], values: [everyByte], version: 2 });
   for (;;) {
     const message = (await nextMessage(thread)) as FromLua;
-    if (message.kind !== "call") return message.kind === "done" ? message.reply : message;
-    thread.send({ kind: "reply", reply: answer === undefined ? message.request : answer });
+    if (!isList(message)) return message.kind === "done" ? message.reply : message;
+    thread.send([answer === undefined ? message[0] : answer]);
   }
 }
 

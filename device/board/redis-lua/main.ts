@@ -3,17 +3,18 @@
 import { workerData } from "node:worker_threads";
 import { messageOf } from "../../errors.ts";
 import type { FromLua, ToLua } from "../../gateway/redis/scripts/messages.ts";
-import { type ChannelEnd, receive, send } from "../gateways/channel.ts";
+import { isList } from "../../json.ts";
+import { Channel } from "../gateways/channel.ts";
 import { Interpreter } from "./interpreter.ts";
 import { LimitExceeded } from "./wasm.ts";
 
-const gateway: ChannelEnd = workerData;
+const gateway = new Channel(workerData);
 
 const interpreter = new Interpreter((request, version) => {
-  report({ kind: "call", request, version });
+  report([request, version]);
   const message = next();
-  if (message.kind !== "reply") throw new Error(`"${message.kind}" has arrived instead of a reply`);
-  return message.reply;
+  if (!isList(message)) throw new Error(`"${message.kind}" has arrived instead of a reply`);
+  return message[0];
 });
 
 report({ kind: "ready" });
@@ -21,13 +22,12 @@ for (;;) report(handle(next()));
 
 function handle(message: ToLua): FromLua {
   try {
+    if (isList(message)) throw new Error("a reply has arrived without a call");
     switch (message.kind) {
       case "compile":
         return { kind: "done", reply: interpreter.compile(message) };
       case "run":
         return { kind: "done", reply: interpreter.run(message, message.keys, message.values) };
-      case "reply":
-        throw new Error("a reply has arrived without a call");
     }
   } catch (error) {
     return { kind: "failed", reason: reasonOf(error) };
@@ -43,11 +43,11 @@ function reasonOf(error: unknown): string {
 function next(): ToLua {
   for (;;) {
     // The board checks that it was bundled together with this program.
-    const message = receive(gateway, Number.POSITIVE_INFINITY) as ToLua | undefined;
+    const message = gateway.receive(Number.POSITIVE_INFINITY) as ToLua | undefined;
     if (message !== undefined) return message;
   }
 }
 
 function report(message: FromLua): void {
-  send(gateway, message);
+  gateway.send(message);
 }

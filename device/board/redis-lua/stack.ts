@@ -29,7 +29,8 @@ export function bytesAt(L: State, index: number): Buffer {
 
 /** A copy of `bytesAt`. */
 export function textAt(L: State, index: number): string {
-  return bytesAt(L, index).toString("latin1");
+  const address = c.lua_tolstring(L, index, 0);
+  return address === 0 ? "" : memory.toString("latin1", address, address + c.lua_objlen(L, index));
 }
 
 /** Like `bytesAt`, but raises Lua's error for an argument that is no string. */

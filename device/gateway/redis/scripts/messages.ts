@@ -10,15 +10,20 @@ export type ToLua =
   /** Ends with `done` and the SHA-1, or with the syntax error. */
   | ({ readonly kind: "compile" } & Source)
   | ({ readonly kind: "run"; readonly keys: Request; readonly values: Request } & Source)
-  /** Answers a `call`. */
-  | { readonly kind: "reply"; readonly reply: Reply };
+  /** Answers a `LuaCall`. */
+  | readonly [reply: Reply];
+
+/**
+ * `redis.call` or `redis.pcall`. `version` is that of `redis.setresp`. A call and its answer are lists, since the names of
+ * fields would take longer to copy than most commands.
+ */
+export type LuaCall = readonly [request: Request, version: RespVersion];
 
 /** What the thread sends. */
 export type FromLua =
   /** Its first message. */
   | { readonly kind: "ready" }
-  /** `redis.call` or `redis.pcall`. `version` is that of `redis.setresp`. */
-  | { readonly kind: "call"; readonly request: Request; readonly version: RespVersion }
+  | LuaCall
   /** The script has returned or raised an error. As in Redis, its changes stay. */
   | { readonly kind: "done"; readonly reply: Reply }
   /** The script has exceeded a limit. Its changes are undone, and the thread must be stopped. */

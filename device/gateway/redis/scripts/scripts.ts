@@ -3,7 +3,7 @@
  * atomic, only its effects are logged, and the board serves Raft meanwhile.
  */
 
-import type { Json } from "../../../json.ts";
+import { isList, type Json } from "../../../json.ts";
 import type { GatewayHost, Thread } from "../../gateway.ts";
 import { eachArgument, optionAt, outOfMemory, parseCount, wrongArity } from "../commands/arguments.ts";
 import type { Steps } from "../commands/index.ts";
@@ -189,13 +189,14 @@ export class Scripts {
     thread.send(task);
     while (end === null) {
       const message = asFromLua(thread.receive());
-      if (message?.kind === "done" || message?.kind === "failed") end = message;
-      else if (message?.kind === "ready") deadlineUs = this.#clock.nowUs + limits.runUs;
-      else if (this.#clock.nowUs > deadlineUs) end = failed("a script may run for 2 s");
+      if (message !== undefined && !isList(message)) {
+        if (message.kind === "ready") deadlineUs = this.#clock.nowUs + limits.runUs;
+        else end = message;
+      } else if (this.#clock.nowUs > deadlineUs) end = failed("a script may run for 2 s");
       else if (message !== undefined && calls !== null) {
-        const result = yield* calls(message.request, message.version);
+        const result = yield* calls(...message);
         if (result.kind === "failed") end = result;
-        else thread.send({ kind: "reply", reply: result.reply } satisfies ToLua);
+        else thread.send([result.reply] satisfies ToLua);
       }
       yield;
     }
