@@ -141,8 +141,8 @@ export class GatewayPort {
   }
 
   /**
-   * Sends the end, and discards further input. Closing a socket with unread input would reset it, and a proxy or the
-   * client's system would then drop the last reply, such as the error that explains the end.
+   * Sends the end, and discards further input. Closing a socket with unread input would reset it, and the peer's next
+   * write would fail. A client or a forwarder in Node then closes its socket without reading the last reply.
    */
   #end(id: number): void {
     const socket = this.#sockets.get(id);
