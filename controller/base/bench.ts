@@ -36,7 +36,7 @@ export type ExperimentBench = {
   carryOut(action: BenchAction): Promise<string | null>;
   /** The current state of the cluster, which resolves targets such as `leader`. */
   view(): ClusterView;
-  /** Sends a query to Raft's leader as the controller. It fails if no leader answers within a few seconds. */
+  /** Sends a query to Raft's leader. It fails if no leader answers within a few seconds. */
   query(query: Query): Promise<CallOutcome>;
   /** Connects a new client at the controller's place in the network. */
   connectClient(name: string, workload: ExperimentWorkload): Promise<BenchClient>;

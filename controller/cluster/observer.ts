@@ -1,5 +1,5 @@
 /**
- * The cluster of a bench, over one connection to its brokers: its boards, their clocks and flight recorders, requests as its
+ * The cluster of a bench, through its brokers: its boards, their clocks and flight recorders, requests as its
  * controller, and clients for experiments.
  */
 
@@ -50,6 +50,8 @@ export type ClusterObserverSettings = {
 const connectWithinMs = 5_000;
 /** How often the boards' clocks are compared with the controller's. */
 const compareClocksEveryMs = 2_000;
+/** Frequent replies would flood the topic on which people await the replies to their own requests as the controller. */
+const readerName = "observer";
 const pollEveryMs = 20;
 /** The events of five busy boards in an hour. Boards that answer at the end report older ones, too. */
 const receivedMax = 100_000;
@@ -65,6 +67,9 @@ export class ClusterObserver {
   readonly #comparing: NodeJS.Timeout | null;
   /** The boards whose clocks are currently being compared. */
   readonly #compared = new Set<string>();
+  /** The client for queries; `null` before the first one, and after it has failed to connect. */
+  #reader: Promise<ConnectedClient> | null = null;
+  #isClosed = false;
 
   /** Connects. @throws {ConnectError} if no broker can be reached. */
   static async connect(settings: ClusterObserverSettings): Promise<ClusterObserver> {
@@ -125,8 +130,18 @@ export class ClusterObserver {
   }
 
   /** Sends a query to the leader. */
-  query(query: Query): Promise<CallOutcome> {
-    return this.#client.submit(query);
+  async query(query: Query): Promise<CallOutcome> {
+    const { bench, brokers, keys } = this.#settings;
+    // With keys, the certificate allows only one name.
+    if (keys !== null || this.#isClosed) return await this.#client.submit(query);
+    try {
+      this.#reader ??= connect({ cluster: bench.cluster, brokers: brokers.map(({ url }) => url), name: readerName });
+      return await (await this.#reader).submit(query);
+    } catch (error) {
+      if (!(error instanceof ConnectError)) throw error;
+      this.#reader = null;
+      return { type: "fail", error: error.message };
+    }
   }
 
   /** Asks the leader for a change. Returns the reason if it refuses, or if there is no leader. */
@@ -221,7 +236,9 @@ export class ClusterObserver {
 
   async close(): Promise<void> {
     if (this.#comparing !== null) clearInterval(this.#comparing);
-    await this.#client.close();
+    this.#isClosed = true;
+    const reader = await this.#reader?.catch(() => null);
+    await Promise.all([this.#client.close(), reader?.close()]);
   }
 
   #names(): readonly string[] {
