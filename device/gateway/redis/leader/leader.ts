@@ -15,6 +15,7 @@ import type { Bounds, Clock } from "./clock.ts";
 import { type Context, machineOf, sessionUsOf } from "./context.ts";
 import { Copy } from "./copy.ts";
 import { LeaderExecutor } from "./executor.ts";
+import { GroupCommit } from "./group-commit.ts";
 import { HeldReplies } from "./held.ts";
 import { Jobs } from "./jobs.ts";
 import { Memory } from "./memory.ts";
@@ -58,6 +59,7 @@ export class Leader {
   readonly #waits: Waits;
   readonly #blocked: Blocked;
   readonly #scripts: Scripts;
+  readonly #group = new GroupCommit();
   readonly #patienceUs: number;
   #sealAtUs = 0;
   #expireAtUs: number;
@@ -124,7 +126,9 @@ export class Leader {
 
   get nextWakeUs(): number {
     if (this.#jobs.canContinue) return this.clock.nowUs;
-    const sealAtUs = this.#writer.isIdle && this.copy.open.bytes > 0 ? this.#sealAtUs : Number.POSITIVE_INFINITY;
+    const dueUs =
+      this.#context.settings.mode === "majority" ? Math.max(this.#group.untilUs, this.clock.nowUs) : this.#sealAtUs;
+    const sealAtUs = this.#writer.isIdle && this.copy.open.bytes > 0 ? dueUs : Number.POSITIVE_INFINITY;
     return Math.min(sealAtUs, this.#expireAtUs, this.#waits.nextWakeUs, this.#blocked.nextWakeUs);
   }
 
@@ -146,11 +150,13 @@ export class Leader {
   /** Call after this board has applied an entry or a snapshot. Returns `false` if the copy no longer fits the machine. */
   applied(): boolean {
     const { copy } = this;
-    const { logged } = copy;
+    const { logged, loggedChanges } = copy;
+    const { waitingSinceUs: sentUs } = this.#writer;
     copy.rebase(machineOf(this.#context));
     if (!this.#writer.applied()) return false;
     this.#memory.measure();
     if (copy.logged === logged) return true;
+    this.#group.logged(copy.loggedChanges - loggedChanges, copy.changes, sentUs);
     this.#messages.logged();
     this.#held.logged();
     return true;
@@ -178,11 +184,12 @@ export class Leader {
     this.#blocked.expire(nowUs);
     this.#jobs.continue();
     this.#compareTime(bounds);
+    this.#group.update(this.copy.changes, nowUs);
     if (!this.#jobs.isRunning) {
       this.#scripts.endIfIdle();
       this.copy.begin(this.clock);
       if (nowUs >= this.#expireAtUs) this.#expire(nowUs);
-      if (this.#writer.isIdle && this.copy.open.bytes > 0 && (nowUs >= this.#sealAtUs || this.#isUrgent())) {
+      if (this.#writer.isIdle && this.copy.open.bytes > 0 && this.#isSealDue(nowUs)) {
         this.copy.seal();
         this.#sealAtUs = nowUs + entryEveryUs;
       }
@@ -209,13 +216,12 @@ export class Leader {
     this.#compared = { changes: copy.changes, hadBounds: bounds !== null };
   }
 
-  /** Whether replies wait for the open batch, or soon will. */
-  #isUrgent(): boolean {
+  #isSealDue(nowUs: number): boolean {
     const { mode, lagMax } = this.#context.settings;
     const { changes, loggedChanges } = this.copy;
-    return (
-      mode === "majority" || (lagMax !== "none" && 2 * (changes - loggedChanges) >= lagMax) || this.#waits.needsLog
-    );
+    if (mode === "majority") return this.#group.untilUs === 0;
+    const willLag = lagMax !== "none" && 2 * (changes - loggedChanges) >= lagMax;
+    return nowUs >= this.#sealAtUs || willLag || this.#waits.needsLog;
   }
 
   /** Deletes expired keys, no faster than the log takes the deletions. */
