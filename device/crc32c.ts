@@ -3,6 +3,7 @@
  * flipped bit and every burst error of up to 32 bits. It misses other damage with a probability of 2^-32.
  */
 
+import { asciiViewOf } from "./ascii-view.ts";
 import { viewOf } from "./bytes.ts";
 
 /** The CRC-32C of `bytes` from `start` up to `end`, as an unsigned 32-bit number. */
@@ -18,9 +19,8 @@ export function crc32c(bytes: Uint8Array, start: number, end: number): number {
 
 /** The CRC-32C of ASCII text from character `start` on; -1 if it is not ASCII. */
 export function crc32cOfText(text: string, start: number): number {
-  const bytes = text.length <= scratch.length ? scratch : new Uint8Array(text.length);
-  const { read, written } = encoder.encodeInto(text, bytes);
-  return read === text.length && written === read ? crc32c(bytes, start, written) : -1;
+  const bytes = asciiViewOf(text);
+  return bytes === null ? -1 : crc32c(bytes, start, text.length);
 }
 
 /** Combines the checksums of two parts into that of the whole. `secondBytes`: the length of the second part. */
@@ -96,12 +96,3 @@ function byteAt(bytes: Uint8Array, position: number): number {
 function wordAt(table: Int32Array, position: number): number {
   return table[position] ?? 0;
 }
-
-/** Declared here because this file uses neither Node's nor the browser's types. */
-declare class TextEncoder {
-  encodeInto(text: string, bytes: Uint8Array): { readonly read: number; readonly written: number };
-}
-
-const encoder = new TextEncoder();
-/** For a short text, allocating its bytes would take longer than its checksum. */
-const scratch = new Uint8Array(16 * 1_024);

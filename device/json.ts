@@ -1,5 +1,6 @@
 /** JSON values, their type guards, and their encoding as ASCII text, whose length is its size in bytes. */
 
+import { isAscii } from "./ascii-view.ts";
 import { escaped } from "./printable.ts";
 
 /** Any JSON value. */
@@ -8,13 +9,12 @@ export type Json = null | boolean | number | string | readonly Json[] | { readon
 /** A JSON object. */
 export type JsonObject = { readonly [key: string]: Json };
 
-const beyondAscii = /[\u0080-\uffff]/;
 const everyBeyondAscii = /[\u0080-\uffff]/g;
 
 /** Encodes a JSON value and escapes every character that is not ASCII (`\u00e9`). */
 export function toAsciiJson(value: Json): string {
   const text = JSON.stringify(value);
-  return beyondAscii.test(text) ? text.replace(everyBeyondAscii, escaped) : text;
+  return isAscii(text) ? text : text.replace(everyBeyondAscii, escaped);
 }
 
 /** Parses JSON; `null` if the text is not JSON. */

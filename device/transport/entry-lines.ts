@@ -10,6 +10,7 @@
  * it. Commands that are not a JSON object in one line are encoded as `text`.
  */
 
+import { isAscii } from "../ascii-view.ts";
 import { crc32cOfText } from "../crc32c.ts";
 import { toAsciiJson } from "../json.ts";
 import type { Append, Entry, LogIndex, Term } from "../raft/types.ts";
@@ -129,13 +130,15 @@ const commandOpening = /\{"term":(\d{1,16}),"command":/y;
 const openBrace = 0x7b;
 const closeBrace = 0x7d;
 
-/** A command that can be copied as text. */
-const objectInOneLine = /^\{[\x20-\x7e]*\}$/;
+/** Whether a command can be copied as text. */
+function isObjectInOneLine(data: string): boolean {
+  return data.startsWith("{") && data.endsWith("}") && !data.includes("\n") && isAscii(data);
+}
 
 function lineOf(entry: Entry): string {
   switch (entry.kind) {
     case "command":
-      return objectInOneLine.test(entry.data)
+      return isObjectInOneLine(entry.data)
         ? `\n{"term":${entry.term},"command":${entry.data}}`
         : `\n${toAsciiJson({ term: entry.term, text: entry.data })}`;
     case "empty":

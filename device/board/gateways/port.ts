@@ -95,7 +95,8 @@ export class GatewayPort {
   execute({ send, close }: PortEffects): void {
     for (const { connection, bytes } of send) {
       const socket = this.#sockets.get(connection);
-      socket?.write(bytes);
+      // V8 keeps short arrays in its heap, and would allocate a buffer for each. A copy shares Node's pool.
+      socket?.write(bytes.length <= 64 ? Buffer.from(bytes) : bytes);
       if (socket !== undefined && socket.writableLength > waitingBytesLimit) resetSocket(socket);
     }
     for (const id of close) this.#end(id);

@@ -3,8 +3,12 @@
 /** The maximum number of characters per `String.fromCharCode` call, since each one is an argument. */
 const chunk = 4_096;
 
+/** Bytes from a socket are Node's buffers, which convert a value ten times as fast. */
+type Received = Uint8Array & { latin1Slice?(start: number, end: number): string };
+
 /** Converts bytes to a binary string that does not keep their buffer in memory. */
-export function textOf(bytes: Uint8Array, start = 0, end = bytes.length): string {
+export function textOf(bytes: Received, start = 0, end = bytes.length): string {
+  if (end - start > 12 && bytes.latin1Slice !== undefined) return bytes.latin1Slice(start, end);
   if (end - start > chunk) {
     const parts: string[] = [];
     for (let at = start; at < end; at += chunk) parts.push(textOf(bytes, at, Math.min(at + chunk, end)));
