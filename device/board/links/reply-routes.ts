@@ -5,8 +5,8 @@ import type { Via } from "../../replica/host.ts";
 /** The client that sent a request, and the position of the broker that delivered it. */
 export type ReplyRoute = { readonly broker: number; readonly client: string };
 
-/** Beyond this limit the oldest routes are removed. Their clients time out and retry. */
-const routesMax = 65_536;
+/** Beyond this limit the least recently used route is removed. It is above the limit of pending requests. */
+const routesMax = 12_000;
 
 /** The routes by which replies are sent. */
 export class ReplyRoutes {
@@ -17,11 +17,9 @@ export class ReplyRoutes {
   /** Returns the number of a route. Creates the route if necessary. */
   viaOf(broker: number, client: string): Via {
     const key = `${broker} ${client}`;
-    const known = this.#numbers.get(key);
-    if (known !== undefined) return known;
-    const via = this.#next;
-    this.#next += 1;
+    const via = this.#numbers.get(key) ?? this.#next++;
     this.#numbers.set(key, via);
+    this.#routes.delete(via);
     this.#routes.set(via, { broker, client });
     if (this.#routes.size > routesMax) this.#removeOldest();
     return via;
