@@ -35,7 +35,7 @@ test("a loaded script survives FLUSHALL, a snapshot and a failover, until SCRIPT
   const next = cluster.connect(cluster.b);
   expect(next.call(`SCRIPT EXISTS ${sha}`)).toEqual([1]);
   expect(await ask(["EVALSHA", sha, "0"], next)).toBe(1);
-  expect([next.call("SCRIPT FLUSH", `SCRIPT EXISTS ${sha}`), cluster.cache.stateFormat()]).toEqual([[0], 3]);
+  expect([next.call("SCRIPT FLUSH", `SCRIPT EXISTS ${sha}`), [...cluster.cache.entries()].length]).toEqual([[0], 1]);
 });
 
 test("while a member lacks format 6, a loaded script works, but is not logged", async () => {
