@@ -34,6 +34,7 @@ import { Links } from "./links/links.ts";
 import type { OwnBroker } from "./links/own-broker.ts";
 import { type RequestPayload, RequestQueue } from "./links/request-queue.ts";
 import { defaultsForHeap, usableHeapBytes } from "./memory.ts";
+import { RunningTimer } from "./running-timer.ts";
 import { SharedTime } from "./shared-time.ts";
 import type { FlightRecorder } from "./telemetry/flight-recorder.ts";
 import type { Happening } from "./telemetry/happening.ts";
@@ -104,7 +105,8 @@ export class Board {
   );
   readonly #gateways: Gateways;
   readonly #time: SharedTime;
-  readonly #statusTimer: NodeJS.Timeout;
+  readonly #electionTimer = new RunningTimer();
+  readonly #intervals: readonly NodeJS.Timeout[];
   #wake: NodeJS.Timeout | null = null;
   #wakeAtUs = Number.POSITIVE_INFINITY;
   #isClosed = false;
@@ -167,7 +169,12 @@ export class Board {
       warn: handlers.warn,
     });
     this.#replica = this.#createReplica();
-    this.#statusTimer = setInterval(() => this.#publishRegularly(), statusEveryMs);
+    this.#intervals = [
+      setInterval(() => this.#publishRegularly(), statusEveryMs),
+      setInterval(() => {
+        if (this.#electionTimer.look(this.#replica.raft?.timeoutAt)) this.#links.publishStatus();
+      }, configuration.timing.heartbeatMs),
+    ];
     this.#replica.start();
   }
 
@@ -194,6 +201,7 @@ export class Board {
       ...(founding === null ? {} : { founding }),
       ...(strangers.length === 0 ? {} : { strangers }),
       ...(copies === null ? {} : { copies }),
+      ...this.#electionTimer.status(this.#replica.raft?.timeoutAt, this.#settings.clock.monotonicUs()),
       space: {
         stateBytes: this.#replica.machines?.sizeBytes() ?? 0,
         quotaBytes: this.#replica.quota?.bytes ?? this.#options.quotaBytes,
@@ -231,7 +239,7 @@ export class Board {
     const untilMs = performance.now() + withinMs;
     await this.#transferLeadership(untilMs - withinMs / 3);
     this.#isClosed = true;
-    clearInterval(this.#statusTimer);
+    for (const interval of this.#intervals) clearInterval(interval);
     if (this.#wake !== null) clearTimeout(this.#wake);
     await this.#gateways.close();
     await this.#links.close();

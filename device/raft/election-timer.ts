@@ -18,7 +18,8 @@ export function electionTickDeadline(state: State): TimeUs {
   return Math.min(timeoutAt(state), nextRequestAt(state));
 }
 
-function timeoutAt({ electionDeadline, patientUntil }: State): TimeUs {
+/** When the board campaigns, unless a leader's message or a vote restarts its timer. */
+export function timeoutAt({ electionDeadline, patientUntil }: State): TimeUs {
   return Math.max(electionDeadline, patientUntil);
 }
 

@@ -117,6 +117,8 @@ export type BoardStatus = {
   readonly strangers?: readonly string[];
   /** Where this board runs, and where a copy of it has run within the last minute. Omitted without a copy. */
   readonly copies?: readonly string[];
+  /** The rest of its election timer. Only while no leader restarts that timer. */
+  readonly timeoutInMs?: number;
   /** How full the board is. Omitted by versions without a quota. */
   readonly space?: Space;
   /** Omitted by versions that can only push. */

@@ -103,6 +103,7 @@ export function readStatus(fields: Fields): BoardStatus {
     ...(fields.has("founding") ? { founding: fields.matching("founding", /^[0-9a-f]{1,32}$/, "an id") } : {}),
     ...(fields.has("strangers") ? { strangers: fields.members("strangers") } : {}),
     ...(fields.has("copies") ? { copies: fields.allMatching("copies", placePattern, "a list of places") } : {}),
+    ...(fields.has("timeoutInMs") ? { timeoutInMs: fields.whole("timeoutInMs") } : {}),
     ...(fields.has("space") ? { space: readSpace(fields.object("space")) } : {}),
     ...(fields.has("replication") ? { replication: fields.oneOf("replication", replicationKinds) } : {}),
     version: fields.text("version", 64),

@@ -867,6 +867,7 @@ components:
           description: Boards that an operator has demoted or removed. Missing if there are none.
           $ref: "#/components/schemas/members"
         founding: { description: The id of the cluster's founding. Missing until it is settled., type: string }
+        timeoutInMs: { description: The rest of its election timer. Only after two heartbeats are missing., type: integer }
         strangers:
           description: The online boards whose cards belong to another founding. Missing if there are none.
           $ref: "#/components/schemas/members"
