@@ -83,7 +83,7 @@ describe("the examples of all documents, in order", () => {
 
   test("the guide's slow clock shows a client with a wrong answer", () => {
     const [command = ""] = Array.from(
-      readDocument("docs/guide/README.md").text.matchAll(/^npx .*slow-clock.*$/gm),
+      readDocument("docs/guide/experiments.md").text.matchAll(/^npx .*slow-clock.*$/gm),
       String,
     );
     expect(printed.get(command)).toMatch(/✓ fails: linearizable(.*\n)+ +c\d+ +write .*\n(.*\n)* +c\d+ +read .*├─+┤/);

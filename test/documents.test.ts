@@ -73,7 +73,7 @@ describe("the documents agree with the code", () => {
   test("all rules in divergence.md and the guide exist, and the guide contains all rules", () => {
     const named = Array.from(readDocument("docs/divergence.md").text.matchAll(/rule `(\w+)`/g), ([, name]) => name);
     expect(named.filter((name) => !Object.keys(rules).includes(name ?? ""))).toEqual([]);
-    const guide = readDocument("docs/guide/README.md").text;
+    const guide = readDocument("docs/guide/experiments.md").text;
     expect(Object.keys(rules).filter((name) => !guide.includes(`\`${name}\``))).toEqual([]);
   });
 });

@@ -191,10 +191,11 @@ export function createCommandLine(shell: Shell): CommandLine {
   program
     .command("lab")
     .description("learn by changing code: predict, save, and see the smallest failure within two seconds")
-    .argument("[lab]", "its number; without one, list all labs and their state")
+    .argument("[lab]", "its number; without one, show the course and your progress")
     .argument("[command...]", "for lab 19: the command that starts a node, after --, such as: python3 raft.py")
     .option("--once", "check the code once, and do not wait for changes")
-    .option("--grade <folders...>", "grade the labs in these folders, one for each learner")
+    .option("--grade <folders...>", "grade the labs in these folders, zip archives or files of saved work")
+    .option("--csv <file>", "with --grade, also write the results for a spreadsheet")
     .option("--bench <bench>", "for lab 19: run the program on the boards of local, netns or rack:FILE, with cuts")
     .option("--seed <number>", "with --grade, the first seed of the larger cases", seedOption, 1)
     .option("--json", "print one JSON document and nothing else")

@@ -8,6 +8,8 @@ import type { Interruption, Stream } from "../base/shell.ts";
 import { terminal } from "../base/terminal.ts";
 import { count } from "../base/words.ts";
 import { haveLargerCases } from "./checks.ts";
+import { textAfterLab } from "./course/course-text.ts";
+import { readCourse } from "./course/read-course.ts";
 import { isExperiment } from "./experiment-bundle.ts";
 import type { LabFailure } from "./grade.ts";
 import type { Hint } from "./hint.ts";
@@ -177,7 +179,8 @@ class Loop {
     this.#trials = this.#isPassed && hasLargerCases ? { seeds: 0, ms: 0 } : null;
     this.#clear();
     this.#write("problem" in result ? mistakeText(result, page) : gradeText(lab, result, page));
-    if (this.#isPassed) this.#write(`\n${paragraphs(lab.end, page.columns)}`);
+    if (this.#isPassed)
+      this.#write(`\n${paragraphs(lab.end, page.columns)}\n${textAfterLab(readCourse(), lab.number, page.columns)}`);
     this.#writeKeys();
   }
 

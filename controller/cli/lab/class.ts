@@ -1,8 +1,11 @@
 /** `adrift lab --grade`: grades a whole class, with the same checks that learners see, plus new seeds. */
 
-import { existsSync, statSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { messageOf } from "../../../device/errors.ts";
 import { printable } from "../../../device/printable.ts";
+import { createProgressBar } from "../../base/progress.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { bundle } from "../../labs/bundle.ts";
 import type { Trials } from "../../labs/grade.ts";
@@ -10,9 +13,11 @@ import { Judge } from "../../labs/judge/judge.ts";
 import type { Lab } from "../../labs/lab.ts";
 import { readLabs } from "../../labs/lab-folders.ts";
 import { gradeStages, type Result } from "../../labs/session.ts";
-import { labsFolderName, Workspace } from "../../labs/workspace.ts";
-import { painter } from "../../report/paint.ts";
+import { Workspace } from "../../labs/workspace.ts";
+import { type Paint, painter } from "../../report/paint.ts";
 import { gradeCommand, type LabCommand, silentFollower } from "./command-session.ts";
+import { type Cell, csvOf, type Graded } from "./grades.ts";
+import { findSubmissions } from "./submissions.ts";
 
 /** The limits on the larger random cases, per lab and learner. */
 export const seedsMax = 200;
@@ -20,59 +25,87 @@ const secondsMax = 20;
 /** A run of processes takes up to a second, so a stage gets few random schedules. */
 const commandRuns = 4;
 
-/** One learner's result in one lab. */
-type Cell = { readonly lab: number; readonly isPassed: boolean; readonly text: string };
+type ClassOptions = { readonly json?: true; readonly csv?: string; readonly seed: number };
 
-/** Grades the labs in each folder: a learner's `my-labs`, or the folder that contains it. */
-export async function gradeClass(
-  shell: Shell,
-  given: readonly string[],
-  { json, seed }: { readonly json?: true; readonly seed: number },
-): Promise<ExitStatus> {
+/** Grades all that can be read, and reports the rest under its name. */
+export async function gradeClass(shell: Shell, given: readonly string[], options: ClassOptions): Promise<ExitStatus> {
   const { out, err, folder } = shell;
+  const { json, csv, seed } = options;
   const labs = readLabs();
-  const paint = painter(out.isColoured);
-  const learners: { readonly folder: string; readonly labs: readonly Cell[] }[] = [];
-  // Grading takes minutes, so report a wrong folder name first.
-  const folders = given.map((name) => ({ name, found: labsIn(resolve(folder, name), labs) }));
-  const empty = folders.find(({ found }) => found.length === 0);
-  if (empty !== undefined) throw new UserError(`${empty.name} contains no labs, such as ${labs[0]?.name}.`);
+  const learners: Graded[] = [];
+  // Grading takes minutes, so report wrong names first.
+  if (csv !== undefined) writeCsv(shell, csv, null);
+  const interruption = shell.noteInterruption();
+  const scratch = mkdtempSync(join(tmpdir(), "adrift-class-"));
   const judge = new Judge(false);
+  const bar = createProgressBar(err, "Grading");
   try {
-    for (const { name, found } of folders) {
+    const submissions = given.flatMap((name) => findSubmissions(resolve(folder, name), name, labs, scratch));
+    for (const each of submissions)
+      if (each.problem !== null) err.write(`${printable(`${each.folder}: ${each.problem}`)}\n`);
+    for (const [at, submission] of submissions.entries()) {
+      const position = `${at + 1} of ${submissions.length}`;
       const cells: Cell[] = [];
-      for (const { lab, path } of found) {
-        const words = new Workspace(lab, path).command;
-        const grading =
-          words === null
-            ? gradeFolder(judge, lab, path, seed)
-            : gradeByCommand(shell, lab, { words, folder: path }, seed);
-        cells.push(cellOf(lab, await grading));
+      for (const { lab, path } of submission.labs) {
+        const part = (at + cells.length / submission.labs.length) / submissions.length;
+        const ticker = setInterval(() => bar.show(part, `${position}: ${submission.name}, lab ${lab.number}`), 250);
+        cells.push(cellOf(lab, await gradeLab(shell, judge, lab, path, seed)));
+        clearInterval(ticker);
+        if (interruption.isRequested) break;
       }
-      learners.push({ folder: name, labs: cells });
-      if (json === true) continue;
-      out.write(`${paint("bold", printable(basename(resolve(folder, name))))}\n`);
-      for (const { lab, isPassed, text } of cells) {
-        out.write(
-          `  ${isPassed ? paint("green", "✓") : paint("red", "✗")} ${String(lab).padStart(2)}  ${printable(text)}\n`,
-        );
-      }
+      bar.clear();
+      // Ctrl-C also ends the judge, so this learner's result would be wrong.
+      if (interruption.isRequested) break;
+      const graded = { ...submission, labs: cells };
+      learners.push(graded);
+      if (json !== true) out.write(textOf(graded, position, painter(out.isColoured)));
     }
   } finally {
     judge.close();
+    rmSync(scratch, { recursive: true, force: true });
   }
   if (json === true) out.write(`${JSON.stringify({ seed, learners }, null, 2)}\n`);
   else err.write(`The larger cases are those of the seeds ${seed} to ${seed + seedsMax - 1}.\n`);
+  if (csv !== undefined) writeCsv(shell, csv, learners);
+  if (interruption.isRequested) return exitStatus.unknown;
+  if (learners.some(({ problem }) => problem !== null)) return exitStatus.usage;
   const isPassed = learners.every((learner) => learner.labs.every((cell) => cell.isPassed));
   return isPassed ? exitStatus.done : exitStatus.failed;
 }
 
-function labsIn(folder: string, labs: readonly Lab[]): readonly { readonly lab: Lab; readonly path: string }[] {
-  if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    throw new UserError(`${folder} is not a folder.`);
+function textOf({ name, labs, problem }: Graded, position: string, paint: Paint): string {
+  const lines = labs.map(({ lab, isPassed, text }) => {
+    return `  ${isPassed ? paint("green", "✓") : paint("red", "✗")} ${String(lab).padStart(2)}  ${printable(text)}\n`;
+  });
+  const refusal = problem === null ? "" : `  ${paint("yellow", "?")} ${printable(problem)}\n`;
+  return `${paint("bold", printable(name))} ${paint("dim", `(${position})`)}\n${refusal}${lines.join("")}`;
+}
+
+/** Without learners, only checks that the file can be written. @throws {UserError} */
+function writeCsv({ folder }: Shell, file: string, learners: readonly Graded[] | null): void {
+  // `--csv class/*` would overwrite a learner's work.
+  if (!/\.csv$/i.test(file)) throw new UserError(`The file of --csv must end with .csv, and "${file}" does not.`);
+  try {
+    writeFileSync(resolve(folder, file), learners === null ? "" : csvOf(learners), {
+      flag: learners === null ? "a" : "w",
+    });
+  } catch (error) {
+    throw new UserError(
+      `${file} cannot be written (${messageOf(error)}). Close it in your spreadsheet, or name another.`,
+    );
   }
-  const parent = existsSync(join(folder, labsFolderName)) ? join(folder, labsFolderName) : folder;
-  return labs.map((lab) => ({ lab, path: join(parent, lab.name) })).filter(({ path }) => existsSync(path));
+}
+
+/** Never throws: no learner's files may stop the grading of the others. */
+async function gradeLab(shell: Shell, judge: Judge, lab: Lab, path: string, seed: number): Promise<Result | Trials> {
+  try {
+    const words = new Workspace(lab, path).command;
+    return await (words === null
+      ? gradeFolder(judge, lab, path, seed)
+      : gradeByCommand(shell, lab, { words, folder: path }, seed));
+  } catch (error) {
+    return { problem: `It could not be graded: ${messageOf(error)}`, place: null };
+  }
 }
 
 async function gradeFolder(judge: Judge, lab: Lab, path: string, seed: number): Promise<Result | Trials> {

@@ -4,6 +4,9 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { adrift } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
+import type { CourseStep, StepState } from "../../labs/course/course.ts";
+import { courseText, textAfterLab } from "../../labs/course/course-text.ts";
+import { readCourse } from "../../labs/course/read-course.ts";
 import { Judge } from "../../labs/judge/judge.ts";
 import type { Lab } from "../../labs/lab.ts";
 import { findLab, readLabs } from "../../labs/lab-folders.ts";
@@ -24,6 +27,7 @@ export type LabOptions = {
   readonly once?: true;
   readonly json?: true;
   readonly grade?: readonly string[];
+  readonly csv?: string;
   readonly bench?: string;
   readonly seed: number;
 };
@@ -41,6 +45,8 @@ export async function lab(
   const found = given === undefined || options.grade !== undefined ? null : findLab(given);
   if (found?.anyLanguage === undefined) refuseProgram(command, options);
   if (options.grade !== undefined) return await gradeClass(shell, options.grade, options);
+  if (options.csv !== undefined)
+    throw new UserError(`--csv needs --grade, as in: ${adrift} lab --grade class --csv grades.csv`);
   if (found === null) return list(shell, options);
   const workspace = new Workspace(found, join(shell.folder, labsFolderName, found.name));
   workspace.prepare();
@@ -95,6 +101,7 @@ async function gradeOnce(
   else {
     const text = "problem" in result ? mistakeText(result, page) : gradeText(found, result, page);
     out.write(`${questionText(found, page)}\n${text}`);
+    if (isPassed(result)) out.write(`\n${textAfterLab(readCourse(), found.number, page.columns)}`);
   }
   return isPassed(result) ? exitStatus.done : exitStatus.failed;
 }
@@ -118,25 +125,18 @@ function pageOf({ out }: Shell, workspace: Workspace): Page {
   };
 }
 
-/** Lists all labs with their state. */
+/** Shows the course, with the state of its labs. */
 function list({ out, folder }: Shell, { once, json }: LabOptions): ExitStatus {
   if (once === true) throw new UserError(`Which lab? Write its number, such as: ${adrift} lab 14 --once`);
   const paint = painter(out.isColoured);
   const rows = readLabs().map((each) => {
     const workspace = new Workspace(each, join(folder, labsFolderName, each.name));
-    const state = !workspace.exists ? "new" : workspace.progress.isPassed ? "passed" : "begun";
+    const state: StepState = !workspace.exists ? "new" : workspace.progress.isPassed ? "passed" : "begun";
     return { lab: each.number, title: each.title, minutes: each.minutes, state };
   });
-  if (json === true) {
-    out.write(`${JSON.stringify({ labs: rows }, null, 2)}\n`);
-    return exitStatus.done;
-  }
-  const width = Math.max(...rows.map(({ title }) => title.length));
-  for (const { lab: number, title, minutes, state } of rows) {
-    const mark = { new: " ", begun: paint("yellow", "…"), passed: paint("green", "✓") }[state];
-    out.write(`${mark} ${String(number).padStart(2)}  ${title.padEnd(width)}  ${String(minutes).padStart(3)} min\n`);
-  }
-  const next = rows.find(({ state }) => state === "begun") ?? rows.find(({ state }) => state === "new");
-  if (next !== undefined) out.write(`\n${adrift} lab ${next.lab}   ${next.state === "new" ? "begin" : "go on"}\n`);
+  const chapters = readCourse();
+  const stateOf = ({ lab }: CourseStep): StepState => rows.find((row) => row.lab === lab?.number)?.state ?? "new";
+  if (json === true) out.write(`${JSON.stringify({ labs: rows, chapters }, null, 2)}\n`);
+  else out.write(courseText(chapters, stateOf, { paint, columns: out.columns }));
   return exitStatus.done;
 }

@@ -1,0 +1,53 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { readLabs } from "../lab-folders.ts";
+import { nextStep, pathOf, timeOf, titleOf } from "./course.ts";
+import { textAfterLab } from "./course-text.ts";
+import { readCourse } from "./read-course.ts";
+
+const course = readCourse();
+const path = pathOf(course);
+
+test("each chapter has something to watch, try, write and read, and the labs come in their order", () => {
+  for (const { steps } of course) {
+    expect(new Set(steps.map(({ kind }) => kind)).size).toBe(4);
+    expect(new Set(steps.flatMap(({ kind, guide }) => (kind === "read" ? [guide === undefined] : []))).size).toBe(2);
+  }
+  const labs = path.flatMap(({ lab, title, minutes }) => (lab ? [{ ...lab, title, minutes }] : []));
+  expect(readLabs()).toMatchObject(labs);
+});
+
+test.each([
+  [{}, 1],
+  [{ 1: "passed" }, "copies"],
+  [{ election: "passed" }, "split-vote"],
+  [{ 1: "passed", 14: "begun" }, 14],
+  [{ 1: "passed", 20: "passed" }, "copies"],
+])("after %j, the next step is %s", (states, expected) => {
+  const idOf = ({ story, lab }) => story ?? lab.number;
+  expect(idOf(nextStep(path, (step) => states[idOf(step)] ?? "new"))).toBe(expected);
+});
+
+test("a passed lab leads to the stories before the next one", () => {
+  expect(textAfterLab(course, 5, 200)).toMatch(/^Next is Lab 6: Figure 8\. Before it, watch "Figure 8".*lab 6\n$/s);
+  expect(textAfterLab(course, 20, 200)).toContain("the end");
+});
+
+test("the guide shows the course; `vitest -u` writes it", async () => {
+  const file = "../../../docs/guide/README.md";
+  const [introduction] = readFileSync(new URL(file, import.meta.url), "utf8").split("\n## ");
+  const rowOf = (step) => {
+    const link = step.lab ? `../labs/${step.lab.name}/README.md` : step.guide;
+    const text = link
+      ? `[${titleOf(step)}](${link})`
+      : step.address
+        ? `${step.title}: \`${step.address}\``
+        : step.title;
+    return `| ${step.kind} | ${text} | ${timeOf([step])} |\n`;
+  };
+  const chapters = course.map(({ title, question, steps }, at) => {
+    const table = `| step | what | time |\n| --- | --- | --- |\n${steps.map(rowOf).join("")}`;
+    return `\n## ${at + 1}. ${title}\n\n**${question}** This chapter takes about ${timeOf(steps)}.\n\n${table}`;
+  });
+  await expect(introduction + chapters.join("")).toMatchFileSnapshot(file);
+});

@@ -1,0 +1,55 @@
+/** A learner's way through the course. Stories and labs lead on to each other, and count as progress. */
+
+/** Something to do in a chapter. A paper has neither `address` nor `guide`. */
+export type CourseStep = {
+  readonly kind: "watch" | "try" | "write" | "read";
+  readonly title: string;
+  readonly minutes: number;
+  /** Relative to the page's first screen. A lab that needs a terminal has none. */
+  readonly address?: string;
+  /** Relative to `docs/guide`. */
+  readonly guide?: string;
+  readonly story?: string;
+  readonly lab?: { readonly number: number; readonly name: string };
+};
+
+/** A chapter. They are numbered from 1. */
+export type Chapter = { readonly title: string; readonly question: string; readonly steps: readonly CourseStep[] };
+
+/** How far a learner is with a story or a lab. */
+export type StepState = "new" | "begun" | "passed";
+
+/** The stories and labs, in their order. */
+export function pathOf(chapters: readonly Chapter[]): readonly CourseStep[] {
+  return chapters.flatMap(({ steps }) => steps.filter(({ story, lab }) => story ?? lab));
+}
+
+/** The first open step from the furthest one that the learner has reached; after the last, one that was left out. */
+export function nextStep(
+  path: readonly CourseStep[],
+  stateOf: (step: CourseStep) => StepState,
+): CourseStep | undefined {
+  const furthest = path.findLastIndex((step) => stateOf(step) !== "new");
+  return [...path.slice(Math.max(0, furthest)), ...path].find((step) => stateOf(step) !== "passed");
+}
+
+/** The steps that follow a story, by its id, or a lab, by its number. */
+export function stepsAfter(path: readonly CourseStep[], id: string | number): readonly CourseStep[] {
+  return path.slice(path.findIndex(({ story, lab }) => (story ?? lab?.number) === id) + 1);
+}
+
+/** Such as `Lab 5: Votes`. */
+export function titleOf({ title, lab }: CourseStep): string {
+  return lab === undefined ? title : `Lab ${lab.number}: ${title}`;
+}
+
+/** The time for these steps: `25 min`, or from an hour and a half on `2.5 h`. */
+export function timeOf(steps: readonly Pick<CourseStep, "minutes">[]): string {
+  const minutes = steps.reduce((sum, step) => sum + step.minutes, 0);
+  return minutes < 90 ? `${minutes} min` : `${Math.round(minutes / 30) / 2} h`;
+}
+
+/** The file of a step's guide, from the root of a checkout. */
+export function fileOf(guide: string): string {
+  return `docs/guide/${guide}`.replace("guide/../", "").replace(/#.*/, "");
+}

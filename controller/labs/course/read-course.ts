@@ -1,0 +1,23 @@
+/** Completes the course with what the labs' folders contain. */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { parse } from "yaml";
+import { chapters } from "./chapters.ts";
+import type { Chapter, CourseStep } from "./course.ts";
+
+const labsFolder = new URL("../../../docs/labs/", import.meta.url);
+
+/** Reads the course. Unlike `readLabs`, it does not load the labs' checks, which would delay every report. */
+export function readCourse(): readonly Chapter[] {
+  const names = readdirSync(labsFolder);
+  const stepOf = (number: number): CourseStep => {
+    const name = names.find((each) => Number.parseInt(each, 10) === number) ?? "";
+    const text = readFileSync(new URL(`${name}/lab.yaml`, labsFolder), "utf8");
+    const { title, minutes, file } = parse(text.match(/^(?:title|minutes|file): .*$/gm)?.join("\n") ?? "");
+    const inBrowser = !file.endsWith(".yaml") && { address: `labs.html#${number}` };
+    return { kind: "write", title, minutes, lab: { number, name }, ...inBrowser };
+  };
+  return chapters.map(({ steps, ...chapter }) => {
+    return { ...chapter, steps: steps.map((step) => (typeof step === "number" ? stepOf(step) : step)) };
+  });
+}
