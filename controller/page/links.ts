@@ -16,3 +16,8 @@ export type ScreenName = "start" | "gallery" | "story";
 
 /** A live bench occupies the page's player, so its server has the first screen in a file of its own. */
 export const startFile = "start.html";
+
+/** The address of a story's step. Steps count from 1. */
+export function storyLink(id: string, step = 1): string {
+  return `#story/${id}/${step}`;
+}

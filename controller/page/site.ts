@@ -15,6 +15,7 @@ import {
 } from "../base/ready.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { Experiment } from "../experiment/model.ts";
+import { readCourse } from "../labs/course/read-course.ts";
 import type { OpenedRun } from "./film/opened.ts";
 import { toPlainJson } from "./json.ts";
 import { startFile } from "./links.ts";
@@ -59,7 +60,7 @@ export async function readSite(opened: OpenedRun | null, beside: OpenedRun | nul
     ...(await readPage(opened, beside)),
     ...experimentFiles(),
     ...(opened?.kind === "live" ? [[startFile, htmlFile(indexPage(null, null))] as const] : []),
-    ["labs.html", labsPage],
+    ["labs.html", htmlFile(labsPage())],
     ["labs.json", labs],
   ]);
 }
@@ -108,9 +109,8 @@ export function readQuietExperiment(): Experiment {
   return { ...free, name: "quiet", description: "Nothing happens by itself. You are the only client.", workload };
 }
 
-const labsPage: SiteFile = {
-  type: "text/html; charset=utf-8",
-  content: `<!doctype html>
+function labsPage(): string {
+  return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
@@ -120,10 +120,11 @@ const labsPage: SiteFile = {
 <link rel="stylesheet" href="labs.css">
 <link rel="preload" href="font.woff2" as="font" type="font/woff2" crossorigin>
 <div id="page"></div>
+${dataElement("course", readCourse())}
 <script src="labs.js"></script>
 </html>
-`,
-};
+`;
+}
 
 /** The benches and experiments that the page offers. */
 export function readOffered(): { readonly benches: readonly Bench[]; readonly experiments: readonly Experiment[] } {
@@ -154,6 +155,7 @@ function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
 <noscript>Adrift runs Raft in your browser, so it needs JavaScript.</noscript>
 <div id="page"></div>
 ${dataElement("ready", { ...readOffered(), unlisted: readUnlisted(), mutants: brokenRules })}
+${dataElement("course", readCourse())}
 ${opened === null ? "" : dataElement("opened", opened)}
 ${beside === null ? "" : dataElement("beside", beside)}
 <script src="tab.js"></script>

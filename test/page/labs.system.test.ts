@@ -18,6 +18,36 @@ const endlessLoop = `export default function tell() {
 describe.skipIf(lacksBrowser)("the labs in a browser", () => {
   const { open } = usePage();
 
+  test("given saved work, then another browser loads it, and replaces other code only after a question", async () => {
+    const write = async (code: string) => {
+      const page = await open("labs.html#14");
+      await button(page, "neither").click();
+      await button(page, "Change the code").click();
+      await replaceCode(page, code);
+      return page;
+    };
+    const page = await write(fileOfLab("answer/tell.ts"));
+    await page.getByRole("link", { name: "Next: Lab 15" }).waitFor();
+    await page.getByRole("link", { name: "labs" }).click();
+    await page.getByLabel("Your name").fill("Zoë/1");
+    const [download] = await Promise.all([page.waitForEvent("download"), button(page, "Save my work").click()]);
+    const buffer = readFileSync(await download.path());
+    expect(JSON.parse(buffer.toString()).name).toBe("Zoë/1");
+
+    const other = await write("// other code");
+    await other.getByRole("link", { name: "labs" }).click();
+    const load = async (content: Buffer, result: string) => {
+      await other.getByLabel("Load saved work").setInputFiles({ name: "a.json", mimeType: "", buffer: content });
+      await other.getByRole("status").getByText(result).waitFor();
+    };
+    await load(buffer.subarray(0, 200), "a.json was not loaded. It is damaged");
+    await load(buffer, "Nothing was loaded");
+    other.once("dialog", (dialog) => dialog.accept());
+    await load(buffer, "Loaded 1 lab.");
+    await other.getByRole("link", { name: /Tell everybody.*passed/ }).click();
+    await headline(other, "All 3 promises hold.").waitFor();
+  });
+
   test("given a learner with a common mistake, then the failure has its line and hint, until the answer passes", async () => {
     const page = await open("");
     await page.getByRole("link", { name: "labs" }).click();

@@ -66,6 +66,21 @@ describe.skipIf(lacksBrowser)("the page of a bench that runs now", () => {
     return page;
   }
 
+  test("given the view of the bench, then real boards show their own deadlines, their votes and the tally", async () => {
+    writeFileSync(
+      join(folder, "slow.yaml"),
+      "boards: 3\ntiming: { heartbeatMs: 200, electionMinMs: 4000, electionMaxMs: 8000 }",
+    );
+    const page = await open(await start("up", "--bench", "slow.yaml", "--port", String(await reservePort())));
+    await button(page, "bench").click();
+    await page.locator(".parcels").getByText("heartbeat").first().waitFor();
+    const name = await page.locator(".board.leader").getAttribute("data-board");
+    await button(page, `Cut cable ${name}`).click();
+    await page.locator(".board.follower .left").nth(1).waitFor();
+    const winner = page.locator(`.board.leader:not([data-board=${name}])`, { hasText: "2 of 3 votes" });
+    await page.getByText(`voted for ${await winner.getAttribute("data-board")}`).waitFor();
+  });
+
   test("given a teacher's lesson, then two tabs agree, cuts by click and by command can be healed by click, and the end is announced", async () => {
     const port = String(await reservePort());
     const address = await start("up", "--port", port);

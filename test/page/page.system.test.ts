@@ -92,11 +92,16 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
 
   test("given the address of a moment, then another browser shows the same", async () => {
     const page = await open("#play");
+    await button(page, "pi-1 leads, term 1").waitFor();
     await button(page, "Cut cable pi-1").click();
     await button(page, /^pi-[2-5] leads, term 2$/).waitFor();
-    await button(page, "Pause").click();
     await expect.poll(() => page.url()).toContain("cut:pi-1");
-    const other = await open(page.url());
+    await button(page, "Pause").click();
+    await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
+    await button(page, "Copy link").click();
+    await button(page, "Copied").waitFor();
+    const other = await open(await page.evaluate("navigator.clipboard.readText()"));
+    await button(page, "Copy link").waitFor();
     await button(other, "Plug in cable pi-1").waitFor();
     expect(await other.locator("main").ariaSnapshot()).toBe(await page.locator("main").ariaSnapshot());
   });
@@ -320,6 +325,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
 
   test("given an edited experiment, then other runs have it as well, and the editor keeps its text", async () => {
     const page = await open("#play");
+    await button(page, "messages").click();
     await button(page, "more").click();
     await button(page, "edit").click();
     await page.getByRole("dialog").getByRole("textbox").press("ControlOrMeta+End");
@@ -332,6 +338,8 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await button(page, "Pause").click();
     await expect.poll(() => page.url()).toContain("seed=6");
     await button(page, "Plug in cable pi-1").waitFor();
+    await button(page, "Copy link").click();
+    await headline(page, "A link cannot hold an edited experiment").waitFor();
     await button(page, "edit").click();
     await page.getByRole("dialog").getByText("target: pi-1").first().waitFor();
   });
@@ -341,12 +349,19 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await button(page, "break a rule").click();
     await page.getByText(/^Raft \(\d+\)$/).click();
     await button(page, /counts-itself-before-durable: wrong answer$/).click();
+    const goFromBreachToFailure = async (mutant: string) => {
+      await page.locator(".wrong-answer [aria-current=true]", { hasText: mutant }).waitFor();
+      await page.locator(".wrong-answer li > button").first().click();
+    };
+    await goFromBreachToFailure("counts-itself-before-durable");
     await headline(page, "wrong answer").waitFor();
     await button(page, "break a rule").click();
     await page.getByText("The coordination service").click();
     await button(page, /keeps-half-a-multi: broken invariant$/).click();
+    await goFromBreachToFailure("keeps-half-a-multi");
     await headline(page, "a multi takes effect completely or not at all").waitFor();
-    await expect.poll(() => page.url()).toContain("mutant=keeps-half-a-multi");
+    const at = await page.getByRole("slider").getAttribute("aria-valuenow");
+    await expect.poll(() => page.url()).toContain(`mutant=keeps-half-a-multi&at=${at}&`);
     const other = await open(page.url());
     await headline(other, "a multi takes effect completely or not at all").waitFor();
     await button(other, "break a rule").click();

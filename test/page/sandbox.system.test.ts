@@ -24,6 +24,9 @@ for (const { name, isLacking, launch } of browsers) {
 
     test("by pointer: the minority cannot commit a write, the majority can, and a link repeats it", async () => {
       const page = await open("#play", 1440, 900);
+      await button(page, "messages").click();
+      await button(page, "pi-1 leads, term 1").waitFor();
+      await page.locator(".log", { hasText: "2" }).last().waitFor();
       await button(page, "Pause").click();
       await button(page, "Split 2 | 3").click();
       await said(page, "you can write at pi-1");
@@ -39,7 +42,9 @@ for (const { name, isLacking, launch } of browsers) {
       await button(page, "Heal").click();
       await said(page, "pi-1 has lost its entry to a newer leader.");
       await button(page, "Pause").click();
-      await page.waitForURL(/healAll/);
+      await button(page, "Play").waitFor();
+      const at = await page.getByRole("slider").getAttribute("aria-valuenow");
+      await page.waitForURL(({ hash }) => hash.includes(`healAll:&at=${at}&`));
       await page.reload();
       await said(page, "pi-1 has lost its entry to a newer leader.");
       await page.getByRole("heading", { name: "Valid so far" }).waitFor();

@@ -4,9 +4,10 @@ import type { FrameLocator, Page } from "playwright-core";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { createTestShell } from "../../controller/base/shell.fixture.ts";
 import { Film } from "../../controller/page/film/film.ts";
+import { storyLink } from "../../controller/page/links.ts";
 import { serveLivePage } from "../../controller/page/live/live-page.ts";
 import { readFreeExperiment, readOffered } from "../../controller/page/site.ts";
-import { storyLink, storyList } from "../../controller/page/stories/list.ts";
+import { storyList } from "../../controller/page/stories/stories.fixture.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { button, headline, lacksBrowser, visit } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
@@ -21,16 +22,16 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
   const { open, serve, addressOf, browser } = usePage();
   afterAll(() => shell.remove());
 
-  test("given a simulator that has not loaded, then the first screen names Raft, shows a run and lists the stories", async () => {
+  test("given a simulator that has not loaded, then the first screen names Raft, shows a run and lists the course", async () => {
     const page = await browser().newPage();
     await page.route(/(worker|extras)\.js$/, () => undefined);
     await page.goto(addressOf(""), { waitUntil: "commit" });
     await firstScreen(page).waitFor();
     await page.getByRole("figure").getByText("is elected, and leads").waitFor();
     expect(await page.title()).toContain("Raft");
-    expect(await link(page, /^Start the first story/).getAttribute("href")).toBe(storyLink("copies"));
-    for (const { id, question } of storyList) {
-      expect(await page.getByRole("link", { name: question }).getAttribute("href")).toBe(storyLink(id));
+    expect(await link(page, /^Start the course/).getAttribute("href")).toBe("labs.html#1");
+    for (const { id, title } of storyList) {
+      expect(await link(page, title).getAttribute("href")).toBe(storyLink(id));
     }
   });
 

@@ -3,10 +3,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { storyLink } from "../../controller/page/links.ts";
 import { readSite } from "../../controller/page/site.ts";
 import { stories } from "../../controller/page/stories/all.ts";
-import { storyLink, storyList } from "../../controller/page/stories/list.ts";
-import { told } from "../../controller/page/stories/stories.fixture.ts";
+import { storyList, told } from "../../controller/page/stories/stories.fixture.ts";
 import { browsers, button, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
 import { clickMarked, walk } from "./story-walk.ts";
@@ -47,7 +47,7 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
 
   test.each(storyList)(
     "a phone shows each step of $id as Node.js computes it, with its picture and Next",
-    async ({ id, lab }) => {
+    async ({ id }) => {
       const page = await open(storyLink(id), phone);
       const expectNoBarriers = await barrierFinder(page);
       const [texts, checked] = [[] as string[], new Set<string>()];
@@ -63,7 +63,6 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
         checked.add(look);
       });
       expect(texts).toEqual((await told(stories[id])).map(({ text }) => text));
-      expect(await page.locator("a.lab").getAttribute("href")).toBe(`labs.html#${lab}`);
     },
   );
 
@@ -80,7 +79,7 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
 
   test("the reader goes to a step by the list, takes over, and returns by the link and by the browser", async () => {
     const page = await open("", { reducedMotion: "reduce" });
-    await page.getByRole("link", { name: "An election" }).click();
+    await page.getByRole("link", { name: "An election", exact: true }).click();
     await page.getByText("step 1 of").click();
     await page.getByRole("link", { name: "The cable is cut" }).click();
     await button(page, "cable pi-3").click();
@@ -97,13 +96,13 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
     await reach(page, "election/4", "act");
   });
 
-  test("the last step leads to its lab and to the next story, and a wrong address to the nearest place", async () => {
+  test("the last step counts as progress and leads on, and a wrong address to the nearest place", async () => {
     const page = await open(storyLink("copies", 99), { reducedMotion: "reduce" });
-    await button(page, "Next story: An election").click();
-    await reach(page, "election/1");
-    await page.goBack();
-    await page.getByRole("link", { name: "lab 2" }).click();
+    await button(page, "Next: Lab 2: It may go away").click();
     await page.getByRole("heading", { name: "It may go away" }).waitFor();
+    await page.getByRole("link", { name: "Adrift" }).click();
+    await page.getByRole("link", { name: "Go on Lab 2" }).waitFor();
+    await page.getByText("Why copies ✓ done").waitFor();
     await page.goto(`${address}#story/nothing/1`);
     await page.getByText("There is no story “nothing”.").waitFor();
   });
@@ -123,8 +122,8 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
         await clickMarked(page);
         await reach(page, "election/4");
         await button(page, "Next").click();
-        await button(page, "All four at once").click();
-        await page.getByText("What happened: The one whose timer ends first").waitFor();
+        await button(page, "pi-5").click();
+        await page.getByText("What happened: pi-2").waitFor();
         await page.close();
       });
 
@@ -136,16 +135,16 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
         await page.locator(".next:focus").waitFor();
         await press("ArrowRight");
         await reach(page, "election/4", "act");
-        await press("Shift+Tab", "Shift+Tab", "Shift+Tab");
+        await press("Shift+Tab", "Shift+Tab", "Shift+Tab", "Shift+Tab");
         await page.locator(".cable:focus").waitFor();
         await press("Enter");
         await page.locator(".cable.cut").waitFor({ state: "attached" });
         await page.locator(".next:focus").waitFor();
         await press("Enter");
         await reach(page, "election/5", "predict");
-        await press("Shift+Tab", "Shift+Tab", "Shift+Tab", "Enter");
-        await page.getByText("You expected: All four at once").waitFor();
-        await page.getByText("What happened: The one whose timer ends first").waitFor();
+        await press("Shift+Tab", "Shift+Tab", "Shift+Tab", "Shift+Tab", "Enter");
+        await page.getByText("You expected: pi-5").waitFor();
+        await page.getByText("What happened: pi-2").waitFor();
         await (await barrierFinder(page))("after a prediction");
         await press("ArrowLeft");
         await reach(page, "election/4");

@@ -5,9 +5,10 @@
 
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { storyLink } from "../../controller/page/links.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readPage } from "../../controller/page/site.ts";
-import { storyLink, storyList } from "../../controller/page/stories/list.ts";
+import { storyList } from "../../controller/page/stories/stories.fixture.ts";
 import { launchBrowser, visit } from "../browser.fixture.ts";
 import { walk } from "./story-walk.ts";
 
@@ -20,7 +21,7 @@ const chosen = storyList.filter(({ id }) => ids.length === 0 || ids.includes(id)
 if (folder === undefined || chosen.length < ids.length) {
   throw new Error(`Name a folder, and any of these stories: ${storyList.map(({ id }) => id).join(", ")}.`);
 }
-const viewports = [{ width: 1440, height: 900 }, ...(values.projector ? [] : [{ width: 390, height: 844 }])];
+const viewports = [{ width: 1280, height: 720 }, ...(values.projector ? [] : [{ width: 390, height: 844 }])];
 
 const server = await servePage(await readPage(null), 0);
 const browser = await launchBrowser();

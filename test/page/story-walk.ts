@@ -1,7 +1,6 @@
 /** Reads a story in a browser, with the pointer. */
 
 import type { Page } from "playwright-core";
-import type { StoryId } from "../../controller/page/stories/list.ts";
 
 /** A moment at which the story waits for the reader: for a prediction, for an act, or at the end of a step. */
 export type Stop = { readonly step: number; readonly phase: string };
@@ -12,7 +11,7 @@ const marked = "svg [role=button]";
  * Goes through all steps of the story that the page opens, with reduced motion. Takes the first choice of each prediction,
  * and acts in the picture where that is possible.
  */
-export async function walk(page: Page, id: StoryId, onStop: (stop: Stop) => Promise<void>): Promise<void> {
+export async function walk(page: Page, id: string, onStop: (stop: Stop) => Promise<void>): Promise<void> {
   for (let step = 1; ; step += 1) {
     const main = page.locator(`main[data-step="${id}/${step}"]`);
     const next = main.locator("button.next");
@@ -25,7 +24,7 @@ export async function walk(page: Page, id: StoryId, onStop: (stop: Stop) => Prom
       else await clickMarked(page);
       await main.and(page.locator(`:not([data-phase="${phase}"])`)).waitFor();
     }
-    if ((await main.locator(".lab").count()) > 0) return;
+    if ((await main.locator(".course").count()) > 0) return;
     await next.click();
   }
 }

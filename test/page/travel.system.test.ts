@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { storyLink } from "../../controller/page/stories/list.ts";
+import { storyLink } from "../../controller/page/links.ts";
 import { button, lacksBrowser } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
 import { usePage } from "./page.fixture.ts";

@@ -25,6 +25,12 @@ describe.skipIf(lacksBrowser)("the explanation of a wrong answer in a browser", 
     const findBarriers = await barrierFinder(page);
     await button(page, "break a rule").click();
     await button(page, "A board votes only once in each term.").click();
+    await page.locator("[data-board=pi-2]").getByText("voted: pi-1, pi-3").waitFor();
+    await findBarriers("the breach");
+    for (const answer of ["at pi-1: done", "at pi-3: done", "Both lead in term 1"]) {
+      await button(page, "What follows?").click();
+      await page.getByRole("region", { name: "The rule" }).getByText(answer).waitFor();
+    }
     await headline(page, "pi-2 gives you a wrong answer").waitFor();
     await button(page, "What went wrong?").click();
     await button(page, /although it had voted for pi-1/).waitFor();

@@ -3,7 +3,7 @@
 import { isList, isObject, type Json } from "../../../device/json.ts";
 import { decodeCommand } from "../../../device/machine/log-command.ts";
 import type { Entry } from "../../../device/raft/types.ts";
-import { boardOf } from "../../../device/transport/message-codec.ts";
+import { count } from "../../base/words.ts";
 
 /** The entry with which a leader begins its term. */
 export const emptyWords = "new leader";
@@ -14,7 +14,7 @@ export function entryWords(entry: Entry): string {
   if (entry.kind === "configuration") {
     const { voters, votersOutgoing, learners } = entry.configuration;
     if (votersOutgoing.length > 0) return `voters ${votersOutgoing.length} → ${voters.length}`;
-    return `${voters.length} voters${learners.map((member) => `, ${boardOf(member)} learns`).join("")}`;
+    return `${voters.length} voters${learners.length === 0 ? "" : `, ${count(learners.length, "learner")}`}`;
   }
   const decoded = decodeCommand(entry.data, entry.index);
   if (decoded === null) return "unreadable";

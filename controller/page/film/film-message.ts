@@ -46,6 +46,10 @@ export function isFromLeader({ kind, isReply }: Pick<FilmMessage, "kind" | "isRe
   return kind === "append" || kind === "heartbeat" || kind === "announce" || kind === "snapshot";
 }
 
+export function isVote({ kind }: Pick<FilmMessage, "kind">): boolean {
+  return kind === "vote" || kind === "preVote";
+}
+
 /** Whether it is a follower's fetch, and not the answer to one. */
 export function isFetch({ kind, isReply }: Pick<FilmMessage, "kind" | "isReply">): boolean {
   return kind === "fetch" && !isReply;

@@ -76,6 +76,9 @@ export const valueRowsMax = 250;
 /** The changes of what leaders know about a board's log. `next` is 0 if there is none. */
 export const progressColumns = { atUs: "f64", leader: "u8", match: "u32", next: "u32" } as const;
 
+/** The deadlines of a board's election timer. From `atUs` it runs for `leftUs`. */
+export const timerColumns = { atUs: "f64", leftUs: "u32" } as const;
+
 /** A period in which a board's state and term did not change. `toUs` is `null` for the current one. */
 export type FilmSpan = {
   readonly fromUs: number;
@@ -198,6 +201,7 @@ export type FilmPart = {
   readonly logs: readonly Rows<typeof logColumns>[];
   readonly values: readonly Rows<typeof valueColumns>[];
   readonly progress: readonly Rows<typeof progressColumns>[];
+  readonly timers: readonly Rows<typeof timerColumns>[];
   readonly texts: TextsPart;
   /** The operations from number `firstOperation` on; some of them may replace earlier, open ones. */
   readonly firstOperation: number;
@@ -236,6 +240,7 @@ export class Film {
   readonly logs: readonly Columns<typeof logColumns>[];
   readonly values: readonly Columns<typeof valueColumns>[];
   readonly progress: readonly Columns<typeof progressColumns>[];
+  readonly timers: readonly Columns<typeof timerColumns>[];
   readonly texts = new Texts();
   readonly operations = new OperationList();
   /** Replaying a service's events up to a moment gives its state. Append-only: removing events replaces the array. */
@@ -247,6 +252,7 @@ export class Film {
     this.logs = bench.boards.map(() => new Columns(logColumns));
     this.values = bench.boards.map(() => new Columns(valueColumns));
     this.progress = bench.boards.map(() => new Columns(progressColumns));
+    this.timers = bench.boards.map(() => new Columns(timerColumns));
   }
 
   /** The names of the services of which there is something to show. */
@@ -278,7 +284,7 @@ export class Film {
 
   /** Removes what happened from `atUs` on. The next part begins there, and replaces the summary and the operations. */
   cut(atUs: number): void {
-    for (const rows of [this.messages, ...this.logs, ...this.values, ...this.progress]) rows.cut(atUs);
+    for (const rows of [this.messages, ...this.logs, ...this.values, ...this.progress, ...this.timers]) rows.cut(atUs);
     this.serviceEvents = this.#serviceEventsWhere((event) => event.atUs < atUs);
   }
 
@@ -288,6 +294,7 @@ export class Film {
     for (const [board, rows] of part.logs.entries()) this.logs[board]?.appendRows(rows);
     for (const [board, rows] of part.values.entries()) this.values[board]?.appendRows(rows);
     for (const [board, rows] of part.progress.entries()) this.progress[board]?.appendRows(rows);
+    for (const [board, rows] of part.timers.entries()) this.timers[board]?.appendRows(rows);
     this.texts.append(part.texts);
     this.operations.replaceFrom(firstOperation, operations);
     for (const [service, events] of Object.entries(serviceEvents)) {
@@ -316,6 +323,7 @@ export class Film {
       logs: logs.map((rows) => rows.between(sinceUs, endUs)),
       values: this.values.map((rows) => rows.between(sinceUs, endUs)),
       progress: this.progress.map((rows) => rows.between(sinceUs, endUs)),
+      timers: this.timers.map((rows) => rows.between(sinceUs, endUs)),
       texts: this.texts.between(sinceUs, endUs),
       firstOperation,
       operations: operations.filter(({ fromUs }) => fromUs <= endUs),
@@ -333,7 +341,7 @@ export class Film {
     this.fromUs = atUs;
     this.messages.forget(this.messages.countBefore(atUs));
     // Keep some earlier rows: they describe the logs and values at `atUs`.
-    for (const rows of [...this.logs, ...this.values, ...this.progress]) {
+    for (const rows of [...this.logs, ...this.values, ...this.progress, ...this.timers]) {
       rows.forget(Math.max(0, rows.countBefore(atUs) - valueRowsMax));
     }
     const used = [
@@ -356,4 +364,9 @@ export class Film {
       Object.entries(this.serviceEvents).map(([name, events]) => [name, events.filter(isKept)]),
     );
   }
+}
+
+/** The outages that are in force at a moment. */
+export function outagesAt({ summary }: Pick<Film, "summary">, atUs: number): readonly FilmOutage[] {
+  return summary.outages.filter(({ fromUs, toUs }) => fromUs <= atUs && (toUs === null || toUs > atUs));
 }

@@ -2,7 +2,7 @@
 
 import { forgetOldest } from "../../../sim/kernel/forget-oldest.ts";
 import { Columns } from "./columns.ts";
-import { type FilmPart, logColumns, progressColumns, valueColumns, valueRowsMax } from "./film.ts";
+import { type FilmPart, logColumns, progressColumns, timerColumns, valueColumns, valueRowsMax } from "./film.ts";
 import type { Texts } from "./texts.ts";
 
 /** The end of a log, as a board reports it. */
@@ -30,6 +30,8 @@ export class LogRecorder {
   readonly #log = new Columns(logColumns);
   readonly #values = new Columns(valueColumns);
   readonly #progress = new Columns(progressColumns);
+  readonly #timers = new Columns(timerColumns);
+  #deadlineUs = 0;
   #last = 0;
   #committed = 0;
   #snapshot = 0;
@@ -99,15 +101,21 @@ export class LogRecorder {
     this.#progress.append({ atUs, leader, match, next });
   }
 
+  setTimer(deadlineUs: number, atUs: number): void {
+    if (deadlineUs !== this.#deadlineUs) this.#timers.append({ atUs, leftUs: Math.max(0, deadlineUs - atUs) });
+    this.#deadlineUs = deadlineUs;
+  }
+
   /** Removes the rows of these recorders, and returns them with their texts. */
   static take(
     recorders: readonly LogRecorder[],
     texts: Texts,
-  ): Pick<FilmPart, "logs" | "values" | "progress" | "texts"> {
+  ): Pick<FilmPart, "logs" | "values" | "progress" | "timers" | "texts"> {
     return {
       logs: recorders.map((each) => each.#log.take()),
       values: recorders.map((each) => each.#values.take()),
       progress: recorders.map((each) => each.#progress.take()),
+      timers: recorders.map((each) => each.#timers.take()),
       texts: texts.take(),
     };
   }

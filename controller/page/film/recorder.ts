@@ -45,19 +45,19 @@ export class Recorder {
         watch: {
           sent: (message) => {
             this.#sentUs.set(message, this.session.nowUs);
-            this.#readLog(message.from);
+            this.#readBoard(message.from);
           },
           arrived: (message) => {
             this.#addMessage(message, "arrived");
-            this.#readLog(message.to);
+            this.#readBoard(message.to);
             this.#boards.readTerm(message.to, this.session.nowUs);
           },
           stopped: (message) => this.#addMessage(message, "lost"),
           held: (message, delayUs) => this.#addHeld(message, delayUs),
-          saving: (board) => this.#readLog(board),
+          saving: (board) => this.#readBoard(board),
           applied: (board, entry) => this.#boards.readValue(board, entry, this.session.nowUs),
           snapshot: (board) => {
-            this.#readLog(board);
+            this.#readBoard(board);
             this.#boards.readValues(board, this.session.nowUs);
           },
           lost: (message) => this.#addMessage(message, "lost"),
@@ -111,7 +111,7 @@ export class Recorder {
     this.#builder.addEvent(event);
     if (event.kind !== "board") return;
     if (event.event.type === "opened") this.#boards.readValues(event.board, event.atUs);
-    this.#readLog(event.board);
+    this.#readBoard(event.board);
   }
 
   #addMessage(message: PeerMessage, fate: Fate): void {
@@ -125,7 +125,12 @@ export class Recorder {
     this.#held.push({ from, to, sentUs: this.#sentUs.get(message) ?? atUs, atUs, delayUs });
   }
 
-  #readLog(member: string): void {
-    this.#boards.readLog(member, this.session.nowUs);
+  #readBoard(member: string): void {
+    const { nowUs, world } = this.session;
+    this.#boards.readLog(member, nowUs);
+    const board = world.boards[this.#builder.placeOf(member) ?? -1];
+    const timeoutAt = board?.replica?.raft?.timeoutAt ?? Number.POSITIVE_INFINITY;
+    if (board === undefined || timeoutAt === Number.POSITIVE_INFINITY) return;
+    this.#builder.logOf(member)?.setTimer(board.clock.worldUs(timeoutAt), nowUs);
   }
 }

@@ -25,14 +25,10 @@ export function App({ labs, attempt, fault }: AppProps) {
       {attempt === null ? (
         <LabList labs={labs} />
       ) : attempt.isCoding.value ? (
-        <Workbench key={attempt.lab.name} attempt={attempt} next={nextOf(labs, attempt.lab)} />
+        <Workbench key={attempt.lab.name} attempt={attempt} />
       ) : (
         <Question key={attempt.lab.name} attempt={attempt} />
       )}
     </>
   );
-}
-
-function nextOf(labs: readonly TabLab[], lab: TabLab): TabLab | null {
-  return labs.slice(labs.indexOf(lab) + 1).find(({ needsTerminal }) => !needsTerminal) ?? null;
 }

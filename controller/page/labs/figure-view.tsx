@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import type { EventsFigure, Figure, LanesFigure, LogsFigure, TableFigure } from "../../report/labs/figure.ts";
-import { termClass } from "../tab/theme.ts";
+import { inTerm } from "../tab/theme.ts";
 import { ticksOf } from "../tab/time.ts";
 
 /** A picture can overflow its container, and only a focusable element can be scrolled by keyboard. */
@@ -79,7 +79,7 @@ function Logs({ firstIndex, rows }: LogsFigure) {
             const entry = entries?.[place];
             return (
               <td key={place}>
-                {entry !== undefined && <b class={typeof entry === "number" ? termClass(entry) : ""}>{entry}</b>}
+                {entry !== undefined && <b {...(typeof entry === "number" && inTerm(entry))}>{entry}</b>}
               </td>
             );
           })}
@@ -140,7 +140,7 @@ function Lanes({ lanes, endUs, wrong }: LanesFigure) {
               {node}
             </text>
             {spans.map(({ state, term, isCutOff, fromUs, toUs }, at) => (
-              <g key={at} class={`${state} ${term === 0 ? "no-term" : termClass(term)}`}>
+              <g key={at} {...inTerm(term, state)}>
                 <path d={`M${Math.min(x(fromUs), x(toUs) - size.spanMin)} 0H${x(toUs)}`} />
                 {isCutOff && <path class="cut-off" d={`M${x(fromUs)} -15H${x(toUs)}m0 30H${x(fromUs)}`} />}
                 {state === "leader" && x(toUs) - x(fromUs) > 16 && (

@@ -1,8 +1,11 @@
 /** The list of labs, with the learner's progress. */
 
+import { useState } from "preact/hooks";
+import { course } from "../tab/page-course.ts";
+import { stateOf } from "../tab/progress.ts";
 import { Navigation } from "./navigation.tsx";
-import { stateOf } from "./tab-desk.ts";
 import type { TabLab } from "./tab-lab.ts";
+import { WorkFile } from "./work-file.tsx";
 
 const marks = {
   new: { mark: "", text: "" },
@@ -11,39 +14,53 @@ const marks = {
 } as const;
 
 export function LabList({ labs }: { readonly labs: readonly TabLab[] }) {
+  const [note, setNote] = useState({ text: "" });
   return (
     <main class="lab-list">
       <Navigation lab={null} />
       <h1>Predict, change the code, find out.</h1>
       <p>
         Each lab is a question about distributed programs, and a file that you change until its promises hold. Nothing
-        is installed, and your code stays in this browser.
+        is installed, and your code stays in this browser. The labs are the part of{" "}
+        <a href="index.html#start">the course</a> in which you write.
       </p>
-      <ol>
-        {labs.map((lab) => (
-          <li key={lab.name}>
-            {lab.needsTerminal ? (
-              <div>
-                <Summary lab={lab} />
-                <p>
-                  A part of this lab happens on a real bench, so it needs a terminal:{" "}
-                  <code>adrift lab {lab.number}</code>
-                </p>
-              </div>
-            ) : (
-              <a href={`#${lab.name}`}>
-                <Summary lab={lab} />
-              </a>
-            )}
-          </li>
-        ))}
-      </ol>
+      <WorkFile labs={labs} onNote={(text) => setNote({ text })} />
+      <p role="status">{note.text}</p>
+      {course.map(({ title, steps }) => (
+        <section key={title}>
+          <h2>{title}</h2>
+          <Labs labs={labs.filter(({ number }) => steps.some(({ lab }) => lab?.number === number))} />
+        </section>
+      ))}
     </main>
   );
 }
 
+function Labs({ labs }: { readonly labs: readonly TabLab[] }) {
+  return (
+    <ol>
+      {labs.map((lab) => (
+        <li key={lab.name}>
+          {lab.needsTerminal ? (
+            <div>
+              <Summary lab={lab} />
+              <p>
+                A part of this lab happens on a real bench, so it needs a terminal: <code>adrift lab {lab.number}</code>
+              </p>
+            </div>
+          ) : (
+            <a href={`#${lab.name}`}>
+              <Summary lab={lab} />
+            </a>
+          )}
+        </li>
+      ))}
+    </ol>
+  );
+}
+
 function Summary({ lab }: { readonly lab: TabLab }) {
-  const { mark, text } = marks[stateOf(lab)];
+  const { mark, text } = marks[stateOf({ lab })];
   return (
     <>
       <span class="number">{lab.number}</span> <strong>{lab.title}</strong>

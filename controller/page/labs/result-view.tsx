@@ -1,7 +1,10 @@
 /** The result for the current code: the checks that pass, or the smallest failure with its hints. */
 
 import { count } from "../../base/words.ts";
+import { stepsAfter, titleOf } from "../../labs/course/course.ts";
 import type { Grade } from "../../labs/grade.ts";
+import { links } from "../links.ts";
+import { coursePath } from "../tab/page-course.ts";
 import type { Attempt } from "./attempt.ts";
 import { FailureView, Place } from "./failure-view.tsx";
 import { Figures } from "./figure-view.tsx";
@@ -10,11 +13,10 @@ import type { TabLab } from "./tab-lab.ts";
 
 type ResultViewProps = {
   readonly attempt: Attempt;
-  readonly next: TabLab | null;
   readonly onPlace: (line: number) => void;
 };
 
-export function ResultView({ attempt, next, onPlace }: ResultViewProps) {
+export function ResultView({ attempt, onPlace }: ResultViewProps) {
   const result = attempt.result.value;
   if (result === null) return null;
   if ("problem" in result) {
@@ -32,7 +34,7 @@ export function ResultView({ attempt, next, onPlace }: ResultViewProps) {
     <>
       <Promises checks={lab.checks} results={results} />
       {failure === null || failed === undefined ? (
-        <Passed lab={lab} results={results} seeds={attempt.seeds.value} next={next} />
+        <Passed lab={lab} results={results} seeds={attempt.seeds.value} />
       ) : (
         <>
           <h2>
@@ -96,10 +98,10 @@ type PassedProps = {
   readonly results: Grade["results"];
   /** The larger random cases that the code has passed as well. */
   readonly seeds: number;
-  readonly next: TabLab | null;
 };
 
-function Passed({ lab, results, seeds, next }: PassedProps) {
+function Passed({ lab, results, seeds }: PassedProps) {
+  const [next] = stepsAfter(coursePath, lab.number);
   return (
     <>
       <h2>✓ Passed</h2>
@@ -113,13 +115,11 @@ function Passed({ lab, results, seeds, next }: PassedProps) {
       </ul>
       <Figures figures={results.flatMap(({ figures = [] }) => figures)} />
       <Markdown text={lab.end} />
-      {next !== null && (
-        <p>
-          <a href={`#${next.name}`}>
-            Next: lab {next.number}, {next.title}
-          </a>
-        </p>
-      )}
+      <p>
+        <a href={`${next?.lab === undefined ? "index.html" : ""}${next?.address ?? links.start}`}>
+          {next === undefined ? "Back to the course" : `Next: ${titleOf(next)}`}
+        </a>
+      </p>
       <details>
         <summary>All hints</summary>
         {lab.checks.flatMap(({ check, hints }) =>

@@ -7,16 +7,9 @@ import { lineOf } from "./failure-view.tsx";
 import { Markdown } from "./markdown.tsx";
 import { Navigation } from "./navigation.tsx";
 import { ResultView } from "./result-view.tsx";
-import type { TabLab } from "./tab-lab.ts";
 import type { LabEditor, MarkedLine } from "./tools.ts";
 
-type WorkbenchProps = {
-  readonly attempt: Attempt;
-  /** The lab that follows; `null` after the last one. */
-  readonly next: TabLab | null;
-};
-
-export function Workbench({ attempt, next }: WorkbenchProps) {
+export function Workbench({ attempt }: { readonly attempt: Attempt }) {
   const { lab, stage, answer } = attempt;
   const editor = useRef<LabEditor | null>(null);
   const [isAnswerChosen, setAnswerShown] = useState(false);
@@ -56,7 +49,7 @@ export function Workbench({ attempt, next }: WorkbenchProps) {
         {isAnswerShown && <Code attempt={attempt} label="A model answer" source={answer} />}
       </section>
       <section class="right" aria-label="Result" aria-busy={attempt.isChecking.value}>
-        <ResultView attempt={attempt} next={next} onPlace={goTo} />
+        <ResultView attempt={attempt} onPlace={goTo} />
         {stage !== undefined && <Markdown text={stage.task.replace(/^# /, "## ").replace(/^Next: .*\n/m, "")} />}
         <details open={result === null || (!attempt.isPassed && stage === undefined)}>
           <summary>The task</summary>

@@ -87,7 +87,10 @@ export class LiveRecorder {
       },
       status: (board, status) => {
         this.#unseen.saw(board, this.nowUs);
-        this.#boards.onStatus(board, status, this.nowUs);
+        const { nowUs } = this;
+        this.#boards.onStatus(board, status, nowUs);
+        if (status.timeoutInMs !== undefined)
+          this.#builder.logOf(board)?.setTimer(nowUs + 1_000 * status.timeoutInMs, nowUs);
       },
       message: (message, end) => this.#onMessage(message, end),
     });

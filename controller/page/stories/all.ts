@@ -1,4 +1,4 @@
-/** The stories, by the ids of `list.ts`. */
+/** The stories, by their ids in the course. */
 
 import { cache } from "./cache/cache.ts";
 import { lock } from "./coordination/lock.ts";
@@ -6,15 +6,15 @@ import { copies } from "./copies.ts";
 import { election } from "./election.ts";
 import { acks } from "./event-log/acks.ts";
 import { figure8 } from "./figure-8.ts";
-import type { StoryId } from "./list.ts";
 import { preVote } from "./pre-vote.ts";
 import { pull } from "./pull.ts";
+import { replace } from "./replace.ts";
 import { split } from "./split.ts";
 import { splitVote } from "./split-vote.ts";
 import type { Story } from "./story.ts";
 import { write } from "./write.ts";
 
-export const stories: Readonly<Record<StoryId, Story>> = {
+export const stories: Readonly<Record<string, Story>> = {
   copies,
   election,
   "split-vote": splitVote,
@@ -22,6 +22,7 @@ export const stories: Readonly<Record<StoryId, Story>> = {
   split,
   "figure-8": figure8,
   "pre-vote": preVote,
+  replace,
   lock,
   cache,
   acks,

@@ -1,16 +1,17 @@
 /** The story of an election: heartbeats, timers, a cut, terms, votes, and the return of the old leader. */
 
-import { electionOf } from "../tab/cause/film-event.ts";
 import { required, type Scene } from "./scene.ts";
 import type { Story } from "./story.ts";
 
 const cutUs = 2_000_000;
 const healUs = 3_000_000;
 const old = "pi-3";
-/** Three heartbeats, and the few milliseconds of the votes. */
-const spansUs = { heartbeats: 160_000, votes: 3_200 } as const;
+const threeHeartbeatsUs = 160_000;
 
 const others = (run: Scene): readonly string[] => run.boards.filter((name) => name !== old);
+/** Three heartbeats later, just before the next ones arrive. */
+const amidHeartbeats = (run: Scene): number =>
+  run.at(run.nowUs + threeHeartbeatsUs - 40_000).nextMessage({ kind: "heartbeat", from: old }).sentUs - 4_500;
 const hasCandidate = (run: Scene): boolean => others(run).some((name) => run.board(name).state === "candidate");
 const timeoutUs = (run: Scene): number => run.at(cutUs).when(hasCandidate);
 const electedUs = (run: Scene): number =>
@@ -52,29 +53,26 @@ export const election: Story = {
       at: () => cutUs - 400_000,
       text: `Five boards keep copies of the same values. One of them, ${old}, is the leader, and the other four follow it.`,
       claims: (run) => ({ "all follow it": run.leader === old && follow(run, old, run.boards) }),
-      show: ["boards"],
+      show: ["bench"],
     },
     {
       title: "Heartbeats",
-      at: ({ nowUs }) => nowUs + spansUs.heartbeats,
+      at: amidHeartbeats,
       text: ({ film }) =>
-        `Each board now leaves a line as time passes. Every ${film.bench.timing.heartbeatMs} ms the leader sends the others a small message, a heartbeat: “I am still here.” (In the paper it is a list of new entries that is empty; here it is a message of its own.)`,
+        `Every ${film.bench.timing.heartbeatMs} ms the leader sends the others a small message through the switch, a heartbeat: “I am still here.” (In the paper it is a list of new entries that is empty; here it is a message of its own.)`,
       claims: (run) => ({
         "heartbeats arrive": others(run).every(
-          (to) => run.messages({ kind: "heartbeat", from: old, to }, run.nowUs - spansUs.heartbeats).length >= 3,
+          (to) => run.messages({ kind: "heartbeat", from: old, to }, run.nowUs - threeHeartbeatsUs).length >= 3,
         ),
       }),
-      show: ["strip", "boards"],
-      spanUs: spansUs.heartbeats,
       messages: ["heartbeat"],
       hidesReplies: true,
     },
     {
       title: "Timers",
-      at: ({ nowUs }) => nowUs + spansUs.heartbeats,
-      text: "Each follower has a timer: the dark ring. It runs down all the time, and every heartbeat fills it up again.",
-      show: ["strip", "boards", "timers"],
-      spanUs: spansUs.heartbeats,
+      at: amidHeartbeats,
+      text: "Each follower has a timer: the dark ring. It runs down all the time, and every heartbeat winds it up again, to a random length.",
+      show: ["bench", "timers"],
       messages: ["heartbeat"],
       hidesReplies: true,
     },
@@ -85,42 +83,36 @@ export const election: Story = {
         button: "Cut the cable",
       },
       at: () => cutUs + 200_000,
-      text: `${old} still sends heartbeats, but they end at the cut. Nothing fills the timers up, so they run down.`,
+      text: `${old} still sends heartbeats, but they end at the cut. Nothing winds the timers up, so they run down.`,
       claims: (run) => ({
         "it sends": run.messages({ kind: "heartbeat", from: old, fate: "lost" }, cutUs).length > 0,
         "none arrives": run.messages({ from: old, fate: "arrived" }, cutUs).length === 0,
       }),
-      spanUs: 400_000,
       messages: ["heartbeat"],
       hidesReplies: true,
     },
     {
       title: "Who acts first?",
       predict: {
-        question: "Four boards have lost their leader. Which of them tries to take over?",
-        choices: [
-          { text: "Always the first one, pi-1", happens: (run) => first(run) === "pi-1" },
-          { text: "The one whose timer ends first", happens: (run) => run.at(electedUs(run)).leader === first(run) },
-          { text: "All four at once", happens: (run) => run.boardsThatAre("candidate").length >= 4 },
-        ],
+        question: "Four boards have lost their leader. Look at their timers: which one will try to take over?",
+        choices: ["pi-1", "pi-2", "pi-4", "pi-5"].map((text) => ({ text, happens: (run) => first(run) === text })),
       },
-      at: timeoutUs,
+      at: (run) => timeoutUs(run) - 1,
       text: (run) =>
-        `When its ring is empty, each board waits a random moment longer, so that they rarely act together. This time ${first(run)} is first.`,
-      spanUs: 500_000,
+        `The timer of ${first(run)} ends first. The lengths are random so that two boards rarely act at the same moment.`,
+      claims: (run) => ({ "it will win": run.at(electedUs(run)).leader === first(run) }),
       messages: ["heartbeat"],
       hidesReplies: true,
       focus: (run) => [first(run)],
     },
     {
       title: "A new term",
-      at: (run) => run.when((now) => others(now).every((name) => now.board(name).term === 2)),
+      at: (run) => run.nextMessage({ kind: "vote", fate: "arrived" }).endUs - 40,
       from: timeoutUs,
       text: (run) =>
         `Each election has a number, its term, shown in the circles. In slow motion: ${first(run)} starts term 2, votes for itself, and asks the others for their votes.`,
       claims: (run) => ({ "the old term is 1": run.board(old).term === 1 }),
-      show: ["strip", "boards", "terms"],
-      spanUs: spansUs.votes / 2,
+      show: ["bench", "timers", "terms"],
       messages: ["vote"],
     },
     {
@@ -136,7 +128,6 @@ export const election: Story = {
       text: (run) =>
         `${supporters(run).toSorted().join(" and ")} vote for ${run.leader}. With its own vote that is 3 of 5, a majority: it leads, without waiting for the rest.`,
       claims: (run) => ({ "it has three votes": supporters(run).length === 2 }),
-      spanUs: spansUs.votes,
       messages: ["vote"],
     },
     {
@@ -147,8 +138,7 @@ export const election: Story = {
         const voters = run.messages({ kind: "vote", term: 2, isGranted: true }).map(({ from }) => from);
         return { "none votes twice": new Set(voters).size === voters.length };
       },
-      spanUs: 2 * spansUs.votes,
-      explain: (run) => required(electionOf(run.film, run.film.placeOf(run.leader), 2), "election"),
+      messages: ["vote"],
     },
     {
       title: "And the old leader?",
@@ -163,6 +153,7 @@ export const election: Story = {
           { text: "It gives up", happens: (run) => run.board(old).state !== "leader" },
         ],
       },
+      from: () => healUs - 300_000,
       at: () => healUs - 100_000,
       text: `${old} knows of no newer term, so it still believes that it leads. That does no harm: alone it is 1 of 5, and can decide nothing without a majority.`,
       claims: (run) => ({ "two boards lead": run.boardsThatAre("leader").length === 2 }),
@@ -195,7 +186,8 @@ export const election: Story = {
     {
       title: "The whole election",
       text: (run) =>
-        `That is an election: silence, a timer, a new term, a majority of votes. ${Math.round((electedUs(run) - cutUs) / 1_000)} ms after the cut there was a new leader, and no person had to help.`,
+        `That is an election: silence, a timer, a new term, a majority of votes. ${Math.round((electedUs(run) - cutUs) / 1_000)} ms after the cut there was a new leader, and no person had to help. Here each board is a row, and time runs to the right.`,
+      show: ["strip", "boards", "terms"],
     },
   ],
 };

@@ -97,7 +97,7 @@ export const figure8: Story = {
       title: "Term 1: two copies",
       at: (run) => run.when((now) => holders(now, old).length === 2),
       text: (now) =>
-        `It begins like the last story. The network splits, and pi-1 gets x = 2, entry ${indexOf(now, old)}, onto only two boards.`,
+        `It begins like “Two against three”. The network splits, and pi-1 gets x = 2, entry ${indexOf(now, old)}, onto only two boards.`,
       claims: (now) => ({ "pi-1 and pi-2 have it": are(holders(now, old), "pi-1", "pi-2") }),
       focus: ["pi-1", "pi-2"],
     },
@@ -105,7 +105,7 @@ export const figure8: Story = {
       title: "Term 2: a rival entry",
       at: (run) => run.nextAct("off").atUs + 1,
       text: (now) =>
-        `pi-5 wins term 2, and adds its own entry ${indexOf(now, old)}. It loses power before a copy reaches another board, but the entry stays on its disk.`,
+        `pi-5 wins term 2, and adds its own entry ${indexOf(now, old)}. We drop its two messages with that entry, as a network may. Then it loses power, but the entry stays on its disk.`,
       claims: (now) => ({
         "only pi-5 has an entry of term 2": are(holdersOfTerm(now, 2), "pi-5"),
         "it has the same index": now.log("pi-5").last === indexOf(now, old),
@@ -126,7 +126,7 @@ export const figure8: Story = {
     {
       title: "An old entry on a majority",
       at: beforeSecondCut,
-      text: "The old entry x = 2, from term 1, is now on four of five boards. pi-1 counts the copies, commits it, and sets its x to 2.",
+      text: "The old entry x = 2, from term 1, is now on four of five boards. pi-1 counts the copies, commits it, and sets its x to 2. We drop the two messages that would bring pi-3 and pi-4 the entry of term 3.",
       claims: (now) => ({
         "four boards have it": are(holders(now, old), ...four),
         "pi-1 has applied it": boardsWithX(now, 2).includes("pi-1"),

@@ -47,8 +47,7 @@ export const splitVote: Story = {
       at: () => tieUs - 1,
       text: "Four boards are left, and their timers run down. A new leader needs 3 votes: a majority of all five boards.",
       claims: (run) => ({ "pi-3 has led": run.at(offUs - 1).leader === "pi-3", "no board leads": !hasLeader(run) }),
-      show: ["strip", "boards", "terms", "timers"],
-      spanUs: 500_000,
+      show: ["bench", "terms", "timers"],
       messages: ["heartbeat"],
       hidesReplies: true,
     },
@@ -57,7 +56,6 @@ export const splitVote: Story = {
       at: () => tieUs + 1,
       text: "Sometimes two timers end at the same moment; here we make that happen. pi-1 and pi-5 both start term 2, and each votes for itself.",
       claims: (run) => ({ "both are candidates": are(run.boardsThatAre("candidate"), ...rivals) }),
-      spanUs: votesUs,
       focus: rivals,
     },
     {
@@ -73,8 +71,6 @@ export const splitVote: Story = {
       text: (run) =>
         `${rivals.map((name) => `${votersOf(run, name, 2)} votes for ${name}`).join(", and ")}. Each board has only one vote in a term, so both candidates have 2, and neither can get 3: a split vote.`,
       claims: (run) => ({ "it is a tie": isTie(run, 2) }),
-      show: ["strip", "boards", "terms"],
-      spanUs: votesUs,
       messages: ["vote"],
     },
     {
@@ -82,8 +78,6 @@ export const splitVote: Story = {
       at: () => tieUs + sameTimeoutUs - 1,
       text: "Term 2 will never have a leader. No data is in danger, but no client is served. The boards can only wait for the next timeout, and try again in term 3.",
       claims: (run) => ({ "no board leads": !hasLeader(run) }),
-      show: ["strip", "boards", "terms", "timers"],
-      spanUs: 500_000,
     },
     {
       title: "The same timeouts again",
@@ -103,7 +97,6 @@ export const splitVote: Story = {
         "each term is a tie": [2, 3, 4, 5].every((term) => isTie(run, term)),
         "all four are in term 5": four.every((name) => run.board(name).term === 5),
       }),
-      show: ["strip", "boards", "terms"],
       spanUs: 1_400_000,
       messages: ["vote"],
     },
@@ -114,7 +107,6 @@ export const splitVote: Story = {
       at: retryUs,
       text: (run) =>
         `So Raft draws a new timeout each time, here between ${run.film.bench.timing.electionMinMs} and ${run.film.bench.timing.electionMaxMs} ms. Back to the real run: ${first(run)} has drawn the shortest, and starts term 3 alone.`,
-      show: ["strip", "boards", "terms", "timers"],
       spanUs: 800_000,
       focus: (run) => [first(run)],
     },
@@ -124,8 +116,6 @@ export const splitVote: Story = {
       text: (run) =>
         `The requests of ${run.leader} arrive before any other timer ends. It gets all the votes, and leads.`,
       claims: (run) => ({ "three vote for it": votersOf(run, first(run), 3).length === 3 }),
-      show: ["strip", "boards", "terms"],
-      spanUs: votesUs,
       messages: ["vote"],
     },
     {

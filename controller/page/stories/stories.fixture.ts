@@ -1,6 +1,8 @@
 /** Runs a story in this thread. */
 
 import { mutants } from "../../../sim/mutants.ts";
+import { pathOf } from "../../labs/course/course.ts";
+import { readCourse } from "../../labs/course/read-course.ts";
 import { readOffered } from "../site.ts";
 import { filmed } from "../tab/rules/failing-runs.fixture.ts";
 import { readUnlisted } from "./files.ts";
@@ -8,6 +10,11 @@ import type { Story } from "./story.ts";
 import { type ToldStep, tell } from "./tell.ts";
 
 const ready = { ...readOffered(), unlisted: readUnlisted(), mutants, contained: [] };
+
+/** In the order of the course. */
+export const storyList = pathOf(readCourse()).flatMap(({ story: id, title }) =>
+  id === undefined ? [] : [{ id, title }],
+);
 
 export function told(story: Story): Promise<readonly ToldStep[]> {
   return tell(story, ready, filmed);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { stories } from "./all.ts";
-import { told, transcriptOf } from "./stories.fixture.ts";
+import { storyList, told, transcriptOf } from "./stories.fixture.ts";
 import type { Step } from "./story.ts";
 
 /** More does not fit on a phone above the picture. */
@@ -10,6 +10,15 @@ test.each(Object.entries(stories))("the story %s has all its moments, and its cl
   const steps = await told(story);
   expect(steps.map(({ text }) => text).filter((text) => text.length > textLengthMax)).toEqual([]);
   await expect(transcriptOf(steps)).toMatchFileSnapshot(`transcripts/${id}.txt`);
+});
+
+test("the course has each story once", () => {
+  expect(storyList.map(({ id }) => id).toSorted()).toEqual(Object.keys(stories).toSorted());
+});
+
+test("a story that drops a message without a word is refused", async () => {
+  const { runs, steps } = stories["figure-8"];
+  await expect(told({ runs, steps: steps.map((step) => ({ ...step, text: "" })) })).rejects.toThrow("drops a message");
 });
 
 const never = { text: "No", happens: () => false };

@@ -34,12 +34,15 @@ export type Cue = {
 export type Found<Value> = Value | ((scene: Scene) => Value);
 
 /**
- * What a picture can show. `strip`: the history. `boards`: each board with its role and its cable. `terms`, `timers` and
- * `values` add to `boards`: the term's number, the election timer, and the keys and values. `logs`: the view of logs and
+ * What a picture can show. `bench`: the boards around their switch, above a small history.
+ * `strip`: the history. `boards`: each board with its role and its cable. `terms` adds the terms' numbers and the votes,
+ * `timers` the election timers of the bench, and `values` the boards' keys and values.
+ * `logs`: the view of logs and
  * state. `client`: the reader's writes and reads. `clients`: all operations, in the strip. `service`: the service's panel.
  * `detail` adds that panel's second idea, such as sessions.
  */
 export type Part =
+  | "bench"
   | "strip"
   | "boards"
   | "terms"

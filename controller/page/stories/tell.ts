@@ -3,7 +3,9 @@
 import { messageOf } from "../../../device/errors.ts";
 import type { Act } from "../../experiment/acts.ts";
 import type { Film, MessageKind } from "../film/film.ts";
+import { isVote } from "../film/film-message.ts";
 import { usualAddress } from "../tab/address.ts";
+import { benchFlights } from "../tab/bench/bench-flights.ts";
 import type { Branch } from "../tab/branch.ts";
 import { type Explanation, explain } from "../tab/cause/explanation.ts";
 import { findRun } from "../tab/found-run.ts";
@@ -114,12 +116,19 @@ function tellStep(step: Step, last: ToldStep | undefined, branches: ReadonlyMap<
     film,
     [
       ...(show.includes("client") && !show.includes("strip") ? clientFlights(film, shownFromUs, atUs) : []),
-      ...boardFlights(film, shownFromUs, atUs, filterOf(step, show)),
+      ...(show.includes("bench")
+        ? benchFlights(film, fromUs, atUs, { isWanted: filterOf(step, show), isSlow: isVote, stretchUs: 0 })
+        : boardFlights(film, shownFromUs, atUs, filterOf(step, show))),
     ],
   ];
+  const text = find(step.text, scene);
+  const flights = new Map((beside === null ? [branch] : [branch, beside]).map(flightsIn));
+  if ([...flights.values()].flat().some(({ fate }) => fate === "dropped") && !/\bdrop/.test(text)) {
+    throw new Error("The story drops a message, and the text does not explain that.");
+  }
   return {
     title: step.title,
-    text: find(step.text, scene),
+    text,
     branch,
     beside,
     fromUs,
@@ -127,7 +136,7 @@ function tellStep(step: Step, last: ToldStep | undefined, branches: ReadonlyMap<
     spanUs,
     show,
     messages: step.messages ?? [],
-    flights: new Map((beside === null ? [branch] : [branch, beside]).map(flightsIn)),
+    flights,
     hidesReplies: step.hidesReplies ?? false,
     hidesRoles: step.hidesRoles ?? false,
     focus: find(step.focus ?? [], scene),

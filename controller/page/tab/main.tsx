@@ -1,12 +1,13 @@
 /** Starts the page. */
 
-import { effect } from "@preact/signals-core";
+import { effect, untracked } from "@preact/signals-core";
 import { render } from "preact";
 import { type Address, formatAddress, usualAddress as usual } from "./address.ts";
 import { App } from "./app.tsx";
 import { Engine, type WorkerScript } from "./engine.ts";
 import { withExtras } from "./extras.ts";
-import { addressOf, findRun, lacksExperiment } from "./found-run.ts";
+import { findRun, lacksExperiment } from "./found-run.ts";
+import { shownAddress } from "./frame/copy-link.tsx";
 import { pressKey } from "./frame/keys.ts";
 import { Player } from "./player.ts";
 import { type FoundRun, type OpenRun, type Ready, readOpened, readReady } from "./ready.ts";
@@ -42,7 +43,7 @@ function startWorker(script: WorkerScript): Worker {
 /** Opens the view of an address. */
 function open(address: Address, offered = ready): void {
   if (address.spanUs !== null) player.showSpan(address.spanUs);
-  player.ui.view.value = address.view ?? "messages";
+  player.showView(address.view ?? "messages");
   player.ui.logFocus.value = address.logFocus ?? {};
   const { atUs, beside } = address;
   const showAmong = (all: Ready): void => show(findRun(address, all), atUs, beside && findRun(beside, all));
@@ -57,20 +58,6 @@ function show({ run, film }: FoundRun, atUs: number | null, beside: FoundRun | n
   player.compare(beside?.run ?? null, beside?.film);
 }
 
-/** The address of what is shown, or will be. */
-function currentAddress(): Address {
-  const { run, beside, nowUs, spanUs } = player;
-  if (run === null) return usual;
-  return {
-    ...addressOf(run, ready),
-    atUs: nowUs.value,
-    spanUs: spanUs.value,
-    view: player.ui.view.value,
-    logFocus: player.ui.logFocus.value,
-    beside: beside.value === null ? null : addressOf(beside.value.run, ready),
-  };
-}
-
 effect(() => {
   // Subscribe to `revision`: the film is mutated in place as it grows.
   void player.revision.value;
@@ -79,17 +66,19 @@ effect(() => {
   const hasFailed = (film?.summary.contradiction ?? film?.summary.failure) != null;
   const isNeeded = hasPanel || hasFailed || run?.recordedOn === "program" || player.beside.value !== null;
   const isAskedFor = player.ui.shownDialog.value !== null || player.ui.selected.value !== null;
-  if (isNeeded || player.ui.view.value !== "messages" || isAskedFor) void withExtras(player);
+  if (isNeeded || ["logs", "both"].includes(player.ui.view.value) || isAskedFor) void withExtras(player);
 });
 
-// Browsers rate-limit URL changes, so update the URL only after the run has been paused for a moment.
+// Browsers rate-limit URL changes, so update the URL only a moment after a pause or an act.
 let renewal = 0;
 effect(() => {
   clearTimeout(renewal);
   // Inside a report, leave the URL alone: it belongs to the report.
   if (!location.protocol.startsWith("http") || player.ui.screen.value !== null) return;
-  if (player.isPlaying.value || player.live !== null || player.branch.value === null) return;
-  const address = formatAddress(currentAddress());
+  const acts = player.branch.value?.run.acts;
+  if (acts === undefined || player.live !== null || (player.isPlaying.value && acts.length === 0)) return;
+  const read = (): Address => shownAddress(player, ready);
+  const address = formatAddress(player.isPlaying.value ? untracked(read) : read());
   // The back button changes the address before its event arrives. That address must not be overwritten.
   const { hash } = location;
   renewal = setTimeout(() => location.hash === hash && history.replaceState(null, "", address), renewAfterMs);
@@ -145,7 +134,8 @@ const onOpen: OpenRun = (choice) => {
   const edited = player.run === null ? [] : [player.run.experiment];
   const conditions = player.run === null ? {} : { [player.run.experiment.name]: player.run.conditions };
   const offered = { ...ready, experiments: [...edited, ...ready.experiments], conditions };
-  open({ ...currentAddress(), stored: null, acts: [], atUs: usual.atUs, beside: null, ...choice }, offered);
+  const atUs = player.ui.view.value === "bench" ? 0 : usual.atUs;
+  open({ ...shownAddress(player, ready), stored: null, acts: [], atUs, beside: null, ...choice }, offered);
   player.isPlaying.value = true;
 };
 draw();

@@ -15,7 +15,7 @@ import type { Engine, EngineRun } from "./engine.ts";
 import type { LiveBench } from "./live.ts";
 import { type Period, periodAround, periodBetween } from "./strip/period.ts";
 import type { Frame } from "./travel/pace.ts";
-import { UiState } from "./ui-state.ts";
+import { UiState, type View } from "./ui-state.ts";
 
 /** The film is simulated this far beyond the cursor, or for this many real seconds of playing if that is more. */
 const aheadUs = 10_000_000;
@@ -27,7 +27,8 @@ const electionUs = 6_000;
 const electionSpeed = 5_000;
 const firstPartUs = 500_000;
 const spansUs = { min: 1_000, max: 3_600_000_000 } as const;
-const speeds = { min: 1, max: 60_000_000 } as const;
+/** On the bench, one heartbeat and the timers can be followed. */
+const speeds = { min: 1, bench: 62_500, rows: 250_000, max: 60_000_000 } as const;
 
 /** The state of the page: its runs and the cursor, with the user's acts and selections. */
 export class Player {
@@ -41,7 +42,7 @@ export class Player {
   readonly nowUs = signal(0);
   readonly isPlaying = signal(false);
   /** Microseconds of the run for each real second. */
-  readonly speed = signal(250_000);
+  readonly speed = signal<number>(speeds.rows);
   /** How much time the strip shows. */
   readonly spanUs = signal(3_200_000);
   /** The event whose causes and effects are shown. */
@@ -146,6 +147,10 @@ export class Player {
     return this.#starting ?? this.branch.value?.run ?? null;
   }
 
+  get seenUs(): number {
+    return this.#seenUs;
+  }
+
   /** How far a run is simulated when it is opened. */
   #aheadOf({ experiment }: RunDescription): number {
     return Math.max(experiment.durationUs, this.nowUs.value + aheadUs);
@@ -165,6 +170,7 @@ export class Player {
     const shown = this.period;
     this.isPlaying.value = false;
     this.hasExplained = true;
+    if (this.ui.view.value === "bench") this.showView("messages");
     this.#beforeExplanation ??= shown;
     this.explained.value = explanation;
     this.#show(periodAround(explanation.fromUs + aheadUs, explanation.toUs + aheadUs, shown));
@@ -221,7 +227,7 @@ export class Player {
   /** The first election after a cut is shown slowly, once in a tab, so that the user can follow the votes. */
   #speedLimitAt({ boards, outages }: FilmSummary, nowUs: number): number {
     const cutUs = outages[0]?.fromUs;
-    if (this.#hasSeenElection || cutUs === undefined) return speeds.max;
+    if (this.#hasSeenElection || this.pace !== null || cutUs === undefined) return speeds.max;
     const campaigns = boards.flat().filter(({ state, fromUs }) => state === "candidate" && fromUs >= cutUs);
     const firstUs = Math.min(...campaigns.map(({ fromUs }) => fromUs));
     this.#hasSeenElection = nowUs > firstUs + electionUs;
@@ -293,6 +299,13 @@ export class Player {
     if (next === undefined || next === this.branch.value) return;
     const others = branches.filter((each) => each !== next);
     this.#start(next.run, this.nowUs.value, others);
+  }
+
+  /** Changes the view. A speed that the user has not chosen changes with it. */
+  showView(view: View): void {
+    const usualFor = (each: View): number => (each === "bench" ? speeds.bench : speeds.rows);
+    if (this.speed.value === usualFor(this.ui.view.value)) this.speed.value = usualFor(view);
+    this.ui.view.value = view;
   }
 
   faster(factor: number): void {

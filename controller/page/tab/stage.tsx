@@ -1,107 +1,48 @@
-/** The picture: history on the left, the present on the right, and the whole run below. */
+/** The picture in the chosen view, and the whole run below it. */
 
 import type { ComponentChildren } from "preact";
-import { useEffect, useMemo, useRef } from "preact/hooks";
+import { useMemo } from "preact/hooks";
+import { BenchView } from "./bench/bench-view.tsx";
 import { extras } from "./extras.ts";
 import { Foot } from "./frame/foot.tsx";
 import { ViewChoice } from "./frame/view-choice.tsx";
 import type { RunProps } from "./props.ts";
-import { type Size, useSize } from "./size.ts";
-import { Canvas } from "./strip/canvas.tsx";
+import { Rows } from "./rows.tsx";
 import { slitsOf } from "./strip/disconnections.ts";
-import { handleStrip, type ShownStrip, zoomByWheel } from "./strip/drag.ts";
-import { Histories } from "./strip/histories.tsx";
-import type { Period } from "./strip/period.ts";
-import { drawStrip } from "./strip/strip.ts";
-import { StripNote } from "./strip/strip-note.tsx";
-import { layOut } from "./table/layout.ts";
-import { Table } from "./table/table.tsx";
+import { machinesOf } from "./table/layout.ts";
 import { readTheme } from "./theme.ts";
 
-/** Room for the labels above the first row, and below the last. */
-const top = 48;
-const stackedTop = 34;
-const bottom = 8;
+const firstHistoryUs = 3_000_000;
 
 /** The children stand between the picture and the footer. */
 export function Stage({ player, branch, children }: RunProps & { readonly children?: ComponentChildren }) {
-  const [strip, stripSize] = useSize<HTMLDivElement>();
-  const [side, sideSize] = useSize<HTMLDivElement>();
   const { film } = branch;
   const { bench, summary } = film;
-  const { nowUs, spanUs, branches, current } = player;
-  // On a narrow page the table is below the strip, and each has rows of its own. Brokers have no history.
-  const isStacked = stripSize.height !== sideSize.height;
-  const layout = useMemo(
-    () => layOut(bench, isStacked ? stackedTop : top, sideSize.height - bottom),
-    [bench, isStacked, sideSize.height],
+  const { nowUs, spanUs, branches, current, ui } = player;
+  const boards = useMemo(
+    () => machinesOf(bench).flatMap(({ kind, name }) => (kind === "board" ? [name] : [])),
+    [bench],
   );
-  const { rows } = useMemo(
-    () => (isStacked ? layOut({ ...bench, brokers: [] }, stackedTop, stripSize.height) : layout),
-    [bench, isStacked, layout, stripSize.height],
-  );
-  const boards = useMemo(() => layout.rows.filter(({ kind }) => kind === "board").map(({ name }) => name), [layout]);
   const slits = useMemo(() => slitsOf(bench, boards, summary.outages), [bench, boards, summary]);
-  const theme = useMemo(() => readTheme(document.documentElement), [player.ui.theme.value]);
-  const view = { film, slits, theme, nowUs: nowUs.value, spanUs: spanUs.value };
-  useEffect(() => zoomByWheel(strip.current, player), [strip, player]);
-  const paper =
-    player.isPlaying.value && reducedMotion.matches ? stillPaper(view, stripSize) : { ...view, ...stripSize };
-  const explained = player.explained.value;
-  const stripView = { ...paper, rows, fontSize: isStacked ? 14 : 16, isExplained: explained !== null };
-  const present: ShownStrip = { view: stripView, branch, aheadUs: 0 };
-  const shown = useRef(present);
-  shown.current = present;
-  const pointer = useMemo(() => handleStrip(player, shown), [player]);
-  const shows = player.ui.view.value;
-  const { LogsWithTraffic, Panel, BoardMenu } = extras.value ?? {};
+  const theme = useMemo(() => readTheme(document.documentElement), [ui.theme.value]);
+  const isBench = ui.view.value === "bench";
+  // The bench plays slowly, so its history begins short, and doubles whenever it is nearly full.
+  const doublings = Math.max(0, Math.ceil(Math.log2((1.1 * player.seenUs) / firstHistoryUs)));
+  const untilUs =
+    isBench && player.live === null && !player.isRecorded.value ? firstHistoryUs * 2 ** doublings : undefined;
+  const moment = { untilUs, nowUs: nowUs.value, spanUs: isBench ? 0 : spanUs.value };
+  const { BoardMenu } = extras.value ?? {};
   return (
     <>
-      {film.services.length > 0 && Panel !== undefined && <Panel player={player} film={film} />}
-      <div class="strip" ref={strip} {...pointer}>
-        <Canvas
-          {...paper}
-          draw={(canvas) => {
-            if (shows === "logs") return;
-            drawStrip(canvas, stripView);
-            extras.value?.drawMessageTexts(canvas, stripView);
-            if (explained !== null) extras.value?.drawExplanation(canvas, stripView, explained);
-          }}
-        />
-        <ul class="names" aria-hidden="true">
-          {rows.map(({ kind, name, y }) => kind === "board" && <li style={{ top: `${y}px` }}>{name}</li>)}
-        </ul>
-        <StripNote player={player} rows={rows} />
-        <Histories story={summary.story} boards={boards} nowUs={nowUs.value} />
-      </div>
-      {shows !== "messages" && LogsWithTraffic !== undefined && (
-        <LogsWithTraffic
-          player={player}
-          film={film}
-          nowUs={nowUs.value}
-          focus={player.ui.logFocus.value}
-          rows={isStacked ? undefined : rows}
-          isLive={player.live !== null}
-        />
-      )}
-      <ViewChoice ui={player.ui} />
-      <div class="side" ref={side}>
-        {sideSize.height > 0 && <Table player={player} film={film} nowUs={nowUs.value} layout={layout} {...sideSize} />}
-      </div>
+      {isBench ? <BenchView {...{ player, branch }} /> : <Rows {...{ player, branch, boards, slits, theme }} />}
+      <ViewChoice player={player} />
       {children}
-      <Foot player={player} view={{ ...view, boards, branches: branches.value, current: current.value }}>
+      <Foot
+        player={player}
+        view={{ film, boards, slits, theme, ...moment, branches: branches.value, current: current.value }}
+      >
         {!player.isRecorded.value && BoardMenu !== undefined && <BoardMenu player={player} />}
       </Foot>
     </>
   );
-}
-
-const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
-
-/** For reduced motion: the strip stands still while it fills up, then jumps by half its width. */
-function stillPaper<View extends Period>(view: View, { width, height }: Size): View & Size {
-  const { nowUs, spanUs } = view;
-  const emptyUs = spanUs / 2 - (nowUs % (spanUs / 2));
-  const filled = 1 - emptyUs / spanUs;
-  return { ...view, spanUs: spanUs * filled, width: width * filled, height };
 }

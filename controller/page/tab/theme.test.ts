@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { colourOf, termColours, textNameOn } from "./theme.ts";
 
 /** The text and the background of everything that is written on the canvas and in the SVG. Axe checks only HTML. */
 const pairs: readonly (readonly [what: string, text: string, background: string])[] = [
@@ -13,7 +14,9 @@ const pairs: readonly (readonly [what: string, text: string, background: string]
   ["the number of clients", "ink", "table"],
   ["labels above the table", "ink-2", "table"],
   ["names of switches", "on-switch", "switch"],
-  ...[1, 2, 3, 4].map((term) => [`a leader in term ${term}`, `on-term-${term}`, `term-${term}`] as const),
+  ...Array.from({ length: termColours }, (_, at) => at + 1).map(
+    (term) => [`a leader in term ${term}`, textNameOn(term), `term-${term}`] as const,
+  ),
 ];
 /** The least contrast of normal text (WCAG 2.2, 1.4.3, level AA). */
 const contrastMin = 4.5;
@@ -33,6 +36,11 @@ describe.each([
   // Other colours are those of the light theme.
   ["dark", new Map([...light, ...dark])],
 ])("given %s colours", (_, colours) => {
+  test("then no two of a thousand terms have the same", () => {
+    const terms = [...colours].flatMap(([name, hex]) => (name.startsWith("term-") ? [hex] : []));
+    expect(new Set(Array.from({ length: 1_000 }, (_, at) => colourOf(at + 1, { terms }))).size).toBe(1_000);
+  });
+
   test.each(pairs)("then %s can be read: %s on %s", (_what, text, background) => {
     const [one = 0, other = 0] = [text, background].map((name) =>
       luminanceOf(colours.get(name) ?? expect.unreachable(name)),

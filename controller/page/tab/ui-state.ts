@@ -7,8 +7,8 @@ import type { SidePlan } from "./table/sides.ts";
 /** The dialogs of the page. */
 export type DialogName = "compare" | "legend" | "rules" | "seeds" | "search" | "editor";
 
-/** What is shown to the left of the table. */
-export const views = ["messages", "logs", "both"] as const;
+/** The bench by itself, or what is shown to the left of the rows of boards. */
+export const views = ["bench", "messages", "logs", "both"] as const;
 export type View = (typeof views)[number];
 
 /** What the view of logs emphasises. `{}` shows everything alike. */
@@ -27,6 +27,8 @@ export class UiState {
   readonly screen = signal<ScreenName | null>(null);
   /** The address of the run that waits behind the screen; `null` before the first run. */
   runHash: string | null = null;
+  /** The run of “break a rule” that goes to the breach as soon as the worker has found it. */
+  seeksCauseOf: object | null = null;
   /** The name of the selected board. */
   readonly selected = signal<string | null>(null);
   /** Increases when the colours change. */

@@ -3,7 +3,7 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { type FailureExplanation, type Sentence, sentencesOf } from "../../base/failure-explanation.ts";
 import type { PageProps, RunProps } from "./props.ts";
-import { openRule, ruleOfRun } from "./rules/rule-run.ts";
+import { ruleOfRun } from "./rules/rule-run.ts";
 import { RuleSwitch } from "./rules/rule-switch.tsx";
 
 /** What is known so far. The cause takes longer, since the worker repeats the run to find it. */
@@ -18,11 +18,7 @@ export function WrongAnswer({ player, branch, ready }: Omit<PageProps, "onOpen">
   if (rule === null) return failure;
   return (
     <div class="rule-run">
-      <RuleSwitch
-        rule={rule}
-        isBroken={branch.run.mutant !== null}
-        onSwitch={(isBroken) => openRule(player, rule, isBroken, ready)}
-      />
+      <RuleSwitch {...{ player, branch, ready, rule }} />
       {failure}
     </div>
   );
@@ -45,6 +41,12 @@ function ReachedFailure(props: SentencesProps) {
 export function Sentences({ player, branch, startsClosed = false }: SentencesProps) {
   const { explanation, isFinal } = useExplanation({ player, branch });
   const [isOpen, setOpen] = useState(!startsClosed);
+  useEffect(() => {
+    if (!isFinal || player.ui.seeksCauseOf !== branch.run) return;
+    player.ui.seeksCauseOf = null;
+    const atUs = explanation === null ? null : sentencesOf(explanation)[2]?.atUs;
+    if (atUs != null && !player.isPlaying.value) player.seek(atUs);
+  }, [isFinal]);
   if (explanation === null) return null;
   const nowUs = player.nowUs.value;
   const show = (atUs: number): void => {

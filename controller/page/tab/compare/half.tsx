@@ -14,7 +14,7 @@ import { drawStrip } from "../strip/strip.ts";
 import { StripNote } from "../strip/strip-note.tsx";
 import { boardAt } from "../table/board-state.ts";
 import { layOut } from "../table/layout.ts";
-import { termClass } from "../theme.ts";
+import { inTerm } from "../theme.ts";
 
 type HalfProps = {
   readonly player: Player;
@@ -92,7 +92,7 @@ type BoardNowProps = { readonly film: Film; readonly name: string; readonly y: n
 function BoardNow({ film, name, y, atUs }: BoardNowProps) {
   const { state, term, isCutOff, isWrong, words } = boardAt(film, film.placeOf(name), atUs);
   return (
-    <li class={`${state} ${isCutOff ? "cut-off" : ""} ${termClass(term)}`} style={{ top: `${y}px` }}>
+    <li {...inTerm(term, `${state} ${isCutOff ? "cut-off" : ""}`, { top: `${y}px` })}>
       <b>{state === "down" ? "×" : term}</b> <strong>{name}</strong> <span class={isWrong ? "wrong" : ""}>{words}</span>
     </li>
   );

@@ -32,7 +32,7 @@ export function Foot({ player, view, children }: FootProps) {
         aria-valuemin={period.fromUs / 1_000_000}
         aria-valuemax={period.toUs / 1_000_000}
         aria-valuenow={view.nowUs / 1_000_000}
-        aria-valuetext={formatMoment(view.nowUs, view.spanUs)}
+        aria-valuetext={formatMoment(view.nowUs, player.spanUs.value)}
         {...pickTime(player, period)}
       >
         <Canvas {...size} draw={(canvas) => drawOverview(canvas, { ...view, ...size })} />

@@ -6,6 +6,7 @@ import type { Film } from "../../film/film.ts";
 import type { LiveBench } from "../live.ts";
 import type { Player } from "../player.ts";
 import type { PageProps, RunProps } from "../props.ts";
+import { spanAt } from "../table/board-state.ts";
 import { formatMoment } from "../time.ts";
 import { HelpButtons } from "./help-buttons.tsx";
 import { Moments } from "./moments.tsx";
@@ -51,12 +52,21 @@ function Task({ live }: { readonly live: LiveBench }) {
 }
 
 /** The sentence at the top, and the moment that it describes. */
-function headlineOf({ live, ui, explained, nowUs }: Player, { summary }: Film): Pick<StoryLine, "atUs" | "text"> {
+function headlineOf(
+  { live, ui, explained, nowUs }: Player,
+  { summary, bench }: Film,
+): Pick<StoryLine, "atUs" | "text"> {
   const present = live?.notice.value ?? ui.hint.value;
   if (present !== null) return { atUs: nowUs.value, text: present };
   if (explained.value !== null) return { atUs: explained.value.chain.event.atUs, text: explained.value.text };
   const line = summary.story.findLast(({ atUs }) => atUs <= nowUs.value);
-  if (line === undefined) return { atUs: 0, text: "The boards start, and wait for a leader." };
+  if (line === undefined) {
+    const spans = summary.boards.map((each) => spanAt(each, nowUs.value));
+    const asking = spans.findIndex(({ state }) => state === "candidate");
+    const atUs = spans[asking]?.fromUs;
+    if (atUs === undefined) return { atUs: 0, text: "The boards start, and wait for a leader." };
+    return { atUs, text: `The timer of ${bench.boards[asking]?.name} has ended, so it asks for votes.` };
+  }
   // The other sentences of the line follow in the whole story.
   return { atUs: line.atUs, text: line.text.replace(/\. .*/s, ".") };
 }

@@ -1,7 +1,7 @@
 /** The legend, and what each key does. */
 
 import type { Player } from "../player.ts";
-import { CableShape } from "../table/cable-line.tsx";
+import { CableShape, curveBetween } from "../table/cable-line.tsx";
 import { Dialog } from "./dialog.tsx";
 
 const marks = [
@@ -43,6 +43,7 @@ const keys = [
   ["t m", "make it time out now; make it lead: the leader hands over"],
   ["s", "separate it from the others: shows the cables, and cuts them when pressed again"],
   ["h", "heal everything"],
+  ["v", "the bench, or rows with the history"],
   ["l", "logs and values, or messages"],
   ["w", "go to your client's value; Enter writes it, Esc leaves the field"],
   ["b", "next branch"],
@@ -56,6 +57,10 @@ export function Legend({ player }: { readonly player: Player }) {
   return (
     <Dialog player={player} name="legend" title="Legend and keys">
       <p>Colour shows the term. Red shows a cut. Everything else is shown by shape.</p>
+      <p>
+        The dark ring around a board's term is its election timer. A pale ring runs to the latest possible deadline,
+        because a real board has not reported its own.
+      </p>
       <ul class="marks">
         {marks.map(([kind, text]) => (
           <li key={kind}>
@@ -65,7 +70,7 @@ export function Legend({ player }: { readonly player: Player }) {
         {cables.map(([look, leaseLeft, text]) => (
           <li key={look}>
             <svg class={`cable ${look}`} width={128} height={40} aria-hidden="true">
-              <CableShape plugs={plugs} look={look} leaseLeft={leaseLeft} />
+              <CableShape curve={curveBetween(plugs)} look={look} leaseLeft={leaseLeft} />
             </svg>{" "}
             {text}
           </li>

@@ -5,11 +5,13 @@ import { replicationOf } from "../../../experiment/replication.ts";
 import { links } from "../../links.ts";
 import { parseReplication } from "../address.ts";
 import { withOtherReplication } from "../branch.ts";
+import { isServed } from "../page-course.ts";
 import type { Player } from "../player.ts";
 import type { PageProps } from "../props.ts";
-import { HomeLink, isServed } from "../start/screen.tsx";
+import { HomeLink } from "../start/screen.tsx";
 import { storyAddress } from "../stories/loader.tsx";
 import type { DialogName } from "../ui-state.ts";
+import { CopyLink, exactHash } from "./copy-link.tsx";
 
 export function Navigation(props: PageProps) {
   const [isUnfolded, setUnfolded] = useState(false);
@@ -23,6 +25,7 @@ export function Navigation(props: PageProps) {
       {isSimulated && <a href={links.gallery}>experiments</a>}
       {isSimulated && <Opener player={player} dialog="rules" label="break a rule" />}
       {isServed && <a href="labs.html">labs</a>}
+      {player.live === null && <CopyLink hashOf={() => exactHash(player, props.ready)} />}
       {isSimulated && (
         <button type="button" class="quiet fold" aria-expanded={isUnfolded} onClick={() => setUnfolded(!isUnfolded)}>
           more

@@ -1,19 +1,18 @@
-/** Chooses what is shown beside the table: the messages, the logs, or both. */
+/** Chooses the picture: the bench, or rows with the messages, the logs, or both. */
 
-import { type UiState, views } from "../ui-state.ts";
+import type { Player } from "../player.ts";
+import { views } from "../ui-state.ts";
 
-export function ViewChoice({ ui }: { readonly ui: UiState }) {
+export function ViewChoice({ player }: { readonly player: Player }) {
   return (
-    <fieldset class="view-choice" aria-label="Show" title="Key l">
+    <fieldset class="view-choice" aria-label="Show" title="Keys v and l">
       {views.map((view) => (
         <button
           key={view}
           type="button"
-          class={view}
-          aria-pressed={ui.view.value === view}
-          onClick={() => {
-            ui.view.value = view;
-          }}
+          name={view}
+          aria-pressed={player.ui.view.value === view}
+          onClick={() => player.showView(view)}
         >
           {view}
         </button>

@@ -1,6 +1,6 @@
 /** Draws the boards of a sketch. Horizontal positions are percentages, so lines and text keep their size at any width. */
 
-import { termClass } from "../theme.ts";
+import { inTerm } from "../theme.ts";
 import type { Sketch, SketchPeriod } from "./sketch.ts";
 
 /** The horizontal position of a moment. */
@@ -21,10 +21,7 @@ export function SketchRows({ sketch, step }: { readonly sketch: Sketch; readonly
     <>
       {sketch.boards.flatMap(({ spans }, row) =>
         spans.map((span) => (
-          <rect
-            class={`${span.role} ${termClass(span.term)}`}
-            {...bar(span, row, span.role === "follower" ? line : leader)}
-          />
+          <rect {...inTerm(span.term, span.role)} {...bar(span, row, span.role === "follower" ? line : leader)} />
         )),
       )}
       {sketch.slits.map((each) => (

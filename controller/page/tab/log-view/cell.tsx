@@ -1,7 +1,7 @@
 /** One place of a board's log: its entry, an entry that was removed there, and the indexes that point at it. */
 
 import type { LoggedEntry } from "../logs.ts";
-import { termClass } from "../theme.ts";
+import { inTerm } from "../theme.ts";
 import type { BoardLog, ShownEntry } from "./state.ts";
 
 type CellProps = {
@@ -40,11 +40,11 @@ export function Cell({ index, entry, log: { committed, overwritten, progress }, 
 
 function Entry({ entry, state }: { readonly entry: LoggedEntry; readonly state: keyof typeof stateWords }) {
   const { index, term, command } = entry;
-  const words = command ?? (state === "compacted" ? "snapshot" : "unknown");
+  const words = state === "compacted" ? "snapshot" : (command ?? "unknown");
   return (
     <span
-      class={`log-entry ${state} ${termClass(term)} ${words.length <= 6 ? "short" : ""}`}
-      title={`Entry ${index}${term === 0 ? "" : ` of term ${term}`}: ${words} (${stateWords[state]})`}
+      {...inTerm(term, `log-entry ${state} ${words.length <= 6 ? "short" : ""}`)}
+      title={`Entry ${index}${term === 0 ? "" : ` of term ${term}`}: ${command ?? words} (${stateWords[state]})`}
     >
       {term !== 0 && (
         <b>

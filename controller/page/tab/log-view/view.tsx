@@ -7,6 +7,7 @@ import { useSize } from "../size.ts";
 import { slitsOf } from "../strip/disconnections.ts";
 import { boardAt } from "../table/board-state.ts";
 import { layOut, type Row } from "../table/layout.ts";
+import { inTerm } from "../theme.ts";
 import { Lane, laneWidths, type Traffic } from "../travel/lane.tsx";
 import type { LogFocus } from "../ui-state.ts";
 import { Cell, stateWords } from "./cell.tsx";
@@ -236,6 +237,7 @@ function Values({ log: { values }, keys, isOff, isPartial, isLarge }: ValuesProp
 /** What the film cannot show. */
 function noteOn({ summary, logs: rows }: Film, logs: readonly BoardLog[], isLive: boolean): string | null {
   if (isLive) return "As far as the boards' messages show it. Values are known from their first write that was seen.";
+  if (summary.boardRoles?.length) return "This is Raft's log, which every board has, whatever its role in the service.";
   if (summary.messageTexts !== undefined) {
     const isReported = rows.some(({ length }) => length > 0);
     return isReported
@@ -258,7 +260,7 @@ type KeyProps = {
 function Key({ logs, firstIndex, note, children }: KeyProps) {
   const sample = (state: keyof typeof stateWords) => (
     <li>
-      <span class={`log-entry ${state} term-1`} /> {stateWords[state]}
+      <span {...inTerm(1, `log-entry ${state}`)} /> {stateWords[state]}
     </li>
   );
   return (

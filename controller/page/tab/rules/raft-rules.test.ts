@@ -62,6 +62,8 @@ describe.each(raftRules)("given the run for $mutant", (rule) => {
     let next = work.next();
     while (next.done !== true) next = work.next();
     expect(next.value).toMatchObject({ kind: "wrong answer", cause: { kind: "rule", name: rule.mutant } });
+    // The page opens there, at most one flush and one message later.
+    expect(rule.breach.atUs - next.value.cause.atUs).toSatisfy((us) => us >= 0 && us < 2_000);
   });
 
   test("when the rule is intact, then the whole run is valid", () => {

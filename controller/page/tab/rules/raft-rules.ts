@@ -4,6 +4,7 @@
  */
 
 import type { Act, ActName } from "../../../experiment/acts.ts";
+import type { View } from "../ui-state.ts";
 
 /** A rule, and the smallest run that needs it. */
 export type RaftRule = {
@@ -13,6 +14,8 @@ export type RaftRule = {
   readonly text: string;
   /** What happens in the run, whether the rule is broken or not. */
   readonly setting: string;
+  /** The moment at which the picture first shows that the rule is broken, and what it shows then. */
+  readonly breach: { readonly atUs: number; readonly view: View; readonly text: string };
   /** How the run ends in each case. */
   readonly broken: string;
   readonly intact: string;
@@ -37,6 +40,7 @@ export const raftRules: readonly RaftRule[] = [
     mutant: "takes-half-for-a-majority",
     text: "Every decision needs more than half of the boards.",
     setting: "x is 1. The leader pi-1 is cut off, and pi-2 takes over. You write x = 2 at pi-1, and read x at pi-2.",
+    breach: { atUs: 1_202_000, view: "logs", text: "pi-1 commits x = 2 with one copy of three: its own." },
     broken: "pi-1 counts itself as a majority and confirms x = 2. Then pi-2 answers 1.",
     intact: "pi-1 cannot confirm x = 2 alone, so 1 is a correct answer.",
     index: 3,
@@ -52,7 +56,8 @@ export const raftRules: readonly RaftRule[] = [
     mutant: "votes-twice-in-a-term",
     text: "A board votes only once in each term.",
     setting:
-      "pi-1 and pi-3 cannot reach each other, and both ask pi-2 for its vote. You write x = 1 at pi-1, which then loses power, and x = 2 at pi-3.",
+      "We drop the messages between pi-1 and pi-3, and both ask pi-2 for its vote. You write x = 1 at pi-1, which then loses power, and x = 2 at pi-3.",
+    breach: { atUs: 102_500, view: "bench", text: "pi-2 has voted for pi-1, and now votes for pi-3 too." },
     broken: "Both lead in term 1, and each confirms its write as entry 2. pi-2 keeps the first, and answers 1.",
     intact: "Only pi-1 is elected. pi-3 refuses x = 2, so 1 is a correct answer.",
     index: 2,
@@ -76,6 +81,7 @@ export const raftRules: readonly RaftRule[] = [
     text: "A board votes only for a log that is at least as new as its own.",
     setting:
       "x is 1. pi-3 is off while you write x = 2. Then the leader loses power, and pi-3 returns and asks for votes.",
+    breach: { atUs: 1_101_400, view: "logs", text: "pi-2 grants its vote, although pi-3 lacks entry 3." },
     broken: "pi-2 votes for pi-3, which lacks x = 2. pi-3 leads, and answers 1.",
     intact: "pi-2 refuses its vote, and is elected itself. It answers 2.",
     index: 3,
@@ -93,6 +99,7 @@ export const raftRules: readonly RaftRule[] = [
     mutant: "answers-before-commit",
     text: "A leader confirms a write only when a majority has it.",
     setting: "x is 1. The leader pi-1 is cut off just before you write x = 2. pi-2 takes over, and you read x there.",
+    breach: { atUs: 750_500, view: "logs", text: "pi-1 applies x = 2, although its entry is not committed." },
     broken: "pi-1 confirms x = 2, which no other board has. Then pi-2 answers 1.",
     intact: "pi-1 waits for a second copy and never confirms x = 2, so 1 is a correct answer.",
     index: 3,
@@ -109,6 +116,7 @@ export const raftRules: readonly RaftRule[] = [
     text: "A board saves an entry on its disk before it acknowledges it.",
     setting:
       "x is 1, pi-3 is off, and pi-2 has a slow disk. Just after you write x = 2, the power fails. Only pi-2 and pi-3 return.",
+    breach: { atUs: 800_700, view: "logs", text: "pi-2 acknowledges x = 2 while its disk is still saving it." },
     broken: "pi-2 acknowledges x = 2 at once, so pi-1 confirms it. The power cut erases it, and pi-2 answers 1.",
     intact: "pi-2 is still saving when the power fails. x = 2 is never confirmed, so 1 is a correct answer.",
     // With other seeds, the unsaved entry may survive the power cut.
@@ -133,6 +141,11 @@ export const raftRules: readonly RaftRule[] = [
     text: "A follower adds an entry only if the one before it matches the leader's.",
     setting:
       "x is 1. Only pi-1, which is cut off, gets x = 2. It returns after two elections, and you read x at pi-1 and at pi-3.",
+    breach: {
+      atUs: 1_303_000,
+      view: "logs",
+      text: "pi-1 appends after entry 3, although the leader has another entry 3.",
+    },
     broken: "pi-1 keeps x = 2 where the others have another entry. It answers 2, and then pi-3 answers 1.",
     intact: "pi-1 finds the mismatch, and replaces x = 2 with the leader's entry. Both answer 1.",
     index: 3,
@@ -152,6 +165,11 @@ export const raftRules: readonly RaftRule[] = [
     text: "A leader counts copies only of entries from its own term.",
     setting:
       "x is 1. pi-1 gets x = 2 in term 1, but copies it to pi-2 only in term 3. Then pi-3 is elected and overwrites it, as in the paper's Figure 8.",
+    breach: {
+      atUs: 983_600,
+      view: "logs",
+      text: "pi-1 leads in term 3, and commits entry 3, from term 1, by counting its copies.",
+    },
     broken: "pi-1 counts two copies and applies x = 2. It answers 2, and then pi-3 answers 1.",
     intact: "x = 2 is never committed, so no board applies it. Both answer 1.",
     experiment: "one-entry-at-a-time",
@@ -182,6 +200,7 @@ export const raftRules: readonly RaftRule[] = [
     mutant: "reads-at-an-old-leader-without-asking",
     text: "Before a leader answers a read, it checks that it still leads.",
     setting: "x is 1. The leader pi-1 is cut off, and pi-2 takes over. You write x = 2 at pi-2, and read x at pi-1.",
+    breach: { atUs: 1_600_060, view: "logs", text: "pi-1 answers your read without asking whether it still leads." },
     broken: "pi-1 still believes that it leads, and answers 1.",
     intact: "pi-1 cannot reach a majority, so it gives no answer instead of a wrong one.",
     index: 4,
@@ -198,6 +217,7 @@ export const raftRules: readonly RaftRule[] = [
     text: "A request that a client repeats takes effect only once.",
     setting:
       "The leader copies x = 1, but loses power before it answers. You read 1, and write x = 2. Then your client repeats the unanswered write.",
+    breach: { atUs: 749_550, view: "logs", text: "pi-2 takes the repeated x = 1 for a new request, and applies it." },
     broken: "pi-2 writes x = 1 a second time, over x = 2, and answers 1.",
     intact: "pi-2 recognises the repeated request and only confirms it. It answers 2.",
     index: 4,

@@ -1,5 +1,6 @@
 /** Converts between the rules of Raft and their runs. */
 
+import type { Film } from "../../film/film.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
 import { usualAddress } from "../address.ts";
 import { findRun } from "../found-run.ts";
@@ -23,15 +24,27 @@ export function ruleOfRun(run: RunDescription, ready: Ready): RaftRule | null {
   return raftRules.find(isOf) ?? null;
 }
 
-/** The moment at which both runs of a rule are shown: soon after the last read. */
+/** The end of both runs of a rule: soon after the last read. */
 export function endUsOf({ acts }: RaftRule): number {
   return (acts.at(-1)?.atUs ?? 0) + 300_000;
 }
 
-/** Shows the whole run of a rule. */
-export function openRule(player: Player, rule: RaftRule, isBroken: boolean, ready: Ready): void {
+/** Shows the run of a rule at a moment. */
+export function openRule(player: Player, rule: RaftRule, isBroken: boolean, ready: Ready, atUs: number): void {
   player.isPlaying.value = false;
   player.compare(null);
   player.showSpan(endUsOf(rule));
-  player.open(runOfRule(rule, isBroken, ready), endUsOf(rule));
+  player.open(runOfRule(rule, isBroken, ready), atUs);
+}
+
+/** The way from the breach to the end of the run: each election and each answer in between. */
+export function stopsOf(rule: RaftRule, { summary, operations }: Film): readonly number[] {
+  const elections = summary.story.flatMap(({ kind, atUs }) => (kind === "elected" ? [atUs] : []));
+  const answers = [...operations].flatMap(({ toUs, board }) => (toUs === null || board === null ? [] : [toUs]));
+  const isBetween = (atUs: number): boolean => rule.breach.atUs < atUs && atUs < (rule.acts.at(-1)?.atUs ?? 0);
+  return [
+    rule.breach.atUs,
+    ...[...elections, ...answers].filter(isBetween).sort((a, b) => a - b),
+    summary.contradiction?.atUs ?? endUsOf(rule),
+  ];
 }

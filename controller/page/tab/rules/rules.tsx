@@ -32,14 +32,16 @@ export function Rules({ player, branch, ready, onOpen }: PageProps) {
       player.isPlaying.value = false;
       player.showSpan(spanUs);
       player.compare(null);
+      player.showView("messages");
+      player.ui.seeksCauseOf = now.run;
       player.open(now.run, null);
     });
   }, [wanted]);
   const open = (rule: RaftRule): void => {
     player.ui.dialog(null);
-    player.ui.view.value = "both";
+    player.showView(rule.breach.view);
     player.ui.logFocus.value = { indexes: [rule.index], without: ["progress"] };
-    openRule(player, rule, true, ready);
+    openRule(player, rule, true, ready, rule.breach.atUs);
   };
   const itemOf = ({ name, consequence }: Ready["mutants"][number]) => {
     const start = failingStarts.find(({ mutant }) => mutant === name);
@@ -85,7 +87,7 @@ export function Rules({ player, branch, ready, onOpen }: PageProps) {
         </p>
       )}
       <h3>More to break</h3>
-      <p>These are listed by their damage. Their runs are larger, and stop where a client or a check notices it.</p>
+      <p>These are listed by their damage. Their runs are larger, so the page needs a moment to find the breach.</p>
       {[...new Set(others.map(({ service }) => service))].map((group) => {
         const members = others.filter(({ service }) => service === group);
         return (

@@ -5,6 +5,7 @@ import type { Bench, NodeName } from "../../../../hardware/model.ts";
 import { cablesToSplit } from "../../../../hardware/split.ts";
 import { splitsByBrokers } from "../../../experiment/acts.ts";
 import type { Film } from "../../film/film.ts";
+import { outagesAt } from "../../film/film.ts";
 import { spanAt } from "../table/board-state.ts";
 import { groupsOf } from "../table/preview.ts";
 
@@ -39,7 +40,7 @@ export function planSplit(bench: Bench, leader: NodeName, mayUseBrokers: boolean
 
 /** The groups of boards that can exchange messages at a moment. */
 export function sidesAt({ bench, summary }: Film, atUs: number): readonly (readonly NodeName[])[] {
-  const present = summary.outages.filter(({ fromUs, toUs }) => fromUs <= atUs && (toUs === null || toUs > atUs));
+  const present = outagesAt({ summary }, atUs);
   if (present.length === 0) return [bench.boards.map(({ name }) => name)];
   const names = (kind: string) => new Set(present.filter((each) => each.kind === kind).map(({ name }) => name));
   const { receives } = reachability(bench, { cutCables: names("cable"), downNodes: names("node") });
@@ -55,8 +56,6 @@ export function sidesAt({ bench, summary }: Film, atUs: number): readonly (reado
 }
 
 /** Whether brokers separate boards at a moment. */
-export function isWithholding({ summary }: Film, atUs: number): boolean {
-  return summary.outages.some(
-    ({ kind, fromUs, toUs }) => kind === "messages" && fromUs <= atUs && (toUs ?? Number.POSITIVE_INFINITY) > atUs,
-  );
+export function isWithholding(film: Film, atUs: number): boolean {
+  return outagesAt(film, atUs).some(({ kind }) => kind === "messages");
 }

@@ -60,13 +60,22 @@ function visit(hash: string, navigation: Navigation): void {
   if (isReturn) return;
   if (wanted === links.play) open({ ...usualAddress, ...sandbox });
   else if (wanted === links.election) showElection(navigation);
-  else if (wanted === links.kept && contained !== undefined) show(contained, null, beside);
-  else open(address);
+  else if (wanted === links.kept && contained !== undefined) {
+    player.showView("messages");
+    show(contained, null, beside);
+  } else open(address);
 }
 
 const screens: { readonly [Hash in string]?: ScreenName } = { [links.start]: "start", [links.gallery]: "gallery" };
-/** A bench that can split in any way. */
-const sandbox = { bench: "boards-5", experiment: "quiet", seed: sandboxSeed, spanUs: 3_200_000 } as const;
+/** A bench that can split in any way, before its first election. */
+const sandbox = {
+  bench: "boards-5",
+  experiment: "quiet",
+  seed: sandboxSeed,
+  atUs: 0,
+  spanUs: 3_200_000,
+  view: "bench",
+} as const;
 
 /** Opens the run of the first screen's picture, and explains its election when the film has arrived. */
 function showElection({ player, open }: Navigation): void {

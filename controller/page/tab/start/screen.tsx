@@ -3,15 +3,13 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { links, type ScreenName, startFile } from "../../links.ts";
+import { isServed } from "../page-course.ts";
 import type { Player } from "../player.ts";
 import type { Ready } from "../ready.ts";
 
 export type ScreenProps = { readonly player: Player; readonly ready: Ready };
 
 type FrameProps = ScreenProps & { readonly name: ScreenName; readonly children: ComponentChildren };
-
-/** A page in a single file contains neither the editor nor the labs. */
-export const isServed = document.getElementById("worker") === null;
 
 /** The text of the link by which the user last left each screen. */
 const chosen = new Map<ScreenName, string>();

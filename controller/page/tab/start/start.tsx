@@ -1,13 +1,18 @@
 /** The first screen. It needs no simulator: its picture is prepared. */
 
+import { nextStep, titleOf } from "../../../labs/course/course.ts";
 import { links } from "../../links.ts";
-import { storyLink, storyList } from "../../stories/list.ts";
 import { placeIn, SketchRows } from "../gallery/sketch-rows.tsx";
-import { termClass } from "../theme.ts";
+import { coursePath } from "../page-course.ts";
+import { stateOf } from "../progress.ts";
+import { inTerm } from "../theme.ts";
+import { Chapters } from "./chapters.tsx";
 import picture from "./first-picture.json" with { type: "json" };
 import { KeptLink, Screen, type ScreenProps } from "./screen.tsx";
 
 export function Start(props: ScreenProps) {
+  const next = nextStep(coursePath, stateOf);
+  const isNew = coursePath.every((step) => stateOf(step) === "new");
   return (
     <Screen {...props} name="start">
       <div class="opening">
@@ -18,29 +23,23 @@ export function Start(props: ScreenProps) {
             browser, on simulated Raspberry Pi boards. You can cut their cables, and go back in time.
           </p>
           <div class="ways">
-            <a href={storyLink(storyList[0].id)} class="guided">
-              <strong>Start the first story</strong> One idea at a time
-            </a>
+            {next?.address !== undefined && (
+              <a href={next.address} class="guided">
+                <strong>{isNew ? "Start the course" : "Go on"}</strong> {titleOf(next)}
+              </a>
+            )}
             <a href={links.play}>
-              <strong>Play</strong> Cut cables yourself
+              <strong>Play</strong> Watch an election, and cut cables
             </a>
           </div>
           <KeptLink ready={props.ready} />
         </div>
         <FirstPicture />
       </div>
-      <h2>Guided stories</h2>
-      <ol class="questions">
-        {storyList.map(({ id, title, question, minutes }) => (
-          <li key={id}>
-            <a href={storyLink(id)}>
-              <strong>{question}</strong> {title}, {minutes} minutes
-            </a>
-          </li>
-        ))}
-      </ol>
+      <h2>The course</h2>
+      <Chapters next={next} />
       <p>
-        After the stories, <a href={links.gallery}>the gallery of experiments</a> has more questions, each with a run
+        Beyond the course, <a href={links.gallery}>the gallery of experiments</a> has more questions, each with a run
         that answers it.
       </p>
     </Screen>
@@ -68,10 +67,10 @@ function FirstPicture() {
             {name}
           </text>
         ))}
-        <text class={`on ${termClass(old.term)}`} {...label(old.fromMs, old.row)}>
+        <text {...inTerm(old.term, "on")} {...label(old.fromMs, old.row)}>
           leads
         </text>
-        <text class={`on ${termClass(next.term)}`} {...label(next.fromMs, next.row)}>
+        <text {...inTerm(next.term, "on")} {...label(next.fromMs, next.row)}>
           is elected, and leads
         </text>
         <text class="cut" {...label(old.toMs, old.row - 0.22)} dx={28}>

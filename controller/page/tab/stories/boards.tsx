@@ -2,12 +2,14 @@
 
 import type { Bench } from "../../../../hardware/model.ts";
 import type { Film } from "../../film/film.ts";
+import { outagesAt } from "../../film/film.ts";
 import { boardLogAt } from "../log-view/state.ts";
 import type { Size } from "../size.ts";
-import { boardAt, stateClass, timerAt } from "../table/board-state.ts";
-import { CableShape, curveBetween, pathOf } from "../table/cable-line.tsx";
+import { boardAt, stateClass } from "../table/board-state.ts";
+import { CableShape, type Curve, curveBetween, pathOf } from "../table/cable-line.tsx";
 import type { Layout, Row } from "../table/layout.ts";
-import { plugsOf, TermCircle } from "../table/table.tsx";
+import { plugsOf } from "../table/table.tsx";
+import { radiusIn, TermCircle } from "../table/term-circle.tsx";
 import type { Reading } from "./reading.ts";
 
 type BoardsProps = Size & {
@@ -23,7 +25,6 @@ type BoardsProps = Size & {
 
 export function Boards(props: BoardsProps) {
   const { reading, film, bench, layout, width, height, isNarrow, scale } = props;
-  const nowUs = reading.player.nowUs.value;
   const switchWidth = isNarrow ? 16 : 28;
   const place = {
     plug: isNarrow ? 136 : Math.round((reading.step.show.includes("values") ? 0.66 : 0.56) * width),
@@ -47,33 +48,43 @@ export function Boards(props: BoardsProps) {
           </text>
         ),
       )}
-      {layout.switches.map(({ name, top, ports }) => (
+      {layout.switches.map(({ name, top, ports, trunks, height: whole }) => (
         <g key={name} class="switch">
-          <rect x={place.switchLeft} y={top} width={switchWidth} height={(ports.at(-1)?.y ?? top) - top + 24} rx={7} />
+          <rect
+            x={place.switchLeft}
+            y={top}
+            width={switchWidth}
+            height={trunks.length > 0 ? whole : (ports.at(-1)?.y ?? top) - top + 24}
+            rx={7}
+          />
         </g>
       ))}
       {bench.cables.map((cable) => {
-        const { name } = cable;
         const plugs = plugsOf(cable, layout, place);
-        if (plugs === null) return null;
-        const isCut = film.summary.outages.some(
-          (each) =>
-            each.kind === "cable" && each.name === name && each.fromUs <= nowUs && (each.toUs ?? nowUs + 1) > nowUs,
-        );
-        const asked = askedOf(props, "cable", name);
         return (
-          <g key={`${name} ${asked !== null}`} class={`cable ${isCut ? "cut" : "whole"}`} {...asked}>
-            <path class="target" d={pathOf(curveBetween(plugs))} />
-            <CableShape plugs={plugs} look={isCut ? "cut" : "whole"} leaseLeft={null} />
-          </g>
+          plugs && <StoryCable key={cable.name} {...{ reading, film }} name={cable.name} curve={curveBetween(plugs)} />
         );
       })}
     </svg>
   );
 }
 
+type Shown = Pick<BoardsProps, "reading" | "film">;
+
+export function StoryCable({ name, curve, ...shown }: Shown & { readonly name: string; readonly curve: Curve }) {
+  const outages = outagesAt(shown.film, shown.reading.player.nowUs.value);
+  const look = outages.some((each) => each.kind === "cable" && each.name === name) ? "cut" : "whole";
+  const asked = askedOf(shown, "cable", name);
+  return (
+    <g key={asked !== null} class={`cable ${look}`} {...asked}>
+      <path class="target" d={pathOf(curve)} />
+      <CableShape curve={curve} look={look} leaseLeft={null} />
+    </g>
+  );
+}
+
 /** The attributes that make a cable or a board the button for the act that the step asks for; `null` for all others. */
-function askedOf({ reading, film }: BoardsProps, kind: "cable" | "board", name: string) {
+export function askedOf({ reading, film }: Shown, kind: "cable" | "board", name: string) {
   const { act, branch } = reading.step;
   if (reading.phase.value !== "act" || act?.target !== name || film !== branch.film) return null;
   if ((act.name === "cut" || act.name === "heal") !== (kind === "cable")) return null;
@@ -100,7 +111,6 @@ function Board(props: BoardsProps & { readonly row: Row; readonly plug: number }
   const place = film.placeOf(row.name);
   const now = boardAt(film, place, nowUs);
   const height = Math.min(72, row.height - 8);
-  const hasTimer = show.includes("timers") && now.state === "follower";
   const hasRoles = !reading.step.hidesRoles;
   // The circle shows Raft's role. In a service's story, it only ends the board's line in the strip.
   const hasCircle = hasRoles && (show.includes("strip") || !film.summary.boardRoles?.length);
@@ -131,8 +141,9 @@ function Board(props: BoardsProps & { readonly row: Row; readonly plug: number }
       {hasCircle && (
         <TermCircle
           now={now}
-          row={isNarrow ? { ...row, height: Math.min(row.height, 48) } : row}
-          timer={hasTimer ? timerAt(film, place, nowUs) : null}
+          y={row.y}
+          radius={radiusIn({ height: isNarrow ? Math.min(row.height, 48) : row.height })}
+          timer={null}
         />
       )}
     </g>

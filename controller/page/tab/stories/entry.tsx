@@ -5,40 +5,41 @@ import { messageOf } from "../../../../device/errors.ts";
 import { Film } from "../../film/film.ts";
 import { links } from "../../links.ts";
 import { stories } from "../../stories/all.ts";
-import { type ListedStory, type StoryId, storyList } from "../../stories/list.ts";
+import type { Story } from "../../stories/story.ts";
 import { type Simulate, tell } from "../../stories/tell.ts";
 import type { Engine } from "../engine.ts";
+import { coursePath } from "../page-course.ts";
 import type { StoriesProps } from "./loader.tsx";
 import { Reading } from "./reading.ts";
 import { StoryView } from "./view.tsx";
 
 /** Each story that was opened: its reading, why it cannot be shown, or `null` while it is simulated. */
-const readings = signal<{ readonly [Id in StoryId]?: Reading | string | null }>({});
+const readings = signal<{ readonly [Id in string]?: Reading | string | null }>({});
 
 function Stories(props: StoriesProps) {
-  const [, id, step] = props.address.split("/");
-  const listed = storyList.find((each) => each.id === id);
-  if (listed === undefined) return <Notice text={`There is no story “${id}”.`} />;
-  const reading = readings.value[listed.id];
-  if (reading === undefined) void open(listed, props);
-  if (typeof reading === "string") return <Notice text={`“${listed.title}” cannot be told. ${reading}`} />;
-  if (reading != null) return <StoryView {...props} listed={listed} reading={reading} number={Number(step)} />;
+  const [, id = "", step] = props.address.split("/");
+  const [title, story] = [coursePath.find((each) => each.story === id)?.title, stories[id]];
+  if (title === undefined || story === undefined) return <Notice text={`There is no story “${id}”.`} />;
+  const reading = readings.value[id];
+  if (reading === undefined) void open(id, story, props);
+  if (typeof reading === "string") return <Notice text={`“${title}” cannot be told. ${reading}`} />;
+  if (reading != null) return <StoryView {...props} listed={{ id, title }} reading={reading} number={Number(step)} />;
   const failure = props.player.failure.value;
   if (failure !== null) return <Notice text={`The simulator stopped: ${failure}. Reload the page to start again.`} />;
   return (
     <main class="loading">
-      <p role="status">{listed.question}</p>
+      <p role="status">{title}</p>
     </main>
   );
 }
 
-async function open({ id }: ListedStory, { player: { engine }, ready }: StoriesProps): Promise<void> {
+async function open(id: string, story: Story, { player: { engine }, ready }: StoriesProps): Promise<void> {
   const note = (reading: Reading | string | null): void => {
     readings.value = { ...readings.value, [id]: reading };
   };
   note(null);
   try {
-    note(new Reading(await tell(stories[id], ready, simulateIn(engine)), engine));
+    note(new Reading(await tell(story, ready, simulateIn(engine)), engine));
   } catch (error) {
     note(messageOf(error));
   }
@@ -60,7 +61,7 @@ function Notice({ text }: { readonly text: string }) {
   return (
     <main class="loading">
       <p role="alert">{text}</p>
-      <a href={links.start}>To the list of stories</a>
+      <a href={links.start}>To the course</a>
     </main>
   );
 }

@@ -6,6 +6,7 @@ import type { Player } from "../player.ts";
 import { panels } from "../services/panels.ts";
 import { Sections } from "../services/sections.tsx";
 import { Verdict } from "../verdict.tsx";
+import { StepBench } from "./bench.tsx";
 import { Client } from "./client.tsx";
 import type { Reading } from "./reading.ts";
 import { Run } from "./run.tsx";
@@ -23,6 +24,7 @@ export function Picture({ reading, page }: PictureProps) {
       {has("client") && <Client film={branch.film} sinceUs={step.fromUs} nowUs={player.nowUs.value} />}
       <div class="step-parts">
         {has("service") && <Service player={player} branch={branch} />}
+        {has("bench") && <StepBench reading={reading} page={page} />}
         {(has("strip") || has("boards") || has("logs")) && (
           <div class="step-runs">
             {runs.map((each, at) => (

@@ -2,12 +2,13 @@
 
 import { batch, signal } from "@preact/signals-core";
 import type { Film } from "../../film/film.ts";
+import { outagesAt } from "../../film/film.ts";
 import { required } from "../../stories/scene.ts";
 import type { ToldStep } from "../../stories/tell.ts";
 import type { Engine } from "../engine.ts";
 import { Player } from "../player.ts";
 import { type Period, periodBetween } from "../strip/period.ts";
-import { type Flight, isUnderWay, summarize } from "../travel/flight.ts";
+import { arrives, type Flight, isUnderWay, summarize } from "../travel/flight.ts";
 import { stretchesOf } from "../travel/pace.ts";
 
 /** `predict` and `act` wait for the reader. */
@@ -17,7 +18,7 @@ export type Phase = "predict" | "act" | "play" | "done";
 type Move = { readonly to: Period; readonly durationMs: number; readonly isGlide: boolean };
 
 const glideMs = 600;
-/** Messages in the strip need more time to be followed than changes of boards and logs. */
+/** Timers, and messages in the strip, need more time to be followed than changes of boards and logs. */
 const playMs = { withStrip: 2_800, without: 1_400 } as const;
 /** The time to follow one message. It is shorter in a step whose messages would take more than `travelMsMax` in all. */
 const flightMs = 1_300;
@@ -56,6 +57,13 @@ export class Reading {
   /** The messages to draw in a run of the step: those under way and, at its end, still arrows for the others. */
   flightsIn(film: Film): readonly Flight[] {
     const [all, nowUs] = [this.step.flights.get(film) ?? [], this.player.nowUs.value];
+    if (this.step.show.includes("bench")) {
+      const isDone = this.phase.value === "done";
+      // A lost message stays at its end, as long as the cut does.
+      const hasFault = outagesAt(film, nowUs).length > 0;
+      const stopped = isDone && hasFault ? summarize(all.filter((flight) => !arrives(flight))) : [];
+      return [...all.filter((flight) => isUnderWay(flight, nowUs)), ...stopped];
+    }
     const hasArrows = this.phase.value === "done" && !this.step.show.includes("strip");
     return hasArrows ? summarize(all) : all.filter((flight) => isUnderWay(flight, nowUs));
   }
@@ -101,7 +109,7 @@ export class Reading {
     const startUs = hasStrip ? Math.max(fromUs, atUs - spanUs) : fromUs;
     const glide = { to: { nowUs: startUs, spanUs }, durationMs: hasStrip ? glideMs : 0, isGlide: true };
     const stretches = startUs < atUs ? stretchesOf([...flights.values()].flat(), startUs, atUs) : [];
-    const usualMsPerUs = (hasStrip ? playMs.withStrip : playMs.without) / (atUs - startUs);
+    const usualMsPerUs = (hasStrip || show.includes("timers") ? playMs.withStrip : playMs.without) / (atUs - startUs);
     const travelMs = stretches.map((each) => (each.flights === 0 ? pauseMs : each.flights * flightMs));
     const haste = Math.max(1, travelMs.reduce((sum, each) => sum + each, 0) / travelMsMax);
     const moves = stretches.map(({ toUs, lengthUs }, at) => ({

@@ -28,6 +28,7 @@ const boardsWidths = { wide: 440, besideLogs: 340, narrow: 196 } as const;
 const narrowBelow = 800;
 /** Room above and below the rows: for the time axis, and for the indexes and the key of the logs. */
 const margins = { strip: [40, 4], logs: [32, 48], boards: [24, 4] } as const;
+const titleHeight = 16;
 const rowHeightMax = 92;
 /** Boards that have the picture to themselves are enlarged. */
 const scaleMax = 1.6;
@@ -43,7 +44,8 @@ export function Run(props: RunProps) {
   const left = has("logs") ? "logs" : has("strip") ? "strip" : "boards";
   const isNarrow = left !== "boards" && size.width < narrowBelow;
   const hasBoards = left !== "logs" || (has("boards") && !isNarrow);
-  const [above, below] = margins[left];
+  const [margin, below] = margins[left];
+  const above = margin + (step.beside !== null && left === "strip" ? titleHeight : 0);
   const rowsHeight = above + film.bench.boards.length * rowHeightMax + below;
   const fitting = Math.min(scaleMax, size.height / rowsHeight, size.width / (boardsWidths.wide + laneWidths.wide + 80));
   const scale = left === "boards" ? Math.max(1, fitting) : 1;
@@ -171,7 +173,7 @@ function Strip({ reading, page, branch: { film }, rows, slits, focus, isNarrow, 
 }
 
 /** Brokers only pass messages on, and stories do not speak of them. */
-function withoutBrokers(bench: Bench): Bench {
+export function withoutBrokers(bench: Bench): Bench {
   const isBroker = (node: string): boolean => bench.brokers.some((each) => each.name === node && each.node === node);
   const cables = bench.cables.filter(({ ends }) => !ends.some(({ node }) => isBroker(node)));
   return { ...bench, brokers: [], cables };

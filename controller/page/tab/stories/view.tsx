@@ -1,16 +1,21 @@
 /** A step of a story: its words, its picture, and the ways on. */
 
 import { useEffect, useRef } from "preact/hooks";
-import { links } from "../../links.ts";
-import { type ListedStory, storyLink, storyList } from "../../stories/list.ts";
+import { stepsAfter, titleOf } from "../../../labs/course/course.ts";
+import { links, storyLink } from "../../links.ts";
 import { formatAddress } from "../address.ts";
 import { addressOf } from "../found-run.ts";
+import { CopyLink } from "../frame/copy-link.tsx";
 import { ProjectorButton } from "../frame/help-buttons.tsx";
+import { coursePath } from "../page-course.ts";
+import { finishStory } from "../progress.ts";
 import type { Ready } from "../ready.ts";
 import type { StoriesProps } from "./loader.tsx";
 import { Picture } from "./picture.tsx";
 import type { Reading } from "./reading.ts";
 import { Words } from "./words.tsx";
+
+type ListedStory = { readonly id: string; readonly title: string };
 
 /** `number` is the step that the address names, from 1. */
 type ViewProps = StoriesProps & { readonly listed: ListedStory; readonly reading: Reading; readonly number: number };
@@ -23,8 +28,11 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
   const { place, steps, step } = reading;
   const phase = reading.phase.value;
   const next = useRef<HTMLButtonElement>(null);
-  const following = storyList[storyList.indexOf(listed) + 1];
+  const [following] = stepsAfter(coursePath, listed.id);
   const isAtEnd = place === steps.length - 1 && !reading.isOutcomeHidden;
+  useEffect(() => {
+    if (isAtEnd) finishStory(listed.id);
+  }, [isAtEnd, listed.id]);
   useFrames(reading);
   useKeys(listed, reading);
   useEffect(() => {
@@ -33,7 +41,7 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
     return () => {
       document.title = before;
     };
-  }, [listed, place]);
+  }, [listed.id, place]);
   // A choice or a cable that had the focus is gone after its use.
   useEffect(() => {
     if (document.activeElement === document.body) next.current?.focus({ preventScroll: true });
@@ -58,6 +66,7 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
         </button>
         <p>
           <a href={takeOverLink(reading, ready)}>try it from here</a>
+          <CopyLink hashOf={() => storyLink(listed.id, place + 1)} />
           {step.fromUs < step.atUs && !reading.isOutcomeHidden && !reducedMotion.matches && (
             <button type="button" class="quiet" onClick={() => reading.play()}>
               play again
@@ -65,12 +74,12 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
           )}
         </p>
         {isAtEnd && (
-          <a class="lab" href={`labs.html#${listed.lab}`}>
-            Now you: lab {listed.lab}
+          <a class="course" href={links.start}>
+            The course
           </a>
         )}
         <button type="button" class="next" ref={next} onClick={() => goOn(listed, reading)}>
-          {!isAtEnd ? nextLabel(reading) : following ? `Next story: ${following.title}` : "All stories"}
+          {!isAtEnd ? nextLabel(reading) : following ? `Next: ${titleOf(following)}` : "Done"}
         </button>
       </nav>
     </main>
@@ -84,9 +93,9 @@ function nextLabel({ phase, step }: Reading): string {
 
 function goOn(listed: ListedStory, reading: Reading): void {
   if (reading.proceed()) return;
-  const following = storyList[storyList.indexOf(listed) + 1];
+  const [following] = stepsAfter(coursePath, listed.id);
   if (reading.place + 1 < reading.steps.length) goTo(storyLink(listed.id, reading.place + 2));
-  else goTo(following ? storyLink(following.id) : links.start);
+  else goTo(following?.address ?? links.start);
 }
 
 function goBack({ id }: ListedStory, { place }: Reading): void {
@@ -94,14 +103,16 @@ function goBack({ id }: ListedStory, { place }: Reading): void {
 }
 
 function goTo(address: string): void {
-  location.hash = address;
+  if (address.startsWith("#")) location.hash = address;
+  else location.href = address;
 }
 
 /** The run at the shown moment in the whole page, without the acts that the story has yet to perform. */
-function takeOverLink({ step: { branch }, player }: Reading, ready: Ready): string {
+function takeOverLink({ step: { branch, show }, player }: Reading, ready: Ready): string {
   const atUs = player.nowUs.value;
   const acts = branch.run.acts.filter((act) => act.atUs <= atUs);
-  return formatAddress({ ...addressOf({ ...branch.run, acts }, ready), atUs, spanUs: null, beside: null });
+  const view = show.includes("bench") ? "bench" : "messages";
+  return formatAddress({ ...addressOf({ ...branch.run, acts }, ready), atUs, spanUs: null, beside: null, view });
 }
 
 function StepList({ listed, reading: { place, steps } }: Pick<ViewProps, "listed" | "reading">) {
@@ -150,5 +161,5 @@ function useKeys(listed: ListedStory, reading: Reading): void {
     };
     addEventListener("keydown", onKey);
     return () => removeEventListener("keydown", onKey);
-  }, [listed, reading]);
+  }, [reading]);
 }

@@ -39,6 +39,6 @@ export function Words({ reading }: { readonly reading: Reading }) {
 /** Keeps `pi-4`, `x = 1` and `300 ms` on one line each. */
 function unbroken(text: string) {
   return text
-    .split(/(\b\w+-\d+\b|\b\w+ = \w+|\d+ m?s\b)/)
+    .split(/(\b\w+-\d+\b|\b\w+ = \w+|\d+ m?s\b|\bterm \d+)/)
     .map((part, at) => (at % 2 === 0 ? <Fragment key={at}>{part}</Fragment> : <span key={at}>{part}</span>));
 }

@@ -3,6 +3,7 @@
 import { endOfFetch } from "../../film/fetches.ts";
 import { type FilmMessage, isFetch, messageAt } from "../../film/film-message.ts";
 import type { Row } from "../table/layout.ts";
+import { circleRadiusMax } from "../table/layout.ts";
 import { colourOf } from "../theme.ts";
 import { type Drawing, font, rowOf } from "./drawing.ts";
 
@@ -65,12 +66,13 @@ function wordsOf({ kind, isReply, isGranted, entries, number, term }: FilmMessag
 }
 
 /** Leaves out a label that would cover an earlier one. */
-function drawLabels({ canvas, theme, fontSize }: Drawing, labels: readonly Label[]): void {
+function drawLabels({ canvas, theme, fontSize, ...size }: Drawing, labels: readonly Label[]): void {
   canvas.font = font(fontSize - 3, 560);
   const ends = new Map<number, number>();
-  for (const { text, x, y } of labels.toSorted((one, other) => one.x - other.x)) {
-    if (x < (ends.get(y) ?? 0)) continue;
+  for (const { text, x: wanted, y } of labels.toSorted((one, other) => one.x - other.x)) {
     const { width } = canvas.measureText(text);
+    const x = Math.min(wanted, size.width - circleRadiusMax - width - 4);
+    if (x < (ends.get(y) ?? 0)) continue;
     canvas.fillStyle = theme.paper;
     canvas.fillRect(x - 2, y - fontSize * 0.75, width + 4, fontSize * 0.95);
     canvas.fillStyle = theme.ink;

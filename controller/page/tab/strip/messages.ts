@@ -1,7 +1,7 @@
 /** Draws the messages between boards: as a tint, as thin lines or as arrows, depending on how much time is visible. */
 
 import { fates, type MessageKind, messageKinds } from "../../film/film.ts";
-import { type FilmMessage, isFetch } from "../../film/film-message.ts";
+import { type FilmMessage, isFetch, isVote } from "../../film/film-message.ts";
 import { colourOf } from "../theme.ts";
 import type { Slit } from "./disconnections.ts";
 import { type Drawing, fillDisc, fillHead, font, type PlacedView, type Point, strokeLine } from "./drawing.ts";
@@ -173,10 +173,6 @@ function drawArrow(drawing: Drawing, message: Message, alpha: number, width: num
   if (message.fate === "lost" && message.endUs <= nowUs) drawLoss(drawing, to, width);
   else fillHead(canvas, from, to);
   canvas.globalAlpha = 1;
-}
-
-function isVote({ kind }: Message): boolean {
-  return kind === "vote" || kind === "preVote";
 }
 
 /** Votes are ink. They carry the term that a candidate wants, whose colour would attribute them to that term's leader. */

@@ -15,28 +15,37 @@ export type OverviewView = {
   readonly current: number;
   readonly nowUs: number;
   readonly spanUs: number;
+  /** Where the overview ends, if the run is longer. */
+  readonly untilUs?: number | undefined;
   readonly width: number;
   readonly height: number;
   readonly theme: Theme;
 };
 
 const rowsTop = 8;
-const rowsHeight = 38;
+const rowsHeightMax = 38;
 const branchesTop = 56;
 const branchHeight = 10;
 const branchesMax = 2;
 const futureAlpha = 0.4;
 
 /** The period that the overview shows: the whole film, and at least the whole experiment. */
-export function overviewPeriod({ film, branches, current }: Pick<OverviewView, "film" | "branches" | "current">) {
+export function overviewPeriod({
+  film,
+  branches,
+  current,
+  untilUs,
+}: Pick<OverviewView, "film" | "branches" | "current" | "untilUs">) {
   const { fromUs, summary } = film;
-  return { fromUs, toUs: Math.max(branches[current]?.run.experiment.durationUs ?? 0, summary.endUs) };
+  const wholeUs = Math.max(branches[current]?.run.experiment.durationUs ?? 0, summary.endUs);
+  return { fromUs, toUs: Math.min(wholeUs, untilUs ?? wholeUs) };
 }
 
 export function drawOverview(canvas: CanvasRenderingContext2D, view: OverviewView): void {
   const { film, boards, slits, nowUs, spanUs, width, height, theme } = view;
   const { fromUs: startUs, toUs: stopUs } = overviewPeriod(view);
   const x = (atUs: number): number => Math.max(0, ((atUs - startUs) / (stopUs - startUs)) * width);
+  const rowsHeight = Math.min(rowsHeightMax, height - 30);
   const step = rowsHeight / Math.max(1, boards.length);
   canvas.clearRect(0, 0, width, height);
   for (const [place, name] of boards.entries()) {
@@ -104,6 +113,6 @@ function drawBranches(canvas: CanvasRenderingContext2D, view: OverviewView, x: (
       canvas.fillRect(from, y, to - from, branchHeight - 4);
     }
     canvas.strokeStyle = theme["ink-3"];
-    strokeLine(canvas, { x: x(partUs), y: rowsTop + rowsHeight }, { x: x(partUs), y: y + branchHeight / 2 });
+    strokeLine(canvas, { x: x(partUs), y: rowsTop + rowsHeightMax }, { x: x(partUs), y: y + branchHeight / 2 });
   }
 }

@@ -7,6 +7,7 @@ import type { FilmSpan } from "../../film/film.ts";
 import { beginsCampaign } from "../cause/film-event.ts";
 import { drawHeldMessages } from "../sandbox/held-messages.ts";
 import type { Row } from "../table/layout.ts";
+import { circleRadiusMax } from "../table/layout.ts";
 import { colourOf, textColourOn } from "../theme.ts";
 import { ticksOf } from "../time.ts";
 import { commitsIn, drawCommits } from "./commits.ts";
@@ -42,7 +43,7 @@ export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): vo
   drawGrid(drawing);
   drawMessages(drawing);
   for (const row of drawing.boards) drawBoard(drawing, row, spansOf(drawing, row));
-  for (const row of drawing.boards) drawQuestions(drawing, row);
+  for (const row of drawing.boards) if (row.height >= 2 * questionRadius) drawQuestions(drawing, row);
   if (hasCommits(view)) drawCommits(drawing);
   for (const slit of drawing.slits) drawSlit(drawing, slit);
   drawHeldMessages(drawing);
@@ -121,12 +122,12 @@ function drawBoard(drawing: Drawing, { y, height }: Row, spans: readonly FilmSpa
 
 /** Marks the start of each campaign that has room. Drawn over the bars, as it may be short. */
 function drawQuestions(drawing: Drawing, { name, y }: Row): void {
-  const { film, nowUs, theme } = drawing;
+  const { film, theme } = drawing;
   const spans = film.spansOf(name);
-  let free = 0;
+  let free = questionRadius;
   for (const [at, { term, fromUs }] of spans.entries()) {
     const x = drawing.x(fromUs);
-    if (x < free || fromUs > nowUs || !beginsCampaign(film, spans, at)) continue;
+    if (x < free || x > drawing.width - circleRadiusMax || !beginsCampaign(film, spans, at)) continue;
     drawQuestion(drawing, x, y, colourOf(term, theme));
     free = x + 2 * questionRadius;
   }
@@ -173,7 +174,7 @@ function drawBar(drawing: Drawing, span: FilmSpan, { from, to, y, barHeight }: B
     const x = drawing.x(atUs);
     if (term === span.term && x - commitHalf < left + width) left = Math.max(left, x + commitHalf);
   }
-  if (left + width > to - 40) return;
+  if (left + width > to - 40 || barHeight < fontSizeMin) return;
   canvas.fillStyle = textColourOn(span.term, theme);
   canvas.fillText(text, left, y + fontSize * 0.35);
 }

@@ -2,7 +2,6 @@
 
 import type { BoardRole } from "../../../services/findings.ts";
 import type { Film, FilmSpan } from "../../film/film.ts";
-import { isFromLeader, messageAt } from "../../film/film-message.ts";
 
 /** The state of a board, and the words for it. */
 export type BoardNow = {
@@ -36,7 +35,7 @@ export function boardAt({ bench, summary }: Film, board: number, atUs: number): 
   // A former leader of this term does not follow itself.
   const leaders = bench.boards.filter((_, place) => place !== board && summary.boards[place]?.some(hasLed));
   // Under a mutant, a term can have two leaders, and a board that is cut off can win.
-  const leader = leaders.length > 1 ? `one of ${leaders.length} leaders` : (leaders[0]?.name ?? null);
+  const leader = leaders.length > 1 ? `${leaders.length} leaders` : (leaders[0]?.name ?? null);
   const willWin = own.find((each) => each.fromUs > atUs && each.state !== "candidate")?.state === "leader";
   const words = wordsOf(state === "candidate" && willWin ? { ...span, isCutOff: false } : span, leader, atUs);
   const isRunning = !["down", "paused", "unobserved"].includes(state);
@@ -94,17 +93,4 @@ function wordsOf({ state, isCutOff, fromUs }: FilmSpan, leader: string | null, a
     default:
       return state satisfies never;
   }
-}
-
-/** The share of the shortest election timeout that has passed since a follower last received a message from its leader. */
-export function timerAt(film: Film, board: number, atUs: number): number {
-  const limitUs = film.bench.timing.electionMinMs * 1_000;
-  const [endUs, to] = [film.messages.column("endUs"), film.messages.column("to")];
-  for (let row = film.messages.countBefore(atUs + 1) - 1; row >= 0; row -= 1) {
-    const sinceUs = atUs - (endUs[row] ?? 0);
-    if (sinceUs >= limitUs) break;
-    const message = to[row] === board ? messageAt(film, row) : null;
-    if (message?.fate === "arrived" && (isFromLeader(message) || message.kind === "vote")) return sinceUs / limitUs;
-  }
-  return 1;
 }

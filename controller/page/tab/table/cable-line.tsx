@@ -10,16 +10,15 @@ export type Plug = { readonly x: number; readonly y: number; readonly isSwitch: 
 type CableLineProps = {
   readonly player: Player;
   readonly name: string;
-  readonly plugs: readonly [Plug, Plug];
+  readonly curve: Curve;
   readonly now: CableNow;
 };
 
-export function CableLine({ player, name, plugs, now }: CableLineProps) {
+export function CableLine({ player, name, curve: whole, now }: CableLineProps) {
   const { acts, live, ui } = player;
   const { cut = [], plugIn = [] } = ui.planned.value ?? {};
   const isPlanned = cut.includes(name) || plugIn.includes(name);
   const action = actionOn(name, player);
-  const whole = curveBetween(plugs);
   const centre = endsOf(whole, 0.5)[0][3];
   return (
     <g
@@ -36,11 +35,11 @@ export function CableLine({ player, name, plugs, now }: CableLineProps) {
     >
       <title>{action}</title>
       <path class="target" d={pathOf(whole)} />
-      <CableShape plugs={plugs} {...now} />
+      <CableShape curve={whole} {...now} />
       {isPlanned && !isOut(now.look) && <path class="gap" d={pathOf(whole)} pathLength={100} />}
       {isPlanned && <path class="plan" d={pathOf(whole)} pathLength={100} />}
       {now.words !== "" && (
-        <text class="words" x={centre.x} y={Math.min(...plugs.map(({ y }) => y)) - 12}>
+        <text class="words" x={centre.x} y={Math.min(...whole.map(({ y }) => y)) - 12}>
           {now.words}
         </text>
       )}
@@ -59,11 +58,10 @@ export const loosePart = 0.22;
 const leaseRadius = 11;
 const leaseRim = 2 * Math.PI * leaseRadius;
 
-type CableShapeProps = Pick<CableNow, "look" | "leaseLeft"> & { readonly plugs: readonly [Plug, Plug] };
+type CableShapeProps = Pick<CableNow, "look" | "leaseLeft"> & { readonly curve: Curve };
 
 /** Draws a cable in its current state. A ring around the first loose end counts down the cut's lease. */
-export function CableShape({ plugs, look, leaseLeft }: CableShapeProps) {
-  const whole = curveBetween(plugs);
+export function CableShape({ curve: whole, look, leaseLeft }: CableShapeProps) {
   const halves = endsOf(whole, isOut(look) ? loosePart : 0.5);
   const { x, y } = halves[0][3];
   return (
@@ -104,7 +102,7 @@ function Half({ curve }: { readonly curve: Curve }) {
 }
 
 /** A cubic Bézier curve. */
-type Curve = readonly [Point, Point, Point, Point];
+export type Curve = readonly [Point, Point, Point, Point];
 
 export function pathOf(curve: Curve): string {
   const [start, ...others] = curve.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`);
@@ -124,8 +122,8 @@ export function endsOf([a, b, c, d]: Curve, part: number): readonly [Curve, Curv
   return [startOf([a, b, c, d], part), startOf([d, c, b, a], part)];
 }
 
-/** De Casteljau's algorithm. */
-function startOf([a, b, c, d]: Curve, part: number): Curve {
+/** The first part of a curve, by De Casteljau's algorithm. */
+export function startOf([a, b, c, d]: Curve, part: number): Curve {
   const [ab, bc, cd] = [along(a, b, part), along(b, c, part), along(c, d, part)];
   const abc = along(ab, bc, part);
   return [a, ab, abc, along(abc, along(bc, cd, part), part)];

@@ -48,7 +48,7 @@ export function layOut(bench: Bench, top: number, bottom: number): Layout {
 }
 
 /** The boards and brokers in the order of the ports into which they are plugged. */
-function machinesOf(bench: Bench): readonly { readonly kind: "board" | "broker"; readonly name: NodeName }[] {
+export function machinesOf(bench: Bench): readonly { readonly kind: "board" | "broker"; readonly name: NodeName }[] {
   const machines = [
     ...bench.boards.map(({ name }) => ({ kind: "board", name }) as const),
     ...bench.brokers.filter(({ name, node }) => name === node).map(({ name }) => ({ kind: "broker", name }) as const),
@@ -122,3 +122,6 @@ function isPort(node: NodeName, port: string): (end: Ends[number]) => boolean {
 function connects(ends: Ends, one: NodeName, other: NodeName): boolean {
   return ends.some(({ node }) => node === one) && ends.some(({ node }) => node === other);
 }
+
+/** Of the circle with a board's term, which covers the end of its history. */
+export const circleRadiusMax = 29;

@@ -1,7 +1,7 @@
 /** The end of a board's log, on the board itself. */
 
 import type { ShownLog } from "../logs.ts";
-import { termClass } from "../theme.ts";
+import { inTerm } from "../theme.ts";
 
 type SmallLogProps = {
   readonly log: ShownLog | undefined;
@@ -33,7 +33,7 @@ export function SmallLog({ log, last, x, y, width, height }: SmallLogProps) {
         const isCommitted = index <= log.committed;
         const term = log.terms.at(index - log.last - 1) ?? 0;
         return (
-          <g key={at} class={`${termClass(term)} ${isCommitted ? "committed" : "uncommitted"}`}>
+          <g key={at} {...inTerm(term, isCommitted ? "committed" : "uncommitted")}>
             <rect x={left + 1} y={y} width={step - 5} height={height} rx={isCommitted ? 2 : 7} />
             <text x={left + step / 2 - 1.5} y={y + height / 2 + 4.5}>
               {index}

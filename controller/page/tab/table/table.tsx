@@ -9,13 +9,15 @@ import type { Player } from "../player.ts";
 import { isWithholding } from "../sandbox/split.ts";
 import { SplitLines } from "../sandbox/split-lines.tsx";
 import type { Size } from "../size.ts";
-import { termClass } from "../theme.ts";
 import { dragBoard } from "./board-drag.ts";
-import { type BoardNow, boardAt, stateClass, timerAt } from "./board-state.ts";
-import { CableLine, type Plug } from "./cable-line.tsx";
-import { type CableNow, cableAt } from "./cable-state.ts";
+import { boardAt, stateClass } from "./board-state.ts";
+import { CableLine, curveBetween, type Plug } from "./cable-line.tsx";
+import { type CableNow, cableAt, drawnCables } from "./cable-state.ts";
 import type { Layout, Row } from "./layout.ts";
+import { circleRadiusMax } from "./layout.ts";
 import { SmallLog, smallLogMax } from "./small-log.tsx";
+import { radiusIn, TermCircle } from "./term-circle.tsx";
+import { timerAt } from "./timer.ts";
 
 type TableProps = Size & {
   readonly player: Player;
@@ -24,15 +26,12 @@ type TableProps = Size & {
   readonly layout: Layout;
 };
 
-const circleRadiusMax = 29;
 /** Boards are at least this wide, so that their states can be read. */
 const plugMin = 216;
 /** Brokers with longer names have no room for a description. */
 const namesMax = 6;
 /** Boards shorter than this have no room for their logs. */
 const logHeightMin = 36;
-/** With more cables than this, as in a large full mesh, none are drawn: they would cover each other. */
-const cablesMax = 60;
 /** The distance between the first and the last trunk of two switches. */
 const trunksWidth = 42;
 
@@ -42,7 +41,7 @@ export function Table(props: TableProps) {
   const logs = bench.boards.map((_, board) => logAt(film, board, nowUs, smallLogMax));
   const last = Math.max(...logs.map((log) => log.last));
   const place = placesIn(width);
-  const drawn = bench.cables.length > cablesMax ? [] : bench.cables;
+  const drawn = drawnCables(bench);
   const cables = new Map(
     drawn.map(({ name }) => [name, cableAt(film, name, nowUs, player.acts.cutCables.value.has(name), player.live)]),
   );
@@ -76,7 +75,7 @@ export function Table(props: TableProps) {
         const plugs = plugsOf(cable, layout, place);
         const now = cables.get(cable.name);
         if (plugs === null || now === undefined) return null;
-        return <CableLine key={cable.name} player={player} name={cable.name} plugs={plugs} now={now} />;
+        return <CableLine key={cable.name} player={player} name={cable.name} curve={curveBetween(plugs)} now={now} />;
       })}
       <SplitLines film={film} nowUs={nowUs} rows={layout.rows} width={place.plug} />
       {film.operations.length > 0 && <ClientsLine layout={layout} place={place} />}
@@ -140,9 +139,8 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
   const board = film.placeOf(row.name);
   const now = boardAt(film, board, nowUs);
   const height = Math.min(68, Math.max(row.height - 16, Math.min(40, row.height - 4)));
-  const hasLog = height >= logHeightMin;
-  // The election timeouts of learners' nodes are unknown.
-  const hasTimer = now.state === "follower" && film.summary.messageTexts === undefined;
+  // Below a service's role, Raft's entries would look like that service's data.
+  const hasLog = height >= logHeightMin && now.inRaft === null;
   const top = row.y - height / 2;
   const name = row.name;
   const inRaft = now.inRaft === null ? "" : `; in Raft, it ${now.inRaft}`;
@@ -182,33 +180,7 @@ function Board({ player, row, film, nowUs, place, logs, last }: MachineProps) {
           />
         )}
       </g>
-      <TermCircle now={now} row={row} timer={hasTimer ? timerAt(film, board, nowUs) : null} />
-    </g>
-  );
-}
-
-/** The circle at the end of a board's history, with its term. The ring around it is the election timer. */
-export function TermCircle({ now, row: { y, height }, timer }: { now: BoardNow; row: Row; timer: number | null }) {
-  const { state, term } = now;
-  const radius = Math.min(circleRadiusMax, height * 0.46);
-  const colour = term === 0 || state === "down" ? "no-term" : termClass(term);
-  const rim = 2 * Math.PI * (radius - 1);
-  return (
-    <g class={`circle ${colour} ${state} ${now.isCutOff ? "cut-off" : ""}`}>
-      <circle class="space" cy={y} r={radius + 1} />
-      <circle class="term" cy={y} r={radius * 0.8} />
-      {timer !== null && (
-        <circle
-          class="timer"
-          cy={y}
-          r={radius - 1}
-          stroke-dasharray={`${rim * (1 - timer)} ${rim}`}
-          transform={`rotate(-90 0 ${y})`}
-        />
-      )}
-      <text y={y + radius * 0.26} font-size={radius * 0.76}>
-        {state === "down" ? "×" : state === "running" && term === 0 ? "" : term}
-      </text>
+      <TermCircle now={now} y={row.y} radius={radiusIn(row)} timer={timerAt(film, board, nowUs)} />
     </g>
   );
 }

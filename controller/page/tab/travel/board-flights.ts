@@ -10,6 +10,9 @@ import { type Flight, type Label, usualFlightUs } from "./flight.ts";
 /** `isNews` is false for a message that repeats a recent one and changes nothing, as most heartbeats do. */
 export type MessageFilter = (message: FilmMessage, isNews: boolean) => boolean;
 
+/** A flight with the message that it shows. */
+export type BoardFlight = Flight & { readonly message: FilmMessage; readonly isNews: boolean };
+
 const repeatedWithinUs = 1_000_000;
 /** A slower message is left out until it is this close to its arrival. */
 const flightUsMax = 250_000;
@@ -18,12 +21,17 @@ const messagesMax = 5_000;
 const commandLengthMax = 8;
 
 /** The wanted messages that are under way at some time between two moments. */
-export function boardFlights(film: Film, fromUs: number, toUs: number, isWanted: MessageFilter): readonly Flight[] {
+export function boardFlights(
+  film: Film,
+  fromUs: number,
+  toUs: number,
+  isWanted: MessageFilter,
+): readonly BoardFlight[] {
   const first = film.messages.countBefore(fromUs - repeatedWithinUs - usualFlightUs);
   const end = film.messages.countBefore(toUs + flightUsMax);
   if (end - first > messagesMax) return [];
   const lastUs = new Map<string, number>();
-  const flights: Flight[] = [];
+  const flights: BoardFlight[] = [];
   for (let row = first; row < end; row += 1) {
     const message = messageAt(film, row);
     const { from, to, kind, isReply, isGranted, term, number, fate, sentUs, endUs } = message;
@@ -33,22 +41,25 @@ export function boardFlights(film: Film, fromUs: number, toUs: number, isWanted:
     if (sentUs >= toUs || endUs + usualFlightUs <= fromUs) continue;
     const journey = journeyOf(film, message);
     // A delayed message may arrive after its own repetition.
-    if (!isWanted(message, !isRepeated || journey.fate === "delayed" || commitOf(film, message) !== null)) continue;
-    flights.push({ from, to, term, isReply, ...journey, ...labelOf(film, message) });
+    const isNews = !isRepeated || journey.fate === "delayed" || commitOf(film, message) !== null;
+    if (isWanted(message, isNews))
+      flights.push({ message, isNews, from, to, term, isReply, ...journey, ...labelOf(film, message) });
   }
   return flights.filter(({ startUs, endUs }) => startUs < toUs && endUs > fromUs);
 }
 
 function journeyOf({ summary }: Film, message: FilmMessage): Pick<Flight, "startUs" | "endUs" | "fate"> {
   const { from, to, sentUs, endUs, fate } = message;
+  const isHeld = summary.heldMessages?.some((held) => held.from === from && held.to === to && held.sentUs === sentUs);
+  if (fate === "unobserved") return { startUs: endUs - usualFlightUs, endUs, fate: "arrived" };
   if (fate === "lost") {
     // The film records a loss at the sender's own cable without any flight time.
     const isOff = spanAt(summary.boards[to] ?? [], endUs).state === "down";
     const isSenderCutOff = spanAt(summary.boards[from] ?? [], endUs).isCutOff;
     const startUs = Math.max(sentUs, endUs - 2 * usualFlightUs);
-    return { startUs, endUs: startUs + usualFlightUs, fate: isOff && !isSenderCutOff ? "unreceived" : "lost" };
+    const loss = isOff && !isSenderCutOff ? "unreceived" : "lost";
+    return { startUs, endUs: startUs + usualFlightUs, fate: isHeld === true ? "dropped" : loss };
   }
-  const isHeld = summary.heldMessages?.some((held) => held.from === from && held.to === to && held.sentUs === sentUs);
   if (isHeld === true) return { startUs: sentUs, endUs, fate: "delayed" };
   // A message that waited at a cut was shown to end there. It sets out again when its connection works.
   const isResent = endUs - sentUs > flightUsMax || summary.outages.some(({ toUs }) => isBetween(toUs, sentUs, endUs));

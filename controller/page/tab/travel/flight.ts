@@ -21,8 +21,10 @@ export type Flight = Label & {
   /** 0 for a client's request and its answer. */
   readonly term: number;
   readonly isReply: boolean;
-  /** `delayed` arrives too. `lost` ends at a cut or on the way, and `unreceived` at a board that is off. */
-  readonly fate: "arrived" | "delayed" | "lost" | "unreceived";
+  /** Set if it is drawn for longer than it travels, so that time need not slow down for it. */
+  readonly isStretched?: true;
+  /** `delayed` arrives too. `lost` ends at a cut or on the way, `dropped` by an act, and `unreceived` at a board that is off. */
+  readonly fate: "arrived" | "delayed" | "lost" | "dropped" | "unreceived";
 };
 
 /** A typical time from board to board, for the parts of a journey that the film does not time. */

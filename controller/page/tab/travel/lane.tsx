@@ -1,7 +1,7 @@
 /** The lane beside the boards in which messages travel, each with its kind and term. */
 
 import type { Film } from "../../film/film.ts";
-import { termClass } from "../theme.ts";
+import { inTerm } from "../theme.ts";
 import { arrives, type Flight, isUnderWay, type Party, progressOf } from "./flight.ts";
 import { arrange, type LaneShape, listed, routeOf, straightY } from "./routes.ts";
 
@@ -62,7 +62,7 @@ export function Lane({ film, nowUs, traffic, isOverStrip = false, ...places }: L
         {(isOverStrip ? [] : shown).map(({ flight, progress, isStopped }) => {
           const { path, tip, angle } = routeOf(film, shape, flight, progress);
           return (
-            <g class={classOf(flight)}>
+            <g {...inTerm(flight.term, classOf(flight))}>
               <path class="trail" d={path} />
               <g transform={`translate(${tip.x} ${tip.y})`}>
                 {isStopped ? (
@@ -81,7 +81,7 @@ export function Lane({ film, nowUs, traffic, isOverStrip = false, ...places }: L
         </span>
       )}
       {placed.map(({ flight, lines: [first, second], x, y }) => (
-        <span class={`parcel ${classOf(flight)}`} style={{ top: `${y}px`, "--tip": `${width - x}px` }}>
+        <span {...inTerm(flight.term, `parcel ${classOf(flight)}`, { top: `${y}px`, "--tip": `${width - x}px` })}>
           <b>{first}</b>
           {second}
         </span>
@@ -91,11 +91,11 @@ export function Lane({ film, nowUs, traffic, isOverStrip = false, ...places }: L
 }
 
 function classOf({ term, isReply }: Flight): string {
-  return `${term === 0 ? "of-client" : termClass(term)} ${isReply ? "reply" : "request"}`;
+  return `${term === 0 ? "of-client" : ""} ${isReply ? "reply" : "request"}`;
 }
 
 function fateWords(flight: Flight, isStopped: boolean, nowUs: number): string {
-  if (isStopped) return "lost";
+  if (isStopped) return flight.fate === "dropped" ? "dropped" : "lost";
   return flight.fate === "delayed" && isUnderWay(flight, nowUs) ? "delayed" : "";
 }
 
@@ -112,7 +112,7 @@ function linesOf(flight: Flight, hasTerms: boolean, isNarrow: boolean, fate: str
 function describe({ bench }: Film, { flights, hasTerms }: Traffic, nowUs: number): string {
   const nameOf = (party: Party) => (party === "you" ? party : bench.boards[party]?.name);
   const sentences = flights.map((flight) => {
-    const fate = !arrives(flight) ? "lost" : isUnderWay(flight, nowUs) ? "under way" : "";
+    const fate = !arrives(flight) ? fateWords(flight, true, nowUs) : isUnderWay(flight, nowUs) ? "under way" : "";
     const lines = linesOf(flight, hasTerms, false, fate).filter(Boolean);
     return `${nameOf(flight.from)} to ${nameOf(flight.to)}: ${lines.join(", ")}.`;
   });

@@ -48,7 +48,8 @@ export function routeOf(film: Film, shape: LaneShape, flight: Flight, progress: 
 /** The height of a message that moves evenly, as the tip of its arrow in the strip does. */
 export function straightY(film: Film, shape: LaneShape, flight: Flight, progress: number): number {
   const fromY = yOf(film, shape, flight.from);
-  const toY = flight.fate === "lost" ? lossY(film, shape, flight) : yOf(film, shape, flight.to);
+  const toY =
+    flight.fate === "lost" || flight.fate === "dropped" ? lossY(film, shape, flight) : yOf(film, shape, flight.to);
   return fromY + (toY - fromY) * progress;
 }
 

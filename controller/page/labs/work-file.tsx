@@ -1,0 +1,78 @@
+/** Saves all of a learner's work as one file, for a teacher or another browser, and loads it again. */
+
+import { useState } from "preact/hooks";
+import { count, listed } from "../../base/words.ts";
+import { formatSavedWork, parseSavedWork, type SavedWork, savedWorkBytesMax } from "../../labs/course/saved-work.ts";
+import { coursePath } from "../tab/page-course.ts";
+import { finishStory, keep, readKept, stateOf } from "../tab/progress.ts";
+import type { TabLab } from "./tab-lab.ts";
+
+type WorkFileProps = { readonly labs: readonly TabLab[]; readonly onNote: (text: string) => void };
+
+const storyIds = coursePath.flatMap(({ story }) => story ?? []);
+
+export function WorkFile({ labs, onNote }: WorkFileProps) {
+  const [name, setName] = useState("");
+  const save = (event: Event): void => {
+    event.preventDefault();
+    const work = workOf(name.trim(), labs);
+    const download = `${["adrift", ...(name.match(/[\p{L}\p{M}\p{N}]+/gu) ?? ["work"])].join("-")}.json`;
+    const href = URL.createObjectURL(new Blob([formatSavedWork(work)], { type: "application/json" }));
+    Object.assign(document.createElement("a"), { href, download }).click();
+    onNote(`Saved ${count(Object.keys(work.labs).length, "lab")} as ${download}.`);
+  };
+  const load = async (input: HTMLInputElement): Promise<void> => {
+    const file = input.files?.[0];
+    if (file === undefined) return;
+    const work = parseSavedWork(file.size > savedWorkBytesMax ? "" : await file.text().catch(() => ""));
+    // The same file may be chosen again.
+    input.value = "";
+    if (typeof work === "string") return onNote(`${file.name} was not loaded. ${work}`);
+    setName(work.name);
+    onNote(restore(work, labs));
+  };
+  return (
+    <form class="work-file" onSubmit={save}>
+      <label>
+        Your name <input value={name} maxLength={80} onInput={({ currentTarget }) => setName(currentTarget.value)} />
+      </label>
+      <button type="submit">Save my work</button>
+      <label class="load">
+        Load saved work
+        <input type="file" class="unseen" accept=".json" onChange={({ currentTarget }) => load(currentTarget)} />
+      </label>
+    </form>
+  );
+}
+
+function workOf(name: string, labs: readonly TabLab[]): SavedWork {
+  const saved = labs.flatMap((lab) => {
+    const { source = lab.start, prediction = null, progress } = readKept(`lab ${lab.name}`);
+    const isBegun = source !== lab.start || prediction !== null;
+    return isBegun ? [[lab.name, { source, prediction, isPassed: progress?.isPassed === true }] as const] : [];
+  });
+  return {
+    name,
+    labs: Object.fromEntries(saved),
+    stories: storyIds.filter((story) => stateOf({ story }) === "passed"),
+  };
+}
+
+/** Adds the work to that of this browser. Asks before it replaces code. Returns a sentence about the result. */
+function restore(work: SavedWork, labs: readonly TabLab[]): string {
+  const found = labs.flatMap((lab) => {
+    const saved = work.labs[lab.name];
+    return saved === undefined ? [] : [{ lab, ...saved }];
+  });
+  const replaced = found
+    .filter(({ lab, source }) => ![undefined, lab.start, source].includes(readKept(`lab ${lab.name}`).source))
+    .map(({ lab }) => `lab ${lab.number}`);
+  if (replaced.length > 0 && !confirm(`This browser has other code for ${listed(replaced)}. Replace it?`)) {
+    return "Nothing was loaded. Save your work first, to keep both.";
+  }
+  for (const { lab, source, prediction, isPassed } of found) {
+    keep(`lab ${lab.name}`, { source, prediction: prediction ?? undefined, progress: { isPassed, earlier: null } });
+  }
+  for (const story of storyIds) if (work.stories.includes(story)) finishStory(story);
+  return `Loaded ${count(found.length, "lab")}.`;
+}

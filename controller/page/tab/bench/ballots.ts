@@ -1,0 +1,56 @@
+/** A board's vote and a candidate's tally. Both follow from the messages, so a live bench has them too. */
+
+import { appendTo } from "../../../../device/lists.ts";
+import { type Film, type FilmSummary, messageKinds } from "../../film/film.ts";
+import { type FilmMessage, messageAt } from "../../film/film-message.ts";
+import { spanAt } from "../table/board-state.ts";
+
+/** Boards are given by their indexes in the bench. */
+export type Ballot = {
+  /** In its present term. Only a board that breaks a rule has several. */
+  readonly votedFor: readonly number[];
+  /** The boards whose yes it has received, itself first; `null` if it has not asked. */
+  readonly tally: readonly number[] | null;
+  /** Whether it only asks whether they would vote for it. */
+  readonly isPreVote: boolean;
+};
+
+export function ballotAt(film: Film, board: number, atUs: number): Ballot {
+  const { state, term, fromUs } = spanAt(film.summary.boards[board] ?? [], atUs);
+  const all = votesIn(film);
+  const votes = all.get(`vote ${term}`) ?? [];
+  const preVotes = (all.get(`preVote ${term + 1}`) ?? []).filter(({ sentUs }) => fromUs <= sentUs && sentUs <= atUs);
+  const isOwnRequest = ({ from, isReply }: FilmMessage): boolean => from === board && !isReply;
+  const isPreVote = state === "candidate" && preVotes.some(isOwnRequest);
+  // A candidate has its own vote before its requests leave.
+  const hasStood = votes.some(isOwnRequest);
+  const given = votes.filter(({ from, isGranted, sentUs }) => from === board && isGranted && sentUs <= atUs);
+  const received = (isPreVote ? preVotes : votes).filter(
+    ({ to, isGranted, fate, endUs }) => to === board && isGranted && fate !== "lost" && endUs <= atUs,
+  );
+  const hasTally = isPreVote || (hasStood && (state === "candidate" || state === "leader"));
+  return {
+    votedFor: [...new Set([...(hasStood ? [board] : []), ...given.map(({ to }) => to)])],
+    tally: hasTally ? [...new Set([board, ...received.map(({ from }) => from)])] : null,
+    isPreVote,
+  };
+}
+
+/** Each change of a film replaces its summary. */
+const known = new WeakMap<FilmSummary, ReadonlyMap<string, readonly FilmMessage[]>>();
+
+/** The messages of all elections, by kind and term. */
+function votesIn(film: Film): ReadonlyMap<string, readonly FilmMessage[]> {
+  const cached = known.get(film.summary);
+  if (cached !== undefined) return cached;
+  const votes = new Map<string, FilmMessage[]>();
+  const kinds = film.messages.column("kind");
+  for (let row = 0; row < film.messages.length; row += 1) {
+    const kind = messageKinds[kinds[row] ?? 0];
+    if (kind !== "vote" && kind !== "preVote") continue;
+    const message = messageAt(film, row);
+    appendTo(votes, `${kind} ${message.term}`, message);
+  }
+  known.set(film.summary, votes);
+  return votes;
+}

@@ -1,0 +1,67 @@
+import { describe, expect, test } from "vitest";
+import { readOffered } from "../../site.ts";
+import { parseAddress, usualAddress } from "../address.ts";
+import { findRun } from "../found-run.ts";
+import { filmed } from "../rules/failing-runs.fixture.ts";
+import { endsOf, loosePart } from "../table/cable-line.tsx";
+import { timerAt } from "../table/timer.ts";
+import { ballotAt } from "./ballots.ts";
+import { benchFlights } from "./bench-flights.ts";
+import { overlap, placeBench } from "./places.ts";
+import { wayOf } from "./ways.ts";
+
+const ready = { ...readOffered(), mutants: [], contained: [] };
+const filmOf = (address: string) => filmed(findRun(parseAddress(address, usualAddress), ready).run, 3_000_000).film;
+const sizes = [
+  { width: 1_280, height: 340 },
+  { width: 390, height: 440 },
+];
+
+test.each(ready.benches)("all machines of $name are in the picture, and none covers another", (bench) => {
+  for (const { nodes, cables, width, height } of sizes.map((size) => placeBench(bench, size))) {
+    expect(nodes.filter((one) => nodes.some((other) => other !== one && overlap(one, other)))).toEqual([]);
+    expect(
+      nodes.filter((each) => 2 * Math.abs(each.x) + each.width > width || 2 * Math.abs(each.y) + each.height > height),
+    ).toEqual([]);
+    expect(cables.flatMap(({ curve }) => curve).filter(({ x, y }) => !Number.isFinite(x + y))).toEqual([]);
+  }
+});
+
+describe.each(["raft=paper", "replication=push", "replication=pull"])("given a cut leader with %s", (kind) => {
+  test.each([1, 2, 3, 4])("then the shortest timer predicts the candidate, whose tally wins: seed %i", (seed) => {
+    const film = filmOf(`boards-5/quiet?seed=${seed}&${kind}&do=0.05:timeOut:pi-1,2:cut:pi-1`);
+    const others = [1, 2, 3, 4];
+    const firstOf = (wanted: string) =>
+      others
+        .flatMap((board) => film.summary.boards[board].map((span) => ({ ...span, board })))
+        .filter(({ state, fromUs }) => state === wanted && fromUs > 2_000_000)
+        .sort((one, other) => one.fromUs - other.fromUs)[0];
+    const [shortest] = others
+      .map((board) => ({ board, fromUs: 2_100_000 + timerAt(film, board, 2_100_000).leftUs }))
+      .sort((one, other) => one.fromUs - other.fromUs);
+    expect(firstOf("candidate")).toMatchObject(shortest);
+
+    const { board, fromUs } = firstOf("leader");
+    const { tally } = ballotAt(film, board, fromUs);
+    expect(ballotAt(film, board, fromUs - 1).tally).toHaveLength(2);
+    expect(tally.map((voter) => ballotAt(film, voter, fromUs).votedFor)).toEqual([[board], [board], [board]]);
+  });
+});
+
+test.each([
+  ["boards-5", "pi-1"],
+  ["boards-5", "pi-4"],
+  ["boards-5", "broker"],
+  ["two-switches", "trunk"],
+])("on %s, exactly the lost messages end at the cut of %s", (bench, cable) => {
+  const film = filmOf(`${bench}/quiet?do=0.05:timeOut:pi-1,2:cut:${cable}`);
+  const places = placeBench(film.bench, sizes[0]);
+  const loose = endsOf(places.cables.find(({ name }) => name === cable).curve, loosePart).map((half) => half[3]);
+  const flights = benchFlights(film, 2_100_000, 2_600_000, { isWanted: () => true, isSlow: () => true, stretchUs: 0 });
+  const ends = flights.map((flight) => wayOf(film, places, flight, flight.endUs).points.at(-1));
+  const fates = ends.map((end) =>
+    loose.some(({ x, y }) => Math.hypot(x - end.x, y - end.y) < 1) ? "lost" : "arrived",
+  );
+  expect(fates).toEqual(flights.map(({ fate }) => fate));
+  expect(fates).toContain("lost");
+});

@@ -1,0 +1,51 @@
+/** The chapters of the course, with the learner's progress. */
+
+import { type CourseStep, fileOf, pathOf, timeOf, titleOf } from "../../../labs/course/course.ts";
+import { course, isOffered } from "../page-course.ts";
+import { stateOf } from "../progress.ts";
+
+export function Chapters({ next }: { readonly next: CourseStep | undefined }) {
+  return (
+    <ol class="chapters">
+      {course.map((chapter, at) => {
+        const { title, question, steps } = chapter;
+        const path = pathOf([chapter]).filter(isOffered);
+        const done = path.filter((step) => stateOf(step) === "passed").length;
+        return (
+          <li key={title}>
+            <div>
+              <h3>
+                {at + 1}. {title}
+              </h3>
+              {question}
+              <small>
+                {timeOf(steps)}
+                {done > 0 && `, ${done} of ${path.length} done`}
+              </small>
+            </div>
+            <ul>
+              {steps.map((step) => (
+                <Step step={step} isNext={step === next} />
+              ))}
+            </ul>
+          </li>
+        );
+      })}
+    </ol>
+  );
+}
+
+function Step({ step, isNext }: { readonly step: CourseStep; readonly isNext: boolean }) {
+  const { kind, address = "", guide, lab } = step;
+  const place = guide === undefined ? lab && `npx adrift lab ${lab.number}` : fileOf(guide);
+  return (
+    <li aria-current={isNext && "step"}>
+      <small>{kind}</small>
+      <span>
+        {isOffered(step) ? <a href={address}>{titleOf(step)}</a> : [titleOf(step), " ", <code>{place}</code>]}{" "}
+        <b>{stateOf(step) === "passed" ? "✓ done" : isNext && "← next"}</b>
+      </span>
+      <small>{timeOf([step])}</small>
+    </li>
+  );
+}

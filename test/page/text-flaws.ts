@@ -1,0 +1,74 @@
+/** Finds text that overlaps other text or is cut off, in HTML, in SVG and on canvases. */
+
+import type { Page } from "playwright-core";
+
+/** Makes each canvas keep the texts of its last picture. Call it before the page loads. */
+export async function recordCanvasTexts(page: Page): Promise<void> {
+  await page.addInitScript(`{
+    const { fillText, setTransform } = CanvasRenderingContext2D.prototype;
+    CanvasRenderingContext2D.prototype.setTransform = function (...args) {
+      this.canvas.texts = new Map();
+      setTransform.apply(this, args);
+    };
+    CanvasRenderingContext2D.prototype.fillText = function (text, x, y) {
+      const size = this.measureText(text);
+      const [left, right] = [x - size.actualBoundingBoxLeft, x + size.actualBoundingBoxRight];
+      const [top, bottom] = [y - size.actualBoundingBoxAscent, y + size.actualBoundingBoxDescent];
+      this.canvas.texts?.set([text, x, y].join(), { text, left, right, top, bottom });
+      fillText.call(this, text, x, y);
+    };
+  }`);
+}
+
+/** Describes each flaw. With `mayScroll`, the whole page may be higher than the window. */
+export function findTextFlaws(page: Page, mayScroll = false): Promise<string[]> {
+  return page.evaluate(`(${finder})(${mayScroll})`);
+}
+
+const finder = `async (mayScroll) => {
+  await document.fonts.ready;
+  for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
+  const lineage = (element) => (element === null ? [] : [element, ...lineage(element.parentElement)]);
+  const isSeen = (element) =>
+    element.checkVisibility({ visibilityProperty: true }) &&
+    lineage(element).map((each) => getComputedStyle(each)).every((style) => style.clipPath === "none" && style.display !== "none");
+  const boxes = [];
+  const nodes = document.createTreeWalker(document.querySelector("main"), NodeFilter.SHOW_TEXT);
+  while (nodes.nextNode()) {
+    const { data, parentElement: element } = nodes.currentNode;
+    if (data.trim() === "" || !isSeen(element)) continue;
+    const range = new Range();
+    range.setStart(nodes.currentNode, data.length - data.trimStart().length);
+    range.setEnd(nodes.currentNode, data.trimEnd().length);
+    // A line's box is higher than its letters.
+    for (const { left, right, top, bottom, height } of range.getClientRects())
+      boxes.push({ text: data.trim(), element, left, right, top: top + 0.22 * height, bottom: bottom - 0.2 * height });
+  }
+  for (const element of [...document.querySelectorAll("canvas")].filter(isSeen)) {
+    const { x, y } = element.getBoundingClientRect();
+    for (const { text, left, right, top, bottom } of element.texts.values())
+      boxes.push({ text, element, left: x + left, right: x + right, top: y + top, bottom: y + bottom });
+  }
+  const overlap = (one, other) =>
+    Math.min(one.right, other.right) - Math.max(one.left, other.left) > 1.5 &&
+    Math.min(one.bottom, other.bottom) - Math.max(one.top, other.top) > 1.5;
+  const leaves = (box, frame) =>
+    Math.max(frame.left - box.left, box.right - frame.right, frame.top - box.top, box.bottom - frame.bottom) > 1.5;
+  const screen = { left: 0, right: innerWidth, top: -scrollY, bottom: mayScroll ? Infinity : innerHeight - scrollY };
+  const flaws = boxes.flatMap((box, at) => {
+    const { element, text } = box;
+    const body = element.closest(".circle") ? null : element.closest(".board")?.querySelector(".body");
+    const frames = [...lineage(element).filter((each) => getComputedStyle(each).overflow !== "visible"), body ?? []].flat();
+    const isCut = [screen, ...frames.map((each) => each.getBoundingClientRect())].some((frame) => leaves(box, frame));
+    const labels = [...document.querySelectorAll(".parcel")].filter((label) => !label.contains(element));
+    const others = [
+      ...boxes.slice(0, at).filter((other) => other.element !== element || element.tagName === "CANVAS"),
+      ...labels.map((label) => Object.assign(label.getBoundingClientRect(), { text: label.textContent })),
+    ];
+    return [
+      ...(isCut ? ["“" + text + "” is cut off"] : []),
+      ...others.filter((other) => overlap(box, other)).map((other) => "“" + text + "” overlaps “" + other.text + "”"),
+    ];
+  });
+  return [...new Set(flaws)];
+}`;
