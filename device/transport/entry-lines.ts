@@ -10,7 +10,6 @@
  * it. Commands that are not a JSON object in one line are encoded as `text`.
  */
 
-import { isAscii } from "../ascii-view.ts";
 import { crc32cOfText } from "../crc32c.ts";
 import { toAsciiJson } from "../json.ts";
 import type { Append, Entry, LogIndex, Term } from "../raft/types.ts";
@@ -130,15 +129,13 @@ const commandOpening = /\{"term":(\d{1,16}),"command":/y;
 const openBrace = 0x7b;
 const closeBrace = 0x7d;
 
-/** Whether a command can be copied as text. */
-function isObjectInOneLine(data: string): boolean {
-  return data.startsWith("{") && data.endsWith("}") && !data.includes("\n") && isAscii(data);
-}
+/** A command that can be copied as text. */
+const objectInOneLine = /^\{[\x20-\x7e]*\}$/;
 
 function lineOf(entry: Entry): string {
   switch (entry.kind) {
     case "command":
-      return isObjectInOneLine(entry.data)
+      return objectInOneLine.test(entry.data)
         ? `\n{"term":${entry.term},"command":${entry.data}}`
         : `\n${toAsciiJson({ term: entry.term, text: entry.data })}`;
     case "empty":
