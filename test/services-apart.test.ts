@@ -25,6 +25,7 @@ const services = [
       "device/raft/",
       "sim/pull-mutants.ts",
       "controller/page/stories/pull.ts",
+      "controller/labs/course/chapters.ts",
     ],
   },
 ];

@@ -37,7 +37,7 @@ export function Chapters({ next }: { readonly next: CourseStep | undefined }) {
 
 function Step({ step, isNext }: { readonly step: CourseStep; readonly isNext: boolean }) {
   const { kind, address = "", guide, lab } = step;
-  const place = guide === undefined ? lab && `npx adrift lab ${lab.number}` : fileOf(guide);
+  const place = guide === undefined ? lab && `adrift lab ${lab.number}` : fileOf(guide);
   return (
     <li aria-current={isNext && "step"}>
       <small>{kind}</small>

@@ -7,7 +7,6 @@ import type { FilmSpan } from "../../film/film.ts";
 import { beginsCampaign } from "../cause/film-event.ts";
 import { drawHeldMessages } from "../sandbox/held-messages.ts";
 import type { Row } from "../table/layout.ts";
-import { circleRadiusMax } from "../table/layout.ts";
 import { colourOf, textColourOn } from "../theme.ts";
 import { ticksOf } from "../time.ts";
 import { commitsIn, drawCommits } from "./commits.ts";
@@ -127,7 +126,7 @@ function drawQuestions(drawing: Drawing, { name, y }: Row): void {
   let free = questionRadius;
   for (const [at, { term, fromUs }] of spans.entries()) {
     const x = drawing.x(fromUs);
-    if (x < free || x > drawing.width - circleRadiusMax || !beginsCampaign(film, spans, at)) continue;
+    if (x < free || x > drawing.width - questionRadius || !beginsCampaign(film, spans, at)) continue;
     drawQuestion(drawing, x, y, colourOf(term, theme));
     free = x + 2 * questionRadius;
   }
