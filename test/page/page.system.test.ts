@@ -31,6 +31,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await headline(page, "pi-1 would be alone; the other 4 boards would carry on.").waitFor();
     await button(page, "Cut cable pi-1").click();
     await button(page, "pi-1 believes it leads, term 1").waitFor();
+    await headline(page, "asks the others for their votes").waitFor();
     await button(page, /^pi-[2-5] leads, term 2$/).waitFor();
     await page.getByRole("heading", { name: "Valid so far" }).waitFor();
   });

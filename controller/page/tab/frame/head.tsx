@@ -60,13 +60,13 @@ function headlineOf(
   if (present !== null) return { atUs: nowUs.value, text: present };
   if (explained.value !== null) return { atUs: explained.value.chain.event.atUs, text: explained.value.text };
   const line = summary.story.findLast(({ atUs }) => atUs <= nowUs.value);
-  if (line === undefined) {
-    const spans = summary.boards.map((each) => spanAt(each, nowUs.value));
-    const asking = spans.findIndex(({ state }) => state === "candidate");
-    const atUs = spans[asking]?.fromUs;
-    if (atUs === undefined) return { atUs: 0, text: "The boards start, and wait for a leader." };
-    return { atUs, text: `The timer of ${bench.boards[asking]?.name} has ended, so it asks for votes.` };
+  // The story has one line for a whole election, at its end. The bench shows its beginning for seconds.
+  for (const [board, spans] of ui.view.value === "bench" ? summary.boards.entries() : []) {
+    const { state, fromUs, isCutOff } = spanAt(spans, nowUs.value);
+    if (state !== "candidate" || isCutOff || fromUs <= (line?.atUs ?? 0)) continue;
+    return { atUs: fromUs, text: `${bench.boards[board]?.name} wants to lead, and asks the others for their votes.` };
   }
+  if (line === undefined) return { atUs: 0, text: "The boards start, and wait for a leader." };
   // The other sentences of the line follow in the whole story.
   return { atUs: line.atUs, text: line.text.replace(/\. .*/s, ".") };
 }
