@@ -2,6 +2,8 @@
 
 /** The message of an error, or the text of any other value that was thrown. */
 export function messageOf(error: unknown): string {
+  // Node reports a failed connection to a name with several addresses in this way.
+  if (error instanceof AggregateError && error.message === "") return error.errors.map(messageOf).join(", ");
   return error instanceof Error ? error.message : String(error);
 }
 

@@ -13,7 +13,7 @@ import { platform } from "../../device/board/platform.ts";
 import { readTextFileOrNull } from "../../device/board/text-file.ts";
 import { errorCode } from "../../device/errors.ts";
 import { commonNameOf, keyFiles } from "../../device/mqtt/read-keys.ts";
-import { shellWord } from "../../device/printable.ts";
+import { privacyAdvice } from "../../device/mqtt/system-advice.ts";
 import type { Bench } from "../../hardware/bench.ts";
 import { UserError } from "../base/shell.ts";
 import { createFile, replaceFile } from "../base/whole-file.ts";
@@ -215,7 +215,7 @@ function canonical(place: string): string {
 
 function warnIfOpen(path: string, { warnings }: Report): void {
   if (!platform.isOpenToOthers(statSync(path))) return;
-  warnings.push(`Other users can read ${path}: run "chmod 600 ${shellWord(path)}".`);
+  warnings.push(`Other users can read ${path}. ${privacyAdvice(path)}`);
 }
 
 function explained(error: unknown, folder: string): unknown {

@@ -14,7 +14,7 @@ import { randomBytes } from "node:crypto";
 import { connect as connectTcp, isIP, type Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext } from "node:tls";
 import { type IClientOptions, MqttClient } from "mqtt";
-import { errorCode } from "../errors.ts";
+import { errorCode, messageOf } from "../errors.ts";
 import type { Keys } from "./keys.ts";
 import { cacheLengthOf } from "./length-cache.ts";
 import { PingPatience } from "./ping-patience.ts";
@@ -281,7 +281,7 @@ export class Connection implements BrokerConnection {
 
   #onError(error: Error, isAbsent = errorCode(error) === "ECONNREFUSED"): void {
     this.#isFailureReported = true;
-    const reason = error.message || String(error);
+    const reason = messageOf(error) || String(error);
     if (reason === this.#lastFailure) return;
     this.#lastFailure = reason;
     this.#settings.handlers.failed?.(reason, isAbsent);

@@ -4,8 +4,8 @@ import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorCode, messageOf } from "../errors.ts";
-import { shellWord } from "../printable.ts";
 import type { Keys } from "./keys.ts";
+import { privacyAdvice } from "./system-advice.ts";
 
 /** Keys are missing, invalid or readable by other users. The message names the file, the reason and the remedy. */
 export class KeysError extends Error {
@@ -114,9 +114,7 @@ function refuseIfReadableByOthers(file: string): void {
   const { mode } = statSync(file);
   if ((mode & 0o077) === 0) return;
   const rights = (mode & 0o777).toString(8).padStart(4, "0");
-  throw new KeysError(
-    `${file} can be read by other users (${rights}), so it is not secret. Run \`chmod 600 ${shellWord(file)}\`.`,
-  );
+  throw new KeysError(`${file} can be read by other users (${rights}), so it is not secret. ${privacyAdvice(file)}`);
 }
 
 function day(date: Date): string {

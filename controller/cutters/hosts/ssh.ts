@@ -7,6 +7,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { lstatSync, mkdirSync } from "node:fs";
 import { platform } from "../../../device/board/platform.ts";
+import { localNetworkAdvice, privacyAdvice } from "../../../device/mqtt/system-advice.ts";
 import { printable } from "../../../device/printable.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
@@ -43,20 +44,21 @@ export function explainSsh({ status, err }: CommandResult, place: SshPlace): str
     pattern.test(err),
   );
   const login = `"ssh ${commandText(destination(place))}"`;
-  return known === undefined ? `SSH failed (${lastLine}). Try ${login}.` : `${known[1](login)} (SSH: ${lastLine})`;
+  if (known === undefined) return `SSH failed (${lastLine}). Try ${login}.`;
+  return `${known[1](login, place.login?.identityFile ?? "")}${localNetworkAdvice(err)} (SSH: ${lastLine})`;
 }
 
 /** The client's status if SSH itself fails. */
 const sshFailed = 255;
 
-type Reason = readonly [RegExp, (login: string) => string];
+type Reason = readonly [RegExp, (login: string, keyFile: string) => string];
 
 const newCard = `Write its card again: "${adrift} flash BOARD --join".`;
 
 const reasonsOnCards: readonly Reason[] = [
   [
     /UNPROTECTED PRIVATE KEY/,
-    () => 'Others may read keys/ssh/controller.key, so SSH ignores it. Run "chmod 600" on it.',
+    (_, key) => `Others may read keys/ssh/controller.key, so SSH ignores it. ${privacyAdvice(key)}`,
   ],
   [/Host key verification failed/, () => `It does not run the latest card that was written for it. ${newCard}`],
   [/Permission denied/, () => `Its card does not accept keys/ssh/controller.key. ${newCard}`],

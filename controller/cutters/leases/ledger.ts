@@ -15,7 +15,7 @@ import { isAlive, type ProcessIdentity } from "../../../device/board/disk/proces
 import { platform } from "../../../device/board/platform.ts";
 import { crc32c } from "../../../device/crc32c.ts";
 import { errorCode, messageOf } from "../../../device/errors.ts";
-import { shellWord } from "../../../device/printable.ts";
+import { privacyAdvice } from "../../../device/mqtt/system-advice.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { CutterFailure } from "../cutter.ts";
@@ -211,7 +211,7 @@ async function checkPrivate(folder: string): Promise<void> {
   const stats = await stat(folder);
   if (platform.isOwn(stats) && !platform.isOpenToOthers(stats)) return;
   throw new CutterFailure(
-    `${folder}: other users have access to this folder, which records what is cut. Remove their access: chmod 700 ${shellWord(folder)}`,
+    `${folder}: other users have access to this folder, which records what is cut. ${privacyAdvice(folder, "700")}`,
   );
 }
 

@@ -14,6 +14,7 @@ import { isIP } from "node:net";
 import { text } from "node:stream/consumers";
 import { type ConnectionOptions, connect } from "node:tls";
 import { errorCode, messageOf } from "../../../device/errors.ts";
+import { localNetworkAdvice } from "../../../device/mqtt/system-advice.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { splitAddress } from "../../cluster/access.ts";
 import { CutterFailure } from "../cutter.ts";
@@ -119,7 +120,7 @@ export async function prepareRouterOs(management: SwitchManagement, folder: stri
       isUntrusted
         ? `${name} has a certificate that is not trusted (${reason}). If it is self-signed, write its SHA-256 fingerprint, as ` +
             `displayed by the switch, in the second line of ${file}.`
-        : `${name} does not answer over HTTPS (${reason}). Is it on and reachable, and is its service www-ssl enabled, with a certificate?`,
+        : `${name} does not answer over HTTPS (${reason}). Is it on and reachable, and is its service www-ssl enabled, with a certificate?${localNetworkAdvice(reason)}`,
     );
   }
 

@@ -1,5 +1,6 @@
 /** Translates the errors of net-snmp into a cause and what to do. */
 
+import { localNetworkAdvice } from "../../../device/mqtt/system-advice.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { Secrets } from "./switch-password.ts";
@@ -33,7 +34,8 @@ export class SnmpFailure extends CutterFailure {
 
   constructor(error: Error, request: FailedRequest, login: Login) {
     const reason = causeOf(error, request);
-    super(`The switch at ${login.management.address} ${explain(reason, error, request, login)}`, { cause: error });
+    const text = explain(reason, error, request, login) + localNetworkAdvice(error.message);
+    super(`The switch at ${login.management.address} ${text}`, { cause: error });
     this.reason = reason;
   }
 }

@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
 import { FileTooLargeError, readTextFile } from "../../../device/board/text-file.ts";
 import { messageOf } from "../../../device/errors.ts";
-import { shellWord } from "../../../device/printable.ts";
+import { privacyAdvice } from "../../../device/mqtt/system-advice.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { CutterFailure } from "../cutter.ts";
 
@@ -29,7 +29,7 @@ export async function readSecrets(management: SwitchManagement, folder: string):
   if (platform.isOpenToOthers({ mode: mode & othersMay })) {
     throw new CutterFailure(
       `${file} contains the password of the switch at ${management.address}, and other users of this machine may read or ` +
-        `change it. Remove their access: chmod 600 ${shellWord(file)}`,
+        `change it. ${privacyAdvice(file)}`,
     );
   }
   const [first = "", second = "", ...more] = text.split(/\r?\n/).map((line) => line.trim());

@@ -1,5 +1,6 @@
 /** Judges the brokers: whether each accepts us, delivers messages, and is fast enough for Raft. */
 
+import { localNetworkAdvice } from "../../../device/mqtt/system-advice.ts";
 import type { Timing } from "../../../hardware/bench.ts";
 import { adrift } from "../../base/invocation.ts";
 import type { ProbeResult } from "./broker-probe.ts";
@@ -14,7 +15,9 @@ const heldBackMs = 25;
 export function judgeBroker(where: string, result: ProbeResult, { heartbeatMs }: Timing): readonly Finding[] {
   switch (result.kind) {
     case "unreachable":
-      return [wrong(where, unreachableWords(result.reason), adviceFor(result.reason))];
+      return [
+        wrong(where, unreachableWords(result.reason), adviceFor(result.reason) + localNetworkAdvice(result.reason)),
+      ];
     case "silent":
       return [
         wrong(

@@ -4,7 +4,7 @@ import { X509Certificate } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { platform } from "../../../device/board/platform.ts";
 import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
-import { shellWord } from "../../../device/printable.ts";
+import { privacyAdvice } from "../../../device/mqtt/system-advice.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { adrift } from "../../base/invocation.ts";
@@ -105,7 +105,7 @@ function checkAuthority(folder: string, now: Date): readonly Finding[] {
   }
   if (existsSync(privateKey) && platform.isOpenToOthers(statSync(privateKey))) {
     const what = `other users can read ${privateKey}, and could use it to issue keys for any name`;
-    findings.push(wrong(authorityFile, what, `Run: chmod 600 ${shellWord(privateKey)}`));
+    findings.push(wrong(authorityFile, what, privacyAdvice(privateKey)));
   }
   return findings;
 }

@@ -14,6 +14,7 @@ import {
   type TopicsView,
 } from "../../../../device/machine/topics/index.ts";
 import { type ConnectedClient, DefiniteError, IndefiniteError } from "../../../../device/mqtt/client.ts";
+import { localNetworkAdvice } from "../../../../device/mqtt/system-advice.ts";
 import { adrift } from "../../../base/invocation.ts";
 import { type Address, addressText, type Directory, NoAnswer, type Ports } from "./ports.ts";
 
@@ -175,7 +176,9 @@ export class EventLog {
       }
     });
     if (!(outcome instanceof NoAnswer)) return outcome;
-    throw new DefiniteError(`No board serves Kafka's clients now: ${outcome.message}. Check with "${adrift} status".`);
+    throw new DefiniteError(
+      `No board serves Kafka's clients now: ${outcome.message}. Check with "${adrift} status".${localNetworkAdvice(outcome.message)}`,
+    );
   }
 
   /** Repeats an attempt until its result is final or the timeout has passed, and returns the last result. */
