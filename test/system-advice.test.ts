@@ -30,6 +30,7 @@ describe.each(["darwin", "linux"])("given no route to a host on %s", (system) =>
     ["SSH", () => explainSsh(failedSsh, { kind: "ssh", host: "pi-1", user: null })],
     ["SNMP", () => new SnmpFailure(error, { change: null, hasAnswered: false }, login).message],
     ["a client", () => failToConnect(error)],
+    // biome-ignore lint/suspicious/useErrorMessage: the error of Node has none
     ["a client of a name with two addresses", () => failToConnect(new AggregateError([error, error]))],
   ])("then %s names the permission only on macOS", async (_, report) => {
     const value = process.platform;

@@ -12,7 +12,7 @@ export type Time = {
 /** This machine's clocks. */
 export const realTime: Time = {
   nowUs: () => Math.floor(performance.now() * 1_000),
-  wallUs: () => Math.floor((performance.timeOrigin + performance.now()) * 1_000),
+  wallUs: () => Date.now() * 1_000,
   sleep: (us) => new Promise((resolve) => setTimeout(resolve, us / 1_000)),
 };
 

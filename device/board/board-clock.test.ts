@@ -1,4 +1,5 @@
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import os from "node:os";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { BoardClock } from "./board-clock.ts";
 
 let systemMs = 1_000_000;
@@ -48,4 +49,22 @@ test("given a jump, then only the wall clock moves", () => {
   clock.jump(-5_000_000);
   expect(clock.wallMs()).toBe(995_000);
   expect(clock.monotonicUs() - beforeUs).toBeLessThan(10);
+});
+
+test.each([
+  ["the machine sleeps", { wallMs: 60_400, uptimeMs: 60_000 }, undefined, 60_400],
+  ["its clock is set", { wallMs: 60_000, uptimeMs: 0 }, undefined, 0],
+  ["both happen", { wallMs: -90_000, uptimeMs: 60_000 }, undefined, 60_000],
+  ["Windows sleeps below WSL", { wallMs: 60_000, uptimeMs: 0 }, "Ubuntu", 60_000],
+])("given a time that was set or drifts, when %s, then it gains just the sleep", (_, step, wsl, sleptMs) => {
+  vi.stubEnv("WSL_DISTRO_NAME", wsl);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const uptime = vi.spyOn(os, "uptime").mockReturnValue(0);
+  const [given, drifting] = [new BoardClock(), new BoardClock()];
+  given.set(5_000_000, 0, 0);
+  drifting.setDrift(10);
+  systemMs += step.wallMs;
+  uptime.mockReturnValue(step.uptimeMs / 1_000);
+  expect(given.wallMs()).toBeCloseTo(5_000 + sleptMs, -1);
+  expect(drifting.wallMs()).toBeCloseTo(1_000_000 + sleptMs, -1);
 });

@@ -1,8 +1,9 @@
 /** A board's monotonic and wall clock, with the time that it was given, and with simulated drift and jumps for benches of local processes. */
 
+import { countSleep } from "../broker/sleep-counter.ts";
 import type { Clock } from "../replica/host.ts";
 
-/** A simulated drift, and what both clocks showed when it began. */
+/** A simulated drift, and what both clocks showed when it began. `wallUs` excludes the machine's sleep until then. */
 type Drift = {
   readonly ppm: number;
   readonly sinceUs: number;
@@ -15,7 +16,8 @@ export class BoardClock implements Clock {
   /** `null` without a simulated drift: the clocks are then those of the operating system, with its corrections. */
   #drift: Drift | null = null;
   #jumpedUs = 0;
-  /** The given time minus the monotonic clock; `null` while the machine's wall clock is right. The board may not set that. */
+  readonly #sleptUs = countSleep();
+  /** The given time minus the monotonic clock and the sleep; `null` while the machine's wall clock is right. The board may not set that. */
   #givenUs: number | null = null;
 
   /** Whether a simulated drift or jump has made the clocks wrong. */
@@ -34,12 +36,12 @@ export class BoardClock implements Clock {
   /** Shows this time from now on, unless the machine's clock is between `fromUs` and `toUs`. Simulated faults stay. */
   set(wallUs: number, fromUs: number, toUs: number): void {
     const machineUs = Date.now() * 1_000;
-    this.#givenUs = machineUs >= fromUs && machineUs <= toUs ? null : wallUs - trueUs();
+    this.#givenUs = machineUs >= fromUs && machineUs <= toUs ? null : wallUs - trueUs() - this.#sleptUs();
   }
 
   /** Sets the drift in parts per million. Positive: the clocks run fast. */
   setDrift(ppm: number): void {
-    this.#drift = { ppm, sinceUs: trueUs(), monotonicUs: this.monotonicUs(), wallUs: this.#wallUs };
+    this.#drift = { ppm, sinceUs: trueUs(), monotonicUs: this.monotonicUs(), wallUs: this.#wallUs - this.#sleptUs() };
   }
 
   /** Moves the wall clock forward; negative: back. */
@@ -49,8 +51,8 @@ export class BoardClock implements Clock {
 
   /** The wall clock without jumps. */
   get #wallUs(): number {
-    if (this.#drift !== null) return this.#drift.wallUs + elapsedUs(this.#drift);
-    return this.#givenUs === null ? Date.now() * 1_000 : this.#givenUs + trueUs();
+    if (this.#drift !== null) return this.#drift.wallUs + elapsedUs(this.#drift) + this.#sleptUs();
+    return this.#givenUs === null ? Date.now() * 1_000 : this.#givenUs + trueUs() + this.#sleptUs();
   }
 }
 

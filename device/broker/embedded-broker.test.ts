@@ -1,3 +1,4 @@
+import os from "node:os";
 import { connectAsync } from "mqtt";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createTestAuthority } from "../mqtt/certificates.fixture.ts";
@@ -78,6 +79,13 @@ describe("embedded broker: its own features", () => {
       wallUs: expect.toSatisfy((us) => us >= 2 * beforeUs),
       isControllers: true,
     });
+
+    // The laptop sleeps for a day.
+    const [nowMs, uptime] = [Date.now(), os.uptime()];
+    vi.spyOn(Date, "now").mockReturnValue(nowMs + 86_400_000);
+    vi.spyOn(os, "uptime").mockReturnValue(uptime + 86_400);
+    onTestFinished(() => void vi.restoreAllMocks());
+    expect(((await timeOf("pi-3")).wallUs - 2 * beforeUs) / 3_600e6).toBeCloseTo(24, 0);
   });
 
   test("given an address that is not loopback and no keys, then it does not start", async () => {

@@ -43,8 +43,9 @@ async function probeBoard(cluster: ClusterObserver, board: string): Promise<Pick
     if (time !== null) times.push(time);
     return time;
   };
+  const originMs = Date.now() - performance.now();
   // The controller's wall clock, in microseconds.
-  const clocks = new BoardClocks({ ask, nowUs: () => (performance.timeOrigin + performance.now()) * 1_000 });
+  const clocks = new BoardClocks({ ask, nowUs: () => (originMs + performance.now()) * 1_000 });
   await clocks.sample(board);
   const time = times.at(-1);
   const placed = time === undefined ? null : clocks.place(board, time);
