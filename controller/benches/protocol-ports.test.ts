@@ -43,7 +43,7 @@ test.each([
   ["zookeeper: { host: 0.0.0.0 }", /is not a setting; use one of port, linearizableReads/],
   ["redis: { mode: fast }", /must be one of majority, best-effort/],
   ["redis: { lagMax: 0 }", /must be a whole number of changes, 1 to 1000000, or none/],
-  ["redis: { sessionMs: 1s }", /must be a whole number of milliseconds, 1000 to 60000/],
+  ["redis: { sessionMs: 1 MB }", /must be a whole number of milliseconds, 1000 to 60000/],
   ["redis: { maxmemory: 64 }", /is not a setting; use one of port, mode, .*maxmemoryMegabytes/],
   ["redis: { origin: 'file:///pages' }", /must be an http:\/\/ or https:\/\/ URL/],
   ["redis: { version: 4 }", /must be a version of three numbers, such as 4.0.0/],

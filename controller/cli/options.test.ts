@@ -13,7 +13,7 @@ test("a dot that may separate thousands is refused with both readings", () => {
   expect(() => seedOption("1.000")).toThrow("Write 1000 or 1.");
   expect(() => leaseOption("1.500ms")).toThrow("Write 1500ms or 1.5ms.");
   expect(() => minutesOption("1.000")).toThrow("Write 1000m or 1m.");
-  expect(() => numberFrom(0, 100_000)("2.500")).toThrow("Write 2500 or 2.5.");
+  expect(() => numberFrom(0, 100_000, "/s")("2.500")).toThrow("Write 2500/s or 2.5/s.");
   expect([leaseOption("1.500s"), minutesOption("0.500")]).toEqual([1_500, 0.5]);
 });
 

@@ -2,6 +2,7 @@
 
 import { InvalidArgumentError, Option } from "commander";
 import { thousandsDoubt } from "../../device/spelling/thousands.ts";
+import { amountIn, type Unit } from "../../device/spelling/units.ts";
 import { characterAdvice, plainWord } from "../../device/spelling/words.ts";
 import type { Replication } from "../../hardware/model.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
@@ -80,20 +81,23 @@ export function repeatedOption(text: string, earlier: readonly string[] = []): r
   return [...earlier, text];
 }
 
-/** Returns a parser for a whole number from `min` to `max`. */
-export function wholeNumber(min: number, max: number): (text: string) => number {
+/** Returns a parser for a whole number from `min` to `max`. With a `unit`, it also converts other units to that. */
+export function wholeNumber(min: number, max: number, unit?: Unit): (text: string) => number {
   return (text) => {
     const digits = plainWord(unambiguous(text));
-    const number = /^\d{1,15}$/.test(digits) ? Number(digits) : Number.NaN;
-    if (number >= min && number <= max) return number;
-    throw invalidValue(`It must be a whole number from ${min} to ${max}.`, text);
+    const number = unit !== undefined || /^\d{1,15}$/.test(digits) ? amountIn(digits, unit) : Number.NaN;
+    if (Number.isInteger(number) && number >= min && number <= max) return number;
+    throw invalidValue(
+      `It must be a whole number from ${min} to ${max}${unit === undefined ? "" : `, in ${unit}`}.`,
+      text,
+    );
   };
 }
 
-/** A time in the option's unit, from a number alone or from a duration such as `90s`; `NaN` if it is neither. */
-export function amountOf(text: string, unit: "ms" | "s" | "m"): number {
+/** An amount in the option's unit, from a number alone or with a unit, such as `90s`; `NaN` if it is neither. */
+export function amountOf(text: string, unit: Unit): number {
   const number = decimalOf(text);
-  if (Number.isNaN(number)) return parseDurationUs(unambiguous(text)) / parseDurationUs(`1${unit}`);
+  if (Number.isNaN(number)) return amountIn(unambiguous(text), unit);
   unambiguous(`${text}${unit}`);
   return number;
 }

@@ -37,6 +37,27 @@ const otherKeys = {
   zookeeper: "zk coordination",
 };
 
+/** The words of our own guides and options, and of everyday speech, for keys that have another name. */
+const nearKeys = {
+  address: "host hostname ip",
+  boards: "nodes pis servers hosts members peers",
+  brokers: "mqtt mosquitto",
+  cables: "links wires connections",
+  cutters: "relays",
+  data: "data-dir data-folder storage",
+  duration: "time time-limit length",
+  expect: "expectations promises checks assert",
+  faults: "nemesis failures events schedule steps",
+  for: "duration",
+  keys: "tls ssl certificates",
+  memoryLimit: "memory",
+  nodes: "node-count",
+  operationsPerSecond: "rate ops",
+  powerSources: "power",
+  protocols: "ports services gateways",
+  timing: "timeouts",
+};
+
 const values = {
   0: "none",
   1: "leader",
@@ -69,7 +90,9 @@ export function valuesMeantBy(typed: string): readonly string[] {
 
 /** ` Did you mean "all"?` for `-1`, if `known` has the counterpart; otherwise "". */
 export function counterpartAdvice(typed: string, known: readonly string[]): string {
-  const own = lookUp(typed, { ...workloadKeys, ...otherKeys, ...values }).find((word) => known.includes(word));
+  const own =
+    lookUp(typed, { ...workloadKeys, ...otherKeys, ...nearKeys, ...values }).find((word) => known.includes(word)) ??
+    known.find((word) => differInUnit(word, typed));
   return own === undefined ? "" : ` Did you mean "${own}"?`;
 }
 
@@ -78,6 +101,12 @@ export function elsewhereAdvice(key: string): string {
   const own = keysMeantBy(key).find((word) => Object.hasOwn(workloadKeys, word));
   const ofTopic = topicSetting.test(lettersOf(key)) ? ' Topics get it from "adrift topics create --config".' : "";
   return ofTopic + (own === undefined ? "" : ` An experiment has it as "${own}" under "workload".`);
+}
+
+/** Whether two keys differ only in the unit at their end, as `quota`, `quotaMiB` and `quotaMegabytes` do. */
+function differInUnit(one: string, other: string): boolean {
+  const stemOf = (key: string) => lettersOf(key).replace(/(ms|sec(ond)?s?|[mg]i?b|(mega)?bytes|mbps|percent)$/, "");
+  return lettersOf(one) !== lettersOf(other) && stemOf(one) === stemOf(other);
 }
 
 function lookUp(typed: string, table: Readonly<Record<string, string>>): readonly string[] {

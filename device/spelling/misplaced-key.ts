@@ -1,7 +1,7 @@
 /** Advice for a key that its mapping does not have, but another mapping or another file. */
 
 import type { $ZodType } from "zod/v4/core";
-import { elsewhereAdvice, keysMeantBy } from "./foreign-words.ts";
+import { counterpartAdvice, elsewhereAdvice, keysMeantBy } from "./foreign-words.ts";
 import { alternatives, shapeOf } from "./shapes.ts";
 import { findWord } from "./words.ts";
 import type { Path } from "./yaml-document.ts";
@@ -16,13 +16,17 @@ export function misplacedKeyAdvice(mapping: Path, key: string, schema: $ZodType)
   if (mapping.some((step) => typeof step === "number")) return "";
   const words = keysMeantBy(key);
   // A key may also be a whole path, as in `raft.replication: pull`.
-  const found = pathsIn(shapeOf(schema)).filter((path) =>
+  const paths = pathsIn(shapeOf(schema));
+  const found = paths.filter((path) =>
     words.some((word) => findWord(word, [path.join("."), ...path.slice(-1)]) !== undefined),
   );
   // A second spelling of a key is in the right place.
   const places = found.filter(
     (path) => findWord(key, path.slice(-1)) === undefined || path.slice(0, -1).join() !== mapping.join(),
   );
+  if (found.length === 0 && elsewhereAdvice(key) === "") {
+    places.push(...paths.filter((path) => counterpartAdvice(key, path.slice(-1)) !== ""));
+  }
   if (places.length === 0 || places.length > placesMax) return elsewhereAdvice(key);
   return ` Write ${places.map((path) => `"${nested(path)}"`).join(" or ")}.`;
 }

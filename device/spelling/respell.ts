@@ -2,6 +2,7 @@
 
 import { type $ZodType, safeParse } from "zod/v4/core";
 import { alternatives, type Shape, shapeOf } from "./shapes.ts";
+import { amountIn, unitOfKey } from "./units.ts";
 import { findWord, plainText, plainWord } from "./words.ts";
 
 type Entry = readonly [key: string, value: unknown];
@@ -51,7 +52,7 @@ function conformMapping(entries: readonly Entry[], shapes: readonly Shape[]): un
 
 /** The meaning of a text as a value of this shape; `undefined` if it has none. */
 function readAs(text: string, { type, pattern, ...shape }: Shape, key: string): unknown {
-  if (type === "integer" || type === "number") return readNumber(plainWord(text), key);
+  if (type === "integer" || type === "number") return readNumber(text, key);
   if (type === "boolean") return truths.get(plainWord(text));
   const words = shape.const === undefined ? shape.enum : [shape.const];
   if (words !== undefined) {
@@ -71,17 +72,7 @@ const truths = new Map([
   ...["false", "no", "off"].map((word) => [word, false] as const),
 ]);
 
-/** The units that a number may repeat, by the end of its key: `heartbeatMs: 50 ms`. */
-const units = [
-  [/Ms$/, "ms"],
-  [/Percent(Max)?$/, "%"],
-  [/Megabytes$/, "mb"],
-  [/Mbps$/, "mbps"],
-] as const;
-
-/** Rejects `1,000`, which is one in half of the world. */
 function readNumber(text: string, key: string): number | undefined {
-  const [, digits, unit] = /^([-+]?\d+(?:_\d{3})*(?:\.\d+|,\d{1,2})?) ?([a-z%]*)$/.exec(text) ?? [];
-  const isOwnUnit = unit === "" || units.some(([ending, own]) => own === unit && ending.test(key));
-  return digits !== undefined && isOwnUnit ? Number(digits.replaceAll("_", "").replace(",", ".")) : undefined;
+  const amount = amountIn(text, unitOfKey(key));
+  return Number.isNaN(amount) ? undefined : amount;
 }

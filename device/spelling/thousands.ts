@@ -3,14 +3,14 @@
 import { plainWord } from "./words.ts";
 
 /** A number with or without a unit, alone or as the time of a promise. */
-const amount = /^(?:\w+ within )?[-+]?(([1-9]\d{0,2})\.(\d{3})) ?([a-zµμ]*)(?: of \w+)?$/;
+const amount = /^(?:\w+ within )?[-+]?(([1-9]\d{0,2})\.(\d{3})) ?((?:per )?[a-zµμ/]*)(?: of \w+)?$/;
 
 /**
  * The three decimals that are in doubt, by the unit. Adrift itself writes times such as `1.234s` and `1.234ms`, but never
  * with a last 0. `1.500s` is a usual way to write seconds to the millisecond, but `1.500ms` is more likely 1.5 s.
  */
 const decimalsInDoubt = [
-  [/^(mb|mbps)?$/, /./],
+  [/^([kmgt]i?|[kmgt]?i?b|[dwy]|days|hz|ppm|entries)?$|byte|bit|bps|\/|per /, /./],
   [/^([muµμ]|milli|micro)s(ec(ond)?s?)?$/, /0$/],
   [/^(s(ec(ond)?s?)?|m(in(ute)?s?)?|h((ou)?rs?)?)$/, /000/],
 ] as const;

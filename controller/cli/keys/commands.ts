@@ -15,7 +15,7 @@ export function addKeyCommands(program: Command, shell: Shell, exitWith: ExitWit
     .option("--bench <bench>", "a bench.yaml to copy, or the name of a ready bench (default: five-boards)")
     .option("--client <name...>", "clients that get a key (default for a new folder: client)")
     .option("--host <host...>", "further names or addresses of boards and brokers, for their certificates")
-    .option("--days <days>", "how long new certificates are valid", wholeNumber(1, 3_650), 825)
+    .option("--days <days>", "how long new certificates are valid", wholeNumber(1, 3_650, "days"), 825)
     .option("--json", "print one JSON document and nothing else")
     .action((given: string, options: InitOptions) =>
       exitWith(import("./init.ts").then(({ init }) => init(shell, given, options))),

@@ -37,8 +37,10 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .option("--rejoin <boards...>", "with --data: set these boards' data aside, and let them join again", namesOption)
     .option("--port <port>", "the first broker's port, or the next free one", portOption, defaultPort)
     .option("--keys <dir>", "a folder of keys, for TLS with client certificates")
-    .option("--quota <megabytes>", "the size beyond which the state may not grow (default: by the memory)", (text) =>
-      wholeNumber(1, 1_000_000)(text.replace(/ ?mb$/i, "")),
+    .option(
+      "--quota <megabytes>",
+      "the size beyond which the state may not grow (default: by the memory)",
+      wholeNumber(1, 1_000_000, "MB"),
     )
     .addOption(replicationOption("the bench's setting, or else push"))
     .showHelpAfterError(protocolsAdvice)

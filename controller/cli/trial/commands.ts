@@ -59,7 +59,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--nodes-file <file>", "a file with the name of a node on each line")
     .option("--concurrency <number>", "how many clients, or for each node, as in 2n", "1n")
     .option("--time-limit <seconds>", "how long clients send requests", numberFrom(0.1, day, "s"), 10)
-    .option("--rate <number>", "requests a second, of all clients together", numberFrom(0, 100_000), 20)
+    .option("--rate <number>", "requests a second, of all clients together", numberFrom(0, 100_000, "/s"), 20)
     .option(
       "--nemesis <faults>",
       `${nodeFaultKinds.join(", ")}, or several with commas; or all, for 50 s of what a correct system with majorities must survive`,
@@ -75,7 +75,11 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--latency <ms>", "the mean travel time of messages between nodes", numberFrom(0, 100_000, "ms"), 0)
     .option("--latency-dist <name>", distributions.join(", "), oneOf(distributions), "constant")
     .option("--network", "let nodes use their boards' cables, to run real servers; on netns benches and racks")
-    .option("--memory-limit <MiB>", "with --network: the memory of a node and its server", wholeNumber(16, 1_000_000))
+    .option(
+      "--memory-limit <MiB>",
+      "with --network: the memory of a node and its server",
+      wholeNumber(16, 1_000_000, "MiB"),
+    )
     .option(
       "--start-limit <seconds>",
       "with --network: how long a node may take to answer init (default: 30)",

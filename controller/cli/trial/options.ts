@@ -1,6 +1,7 @@
 /** The options of `adrift test`, with Maelstrom's names and meanings. */
 
 import { InvalidArgumentError } from "commander";
+import { amountIn, type Unit } from "../../../device/spelling/units.ts";
 import { findWord, plainWord } from "../../../device/spelling/words.ts";
 import { closest } from "../../../hardware/suggestion.ts";
 import { listed } from "../../base/words.ts";
@@ -12,7 +13,7 @@ import type { StageName } from "../../workload/stages/names.ts";
 import { parseSchedule } from "../../workload/stages/schedule.ts";
 import type { TopologyName } from "../../workload/topology.ts";
 import { type NodeFaultKind, nodeFaultKinds } from "../../workload/trial-result.ts";
-import { amountOf, decimalOf, invalidValue, unambiguous } from "../options.ts";
+import { amountOf, invalidValue } from "../options.ts";
 
 /** The options as commander parses them. */
 export type TestOptions = {
@@ -77,10 +78,10 @@ export function faultsOption(text: string): TestOptions["nemesis"] {
   return text.split(",").map((name) => oneOf([...nodeFaultKinds, "all"])(name.trim()));
 }
 
-/** Returns a parser for a number from `min` to `max`. With a `unit`, it also accepts a duration. */
-export function numberFrom(min: number, max: number, unit?: "ms" | "s"): (text: string) => number {
+/** Returns a parser for a number from `min` to `max`. It also converts other units to `unit`. */
+export function numberFrom(min: number, max: number, unit: Unit): (text: string) => number {
   return (text) => {
-    const number = unit === undefined ? decimalOf(unambiguous(text)) : amountOf(text, unit);
+    const number = amountOf(text, unit);
     if (number >= min && number <= max) return number;
     throw invalidValue(`It must be a number from ${min} to ${max}.`, text);
   };
@@ -103,11 +104,12 @@ export function scheduleOption(text: string): string {
   }
 }
 
-/** Parses the share of requests that must succeed: `total`, or a fraction. */
+/** Parses the share of requests that must succeed: `total`, a fraction or a percentage. */
 export function availabilityOption(text: string): number {
   if (plainWord(text) === "total") return 1;
-  const part = /^[01](\.\d+)?$/.test(text) ? Number(text) : Number.NaN;
-  if (part <= 1) return part;
+  const percent = text.includes("%") ? amountIn(text, "%") : Number.NaN;
+  const part = /^[01](\.\d+)?$/.test(text) ? Number(text) : percent / 100;
+  if (part >= 0 && part <= 1) return part;
   throw new InvalidArgumentError('It must be "total", or a number from 0 to 1.');
 }
 

@@ -37,11 +37,11 @@ describe.skipIf(lacks("kcat"))("adrift topics on three boards with keys", () => 
 
   test("it creates a topic once, and refuses more replicas than boards", async () => {
     await expect.poll(() => adrift("topics groups")).toBe("0 There are no groups.");
-    const create = "topics create orders --partitions 2 --config retention.ms=3600000 --timeout 1m";
+    const create = "topics create orders --partitions 2 --config retention.ms=1h --timeout 1m";
     expect(await adrift(create)).toBe("0 ok");
     expect(await adrift(create)).toBe("1 The topic was not created. Topic 'orders' already exists.");
     expect(await adrift("topics create big --replicas 4 --timeout 1m")).toMatch(/^1 .* from 1 to 3 in this cluster/);
-    expect(await adrift("topics create t --config retention.ms=1h --timeout 1m")).toMatch(
+    expect(await adrift("topics create t --config retention.ms=1MB --timeout 1m")).toMatch(
       /^1 .* must be a whole number/,
     );
     expect(await adrift("topics describe orders")).toContain("\nretention.ms 3600000 (not the default)\n");

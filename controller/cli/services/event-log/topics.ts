@@ -6,6 +6,7 @@ import { DefiniteError, IndefiniteError } from "../../../../device/mqtt/client.t
 import { printable } from "../../../../device/printable.ts";
 import { keysMeantBy } from "../../../../device/spelling/foreign-words.ts";
 import { thousandsDoubt } from "../../../../device/spelling/thousands.ts";
+import { amountIn, unitOfKey } from "../../../../device/spelling/units.ts";
 import { suggestion } from "../../../../hardware/suggestion.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { adrift } from "../../../base/invocation.ts";
@@ -91,7 +92,9 @@ function settingOf(text: string): { readonly name: string; readonly value: strin
   const known = topicConfigs(defaultTopicSettings).map((each) => each.name);
   const doubt = name.endsWith("ratio") ? null : thousandsDoubt(value);
   if (doubt !== null) throw new UserError(printable(`--config ${name}: ${doubt}`));
-  if (known.includes(name)) return { name, value };
+  // A number alone stays text, since Kafka's numbers have 64 bits.
+  const amount = /\d$/.test(value) ? Number.NaN : amountIn(value, unitOfKey(name));
+  if (known.includes(name)) return { name, value: Number.isSafeInteger(amount) ? String(amount) : value };
   const option = keysMeantBy(name).find((word) => word === "partitions" || word === "replicas");
   const same = known.find((each) => keysMeantBy(each).includes(name));
   const advice =
