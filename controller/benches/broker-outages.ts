@@ -1,7 +1,7 @@
 /** What it means for a run when brokers of its rack stop answering. */
 
+import { benchCommand } from "../base/advice.ts";
 import type { BrokerOutage, ExperimentBench } from "../base/bench.ts";
-import { adrift } from "../base/invocation.ts";
 import type { HardwareFailure, OutageEvent } from "../experiment/run-result.ts";
 
 type Outages = Pick<ExperimentBench, "bench" | "brokerOutages">;
@@ -41,6 +41,6 @@ function failureOf({ broker, fromUs }: BrokerOutage, { bench }: Outages, zeroUs:
   const address = bench.brokers.find(({ name }) => name === broker)?.address ?? null;
   const detail =
     `The broker ${broker}${address === null ? "" : ` at ${address}`} stopped answering. Check its machine, its cable and the ` +
-    `controller's cable; "${adrift} doctor" looks for the reason.`;
+    `controller's cable; "${benchCommand("doctor")}" looks for the reason.`;
   return { device: broker, commandedUs: Math.max(0, fromUs - zeroUs), detail };
 }

@@ -1,6 +1,7 @@
 /** The wait before a run in real time begins. */
 
 import type { Replication } from "../../hardware/model.ts";
+import { benchCommand, rackCommand } from "../base/advice.ts";
 import { BenchFailure, type ExperimentBench, type RealKind } from "../base/bench.ts";
 import { adrift } from "../base/invocation.ts";
 import { type BoardStatuses, createAgreement, describe } from "../cluster/agreement.ts";
@@ -10,12 +11,12 @@ import { type Time, waitUntil } from "./time.ts";
 
 /** The time limit for the first election. A busy machine may need most of it. */
 const leaderWithinUs = 60_000_000;
-const hints: { readonly [Kind in RealKind]: string } = {
-  local: `Start the same bench with "${adrift} up" and look at its boards with "${adrift} watch"; their logs contain the reason.`,
+const hints = (): { readonly [Kind in RealKind]: string } => ({
+  local: `Start the same bench with "${benchCommand("up")}" and look at its boards with "${adrift} watch"; their logs contain the reason.`,
   netns: 'Try the same bench with "--bench local". If that works, this machine is too slow for network namespaces.',
   qemu: "Emulated boards need about one core each: try again with fewer boards, or with nothing else running.",
-  rack: `"${adrift} doctor" looks for the reason, "${adrift} watch --bench FILE" shows the status of each board.`,
-};
+  rack: `"${benchCommand("doctor")}" looks for the reason, "${rackCommand("watch")}" shows the status of each board.`,
+});
 
 /**
  * Waits until all boards follow one leader, or `isInterrupted` holds. Returns the boards' last statuses.
@@ -42,6 +43,6 @@ export async function awaitFirstLeader(
   if (await waitUntil(isLed, leaderWithinUs, time)) return statuses;
   throw new BenchFailure(
     `The boards of the ${bench.kind} bench did not elect a leader that all of them follow within ` +
-      `${leaderWithinUs / 1_000_000} s: ${describe(statuses)}. ${hints[bench.kind]}`,
+      `${leaderWithinUs / 1_000_000} s: ${describe(statuses)}. ${hints()[bench.kind]}`,
   );
 }

@@ -1,6 +1,7 @@
 /** The commands of `adrift`. Each one's module is loaded only when it is called. */
 
 import { Command, Option } from "commander";
+import { noteCall } from "../base/advice.ts";
 import { adrift } from "../base/invocation.ts";
 import { exitStatus, type Shell } from "../base/shell.ts";
 import { version } from "../base/version.ts";
@@ -50,10 +51,12 @@ export function createCommandLine(shell: Shell): CommandLine {
   const exitWith: ExitWith = async (ended) => {
     status = await ended;
   };
+  const atEnd: (() => void)[] = [];
   const program = new Command("adrift")
     .configureOutput({ writeOut: (text) => shell.out.write(text), writeErr: (text) => shell.err.write(text) })
     .configureHelp({ showGlobalOptions: false })
     .exitOverride()
+    .hook("preAction", (_, command) => void atEnd.push(noteCall(shell.folder, command.opts())))
     .description("A bench on which to learn, teach and test distributed consensus with your own hands.")
     .version(version)
     .addHelpText("after", helpAfter);
@@ -212,6 +215,8 @@ export function createCommandLine(shell: Shell): CommandLine {
         return status;
       } catch (error) {
         return explain(error, shell);
+      } finally {
+        atEnd.pop()?.();
       }
     },
   };

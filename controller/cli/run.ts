@@ -48,7 +48,7 @@ export async function run(shell: Shell, given: string | undefined, options: RunO
     throw new UserError(`--mutant needs a simulated bench. Leave out --bench ${choice.kind}.`);
   }
   if (options.open === true && choice.kind === "simulated") {
-    throw new UserError(`A simulated run ends at once: "${adrift} open latest" shows it then.`);
+    throw new UserError(`A simulated run ends at once. Leave out --open: "${adrift} open latest" shows it then.`);
   }
   const experimentFile = findExperiment(given ?? experimentFor(mutant), shell.folder);
   const benchFileOf = ({ bench }: Experiment) =>

@@ -6,6 +6,7 @@ import type { Keys } from "../../device/mqtt/keys.ts";
 import { KeysError, readKeys } from "../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../device/transport/topics.ts";
 import type { Bench } from "../../hardware/bench.ts";
+import { initCommand } from "../base/advice.ts";
 import { BenchFailure } from "../base/bench.ts";
 
 /** A broker, and its URL: `mqtt://host:port`, or `mqtts://` with keys. */
@@ -49,7 +50,7 @@ export function rackBrokers(bench: Bench, isSecure: boolean): RackAccess["broker
 function keysIn(folder: string): Keys | null {
   if (!existsSync(folder)) return null;
   try {
-    return readKeys(folder, controllerName);
+    return readKeys(folder, controllerName, initCommand(folder));
   } catch (error) {
     throw error instanceof KeysError ? new BenchFailure(error.message) : error;
   }

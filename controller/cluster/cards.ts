@@ -1,6 +1,6 @@
 /** Which running boards have a card that does not belong on the bench, according to their statuses. */
 
-import { adrift } from "../base/invocation.ts";
+import { benchCommand } from "../base/advice.ts";
 import { listed } from "../base/words.ts";
 import type { BoardStatuses } from "./agreement.ts";
 import type { BoardRow } from "./board-table.ts";
@@ -26,13 +26,13 @@ function foreignCard(board: string, statuses: BoardStatuses): readonly CardProbl
   if (2 * others.length < statuses.size) return [];
   const what = `its card belongs to another founding of the cluster than that of ${listed(others)}, so it is kept out, with its data untouched`;
   const cure =
-    `Put its own card back. Or let it join without that data: "${adrift} flash ${board} --image FILE --join" for a card, ` +
-    `"${adrift} up --data DIR --rejoin ${board}" on this machine.`;
+    `Put its own card back. Or let it join without that data: "${benchCommand("flash", board)} --image FILE --drive DRIVE --join" for a card. ` +
+    `On this machine, stop the bench, and add "--rejoin ${board}" to its command.`;
   return [{ board, what, cure }];
 }
 
 function copiedCard(board: string, [kept, stopped]: readonly string[]): CardProblem {
   const what = `two copies of its card have run within the last minute: ${kept} takes part, and ${stopped} has stopped itself`;
-  const cure = `Switch off the second one, or write its card again under another name, with "${adrift} flash".`;
+  const cure = `Switch off the second one, or write its card again under another name, with "${benchCommand("flash", "BOARD")} --image FILE --drive DRIVE --join".`;
   return { board, what, cure };
 }

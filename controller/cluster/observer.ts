@@ -11,6 +11,7 @@ import type { BoardTime, FlightRecord } from "../../device/transport/envelope.ts
 import { boardOf } from "../../device/transport/message-codec.ts";
 import { controllerName } from "../../device/transport/topics.ts";
 import type { Bench } from "../../hardware/bench.ts";
+import { benchCommand } from "../base/advice.ts";
 import {
   type BenchClient,
   BenchFailure,
@@ -23,7 +24,6 @@ import {
   type PlacedMoment,
   type Query,
 } from "../base/bench.ts";
-import { adrift } from "../base/invocation.ts";
 import type { BrokerAddress } from "./access.ts";
 import type { BoardStatuses } from "./agreement.ts";
 import { BoardTable } from "./board-table.ts";
@@ -229,7 +229,7 @@ export class ClusterObserver {
       ...(keys === null ? { name } : { keys }),
     }).catch((error: unknown) => {
       if (!(error instanceof ConnectError)) throw error;
-      const advice = `"${adrift} doctor" looks for the reason.`;
+      const advice = `"${benchCommand("doctor")}" looks for the reason.`;
       throw new BenchFailure(`The client ${name} could not connect. ${error.message} ${advice}`, { cause: error });
     });
   }

@@ -3,7 +3,7 @@
 import type { BoardStatus } from "../../device/transport/envelope.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import type { Replication } from "../../hardware/model.ts";
-import { adrift } from "../base/invocation.ts";
+import { benchCommand } from "../base/advice.ts";
 import { listed } from "../base/words.ts";
 
 /** Versions that report no replication can only push. */
@@ -28,7 +28,7 @@ export function mixedReplication(
   return {
     what: `only boards of the same kind work together, but ${each.join("; ")}`,
     cure:
-      `Write "raft: { replication: pull }" or "push" in bench.yaml and run "${adrift} deploy --bench FILE", ` +
+      `Write "raft: { replication: pull }" or "push" in bench.yaml and run "${benchCommand("deploy")}", ` +
       "or set it in each board.yaml and restart the changed boards. They keep their data.",
   };
 }
@@ -41,6 +41,6 @@ export function whyNotReplicating(statuses: readonly BoardStatus[], wanted: Repl
   if (actual === wanted) return null;
   return (
     `This run needs ${wanted} replication, but the boards use ${actual}, and a run cannot change that. Add ` +
-    `"--replication ${actual}", or write "raft: { replication: ${wanted} }" in bench.yaml and run "${adrift} deploy --bench FILE".`
+    `"--replication ${actual}", or write "raft: { replication: ${wanted} }" in bench.yaml and run "${benchCommand("deploy")}".`
   );
 }

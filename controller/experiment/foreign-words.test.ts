@@ -30,7 +30,10 @@ describe("the word of another system gets a message with ours", () => {
     ["protocols: { cache: true }", 'Did you mean "redis"?'],
     ["protocols: { redis: { maxmemory-policy: allkeys-lru } }", 'Did you mean "eviction"?'],
     ["protocols: { redis: { mode: async } }", 'Did you mean "best-effort"?'],
-    ["protocols: { kafka: { min.insync.replicas: 2 } }", /adrift topics create --config.*"minIsr" under "workload"/],
+    [
+      "protocols: { kafka: { min.insync.replicas: 2 } }",
+      /adrift topics create TOPIC --config.*"minIsr" under "workload"/,
+    ],
   ])("in a bench: %s", (text, advice) => {
     expect(() => bench(text)).toThrow(advice);
   });

@@ -7,7 +7,7 @@
  */
 
 import { X509Certificate } from "node:crypto";
-import { mkdirSync, statSync } from "node:fs";
+import { mkdirSync, readdirSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import { platform } from "../../device/board/platform.ts";
 import { readTextFileOrNull } from "../../device/board/text-file.ts";
@@ -65,7 +65,8 @@ export async function fillKeyFolder(folder: string, settings: KeyFolderSettings)
   try {
     mkdirSync(folder, { recursive: true, mode: folderMode });
     const authority = await openAuthority(folder, settings, report);
-    for (const subject of settings.subjects) await addSubject(folder, subject, authority, settings, report);
+    const subjects = [...settings.subjects, ...clientsToRenew(folder, settings.subjects)];
+    for (const subject of subjects) await addSubject(folder, subject, authority, settings, report);
   } catch (error) {
     throw explained(error, folder);
   }
@@ -76,6 +77,15 @@ export async function fillKeyFolder(folder: string, settings: KeyFolderSettings)
 export async function createRunKeys(folder: string, bench: Bench, hosts: readonly string[]): Promise<void> {
   const subjects = rosterOf(bench, { clients: [], hosts });
   await fillKeyFolder(folder, { authorityName: `${bench.name} authority`, subjects, days: 2, now: new Date() });
+}
+
+/** The clients whose certificate was removed for renewal. No bench lists them. */
+function clientsToRenew(folder: string, listed: readonly Subject[]): readonly Subject[] {
+  const files = readdirSync(folder);
+  return files
+    .flatMap((file) => /^(\w[\w.-]*)\.key\.pem$/.exec(file)?.[1] ?? [])
+    .filter((name) => !files.includes(`${name}.pem`) && listed.every((subject) => subject.name !== name))
+    .map((name) => ({ name, servesAt: null }));
 }
 
 type Report = { [Part in keyof KeyFolderReport]: string[] };

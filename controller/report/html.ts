@@ -149,8 +149,8 @@ function table({ headings, rows }: Table): Block {
 function again(record: RunRecord, folder: string): Markup {
   const typed = shellWord(`runs/${folder}`);
   const check = markup`<p>Check whether the clients' history is linearizable:</p><pre class="command">${adrift} check ${typed}/history.jsonl</pre>`;
+  const option = record.replication === undefined ? "" : ` --replication ${record.replication}`;
   if (record.kind !== "simulated") {
-    const option = record.replication === undefined ? "" : ` --replication ${record.replication}`;
     const files = `adrift run ${typed}/experiment.yaml --bench ${record.kind}:${typed}/bench.yaml${option}`;
     // A rack's keys are stored next to the original bench file.
     const command = record.kind === "rack" ? record.commandLine : files;
@@ -160,7 +160,7 @@ ${check}`;
   const { source, seed } = record;
   const fuzz =
     source.kind === "fuzz"
-      ? markup`<p>The seed with all its faults:</p><pre class="command">${adrift} fuzz --seeds 1 --from ${seed}${source.mutant === null ? null : ` --mutant ${source.mutant}`}</pre>`
+      ? markup`<p>The seed with all its faults:</p><pre class="command">${adrift} fuzz --seeds 1 --from ${seed}${source.mutant === null ? null : ` --mutant ${source.mutant}`}${option}</pre>`
       : null;
   return markup`<p>Replay this run and compare it byte for byte:</p><pre class="command">${adrift} replay ${typed}</pre>
 ${fuzz}${check}`;

@@ -149,8 +149,11 @@ export function verdictWord(verdict: "valid" | "invalid" | "unknown", paint: Pai
 export function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   let line = "";
-  // Keep a number and its unit together.
-  for (const word of printable(text).split(/ (?!s[.,;:]?(?: |$))/)) {
+  // Keep a number and its unit together, and a quoted command, which the user may copy.
+  const joined = printable(text).replaceAll(/"(npx |node )?[^\s"]*adrift(\.mjs)? [^"]*"/g, (all) =>
+    all.replaceAll(" ", "\0"),
+  );
+  for (const word of joined.split(/ (?!s[.,;:]?(?: |$))/).map((each) => each.replaceAll("\0", " "))) {
     if (line !== "" && line.length + 1 + word.length > width) {
       lines.push(line);
       line = word;

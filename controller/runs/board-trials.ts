@@ -2,8 +2,8 @@
 
 import { dirname, resolve } from "node:path";
 import type { Bench } from "../../hardware/model.ts";
+import { initCommand } from "../base/advice.ts";
 import { BenchFailure, type RealKind } from "../base/bench.ts";
-import { adrift } from "../base/invocation.ts";
 import type { TextFile } from "../base/ready.ts";
 import { type Shell, UserError } from "../base/shell.ts";
 import { localSites } from "../benches/agents/sites.ts";
@@ -59,6 +59,6 @@ export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): P
 function requireKeys({ kind, bench }: BoardBench, folder: string): void {
   if (kind !== "rack" || rackAccess(bench, folder).keys !== null) return;
   throw new BenchFailure(
-    `The rack ${bench.name} has no keys, so any client could give orders to your program. "${adrift} init" creates them.`,
+    `The rack ${bench.name} has no keys, so any client could give orders to your program. "${initCommand()}" creates them. Then write the cards again.`,
   );
 }

@@ -22,6 +22,7 @@ import { readTextFile, textFileBytesMax } from "../../device/board/text-file.ts"
 import { errorCode, messageOf } from "../../device/errors.ts";
 import { parseExact } from "../../device/node/exact-json.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
+import { commandText } from "../base/command-text.ts";
 import { adrift } from "../base/invocation.ts";
 import type { TextFile } from "../base/ready.ts";
 import { UserError } from "../base/shell.ts";
@@ -304,7 +305,7 @@ function parseRecord(text: string, path: string): RunRecord {
   const record: { readonly [Field in string]?: unknown } = { kind: "simulated", ...json };
   if (record["kind"] === "program") {
     throw new UserError(
-      `${path} is a run of your own nodes. Its report.html shows it, and "${adrift} replay" repeats it.`,
+      `${path} is a run of your own nodes. Its report.html shows it, and "${adrift} replay ${commandText([path])}" repeats it.`,
     );
   }
   checkFormat(record["format"], path);

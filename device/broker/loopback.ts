@@ -49,10 +49,11 @@ function isLoopbackUrl(url: string): boolean {
 export function requireKeysUnlessLoopback(
   broker: { readonly name: string; readonly host: string },
   hasKeys: boolean,
+  init = "adrift init",
 ): void {
   if (hasKeys || isLoopback(broker.host)) return;
   throw new BrokerError(
     `broker ${broker.name}: without keys it may listen on this machine only, and ${broker.host} can be reached from ` +
-      "other machines. Use 127.0.0.1, or create keys with `adrift init` and pass them with --keys.",
+      `other machines. Use 127.0.0.1, or create keys with "${init}" and pass them with --keys.`,
   );
 }

@@ -1,7 +1,7 @@
 /** Reads and validates the keys of one name from a folder of keys. */
 
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorCode, messageOf } from "../errors.ts";
 import type { Keys } from "./keys.ts";
@@ -24,20 +24,27 @@ export function keyFiles(folder: string, name: string): Readonly<Record<keyof Ke
 /**
  * Reads the keys of a board, a broker, the controller or a client.
  *
+ * @param init the command that creates these keys, for messages
  * @throws {KeysError} if a file is missing or not in PEM; if a certificate is not valid today, has another name or was
  * issued by another authority; or if the private key belongs to another certificate or is readable by other users.
  */
-export function readKeys(folder: string, name: string): Keys {
+export function readKeys(folder: string, name: string, init = "adrift init"): Keys {
   const files = keyFiles(folder, name);
-  const authority = readText(files.authority, name);
-  const certificate = readText(files.certificate, name);
-  const privateKey = readText(files.privateKey, name);
+  const cure = (obsolete: string | null): string => {
+    const isCopy =
+      [files.authority, files.certificate].some(existsSync) && !existsSync(keyFiles(folder, "authority").privateKey);
+    if (isCopy) return "Copy a valid one from the folder in which the keys were made.";
+    return `${obsolete !== null && existsSync(obsolete) ? `Delete ${obsolete}, and run` : "Run"} "${init}" for a new one.`;
+  };
+  const authority = readText(files.authority, name, cure(null));
+  const certificate = readText(files.certificate, name, cure(null));
+  const privateKey = readText(files.privateKey, name, cure(files.certificate));
   const now = new Date();
 
   const issuer = certificateOf(authority, files.authority);
   const own = certificateOf(certificate, files.certificate);
-  refuseUnlessValid(issuer, files.authority, now);
-  refuseUnlessValid(own, files.certificate, now);
+  refuseUnlessValid(issuer, files.authority, now, cure(files.authority));
+  refuseUnlessValid(own, files.certificate, now, cure(files.certificate));
   const commonName = commonNameOf(own);
   if (commonName !== name) {
     throw new KeysError(
@@ -57,7 +64,7 @@ export function readKeys(folder: string, name: string): Keys {
   return { authority, certificate, privateKey };
 }
 
-function readText(file: string, name: string): string {
+function readText(file: string, name: string, cure: string): string {
   try {
     const stats = statSync(file);
     if (!stats.isFile() || stats.size > 1 << 20) throw new Error("it is not a regular file of at most 1 MiB.");
@@ -65,7 +72,7 @@ function readText(file: string, name: string): string {
   } catch (error) {
     const code = errorCode(error);
     if (code === "ENOENT") {
-      throw new KeysError(`${file} is missing, and "${name}" needs it to authenticate. \`adrift init\` creates keys.`);
+      throw new KeysError(`${file} is missing, and "${name}" needs it to authenticate. ${cure}`);
     }
     if (code === "EACCES") {
       throw new KeysError(`${file} is not readable by this user. Run as the user who owns it.`);
@@ -90,11 +97,11 @@ function privateKeyOf(text: string, file: string): KeyObject {
   }
 }
 
-function refuseUnlessValid(certificate: X509Certificate, file: string, now: Date): void {
+function refuseUnlessValid(certificate: X509Certificate, file: string, now: Date, cure: string): void {
   const from = new Date(certificate.validFrom);
   const to = new Date(certificate.validTo);
   if (now > to) {
-    throw new KeysError(`${file} expired on ${day(to)}. Delete it and run \`adrift init\` again: it issues a new one.`);
+    throw new KeysError(`${file} expired on ${day(to)}. ${cure}`);
   }
   if (now < from) {
     throw new KeysError(

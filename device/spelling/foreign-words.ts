@@ -99,7 +99,9 @@ export function counterpartAdvice(typed: string, known: readonly string[]): stri
 /** Sentences, each after a space, for a key that belongs to a topic or to an experiment's clients; otherwise "". */
 export function elsewhereAdvice(key: string): string {
   const own = keysMeantBy(key).find((word) => Object.hasOwn(workloadKeys, word));
-  const ofTopic = topicSetting.test(lettersOf(key)) ? ' Topics get it from "adrift topics create --config".' : "";
+  const ofTopic = topicSetting.test(lettersOf(key))
+    ? ' Topics get it from "adrift topics create TOPIC --config NAME=VALUE".'
+    : "";
   return ofTopic + (own === undefined ? "" : ` An experiment has it as "${own}" under "workload".`);
 }
 

@@ -2,9 +2,9 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import type { Bench } from "../../../hardware/bench.ts";
+import { benchCommand } from "../../base/advice.ts";
 import type { ExperimentBench } from "../../base/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { adrift } from "../../base/invocation.ts";
 import { listed } from "../../base/words.ts";
 import { rackAccess } from "../../cluster/access.ts";
 import type { ClusterObserver } from "../../cluster/observer.ts";
@@ -31,7 +31,9 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
   return startCleanly(async (atEnd, leftovers) => {
     const cluster = await connectCluster(bench, access, atEnd, realTime.nowUs).catch((error: unknown) => {
       const why = messageOf(error);
-      throw new BenchFailure(`The rack ${bench.name} does not answer: ${why} "${adrift} doctor" looks for the reason.`);
+      throw new BenchFailure(
+        `The rack ${bench.name} does not answer: ${why} "${benchCommand("doctor")}" looks for the reason.`,
+      );
     });
     await cluster.awaitBoards();
     await cluster.giveTimeToAll();

@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Bench } from "../../../hardware/bench.ts";
+import { benchCommand } from "../../base/advice.ts";
 import { BenchFailure, type BoardAddress } from "../../base/bench.ts";
-import { adrift } from "../../base/invocation.ts";
 import { type NeededProtocols, type ServedProtocol, servedProtocols, withProtocols } from "../protocol-ports.ts";
 
 /** Checks that the bench's file enables what a run needs. @throws {BenchFailure} with what to write there */
@@ -17,7 +17,7 @@ export function requireProtocols(bench: Bench, needed: NeededProtocols = {}): vo
     throw new BenchFailure(
       `The rack ${bench.name} ${actual === undefined ? `has no port for ${title}` : `serves ${title} with other settings`}. ` +
         `Write "protocols: { ${name}: ${own.length === 0 ? "true" : `{ ${own.join(", ")} }`} }" in its bench.yaml, ` +
-        `then run "${adrift} deploy".`,
+        `then run "${benchCommand("deploy")}".`,
     );
   }
 }

@@ -52,6 +52,6 @@ export function undecidedText(
   const seconds = Math.max(600, Math.ceil(budget.limits.durationMsMax / 100));
   return (
     `No verdict${which}, because ${reason}. ${extents.join(" ")} To search longer and with more memory, ` +
-    `run "adrift check --time-limit ${seconds}" on the history. Fewer concurrent or unanswered operations also help.`
+    `run "adrift check --time-limit ${seconds} FILE" on the history. Fewer concurrent or unanswered operations also help.`
   );
 }

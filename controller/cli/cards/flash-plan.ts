@@ -7,7 +7,6 @@ import { readTextFile } from "../../../device/board/text-file.ts";
 import { printableLines } from "../../../device/printable.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
-import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
 import { capitalized } from "../../base/words.ts";
 import { checkAddresses } from "../../setup/cards/addresses.ts";
@@ -127,7 +126,7 @@ function pair(boards: readonly string[], { drive = [], out = [], image }: FlashO
     );
     throw new UserError(
       `${boards.length} boards (${boards.join(", ")}), but ${names.length} destinations (${names.join(", ")}): each board needs one, in the ` +
-        `same order, as in: ${adrift} flash ${boards.join(" ")} ${example.join(" ")}`,
+        `same order, as in: ${boards.join(" ")} ${example.join(" ")}`,
     );
   }
   const twice = names.find((name, at) => names.indexOf(name) < at);

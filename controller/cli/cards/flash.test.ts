@@ -135,7 +135,7 @@ describe("adrift flash refuses", () => {
       "--out",
       "x.img",
     ]);
-    expect(moved.err).toMatch(/is not valid for 10\.9\.9\.9.*Run "npx adrift init"/);
+    expect(moved.err).toMatch(/is not valid for 10\.9\.9\.9.*Run "npx adrift init --bench moved/);
     expect([lost.status, moved.status]).toEqual([64, 64]);
   });
 });

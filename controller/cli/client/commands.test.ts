@@ -138,7 +138,7 @@ describe("operations at the prompt", () => {
   it("given no running cluster, when a command needs one, then the error says how to start it", async () => {
     writeUpFile(2 ** 22 + 1);
     expect(await adrift("get x")).toBe(
-      "64 No cluster runs in this folder. Start one with npx adrift up, or name brokers with --broker.",
+      "64 No cluster runs in this folder. Start one with npx adrift up, or name brokers with --broker, or a rack with --bench.",
     );
     rmSync(join(shell.folder, ".adrift"), { recursive: true });
     expect(await adrift("status")).toMatch(/^64 No cluster runs/);

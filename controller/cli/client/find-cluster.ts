@@ -5,6 +5,8 @@ import { dirname, join, resolve } from "node:path";
 import { isProcessIdInUse } from "../../../device/board/disk/process-identity.ts";
 import { ConnectError, type ConnectedClient, connect, type Keys } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
+import { controllerName } from "../../../device/transport/topics.ts";
+import { initCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
@@ -28,7 +30,7 @@ export async function findCluster(folder: string, options: ClientOptions): Promi
     const running = runningIn(folder);
     if (running === null) {
       throw new UserError(
-        `No cluster runs in this folder. Start one with ${adrift} up, or name brokers with --broker.`,
+        `No cluster runs in this folder. Start one with ${adrift} up, or name brokers with --broker, or a rack with --bench.`,
       );
     }
     if (cluster === undefined || cluster === running.cluster) return { ...running, keys: keys ?? running.keys };
@@ -84,12 +86,13 @@ export async function withClient<Result>(
 }
 
 /** The keys of the name that `--as` gives; `null` for a cluster without keys. */
-export function keysOf({ keys }: RunningCluster, as: string | undefined): Keys | null {
+export function keysOf({ keys, boards }: RunningCluster, as: string | undefined): Keys | null {
   if (keys === null) {
     if (as === undefined) return null;
     throw new UserError("--as needs --keys, the folder of the keys.");
   }
-  return readKeys(keys, as ?? defaultKeyName);
+  const name = as ?? defaultKeyName;
+  return readKeys(keys, name, initCommand(keys, [controllerName, ...boards].includes(name) ? undefined : name));
 }
 
 /** The cluster of the `adrift up` that runs in a folder, or `null`. */

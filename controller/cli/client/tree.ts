@@ -3,8 +3,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { ChangesLostError, DefiniteError, type TreeChange } from "../../../device/mqtt/client.ts";
 import { printable } from "../../../device/printable.ts";
+import { clientCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { adrift } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { asData } from "../../base/terminal.ts";
 import { findCluster, withClient } from "./find-cluster.ts";
@@ -29,7 +29,9 @@ export async function tree(shell: Shell, given: TreeArguments, options: TreeOpti
   if (!path.startsWith("/")) throw new UserError(`A path of the tree begins with "/": try /${path}.`);
   if ((action === "set") !== (data !== undefined)) {
     throw new UserError(
-      data === undefined ? `Add the data: ${adrift} tree set PATH DATA, with "" for none.` : "Only set needs data.",
+      data === undefined
+        ? `Add the data: ${clientCommand("tree", "set", "PATH", "DATA")}, with "" for none.`
+        : "Only set needs data.",
     );
   }
   if (options.recursive === true && action !== "delete") throw new UserError("Only delete has the option --recursive.");

@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import type { Shell } from "../../base/shell.ts";
-import { wholeNumber } from "../options.ts";
+import { folderOption, wholeNumber } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { InitOptions } from "./init.ts";
 
@@ -13,7 +13,8 @@ export function addKeyCommands(program: Command, shell: Shell, exitWith: ExitWit
     .description("create a bench's folder with its bench.yaml, and keys for all boards, brokers and clients")
     .argument("[dir]", "the folder, created if missing", ".")
     .option("--bench <bench>", "a bench.yaml to copy, or the name of a ready bench (default: five-boards)")
-    .option("--client <name...>", "clients that get a key (default for a new folder: client)")
+    .option("--keys <dir>", "only add the missing keys of the bench to this folder, and copy no file", folderOption)
+    .option("--client <name...>", "clients that get a key (default for a new folder of keys: client)")
     .option("--host <host...>", "further names or addresses of boards and brokers, for their certificates")
     .option("--days <days>", "how long new certificates are valid", wholeNumber(1, 3_650, "days"), 825)
     .option("--json", "print one JSON document and nothing else")

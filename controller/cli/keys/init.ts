@@ -1,6 +1,6 @@
 /** `adrift init`: creates a bench's folder with its bench.yaml and keys. Run again, it adds what is missing. */
 
-import { mkdirSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { errorCode } from "../../../device/errors.ts";
@@ -15,13 +15,14 @@ import { count } from "../../base/words.ts";
 import { fillKeyFolder, type KeyFolderReport } from "../../keys/key-folder.ts";
 import { rosterOf } from "../../keys/roster.ts";
 import { painter } from "../../report/paint.ts";
-import { findBench, unwritable } from "../files.ts";
+import { findBench, findBenchHere, unwritable } from "../files.ts";
 import { defaultKeyName } from "../local/client-with-keys.ts";
 import { ignorePrivateFolders } from "./git-ignore.ts";
 
 /** The options of `adrift init`. */
 export type InitOptions = {
   readonly bench?: string;
+  readonly keys?: string;
   readonly client?: readonly string[];
   readonly host?: readonly string[];
   readonly days: number;
@@ -33,19 +34,31 @@ export async function init(shell: Shell, given: string, options: InitOptions): P
   const folder = resolve(shell.folder, given);
   try {
     mkdirSync(folder, { recursive: true });
-    const { bench, newText } = openBench(folder, given, options.bench, shell.folder);
+    const keysFolder = options.keys === undefined ? join(folder, "keys") : resolve(shell.folder, options.keys);
+    const own =
+      options.keys === undefined
+        ? null
+        : findBenchHere(options.bench, options.bench === undefined ? folder : shell.folder);
+    const { bench, newText } =
+      own === null
+        ? openBench(folder, given, options.bench, shell.folder)
+        : { bench: parseBench(own.text, own.name), newText: null };
+    const isNewFolder = !existsSync(keysFolder);
     const isNew = newText !== null;
-    const clients = options.client ?? (isNew ? [defaultKeyName] : []);
+    const isTaken = [...bench.boards, ...bench.brokers].some(({ name }) => name === defaultKeyName);
+    const clients = options.client ?? (isNew || (isNewFolder && !isTaken) ? [defaultKeyName] : []);
     const subjects = rosterOf(bench, { clients, hosts: options.host ?? [] });
     if (newText !== null) createBenchFile(folder, given, newText);
-    ignorePrivateFolders(folder);
-    const keys = await fillKeyFolder(join(folder, "keys"), {
+    if (own === null) ignorePrivateFolders(folder);
+    const keys = await fillKeyFolder(keysFolder, {
       authorityName: `authority of ${bench.name}`,
       subjects,
       days: options.days,
       now: new Date(),
     });
-    if (options.json === true) printDocument(shell, folder, bench, keys);
+    if (own !== null && isNewFolder) createFile(join(keysFolder, ".gitignore"), "*\n", 0o644);
+    if (options.json === true) printDocument(shell, folder, bench, { folder: keysFolder, ...keys });
+    else if (own !== null) printKeys(shell, keys);
     else print(shell, given, { bench, isNew, keys });
     return exitStatus.done;
   } catch (error) {
@@ -109,19 +122,28 @@ function shownAs(folder: string, base: string): string {
   return path.startsWith("..") ? folder : path;
 }
 
-function printDocument({ out }: Shell, folder: string, bench: Bench, keys: KeyFolderReport): void {
-  const document = { folder, bench: bench.name, keys: { folder: join(folder, "keys"), ...keys } };
+function printDocument({ out }: Shell, folder: string, bench: Bench, keys: KeyFolderReport & { folder: string }): void {
+  const document = { folder, bench: bench.name, keys };
   out.write(`${JSON.stringify(document, null, 2)}\n`);
 }
 
 type InitResult = { readonly bench: Bench; readonly isNew: boolean; readonly keys: KeyFolderReport };
 
-function print({ out, err, folder: base }: Shell, given: string, { bench, isNew, keys }: InitResult): void {
+function print(shell: Shell, given: string, { bench, isNew, keys }: InitResult): void {
+  const { out, folder: base } = shell;
   const paint = painter(out.isColoured);
   const folder = shownAs(resolve(base, given), base);
   const boards = count(bench.boards.length, "board");
   out.write(`${paint("bold", join(folder, "bench.yaml"))}  ${bench.name}, ${boards}${isNew ? "" : ", unchanged"}\n`);
   out.write(`${paint("bold", join(folder, "keys/"))}\n`);
+  printKeys(shell, keys);
+  out.write(
+    "\nEach private key in keys/ proves an identity: give each machine only its own .pem and .key.pem, and\n" +
+      `authority.pem. Never copy authority.key.pem to a board.\n${brokerFiles(bench, folder)}\nNext: ${nextStep(bench, folder)}\n`,
+  );
+}
+
+function printKeys({ out, err }: Shell, keys: KeyFolderReport): void {
   const parts = [
     { what: "new", names: keys.made },
     { what: "new certificate", names: keys.certified },
@@ -132,10 +154,6 @@ function print({ out, err, folder: base }: Shell, given: string, { bench, isNew,
     out.write("  Install each new certificate: write that board's card again, or copy the .pem file.\n");
   }
   for (const warning of keys.warnings) err.write(`${warning}\n`);
-  out.write(
-    "\nEach private key in keys/ proves an identity: give each machine only its own .pem and .key.pem, and\n" +
-      `authority.pem. Never copy authority.key.pem to a board.\n${brokerFiles(bench, folder)}\nNext: ${nextStep(bench, folder)}\n`,
-  );
 }
 
 /** The files that a broker's own machine needs. */

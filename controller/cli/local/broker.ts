@@ -4,10 +4,12 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { RunningBroker } from "../../../device/broker/broker.ts";
 import { startBroker } from "../../../device/broker/embedded-broker.ts";
+import { requireKeysUnlessLoopback } from "../../../device/broker/loopback.ts";
 import { mosquittoFiles } from "../../../device/broker/mosquitto.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { printable } from "../../../device/printable.ts";
 import { type Bench, type Broker, parseBench } from "../../../hardware/bench.ts";
+import { initCommand } from "../../base/advice.ts";
 import { commandText } from "../../base/command-text.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { findBenchHere, unwritable } from "../files.ts";
@@ -31,6 +33,7 @@ export async function broker(shell: Shell, options: BrokerOptions): Promise<Exit
   const { name, text } = findBenchHere(options.bench, shell.folder);
   const bench = parseBench(text, name);
   const chosen = chooseBroker(bench, options.broker);
+  requireKeysUnlessLoopback({ name: chosen.name, host: options.host }, options.keys !== undefined, initCommand());
   if (options.mosquitto === true) writeMosquittoFiles(shell, options, bench, chosen);
   else await runBroker(shell, options, bench, chosen);
   return exitStatus.done;
@@ -52,12 +55,13 @@ async function runBroker(shell: Shell, options: BrokerOptions, bench: Bench, cho
     throw new UserError("--print and --write are for Mosquitto's files: add --mosquitto.");
   }
   const interruption = shell.noteInterruption();
+  const keys = options.keys === undefined ? null : resolve(shell.folder, options.keys);
   const running = await startBroker({
     name: chosen.name,
     host: options.host,
     port: portOf(options),
     webSocketPort: options.websocketPort ?? null,
-    keys: options.keys === undefined ? null : readKeys(resolve(shell.folder, options.keys), chosen.node),
+    keys: keys === null ? null : readKeys(keys, chosen.node, initCommand(keys)),
     cluster: bench.cluster,
     boards: bench.boards.map((board) => board.name),
     log: (event) => shell.err.write(`${printable(event)}\n`),

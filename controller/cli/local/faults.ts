@@ -83,7 +83,7 @@ export async function partition(
     const [they, are] = result.alone.length === 1 ? ["it", "is"] : ["they", "are"];
     shell.out.write(
       `${listed(result.alone)} ${are} isolated: without these cables ${they} reach${they === "it" ? "es" : ""} no broker on this bench.\n` +
-        `To communicate internally, each group needs a broker: try "${adrift} up --bench two-switches".\n`,
+        `To communicate internally, each group needs a broker: stop this bench, and try "${adrift} up --bench two-switches".\n`,
     );
   }
   return exitStatus.done;

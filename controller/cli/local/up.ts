@@ -5,6 +5,7 @@ import { keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { type Bench, controllerNode, parseBench } from "../../../hardware/bench.ts";
 import type { Replication } from "../../../hardware/model.ts";
+import { commandWith, initCommand } from "../../base/advice.ts";
 import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
@@ -52,6 +53,10 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
   checkRejoin(bench, options);
   await requireNoneRunning(shell.folder);
   const keys = options.keys === undefined ? null : resolve(shell.folder, options.keys);
+  if (keys !== null) {
+    const names = [...bench.boards.map((board) => board.name), ...bench.brokers.map(({ node }) => node)];
+    for (const owner of [...names, controllerName]) readKeys(keys, owner, initCommand(keys));
+  }
   const ticker = new Ticker(shell.out, bench);
   if (options.data !== undefined) ticker.cureOf = (board) => rejoinCommand(options, board);
 
@@ -112,9 +117,8 @@ function checkRejoin({ boards }: Bench, { data, rejoin = [] }: UpOptions): void 
 }
 
 /** The command that starts this bench again, and lets a board rejoin. */
-function rejoinCommand({ bench, data, keys }: UpOptions, board: string): string {
-  const given = Object.entries({ bench, data, keys, rejoin: board });
-  return `${adrift} up ${commandText(given.flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, value])))}`;
+function rejoinCommand({ bench, rejoin: _, ...others }: UpOptions, board: string): string {
+  return commandWith(["up"], { bench, ...others, rejoin: board });
 }
 
 function dataText({ data }: UpOptions): string {

@@ -26,7 +26,7 @@ export function addRackCommands(program: Command, shell: Shell, exitWith: ExitWi
     .command("deploy")
     .description("update the boards' program, one board after the other, so that a majority keeps running")
     .argument("[boards...]", "the boards to update (default: all)", namesOption)
-    .requiredOption("--bench <file>", "the rack's file, with its keys beside it")
+    .option("--bench <file>", "the rack's file, with its keys beside it", "bench.yaml")
     .option("--bundle <file>", "the program (default: the one of this version of Adrift)")
     .option("--dry-run", "print what would be done, and change nothing")
     .option("--yes", "do not ask")

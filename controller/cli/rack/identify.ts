@@ -2,8 +2,8 @@
 
 import { DefiniteError, IndefiniteError } from "../../../device/mqtt/client.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
+import { clientCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { adrift } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { capitalized } from "../../base/words.ts";
 import { findCluster, withClient } from "../client/find-cluster.ts";
@@ -41,5 +41,5 @@ async function askToBlink(shell: Shell, board: string, options: IdentifyOptions)
 }
 
 function advice(board: string): string {
-  return `Check with ${adrift} status whether ${board} is online, and that its board.yaml lists its LED under leds.`;
+  return `Check with "${clientCommand("status")}" whether ${board} is online, and that its board.yaml lists its LED under leds.`;
 }

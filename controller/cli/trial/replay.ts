@@ -6,6 +6,7 @@ import { join, resolve } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { printable } from "../../../device/printable.ts";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
+import { commandText } from "../../base/command-text.ts";
 import { adrift, asCalled } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { count } from "../../base/words.ts";
@@ -128,7 +129,7 @@ async function replayOne(
   const { bin, words } = program.length > 0 ? { words: program } : { bin: options.bin, words: record.words };
   if (bin === undefined && isModule(words, folder)) {
     throw new UserError(
-      `${words[0]} runs without processes, so no node can be repeated alone. \`${adrift} replay\` repeats the whole run.`,
+      `${words[0]} runs without processes, so no node can be repeated alone. "${adrift} replay ${commandText([trial.path])}" repeats the whole run.`,
     );
   }
   const command = findCommand(bin, words, folder);

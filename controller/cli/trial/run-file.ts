@@ -63,7 +63,7 @@ function refuseOptions({ mutant, dryRun, open, replication }: RunOptions): void 
   if (mutant !== undefined)
     throw new UserError("--mutant breaks a rule of Raft, but this experiment runs your own nodes.");
   if (dryRun === true) throw new UserError("--dry-run is for cuts on a rack, but this experiment runs your own nodes.");
-  if (open === true) throw new UserError(`"${adrift} open latest" shows this run when it has ended.`);
+  if (open === true) throw new UserError(`Leave out --open: "${adrift} open latest" shows this run when it has ended.`);
 }
 
 /**

@@ -9,8 +9,8 @@ import { lstatSync, mkdirSync } from "node:fs";
 import { platform } from "../../../device/board/platform.ts";
 import { localNetworkAdvice, privacyAdvice } from "../../../device/mqtt/system-advice.ts";
 import { printable } from "../../../device/printable.ts";
+import { benchCommand } from "../../base/advice.ts";
 import { commandText } from "../../base/command-text.ts";
-import { adrift } from "../../base/invocation.ts";
 import type { SshLogin } from "../../keys/ssh-logins.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { CommandResult, HostPlace } from "../cutter-context.ts";
@@ -53,15 +53,16 @@ const sshFailed = 255;
 
 type Reason = readonly [RegExp, (login: string, keyFile: string) => string];
 
-const newCard = `Write its card again: "${adrift} flash BOARD --join".`;
+const newCard = (): string =>
+  `Write its card again: "${benchCommand("flash", "BOARD")} --image FILE --drive DRIVE --join".`;
 
 const reasonsOnCards: readonly Reason[] = [
   [
     /UNPROTECTED PRIVATE KEY/,
     (_, key) => `Others may read keys/ssh/controller.key, so SSH ignores it. ${privacyAdvice(key)}`,
   ],
-  [/Host key verification failed/, () => `It does not run the latest card that was written for it. ${newCard}`],
-  [/Permission denied/, () => `Its card does not accept keys/ssh/controller.key. ${newCard}`],
+  [/Host key verification failed/, () => `It does not run the latest card that was written for it. ${newCard()}`],
+  [/Permission denied/, () => `Its card does not accept keys/ssh/controller.key. ${newCard()}`],
 ];
 
 const reasons: readonly Reason[] = [
@@ -77,7 +78,7 @@ const reasons: readonly Reason[] = [
   [
     /Permission denied/,
     (login) =>
-      `SSH rejects this user or key. Is it a board? ${newCard} ` +
+      `SSH rejects this user or key. Is it a board? ${newCard()} ` +
       `Otherwise set "User" in ~/.ssh/config, and install your key with ssh-copy-id, so that ${login} does not ask for a password.`,
   ],
   [/Could not resolve/, () => "Its name cannot be resolved. Write its IP address in the bench's file."],

@@ -19,7 +19,7 @@ export const adriftFirmware: RelayProtocol = {
   channels: { min: 1, max: 6, what: "a relay of the firmware" },
   healsByItself: true,
   startMsMax: 5_000,
-  advice: `Does it run the current relay firmware ("${adrift} flash relay")? Unplug it, which heals its cables, and plug it in again.`,
+  advice: `Does it run the current relay firmware ("${adrift} flash relay --port PORT")? Unplug it, which heals its cables, and plug it in again.`,
 
   async start(port, signal) {
     const version = await request(port, "version", signal);

@@ -26,7 +26,7 @@ export const standardFirmata: RelayProtocol = {
   healsByItself: false,
   startMsMax: 12_000,
   advice:
-    `Does it run StandardFirmata? For Adrift's own firmware ("${adrift} flash relay") write "firmware: adrift" in the bench's file. ` +
+    `Does it run StandardFirmata? For Adrift's own firmware ("${adrift} flash relay --port PORT") write "firmware: adrift" in the bench's file. ` +
     "Otherwise unplug it and plug it in again.",
 
   async start(port, signal) {

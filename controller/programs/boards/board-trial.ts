@@ -5,9 +5,9 @@ import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isReport } from "../../../device/node/raft-reports.ts";
 import { endOfWait } from "../../analysis/machine-stalls.ts";
+import { benchCommand } from "../../base/advice.ts";
 import type { Sites } from "../../base/bench.ts";
 import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
-import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
 import { listed, shortened } from "../../base/words.ts";
 import { tickMs } from "../../benches/agents/channel.ts";
@@ -176,7 +176,7 @@ class BoardTrial {
     }
     if (!(await until(() => this.#disconnected.length === 0, connectUsMax))) {
       throw new BenchFailure(
-        `The brokers pass no messages for your own nodes on ${listed(this.#disconnected)}. Is every cable in? "${adrift} doctor" ` +
+        `The brokers pass no messages for your own nodes on ${listed(this.#disconnected)}. Is every cable in? "${benchCommand("doctor")}" ` +
           "checks that. Brokers of an earlier release refuse these messages: update them, or write Mosquitto's rules again.",
       );
     }

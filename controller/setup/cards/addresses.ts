@@ -2,7 +2,7 @@
 
 import { isIP, isIPv4 } from "node:net";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
-import { adrift } from "../../base/invocation.ts";
+import { initCommand } from "../../base/advice.ts";
 import { UserError } from "../../base/shell.ts";
 import { splitAddress } from "../../cluster/access.ts";
 
@@ -55,5 +55,5 @@ function networkOf(address: string): string {
 }
 
 function wrong(what: string): UserError {
-  return new UserError(`In the bench's file ${what}. Change it there, and run "${adrift} init" again.`);
+  return new UserError(`In the bench's file ${what}. Change it there, and run "${initCommand()}" again.`);
 }

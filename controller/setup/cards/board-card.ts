@@ -8,7 +8,7 @@ import type { BoardConfiguration } from "../../../device/board/configuration/con
 import { formatBoardConfiguration } from "../../../device/board/configuration/format-configuration.ts";
 import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, type Board, isOpenedByRelays, type NodeName, relaySpeedMbpsMax } from "../../../hardware/bench.ts";
-import { adrift } from "../../base/invocation.ts";
+import { initCommand } from "../../base/advice.ts";
 import { UserError } from "../../base/shell.ts";
 import { servedProtocols } from "../../benches/protocol-ports.ts";
 import { type BrokerAddress, defaultSecurePort, rackAccess, splitAddress } from "../../cluster/access.ts";
@@ -120,10 +120,10 @@ function checkPorts(bench: Bench, board: string, brokerPort: number | null): voi
 function keysOf(folder: string, name: string): readonly CardFile[] {
   const files = Object.values(keyFiles(folder, name));
   try {
-    readKeys(folder, name);
+    readKeys(folder, name, initCommand(folder));
   } catch (error) {
     if (!(error instanceof KeysError)) throw error;
-    throw new UserError(`${error.message} Keys are made by "${adrift} init", in the folder of bench.yaml.`);
+    throw new UserError(error.message);
   }
   return files.map((file) => ({
     path: `adrift/keys/${file.slice(folder.length + 1)}`,
@@ -141,7 +141,7 @@ function checkCertificates(bench: Bench, folder: string, brokers: readonly Broke
       certificate = new X509Certificate(readFileSync(file));
     } catch {
       throw new UserError(
-        `${file} is missing or not a certificate. Keys are made by "${adrift} init", in the folder of bench.yaml.`,
+        `${file} is missing or not a certificate. Delete ${file} if it exists, and run "${initCommand()}".`,
       );
     }
     const { host } = splitAddress(new URL(url).host);
@@ -149,7 +149,7 @@ function checkCertificates(bench: Bench, folder: string, brokers: readonly Broke
     if (holds !== undefined) continue;
     throw new UserError(
       `The certificate of ${node} is not valid for ${host}, the address of the broker ${name} in bench.yaml, so no board would ` +
-        `connect. Run "${adrift} init" in that folder to make a new one.`,
+        `connect. Run "${initCommand()}" to make a new one.`,
     );
   }
 }

@@ -3,6 +3,7 @@
 import { sessionLimits } from "../../../device/machine/sessions.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
+import { benchCommand, rackCommand } from "../../base/advice.ts";
 import { adrift } from "../../base/invocation.ts";
 import { listed, megabytesOf } from "../../base/words.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
@@ -86,7 +87,7 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
   const versions = new Set(answering.map(({ status }) => status?.version));
   if (versions.size > 1) {
     const each = answering.map(({ board, status }) => `${board} ${status?.version}`);
-    const cure = `Bring all to one version: "${adrift} deploy --bench FILE".`;
+    const cure = `Bring all to one version: "${benchCommand("deploy")}".`;
     findings.push(warning("versions", `boards run different ones (${listed(each)})`, cure));
   }
   const mixed = mixedReplication(answering.flatMap(({ status }) => status ?? []));
@@ -95,7 +96,7 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
   for (const { board, what, cure } of cardProblems(answering)) findings.push(wrong(board, what, cure));
   const leader = leaderOf(statuses);
   if (leader === null) {
-    const cure = `More than half of the voters must reach each other: see the boards and brokers, and ${adrift} status.`;
+    const cure = `More than half of the voters must reach each other: see the boards and brokers, and "${rackCommand("status")}".`;
     findings.push(wrong("leader", "no board leads, so nothing can be written", cure));
   } else {
     findings.push(ok("leader", `${boardOf(leader.member)}, term ${leader.term}`), ...quotaFindings(leader, answering));
@@ -154,7 +155,7 @@ function roleFindings(board: string, status: BoardStatus | null, place: BoardPla
 
 function versionFindings(board: string, status: BoardStatus | null, ours: string): Finding[] {
   const theirs = status?.version ?? withoutVersion;
-  const cure = `Update it with "${adrift} deploy --bench FILE".`;
+  const cure = `Update it with "${benchCommand("deploy")}".`;
   if (theirs === unsafeVersion) {
     return [warning(board, `it runs version ${theirs}, some builds of which can lose acknowledged writes`, cure)];
   }
@@ -188,7 +189,7 @@ function clockFindings(reports: readonly BoardReport[]): Finding[] {
   }
   const [other, byMs] = spreadMs < noticedMs ? ["this machine", latest.aheadMs] : [earliest.board, spreadMs];
   const sessions = spreadMs > sessionLimits.timeToLiveMs ? " After a failover, clients may need new sessions." : "";
-  const advice = `This shifts ${harm}, but no time to live (EX).${sessions} Boards take this machine's time from version 0.2.0 on: "${adrift} deploy --bench FILE".`;
+  const advice = `This shifts ${harm}, but no time to live (EX).${sessions} Boards take this machine's time from version 0.2.0 on: "${benchCommand("deploy")}".`;
   return [warning("clocks", `that of ${latest.board} is ${lengthOf(byMs)} ahead of that of ${other}`, advice)];
 }
 

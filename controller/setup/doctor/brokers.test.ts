@@ -28,7 +28,7 @@ describe("a broker", () => {
     ["getaddrinfo ENOTFOUND rack.local", /IP address/],
     ["no answer", /cable plugged in/],
     ["connack timeout", /does not answer/],
-    ["Hostname/IP does not match certificate's altnames", /--host ADDRESS/],
+    ["Hostname/IP does not match certificate's altnames", /adrift init/],
     ["self-signed certificate in certificate chain", /another authority/],
     ["certificate has expired", /not valid today/],
     ["wrong version number", /Another program listens/],

@@ -1,8 +1,10 @@
 /** Judges the brokers: whether each accepts us, delivers messages, and is fast enough for Raft. */
 
+import { isIP } from "node:net";
 import { localNetworkAdvice } from "../../../device/mqtt/system-advice.ts";
 import type { Timing } from "../../../hardware/bench.ts";
-import { adrift } from "../../base/invocation.ts";
+import { benchCommand, initCommand } from "../../base/advice.ts";
+import { splitAddress } from "../../cluster/access.ts";
 import type { ProbeResult } from "./broker-probe.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
 
@@ -11,12 +13,29 @@ const shareOfHeartbeat = 1 / 4;
 /** A broker with Nagle's algorithm delays a message until an acknowledgement, which Linux sends after 40 ms. */
 const heldBackMs = 25;
 
-/** Judges the result of a probe. @param where `broker (mqtt://192.168.7.2:1883)` */
-export function judgeBroker(where: string, result: ProbeResult, { heartbeatMs }: Timing): readonly Finding[] {
+/** The options with which `adrift broker` listens at a broker's URL. */
+export function brokerOptions(name: string, url: string, keysFolder: string): readonly string[] {
+  const { host, port } = splitAddress(new URL(url).host);
+  // A machine may resolve its own name to a loopback address.
+  const place = ["--host", isIP(host) !== 0 || host === "localhost" ? host : "0.0.0.0", "--port", String(port)];
+  return ["--broker", name, ...place, ...(url.startsWith("mqtts:") ? ["--keys", keysFolder] : [])];
+}
+
+/** Judges the result of a probe. @param where `broker (mqtt://192.168.7.2:1883)` @param start its `brokerOptions` */
+export function judgeBroker(
+  where: string,
+  result: ProbeResult,
+  { heartbeatMs }: Timing,
+  start: readonly string[] = [],
+): readonly Finding[] {
   switch (result.kind) {
     case "unreachable":
       return [
-        wrong(where, unreachableWords(result.reason), adviceFor(result.reason) + localNetworkAdvice(result.reason)),
+        wrong(
+          where,
+          unreachableWords(result.reason),
+          adviceFor(start, result.reason) + localNetworkAdvice(result.reason),
+        ),
       ];
     case "silent":
       return [
@@ -65,9 +84,9 @@ function judgeTimes(where: string, { roundTripMs, burstMs }: Times, heartbeatMs:
   return findings.length > 0 ? findings : [ok(where, `a message takes ${roundTripMs.toFixed(1)} ms`)];
 }
 
-function adviceFor(reason: string): string {
+function adviceFor(start: readonly string[], reason: string): string {
   if (/ECONNREFUSED/.test(reason)) {
-    return `No program listens there. Start it ("${adrift} broker", or Mosquitto), or correct its address in the bench's file.`;
+    return `No program listens there. Start it on its machine ("${benchCommand("broker", ...start)}", or Mosquitto), or correct its address in the bench's file.`;
   }
   if (/connack timeout/i.test(reason)) return "A program listens there and does not answer. Restart the broker.";
   if (/ENOTFOUND|EAI_AGAIN/.test(reason))
@@ -76,7 +95,7 @@ function adviceFor(reason: string): string {
     return "Is it switched on, is its cable plugged in, and is this machine on the same network?";
   }
   if (/altname|not in the cert/i.test(reason)) {
-    return `Its certificate is for other addresses: delete it, and "${adrift} init --host ADDRESS" makes one with this.`;
+    return `Its certificate is for other addresses: "${initCommand()}" makes one with this. Restart the broker with that one.`;
   }
   if (/self.signed|unable to (get|verify)|certificate signature/i.test(reason)) {
     return "Its certificate is from another authority. It needs the keys of this bench's folder.";

@@ -25,7 +25,7 @@ import { takenByBrltty } from "../../cutters/relay/brltty.ts";
 import { probeBoards } from "./board-probe.ts";
 import { type BoardPlace, cardsUnchecked, judgeBoard, judgeCluster } from "./boards.ts";
 import { probeBroker } from "./broker-probe.ts";
-import { judgeBroker } from "./brokers.ts";
+import { brokerOptions, judgeBroker } from "./brokers.ts";
 import { checkCables } from "./cables.ts";
 import { checkCutter, checkPower, type DeviceAccess } from "./cutters.ts";
 import { Devices } from "./devices.ts";
@@ -126,7 +126,7 @@ function withoutAddresses({ name }: Bench): Check {
 
 /** The checks of brokers and boards. */
 function mqttChecks(
-  { bench, version }: RackCheckup,
+  { bench, folder, version }: RackCheckup,
   found: FoundKeys,
   brokers: readonly BrokerPlace[],
 ): readonly Check[] {
@@ -137,7 +137,8 @@ function mqttChecks(
     const run = async (): Promise<readonly Finding[]> => {
       if (url === null) return [wrong(where, reason, null)];
       if (found.kind === "unusable") return [unchecked(where, "it accepts only valid keys", "See the keys.")];
-      return judgeBroker(where, await probeBroker({ url, cluster, keys }), timing);
+      const start = brokerOptions(name, url, join(folder, "keys"));
+      return judgeBroker(where, await probeBroker({ url, cluster, keys }), timing, start);
     };
     return { group: "brokers", where, run };
   });

@@ -7,7 +7,7 @@ import { KeysError, keyFiles, readKeys } from "../../../device/mqtt/read-keys.ts
 import { privacyAdvice } from "../../../device/mqtt/system-advice.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import type { Bench } from "../../../hardware/bench.ts";
-import { adrift } from "../../base/invocation.ts";
+import { initCommand } from "../../base/advice.ts";
 import { count } from "../../base/words.ts";
 import { authorityFile, rosterOf } from "../../keys/roster.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
@@ -46,7 +46,7 @@ function withoutKeys(folder: string, isOpenToOthers: boolean): Finding {
   return warning(
     folder,
     "there are none, so any machine that reaches the brokers can send messages in any name",
-    `Make some with "${adrift} init" (docs/guide/keys.md), unless this network is yours alone.`,
+    `Make some with "${initCommand(folder)}" (docs/guide/keys.md), unless this network is yours alone.`,
   );
 }
 
@@ -62,12 +62,12 @@ function checkName(folder: string, name: string, now: Date): readonly Finding[] 
   const { certificate, privateKey } = keyFiles(folder, name);
   if (![certificate, privateKey].some((file) => existsSync(file))) return [missing(folder, name)];
   try {
-    readKeys(folder, name);
+    readKeys(folder, name, initCommand(folder));
   } catch (error) {
     if (error instanceof KeysError) return [wrong(name, error.message, null)];
     throw error;
   }
-  const cure = `Delete ${certificate}, keep ${privateKey}, run "${adrift} init", and copy the new one to ${name}.`;
+  const cure = `Delete ${certificate}, keep ${privateKey}, run "${initCommand(folder)}", and copy the new one to ${name}.`;
   // A board's clock is never earlier than its card, which is newer than the authority.
   const startMs = startMsOf(certificate);
   if (startMs > startMsOf(keyFiles(folder, authorityFile).certificate) + dayMs) {
@@ -90,8 +90,8 @@ function isCertificate(file: string): boolean {
 /** A board's keys may exist only on its card. The controller's are needed here. */
 function missing(folder: string, name: string): Finding {
   const what = `it has no keys in ${folder}`;
-  if (name === controllerName) return wrong(name, what, `"${adrift} init" in the folder of the bench makes them.`);
-  return warning(name, what, `This is fine if they are on its card. Otherwise "${adrift} init" makes them.`);
+  if (name === controllerName) return wrong(name, what, `"${initCommand(folder)}" makes them.`);
+  return warning(name, what, `This is fine if they are on its card. Otherwise "${initCommand(folder)}" makes them.`);
 }
 
 /** Checks the authority's certificate and private key. */

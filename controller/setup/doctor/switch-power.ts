@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../device/errors.ts";
 import type { Bench, Cable } from "../../../hardware/bench.ts";
-import { adrift } from "../../base/invocation.ts";
+import { benchCommand } from "../../base/advice.ts";
 import { listed } from "../../base/words.ts";
 import type { CutterContext } from "../../cutters/cutter-context.ts";
 import { callDevice, openMsMax } from "../../cutters/deadline.ts";
@@ -24,7 +24,7 @@ export async function checkPowerAtPorts(cutter: SwitchCutterSettings, rack: Rack
   const { device, cables } = await poweredCables(cutter, rack);
   if (cables.length === 0) return [];
   const what = `it powers ${listed(cables.map(({ name }) => name))} over ports that it closes for a cut`;
-  const cure = `"${adrift} doctor --try-cut" finds out: it cuts one of these cables for ${trialCutMs / 1_000} s.`;
+  const cure = `"${benchCommand("doctor", "--try-cut")}" finds out: it cuts one of these cables for ${trialCutMs / 1_000} s.`;
   return device.includes("Cisco IOS")
     ? [warning(cutter.switch, `${what}, and switches with Cisco IOS are reported to switch the power off then`, cure)]
     : [unchecked(cutter.switch, `${what}, and some switches switch the power off then`, cure)];

@@ -7,7 +7,7 @@ import { type BoardNumber, minIsrOf, type Topic, type TopicsView } from "../../.
 import { DefiniteError } from "../../../../device/mqtt/client.ts";
 import { printable } from "../../../../device/printable.ts";
 import { suggestion } from "../../../../hardware/suggestion.ts";
-import { adrift } from "../../../base/invocation.ts";
+import { clientCommand } from "../../../base/advice.ts";
 import { alignedRows, count, listed } from "../../../base/words.ts";
 import type { EventLog, Group, Metadata, Ranges } from "./event-log.ts";
 import type { Action } from "./options.ts";
@@ -41,7 +41,7 @@ async function list(log: EventLog): Promise<Report> {
   })).sort(byName);
   const lines =
     result.length === 0
-      ? [`There are no topics. Create one with "${adrift} topics create NAME", or produce to it.`]
+      ? [`There are no topics. Create one with "${clientCommand("topics", "create", "NAME")}", or produce to it.`]
       : table(["TOPIC", "PARTITIONS", "REPLICAS", "UNDER-REPLICATED", "OFFLINE"], result.map(Object.values));
   return { result, lines, unknown: outdated(metadata) };
 }
@@ -150,20 +150,20 @@ function ownersIn({ protocolType, members }: Group) {
 
 async function currentMetadata(log: EventLog, failure: string): Promise<Metadata> {
   const metadata = await log.metadata();
-  if (metadata.isOutdated) throw new DefiniteError(`${failure} ${noLeader}`);
+  if (metadata.isOutdated) throw new DefiniteError(`${failure} ${noLeader()}`);
   return metadata;
 }
 
 function topicNamed(name: string, { view, isOutdated }: Metadata): Topic {
   const topic = view.topicNamed(name);
   if (topic !== undefined) return topic;
-  if (isOutdated) throw new DefiniteError(`The topic could not be read. ${noLeader}`);
+  if (isOutdated) throw new DefiniteError(`The topic could not be read. ${noLeader()}`);
   const known = Array.from(view.topics(), (each) => each.name);
   throw notFound("topic", name, known, "topics");
 }
 
 function notFound(what: string, name: string, known: readonly string[], command: string): DefiniteError {
-  const advice = suggestion(name, known) || ` "${adrift} ${command}" lists them.`;
+  const advice = suggestion(name, known) || ` "${clientCommand(...command.split(" "))}" lists them.`;
   return new DefiniteError(`There is no ${what} "${name}".${advice}`);
 }
 
@@ -181,10 +181,10 @@ function belowMinIsr({ partitions, settings }: Topic): readonly string[] {
   ];
 }
 
-const noLeader = `No leader of Raft answers: check with "${adrift} status".`;
+const noLeader = (): string => `No leader of Raft answers: check with "${clientCommand("status")}".`;
 
 function outdated({ isOutdated }: Metadata): readonly string[] {
-  return isOutdated ? [`${noLeader} This is one board's copy, which may be outdated.`] : [];
+  return isOutdated ? [`${noLeader()} This is one board's copy, which may be outdated.`] : [];
 }
 
 function unknownRanges(topics: readonly Topic[], found: Ranges): readonly string[] {

@@ -15,7 +15,7 @@ import {
 } from "../../../../device/machine/topics/index.ts";
 import { type ConnectedClient, DefiniteError, IndefiniteError } from "../../../../device/mqtt/client.ts";
 import { localNetworkAdvice } from "../../../../device/mqtt/system-advice.ts";
-import { adrift } from "../../../base/invocation.ts";
+import { clientCommand } from "../../../base/advice.ts";
 import { type Address, addressText, type Directory, NoAnswer, type Ports } from "./ports.ts";
 
 /** The metadata. It is outdated if no leader has answered, and it is only one board's copy. */
@@ -160,7 +160,7 @@ export class EventLog {
     const [result] = (await send(board).catch(ignoreNoAnswer))?.topics ?? [];
     if (result === undefined || result.error === errors.requestTimedOut) {
       throw new IndefiniteError(
-        `The topic may have been ${done}: ${addressText(board)} has not confirmed it in time. Check with "${adrift} topics".`,
+        `The topic may have been ${done}: ${addressText(board)} has not confirmed it in time. Check with "${clientCommand("topics")}".`,
       );
     }
     if (result.error !== errors.none) throw new DefiniteError(`The topic was not ${done}. ${result.message ?? ""}`);
@@ -177,7 +177,7 @@ export class EventLog {
     });
     if (!(outcome instanceof NoAnswer)) return outcome;
     throw new DefiniteError(
-      `No board serves Kafka's clients now: ${outcome.message}. Check with "${adrift} status".${localNetworkAdvice(outcome.message)}`,
+      `No board serves Kafka's clients now: ${outcome.message}. Check with "${clientCommand("status")}".${localNetworkAdvice(outcome.message)}`,
     );
   }
 

@@ -8,8 +8,8 @@ import { keysMeantBy } from "../../../../device/spelling/foreign-words.ts";
 import { thousandsDoubt } from "../../../../device/spelling/thousands.ts";
 import { amountIn, unitOfKey } from "../../../../device/spelling/units.ts";
 import { suggestion } from "../../../../hardware/suggestion.ts";
+import { benchCommand, clientCommand } from "../../../base/advice.ts";
 import { BenchFailure } from "../../../base/bench.ts";
-import { adrift } from "../../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../../base/shell.ts";
 import { servedProtocols } from "../../../benches/protocol-ports.ts";
 import { rackAddresses } from "../../../benches/rack/ports.ts";
@@ -68,11 +68,13 @@ function requestOf(action: Action, name: string | undefined, { partitions, repli
   const needsName = action !== "list" && action !== "groups";
   if (needsName && name === undefined) {
     const what = action === "lag" ? "group" : "topic";
-    throw new UserError(`Name the ${what}: ${adrift} topics ${action} ${what.toUpperCase()}.`);
+    throw new UserError(`Name the ${what}: ${clientCommand("topics", action, what.toUpperCase())}.`);
   }
   if (!needsName && name !== undefined) {
     const [other, what] = action === "list" ? ["describe", "topic"] : ["lag", "group"];
-    throw new UserError(`${action} takes no name. For one ${what}: ${adrift} topics ${other} ${what.toUpperCase()}.`);
+    throw new UserError(
+      `${action} takes no name. For one ${what}: ${clientCommand("topics", other, what.toUpperCase())}.`,
+    );
   }
   if (action !== "create" && (partitions ?? replicas ?? config) !== undefined) {
     throw new UserError("Only create has the options --partitions, --replicas and --config.");
@@ -110,7 +112,7 @@ function addressesOf({ rack }: RunningCluster, folder: string, { broker }: Topic
     const served = servedProtocols(rack.bench).find(({ name }) => name === "kafka");
     if (served !== undefined) return rackAddresses(rack.bench, served);
     throw new UserError(
-      `The rack ${rack.bench.name} has no port for Kafka's clients. Write "protocols: { kafka: true }" in its bench.yaml, then run "${adrift} deploy".`,
+      `The rack ${rack.bench.name} has no port for Kafka's clients. Write "protocols: { kafka: true }" in its bench.yaml, then run "${benchCommand("deploy")}".`,
     );
   }
   const addresses = readPortAddresses(folder, "kafka").map(splitAddress);

@@ -104,6 +104,7 @@ export function Rules({ player, branch, ready, onOpen }: PageProps) {
 }
 
 function statusOf({ tried, isOver, run }: Progress): string {
-  if (isOver && run === null) return `None of ${count(tried, "seed")} fails. "adrift fuzz --mutant" searches further.`;
+  if (isOver && run === null)
+    return `None of ${count(tried, "seed")} fails. "adrift fuzz --mutant NAME" searches further.`;
   return tried === 0 || isOver ? "Simulating…" : `Searching: ${count(tried, "seed")} tried.`;
 }
