@@ -15,7 +15,7 @@ import { mosquittoFiles } from "./mosquitto.ts";
 
 const processes = new WeakMap<RunningBroker, ChildProcess>();
 
-describe.skipIf(lacks("mosquitto"))("Debian's mosquitto, with the files that Adrift writes", () => {
+describe.skipIf(lacks("mosquitto"))("the installed mosquitto, with the files that Adrift writes", () => {
   describeBroker({
     name: "mosquitto",
     start: startMosquitto,

@@ -82,11 +82,17 @@ function configurationLines(settings: MosquittoSettings): readonly string[] {
     "log_type notice",
     "connection_messages true",
     "",
-    "per_listener_settings true",
+    ...accessLines(settings),
     "",
     ...listenerLines(settings, port, host, "mqtt"),
     ...(webSocketPort === null ? [] : ["", ...listenerLines(settings, webSocketPort, host, "websockets")]),
   ];
+}
+
+/** These apply to all listeners. Mosquitto 2.1 deprecates `acl_file` for a plugin that 2.0 lacks, and accepts it until 3.0. */
+function accessLines({ keys }: MosquittoSettings): readonly string[] {
+  if (keys === null) return ["# Only programs of this machine can connect.", "allow_anonymous true"];
+  return ["allow_anonymous false", `acl_file ${keys.rulesFile}`];
 }
 
 function listenerLines(
@@ -96,7 +102,7 @@ function listenerLines(
   protocol: "mqtt" | "websockets",
 ): readonly string[] {
   const head = [`listener ${port} ${host}`, `protocol ${protocol}`, `max_connections ${connectionsMax}`];
-  if (keys === null) return [...head, "# Only programs of this machine can connect.", "allow_anonymous true"];
+  if (keys === null) return head;
   const files = keyFiles(keys.folder, keys.name);
   return [
     ...head,
@@ -107,8 +113,6 @@ function listenerLines(
     "tls_version tlsv1.2",
     "require_certificate true",
     "use_identity_as_username true",
-    "allow_anonymous false",
-    `acl_file ${keys.rulesFile}`,
   ];
 }
 
