@@ -29,6 +29,7 @@ import { createNodePort } from "./client-port.ts";
 import { Statuses, type StatusListener } from "./client-statuses.ts";
 import { secureContextOf } from "./connection.ts";
 import { GatewayWatch } from "./gateway-watch.ts";
+import { namesResolved } from "./host-names.ts";
 import type { Keys } from "./keys.ts";
 import { commonNameOf } from "./read-keys.ts";
 import { localNetworkAdvice } from "./system-advice.ts";
@@ -52,7 +53,7 @@ export type ConnectOptions = ClientLimits & {
   /** Default: the common name of the certificate; without keys, a random name. */
   readonly name?: string;
   readonly keys?: Keys;
-  /** How long to wait for the first broker. Default: `deadlineMs`. */
+  /** How long to wait for the first broker. Default: `deadlineMs`, whose own default starts after the lookup of names. */
   readonly connectWithinMs?: number;
 };
 
@@ -184,7 +185,9 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
     },
     onGatewayMessage: (listener: (head: GatewayHead) => void) => gatewayWatch.addListener(listener),
   });
-  if (await isUpInTime(client, connectWithinMs)) return client;
+  // A lookup alone can take as long as the default, so only a limit that the caller chose includes it.
+  const isDefault = options.connectWithinMs === undefined && deadlineMs === defaultDeadlineMs;
+  if (await isUpInTime(client, connectWithinMs, namesResolved(isDefault ? urls : []))) return client;
   await client.close();
   throw new ConnectError(
     "unreachable",
@@ -192,13 +195,13 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
   );
 }
 
-function isUpInTime(client: ConnectedClient, withinMs: number): Promise<boolean> {
+function isUpInTime(client: ConnectedClient, withinMs: number, start: Promise<void>): Promise<boolean> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => end(false), withinMs);
+    const timer = start.then(() => setTimeout(() => end(false), withinMs));
     const stop = client.onBroker((_url, isUp) => isUp && end(true));
     function end(isUp: boolean): void {
       stop();
-      clearTimeout(timer);
+      void timer.then(clearTimeout);
       resolve(isUp);
     }
   });

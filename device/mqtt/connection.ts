@@ -15,6 +15,7 @@ import { connect as connectTcp, isIP, type Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type SecureContext } from "node:tls";
 import { type IClientOptions, MqttClient } from "mqtt";
 import { errorCode, messageOf } from "../errors.ts";
+import { hostIn, isResolving, sharedLookup } from "./host-names.ts";
 import type { Keys } from "./keys.ts";
 import { cacheLengthOf } from "./length-cache.ts";
 import { PingPatience } from "./ping-patience.ts";
@@ -220,8 +221,8 @@ export class Connection implements BrokerConnection {
 
   #openSocket(client: MqttClient): Socket {
     const { url, keys, will } = this.#settings;
-    const { hostname, port, protocol } = new URL(url);
-    const host = hostname.replace(/^\[(.*)\]$/, "$1");
+    const { port, protocol } = new URL(url);
+    const host = hostIn(url);
     this.#number += 1;
     if (will !== undefined) {
       const { topic, payload } = will(this.#number);
@@ -229,7 +230,12 @@ export class Connection implements BrokerConnection {
     }
     this.#isFailureReported = false;
     const isSecure = protocol === "mqtts:";
-    const tcpSocket = connectTcp({ host, port: Number(port || (isSecure ? 8883 : 1883)), noDelay: true });
+    const tcpSocket = connectTcp({
+      host,
+      port: Number(port || (isSecure ? 8883 : 1883)),
+      noDelay: true,
+      lookup: sharedLookup,
+    });
     const socket =
       keys !== null && isSecure
         ? connectTls({ socket: tcpSocket, host, secureContext: secureContextOf(keys) })
@@ -241,7 +247,7 @@ export class Connection implements BrokerConnection {
     this.#retryAfterMs = retryAfterMs;
     client.options.connectTimeout = this.#connectTimeoutMs;
     this.#connectTimeoutMs = connectTimeoutMs;
-    // Resolving a host name may take longer.
+    // A name may have several addresses to try. A lookup that outlasts this attempt serves a later one.
     const unreachable = setTimeout(
       () => tcpSocket.destroy(new Error("no answer")),
       isIP(host) === 0 ? connectTimeoutMs : tcpTimeoutMs,
@@ -281,7 +287,10 @@ export class Connection implements BrokerConnection {
 
   #onError(error: Error, isAbsent = errorCode(error) === "ECONNREFUSED"): void {
     this.#isFailureReported = true;
-    const reason = messageOf(error) || String(error);
+    const host = hostIn(this.#settings.url);
+    const reason = isResolving(host)
+      ? `the name ${host} is slow to resolve, or unknown`
+      : messageOf(error) || String(error);
     if (reason === this.#lastFailure) return;
     this.#lastFailure = reason;
     this.#settings.handlers.failed?.(reason, isAbsent);

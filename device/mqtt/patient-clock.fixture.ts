@@ -27,6 +27,17 @@ export function usePatientClock(): void {
   });
 }
 
+/** Awaits work on real sockets while fake timers advance by one step in each turn of the event loop, without sleeping. */
+export async function fastForward<Value>(work: Promise<Value>): Promise<Value> {
+  let isOver = false;
+  void Promise.allSettled([work]).then(() => (isOver = true));
+  while (!isOver) {
+    await timers.setImmediate();
+    vi.advanceTimersByTime(stepMs);
+  }
+  return await work;
+}
+
 /** Vitest replaces only the global timers. */
 function replaceSleep(setTimeout: typeof realSleep): void {
   Object.assign(timers, { setTimeout });

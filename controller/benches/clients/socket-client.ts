@@ -3,6 +3,7 @@
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { secureContextOf } from "../../../device/mqtt/connection.ts";
+import { sharedLookup } from "../../../device/mqtt/host-names.ts";
 import { EventQueue } from "../../../sim/kernel/queue.ts";
 import type { ClientEnd } from "../../../sim/network/streams.ts";
 import type { ClientConnection, ClientPlace, ServiceClient } from "../../../sim/services/client.ts";
@@ -71,7 +72,9 @@ export class SocketClient implements ServiceClient {
     if (address === undefined) throw new RangeError(`There is no board ${board}.`);
     const { host, port } = address;
     const socket: Socket =
-      keys === null ? connect({ host, port }) : connectTls({ host, port, secureContext: secureContextOf(keys) });
+      keys === null
+        ? connect({ host, port, lookup: sharedLookup })
+        : connectTls({ host, port, lookup: sharedLookup, secureContext: secureContextOf(keys) });
     this.#sockets.add(socket);
     socket.setNoDelay();
     const take = (input: () => unknown): void => this.#deliver(() => this.#handle(input));

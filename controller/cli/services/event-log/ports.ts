@@ -12,6 +12,7 @@ import {
   type ResponseBody,
 } from "../../../../device/gateway/kafka/codec/index.ts";
 import { secureContextOf } from "../../../../device/mqtt/connection.ts";
+import { sharedLookup } from "../../../../device/mqtt/host-names.ts";
 import type { Keys } from "../../../../device/mqtt/keys.ts";
 
 /** A board's port. */
@@ -66,8 +67,9 @@ export class Ports {
   ): Promise<ResponseBody<Name>> {
     const header = { name, version: apis[name].last, correlationId: 1, clientId: "adrift-topics" };
     const keys = this.#keys;
+    const place = { ...address, lookup: sharedLookup };
     const socket: Socket =
-      keys === null ? connect(address) : connectTls({ ...address, secureContext: secureContextOf(keys) });
+      keys === null ? connect(place) : connectTls({ ...place, secureContext: secureContextOf(keys) });
     const frames = new FrameSplitter(responseBytesMax);
     this.#sockets.add(socket);
     return new Promise((resolve, reject) => {
