@@ -4,6 +4,7 @@ import type { Replication } from "../../hardware/model.ts";
 import { benchCommand, rackCommand } from "../base/advice.ts";
 import { BenchFailure, type ExperimentBench, type RealKind } from "../base/bench.ts";
 import { adrift } from "../base/invocation.ts";
+import { patient, slowAdvice } from "../base/patience.ts";
 import { type BoardStatuses, createAgreement, describe } from "../cluster/agreement.ts";
 import { whyNotReplicating } from "../cluster/replication.ts";
 import { allBrokersLost } from "./broker-outages.ts";
@@ -40,9 +41,9 @@ export async function awaitFirstLeader(
     if (obstacle !== null) throw new BenchFailure(obstacle);
     return isAgreed(statuses);
   };
-  if (await waitUntil(isLed, leaderWithinUs, time)) return statuses;
+  if (await waitUntil(isLed, patient(leaderWithinUs), time)) return statuses;
   throw new BenchFailure(
     `The boards of the ${bench.kind} bench did not elect a leader that all of them follow within ` +
-      `${leaderWithinUs / 1_000_000} s: ${describe(statuses)}. ${hints()[bench.kind]}`,
+      `${patient(leaderWithinUs) / 1_000_000} s: ${describe(statuses)}. ${hints()[bench.kind]} ${slowAdvice()}`,
   );
 }

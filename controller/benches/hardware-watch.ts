@@ -7,6 +7,7 @@ import { type Cable, controllerNode, type NodeName, reachability } from "../../h
 import type { Return } from "../analysis/date-waits.ts";
 import type { ExperimentBench } from "../base/bench.ts";
 import type { BenchAction } from "../base/bench-action.ts";
+import { patient, slowAdvice } from "../base/patience.ts";
 import { blameDevice, losesLink } from "../experiment/devices.ts";
 import type { FaultInjector } from "../experiment/fault-injector.ts";
 import type { HardwareFailure } from "../experiment/run-result.ts";
@@ -169,16 +170,16 @@ export class HardwareWatch {
 
   /** The failure of a part that has not returned in time. */
   notBack({ kind, name, commandedUs }: Return): HardwareFailure {
-    const within = `within ${returnWithinUs / 1_000_000} s`;
+    const within = `within ${patient(returnWithinUs) / 1_000_000} s`;
     const { cables, boards } = this.#bench.bench;
     if (kind === "link") {
       const device = cables.find((cable) => cable.name === name)?.cutter.name ?? name;
-      const detail = `The cable ${name} had no link ${within} after the cutter ${device} healed it. Check its plugs and its cutter.`;
+      const detail = `The cable ${name} had no link ${within} after the cutter ${device} healed it. Check its plugs and its cutter. ${slowAdvice()}`;
       return { device, commandedUs, detail };
     }
     const source = boards.find((board) => board.name === name)?.power?.name;
     const after = source === undefined ? "it was switched on" : `the power source ${source} switched it on`;
-    const detail = `The board ${name} did not start ${within} after ${after}. Look at its lights, its card and its console.`;
+    const detail = `The board ${name} did not start ${within} after ${after}. Look at its lights, its card and its console. ${slowAdvice()}`;
     return { device: name, commandedUs, detail };
   }
 

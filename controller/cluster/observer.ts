@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { keyValueCall } from "../../device/client/key-value-call.ts";
 import { type CallOutcome, ConnectError, type ConnectedClient, connect } from "../../device/mqtt/client.ts";
+import { namesResolved } from "../../device/mqtt/host-names.ts";
 import type { Keys } from "../../device/mqtt/keys.ts";
 import type { BoardTime, FlightRecord } from "../../device/transport/envelope.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
@@ -24,6 +25,7 @@ import {
   type PlacedMoment,
   type Query,
 } from "../base/bench.ts";
+import { patient, slowAdvice } from "../base/patience.ts";
 import type { BrokerAddress } from "./access.ts";
 import type { BoardStatuses } from "./agreement.ts";
 import { BoardTable } from "./board-table.ts";
@@ -76,7 +78,14 @@ export class ClusterObserver {
     const { bench, brokers, keys } = settings;
     const identity = keys === null ? { name: controllerName } : { keys };
     const urls = brokers.map(({ url }) => url);
-    return new ClusterObserver(settings, await connect({ cluster: bench.cluster, brokers: urls, ...identity }));
+    // Otherwise a broker whose name takes longer than the first one's would count as unreachable.
+    await namesResolved(urls);
+    const options = { cluster: bench.cluster, brokers: urls, connectWithinMs: patient(connectWithinMs), ...identity };
+    const client = await connect(options).catch((error: unknown) => {
+      if (error instanceof ConnectError && error.reason === "unreachable") error.message += ` ${slowAdvice()}`;
+      throw error;
+    });
+    return new ClusterObserver(settings, client);
   }
 
   private constructor(settings: ClusterObserverSettings, client: ConnectedClient) {
@@ -224,12 +233,12 @@ export class ClusterObserver {
       brokers: brokers.map(({ url }) => url),
       deadlineMs: timeoutUs / 1_000,
       retryAfterMs: retryAfterUs / 1_000,
-      connectWithinMs,
+      connectWithinMs: patient(connectWithinMs),
       // With keys, the name comes from the certificate.
       ...(keys === null ? { name } : { keys }),
     }).catch((error: unknown) => {
       if (!(error instanceof ConnectError)) throw error;
-      const advice = `"${benchCommand("doctor")}" looks for the reason.`;
+      const advice = `"${benchCommand("doctor")}" looks for the reason. ${slowAdvice()}`;
       throw new BenchFailure(`The client ${name} could not connect. ${error.message} ${advice}`, { cause: error });
     });
   }

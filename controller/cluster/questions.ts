@@ -7,6 +7,7 @@ import { readRecord } from "../../device/transport/event-codec.ts";
 import { Fields } from "../../device/transport/fields.ts";
 import { readBoardTime } from "../../device/transport/request-codec.ts";
 import { readStatus } from "../../device/transport/status-codec.ts";
+import { patient } from "../base/patience.ts";
 
 type Client = Pick<ConnectedClient, "inquire">;
 type Question = Extract<Inquiry, { readonly board: string }>["ask"];
@@ -21,7 +22,11 @@ const silencesMax = 6;
 const recordsMax = 100_000;
 
 /** Requests a board's status; `null` without a valid answer in time. */
-export function askStatus(client: Client, board: string, withinMs: number = answerMsMax): Promise<BoardStatus | null> {
+export function askStatus(
+  client: Client,
+  board: string,
+  withinMs: number = patient(answerMsMax),
+): Promise<BoardStatus | null> {
   return ask(client, board, { type: "status" }, readStatus, withinMs);
 }
 
@@ -52,7 +57,7 @@ export async function fetchFlight(
       records: fields.objects("records", recordsMax, 0).map(readRecord),
       last: fields.whole("last"),
     });
-    const part = await ask(client, board, { type: "flight", after: last }, read, flightMsMax);
+    const part = await ask(client, board, { type: "flight", after: last }, read, patient(flightMsMax));
     if (part === null && isConnected() && ++silences < silencesMax) continue;
     const newest = part?.records.at(-1);
     if (part === null || newest === undefined) return records;
@@ -67,7 +72,7 @@ async function ask<Answer>(
   board: string,
   question: Question,
   read: (fields: Fields) => Answer,
-  withinMs = answerMsMax,
+  withinMs = patient(answerMsMax),
 ): Promise<Answer | null> {
   const answer = await Promise.race([
     client.inquire({ board, ask: question }).catch(() => null),

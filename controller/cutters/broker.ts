@@ -7,6 +7,7 @@
 
 import { randomInt } from "node:crypto";
 import { Connection } from "../../device/mqtt/connection.ts";
+import { namesResolved } from "../../device/mqtt/host-names.ts";
 import type { Keys } from "../../device/mqtt/keys.ts";
 import { topicsOf } from "../../device/transport/topics.ts";
 import {
@@ -20,6 +21,7 @@ import { Topology } from "../../sim/kernel/topology.ts";
 import type { CutDirection } from "../../sim/network/network-types.ts";
 import { inTime } from "../base/in-time.ts";
 import { adrift } from "../base/invocation.ts";
+import { patient, slowAdvice } from "../base/patience.ts";
 import type { RackAccess } from "../cluster/access.ts";
 import { type BoardPair, type CircuitState, CutterFailure, type CutterIdentity, type PairCutter } from "./cutter.ts";
 
@@ -205,7 +207,8 @@ class BrokerConnection {
       this.#waiting.set(number, { text: encodeWithhold({ number, pairs }), answer: resolve });
       if (this.#connection.isUp) this.#sendWaiting();
     });
-    const answer = await inTime(answered, answerMsMax).finally(() => this.#waiting.delete(number));
+    await namesResolved([this.#url]);
+    const answer = await inTime(answered, patient(answerMsMax)).finally(() => this.#waiting.delete(number));
     if (answer === null) throw this.#timeoutFailure();
     for (const { from, to, leaseMs } of pairs) {
       if (leaseMs > 0) this.#confirmed.set(keyOf({ from, to }), { from, to, endsMs: performance.now() + leaseMs });
@@ -244,8 +247,8 @@ class BrokerConnection {
   #timeoutFailure(): CutterFailure {
     return new CutterFailure(
       this.#connection.isUp
-        ? `The broker ${this.#broker} (${this.#url}) does not answer. Only Adrift's own brokers ("${adrift} broker") can withhold messages, and brokers with keys accept this only from the controller.`
-        : `The broker ${this.#broker} (${this.#url}) cannot be reached. Is it running, and is the controller's cable plugged in?`,
+        ? `The broker ${this.#broker} (${this.#url}) does not answer. Only Adrift's own brokers ("${adrift} broker") can withhold messages, and brokers with keys accept this only from the controller. ${slowAdvice()}`
+        : `The broker ${this.#broker} (${this.#url}) cannot be reached. Is it running, and is the controller's cable plugged in? ${slowAdvice()}`,
     );
   }
 }

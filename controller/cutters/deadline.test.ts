@@ -47,3 +47,15 @@ test("given a deadline that only a combined signal refers to, then it aborts aft
   await aborted;
   expect(combined.reason.name).toBe("TimeoutError");
 });
+
+test.each(["0", "-1", "3s", "1000"])(
+  "given ADRIFT_PATIENCE=%s, then no device is called, and the error names it",
+  async (text) => {
+    vi.stubEnv("ADRIFT_PATIENCE", text);
+    const driver = vi.fn(() => Promise.resolve());
+    const call = callDevice("relays", 5_000, driver);
+    vi.unstubAllEnvs();
+    await expect(call).rejects.toThrow(/ADRIFT_PATIENCE.*from 1 to 100/);
+    expect(driver).not.toHaveBeenCalled();
+  },
+);

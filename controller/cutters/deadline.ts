@@ -1,14 +1,15 @@
-/** Deadlines and retries of calls to devices. */
+/** Deadlines and retries of calls to devices. `callDevice` and `abortedAfter` multiply their time by `ADRIFT_PATIENCE`. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../device/errors.ts";
+import { patient, slowAdvice } from "../base/patience.ts";
 import { CutterFailure, type OpenCutter } from "./cutter.ts";
 
 /** The deadline for opening a device. An Arduino restarts when its port is opened, and may need 12 s until Firmata answers. */
 export const openMsMax = 15_000;
 
-/** The deadline of a call to a device. USB hubs need two seconds for each port, and calls to one hub wait for each other. */
-export const deviceMsMax = { cutter: 5_000, powerSource: 10_000 } as const;
+/** The deadline of a call to a device. A switch may need seconds for a change, and SSH 5 s for the lookup of a name. */
+export const deviceMsMax = { cutter: 10_000, powerSource: 10_000 } as const;
 
 /** The error of a driver says more about the cause than a timeout, so it has this long to arrive. */
 const abortMsMax = 200;
@@ -20,26 +21,30 @@ const deadlineSteps = 50;
  * Calls a device. Aborts the signal after `msMax`, and then rejects even if the call does not end.
  *
  * @param what names the device or the circuit in messages
+ * @param progress counts the calls that the device has completed. The time starts again with each, so a queue does not use it up.
  * @throws {CutterFailure}
  */
 export function callDevice<Value>(
   what: string,
   msMax: number,
   call: (signal: AbortSignal) => Promise<Value>,
+  progress: () => number = () => 0,
 ): Promise<Value> {
   const deadline = new AbortController();
   return new Promise((resolve, reject) => {
     let steps = 0;
+    let completed = progress();
     const timer = setInterval(() => {
-      steps += 1;
+      steps = progress() === completed ? steps + 1 : 0;
+      completed = progress();
       if (steps < deadlineSteps) return;
       clearInterval(timer);
       const failure = new CutterFailure(
-        `${what}: no answer within ${msMax / 1_000} s. Is the device connected, and not in use by another program?`,
+        `${what}: no answer within ${patient(msMax) / 1_000} s. Is the device connected, and not in use by another program? ${slowAdvice()}`,
       );
       deadline.abort(failure);
       setTimeout(reject, abortMsMax, failure);
-    }, msMax / deadlineSteps);
+    }, patient(msMax) / deadlineSteps);
     call(deadline.signal)
       .then(resolve, (error) => reject(error instanceof CutterFailure ? error : new CutterFailure(messageOf(error))))
       .finally(() => clearInterval(timer));
@@ -49,7 +54,7 @@ export function callDevice<Value>(
 /** Like `AbortSignal.timeout`, whose signal never aborts if only `AbortSignal.any` refers to it and it is garbage collected. */
 export function abortedAfter(ms: number): AbortSignal {
   const deadline = new AbortController();
-  setTimeout(() => deadline.abort(new DOMException("The operation timed out", "TimeoutError")), ms).unref();
+  setTimeout(() => deadline.abort(new DOMException("The operation timed out", "TimeoutError")), patient(ms)).unref();
   return deadline.signal;
 }
 

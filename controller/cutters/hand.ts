@@ -5,6 +5,7 @@
 
 import type { Cable, Cutter, Port } from "../../hardware/bench.ts";
 import type { CutDirection } from "../../sim/network/network-types.ts";
+import { patient } from "../base/patience.ts";
 import { type CircuitState, CutterFailure, type CutterIdentity, type OpenCutter } from "./cutter.ts";
 import type { CutterContext } from "./cutter-context.ts";
 
@@ -175,7 +176,7 @@ class HandCutter implements OpenCutter {
       this.#hasTimedOut = isCurrent() && deadline.aborted;
       if (this.#hasTimedOut)
         throw new CutterFailure(
-          `The cable ${task.cable.name} was not ${change} within ${personMsMax / 60_000} minutes.`,
+          `The cable ${task.cable.name} was not ${change} within ${patient(personMsMax) / 60_000} minutes.`,
         );
       if (answer === "declined" && isCurrent())
         throw new CutterFailure(`The cable ${task.cable.name} was not ${change}: the request was withdrawn.`);

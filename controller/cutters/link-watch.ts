@@ -2,14 +2,12 @@
 
 import type { Cable } from "../../hardware/bench.ts";
 import type { OpenCutter } from "./cutter.ts";
-import { abortedAfter } from "./deadline.ts";
+import { abortedAfter, deviceMsMax } from "./deadline.ts";
 
 /** A cable and its cutter. */
 export type WatchedCable = { readonly cable: Cable; readonly cutter: OpenCutter };
 
 const checkIntervalMs = 250;
-/** The deadline of a check. */
-const answerMsMax = 1_500;
 
 /**
  * Calls `onChange` when a link goes up or down. Not called for the initial state, nor for cables whose cutter cannot detect
@@ -26,7 +24,7 @@ export function watchLinks(
   async function follow({ cable, cutter }: WatchedCable): Promise<void> {
     let previous: boolean | null = null;
     while (!isEnded && cutter.hasLink !== undefined) {
-      const up = await cutter.hasLink(cable, abortedAfter(answerMsMax)).catch(() => null);
+      const up = await cutter.hasLink(cable, abortedAfter(deviceMsMax.cutter)).catch(() => null);
       if (isEnded) return;
       if (previous !== null && up !== null && up !== previous) onChange(cable.name, up);
       previous = up ?? previous;

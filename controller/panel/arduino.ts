@@ -7,6 +7,7 @@ import type * as five from "johnny-five";
 import type { Panel, PanelPin } from "../../hardware/model.ts";
 import { type PanelPart, pinsOf } from "../../hardware/panel.ts";
 import { BenchFailure } from "../base/bench.ts";
+import { patient, slowAdvice } from "../base/patience.ts";
 import { standardFirmata } from "../cutters/relay/relay-firmata.ts";
 import type { SerialConnection } from "../cutters/relay/serial-port.ts";
 import type { PanelParts } from "./controls.ts";
@@ -40,7 +41,7 @@ const knobSteps = 128;
 export async function openArduino(port: SerialConnection, panel: Panel, stop: AbortSignal): Promise<Arduino | null> {
   const ended = new AbortController();
   const lost = AbortSignal.any([port.closed, ended.signal]);
-  const timer = setTimeout(() => ended.abort(), standardFirmata.startMsMax);
+  const timer = setTimeout(() => ended.abort(), patient(standardFirmata.startMsMax));
   try {
     const signal = AbortSignal.any([lost, stop]);
     const { io, board } = await connect(port, ended, signal);
@@ -53,7 +54,8 @@ export async function openArduino(port: SerialConnection, panel: Panel, stop: Ab
     if (!isSilent) throw error;
     throw new NoFirmata(
       "The board does not answer as Firmata does. In the Arduino IDE, upload File > Examples > Firmata > StandardFirmata to an " +
-        "Uno R3, or the example of the library ConfigurableFirmata to an Uno R4, and close the serial monitor. If this is another device, name the panel's port.",
+        "Uno R3, or the example of the library ConfigurableFirmata to an Uno R4, and close the serial monitor. If this is another device, name the panel's port. " +
+        slowAdvice(),
     );
   } finally {
     clearTimeout(timer);

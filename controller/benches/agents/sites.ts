@@ -8,6 +8,7 @@ import { controllerName, topicsOf } from "../../../device/transport/topics.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure, type ExperimentBench, type Sites } from "../../base/bench.ts";
 import type { RackAccess } from "../../cluster/access.ts";
+import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { sessionOverSsh } from "../../cutters/hosts/ssh.ts";
@@ -57,7 +58,7 @@ export function rackSites(bench: Bench, folder: string, { brokers, keys }: RackA
         `cat >${file}`,
         `test "$(sha256sum <${file})" = "${sha256}  -"`,
       ].join("; ");
-      const { status, err } = await host.run(asRoot(["sh", "-euc", script]), agent, AbortSignal.timeout(copyMsMax));
+      const { status, err } = await host.run(asRoot(["sh", "-euc", script]), agent, abortedAfter(copyMsMax));
       if (status !== 0 || host.place.kind !== "ssh") {
         const advice = err.startsWith("sudo:") ? " Let this user use sudo without a password." : "";
         throw new BenchFailure(

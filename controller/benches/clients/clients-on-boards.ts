@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { groupBy } from "../../../device/lists.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { BenchFailure, type ExperimentBench, type ExperimentWorkload, type Sites } from "../../base/bench.ts";
+import { patient, slowAdvice } from "../../base/patience.ts";
 import { serviceOf } from "../../services/service.ts";
 import { services } from "../../services/services.ts";
 import { bundleAgent, ownModule } from "../agents/bundle.ts";
@@ -117,11 +118,13 @@ export class ClientsOnBoards {
     });
     for (const end of await Promise.allSettled(launches)) if (end.status === "rejected") throw end.reason;
     const unready = () => this.#boards.find(({ states }) => states === null);
-    await waitUntil(() => this.loss !== null || unready() === undefined, readyWithinUs, this.#records.time);
+    await waitUntil(() => this.loss !== null || unready() === undefined, patient(readyWithinUs), this.#records.time);
     const board = unready()?.board;
     if (this.loss !== null) throw new BenchFailure(this.loss.detail);
     if (board !== undefined)
-      throw new BenchFailure(`Those on ${board} reach no broker. Does it have the rules of this version?`);
+      throw new BenchFailure(
+        `Those on ${board} reach no broker. Does it have the rules of this version? ${slowAdvice()}`,
+      );
   }
 
   #tick(): void {

@@ -4,13 +4,14 @@ import { messageOf } from "../../../device/errors.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
+import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import type { Cutters } from "../../cutters/leases/cutters.ts";
 import { rackPauseUsMax } from "../../experiment/feasibility/problems.ts";
 import type { MachineOrder, Machines } from "../real-bench.ts";
 
 const unit = "adrift.service";
-const commandMsMax = 10_000;
+const commandMsMax = 30_000;
 
 /**
  * systemd's watchdog counts on while a process is stopped, and would kill it. So root extends the timeout in the process's
@@ -99,7 +100,7 @@ export class RackMachines implements Machines {
   async startIfStopped(board: string): Promise<boolean> {
     try {
       const command = ["systemctl", "is-active", unit];
-      const { out } = await this.#hostOf(board).run(command, "", AbortSignal.timeout(commandMsMax));
+      const { out } = await this.#hostOf(board).run(command, "", abortedAfter(commandMsMax));
       if (out.trim() === "active") await this.#asRoot(board, "the end of a pause", ["sh", "-ec", resumeScript]);
       if (!["inactive", "failed"].includes(out.trim())) return false;
       await this.#systemctl(board, "start", unit);
@@ -116,7 +117,7 @@ export class RackMachines implements Machines {
 
   async #asRoot(board: string, what: string, command: readonly string[]): Promise<void> {
     const host = this.#hostOf(board);
-    const { status, err } = await host.run(asRoot(command), "", AbortSignal.timeout(commandMsMax));
+    const { status, err } = await host.run(asRoot(command), "", abortedAfter(commandMsMax));
     if (status === 0) return;
     throw new BenchFailure(`${host.name}: ${what} failed with ${status}: ${err.trim()}`);
   }

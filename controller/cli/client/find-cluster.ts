@@ -80,7 +80,8 @@ export async function withClient<Result>(
     ...(keys === null ? {} : { keys }),
   }).catch((error: unknown) => {
     if (!(error instanceof ConnectError)) throw error;
-    throw error.reason === "options" ? new UserError(error.message) : new BenchFailure(error.message);
+    if (error.reason === "options") throw new UserError(error.message);
+    throw new BenchFailure(`${error.message} If they are only slow, raise --timeout.`);
   });
   return await use(client).finally(() => client.close());
 }

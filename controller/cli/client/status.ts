@@ -1,6 +1,8 @@
 /** `adrift status`: prints the status of the boards of a running cluster. */
 
 import { setTimeout as pause } from "node:timers/promises";
+import { namesResolved } from "../../../device/mqtt/host-names.ts";
+import { patient } from "../../base/patience.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../cluster/access.ts";
 import { type BoardRow, BoardTable } from "../../cluster/board-table.ts";
@@ -29,8 +31,9 @@ export async function status(shell: Shell, options: ClientOptions): Promise<Exit
 export function askBoards(cluster: RunningCluster, options: ClientOptions): Promise<readonly BoardRow[]> {
   return withClient(cluster, options, async (client) => {
     const boards = new BoardTable({ client, ...cluster });
-    await pause(listenMs);
-    await boards.ask(answerMsMax);
+    await namesResolved(cluster.brokers.map(({ url }) => url));
+    await pause(patient(listenMs));
+    await boards.ask(patient(answerMsMax));
     return boards.rows();
   });
 }

@@ -2,6 +2,7 @@
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
+import { patient, slowAdvice } from "../../base/patience.ts";
 import { findSshLogin } from "../../keys/ssh-logins.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { CommandHost, CommandResult, HeldCommand, HostName, HostPlace } from "../cutter-context.ts";
@@ -93,7 +94,7 @@ function runLocally(
     child.once("error", ({ message }) => {
       closeOutput(child);
       const reason = signal.aborted
-        ? "did not end in time. Is the machine reachable?"
+        ? `did not end in time. Is the machine reachable? ${slowAdvice()}`
         : `cannot be started (${message}). Is it installed?`;
       reject(new CutterFailure(`${where}: "${program}" ${reason}`));
     });
@@ -122,7 +123,7 @@ function holdLocally([program = "", ...args]: readonly string[], takesSignal: bo
       const timer = setTimeout(() => {
         child.kill("SIGKILL");
         closeOutput(child);
-      }, endMsMax);
+      }, patient(endMsMax));
       await ended;
       clearTimeout(timer);
     },

@@ -11,6 +11,7 @@ import { localNetworkAdvice, privacyAdvice } from "../../../device/mqtt/system-a
 import { printable } from "../../../device/printable.ts";
 import { benchCommand } from "../../base/advice.ts";
 import { commandText } from "../../base/command-text.ts";
+import { patient, slowAdvice } from "../../base/patience.ts";
 import type { SshLogin } from "../../keys/ssh-logins.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { CommandResult, HostPlace } from "../cutter-context.ts";
@@ -87,13 +88,13 @@ const reasons: readonly Reason[] = [
     /Connection refused/,
     () => "It is reachable, but no SSH server listens. Start one there: systemctl enable --now ssh",
   ],
-  [/timed out|Timeout/i, () => "It does not answer. Is it switched on, and its cable whole?"],
+  [/timed out|Timeout/i, () => `It does not answer. Is it switched on, and its cable whole? ${slowAdvice()}`],
 ];
 
 function options(): readonly string[] {
   return [
-    ...["-o", "BatchMode=yes", "-o", "ConnectTimeout=3"],
-    ...["-o", "ServerAliveInterval=1", "-o", "ServerAliveCountMax=3"],
+    ...["-o", "BatchMode=yes", "-o", `ConnectTimeout=${patient(3)}`],
+    ...["-o", "ServerAliveInterval=1", "-o", `ServerAliveCountMax=${patient(3)}`],
     ...sharingOptions(),
   ];
 }

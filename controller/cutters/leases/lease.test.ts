@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
+import { fastForward, usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { CutterFailure } from "../cutter.ts";
 import { type Circuit, LeaseKeeper } from "./lease.ts";
@@ -51,6 +51,14 @@ test("given a cut, then its lease is renewed repeatedly, at the device and in th
   const firstMs = await leaseEndMs();
   await expect.poll(() => cut.mock.calls.length).toBeGreaterThanOrEqual(3);
   expect(await leaseEndMs()).toBeGreaterThan(firstMs);
+});
+
+test("given a slow device, when five calls wait for each other, then each has its own time", async () => {
+  const circuit = circuitWith({ callMsMax: 5_000 });
+  const calls = [1, 2, 3, 4, 5].map((port) =>
+    keeper.call(circuit, () => new Promise((end) => setTimeout(end, 2_500, port))),
+  );
+  expect(await fastForward(Promise.all(calls))).toEqual([1, 2, 3, 4, 5]);
 });
 
 test("given a person who needs longer than a lease to pull a cable, then the ledger entry is renewed meanwhile", async () => {

@@ -21,7 +21,7 @@ export type Circuit = {
   readonly entry: Omit<LedgerEntry, "owner" | "leaseMs"> | null;
   /** Whether each renewal is sent to the device, because the device heals by itself. */
   readonly isRenewed: boolean;
-  /** The deadline of a call, including its wait for earlier ones. */
+  /** The deadline of a call, including its wait for earlier ones that fail. */
   readonly callMsMax: number;
   cut(leaseMs: number, signal: AbortSignal): Promise<void>;
   heal(signal: AbortSignal): Promise<void>;
@@ -54,6 +54,10 @@ export class LeaseKeeper {
   readonly #held = new Map<string, HeldCircuit>();
   /** The latest call to each device. */
   readonly #calls = new Map<string, Promise<unknown>>();
+  /** How many calls to each device have succeeded. */
+  readonly #completed = new Map<string, number>();
+  /** The cuts whose renewal has not ended. They get no further one, so that the queue of a slow device does not grow. */
+  readonly #renewing = new Set<HeldCircuit>();
   readonly #timer: NodeJS.Timeout;
   #isClosed = false;
 
@@ -114,17 +118,19 @@ export class LeaseKeeper {
     circuit: Pick<Circuit, "device" | "label" | "callMsMax">,
     act: (signal: AbortSignal) => Promise<Value>,
   ): Promise<Value> {
-    return callDevice(circuit.label, circuit.callMsMax, (signal) => {
+    const completed = (): number => this.#completed.get(circuit.device) ?? 0;
+    const enqueue = (signal: AbortSignal): Promise<Value> => {
       const call = (this.#calls.get(circuit.device) ?? Promise.resolve()).then(() => {
         signal.throwIfAborted();
         return act(signal);
       });
       this.#calls.set(
         circuit.device,
-        call.catch(() => undefined),
+        call.then(() => this.#completed.set(circuit.device, completed() + 1)).catch(() => undefined),
       );
       return call;
-    });
+    };
+    return callDevice(circuit.label, circuit.callMsMax, enqueue, completed);
   }
 
   /** Heals all circuits. Resolves with one sentence for each that is still cut: what it is and what to do. */
@@ -184,7 +190,8 @@ export class LeaseKeeper {
       await this.heal(circuit).catch((second) => this.#log(messageOf(second)));
       return;
     }
-    if (!circuit.isRenewed || !held.isWanted) return;
+    if (!circuit.isRenewed || !held.isWanted || this.#renewing.has(held)) return;
+    this.#renewing.add(held);
     try {
       await this.call(circuit, async (signal) => {
         if (isHeld()) await circuit.cut(this.#leaseMs, signal);
@@ -192,5 +199,6 @@ export class LeaseKeeper {
     } catch (error) {
       this.#log(`${circuit.label} may heal by itself, because its lease was not renewed: ${messageOf(error)}`);
     }
+    this.#renewing.delete(held);
   }
 }

@@ -6,6 +6,7 @@
 import { messageOf } from "../../../device/errors.ts";
 import type { Cable, Cutter } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
+import { slowAdvice } from "../../base/patience.ts";
 import { type CircuitState, CutterFailure, type CutterIdentity, type OpenCutter } from "../cutter.ts";
 import type { CutterContext } from "../cutter-context.ts";
 import { abortedAfter, callDevice, openMsMax, untilAborted } from "../deadline.ts";
@@ -85,7 +86,9 @@ class Relays implements OpenCutter {
     const channel = this.#channelOf(cable);
     const isCut = await this.#call(signal, (port) => this.#protocol.isCut(port, channel, signal));
     if (isCut !== null) return isCut ? "both" : "whole";
-    throw new CutterFailure(`${this.#title} cannot be read back, so the state of relay ${channel} is unknown.`);
+    throw new CutterFailure(
+      `${this.#title} cannot be read back, so the state of relay ${channel} is unknown. ${slowAdvice()}`,
+    );
   }
 
   async identify(signal: AbortSignal): Promise<CutterIdentity> {
@@ -130,7 +133,9 @@ class Relays implements OpenCutter {
     } catch (error) {
       await port.close();
       const reason = signal.aborted ? "it does not answer" : messageOf(error);
-      throw new CutterFailure(`${this.#title}: ${reason}. ${this.#protocol.advice}`);
+      throw new CutterFailure(
+        `${this.#title}: ${reason}. ${this.#protocol.advice}${signal.aborted ? ` ${slowAdvice()}` : ""}`,
+      );
     }
   }
 

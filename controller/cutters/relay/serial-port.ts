@@ -4,6 +4,7 @@ import { stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isMainThread } from "node:worker_threads";
 import { messageOf } from "../../../device/errors.ts";
+import { patient } from "../../base/patience.ts";
 import { loadSerialPort } from "../../base/serial-library.ts";
 import { CutterFailure } from "../cutter.ts";
 import { brlttyAdvice, takenByBrltty } from "./brltty.ts";
@@ -86,7 +87,7 @@ export function ask<Answer>(
       if (answer !== null) resolve(answer);
     });
     const send = (): void => void port.write(request).catch(reject);
-    const timer = setInterval(send, repeatMs);
+    const timer = setInterval(send, patient(repeatMs));
     done.signal.addEventListener("abort", () => {
       removeListener();
       clearInterval(timer);

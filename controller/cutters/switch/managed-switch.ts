@@ -56,6 +56,8 @@ export type PoeSession = {
   isOn(channel: string): Promise<boolean>;
   /** Whether a device draws power from the outlet; `null` if the switch does not report it. */
   delivers(channel: string): Promise<boolean | null>;
+  /** @throws {CutterFailure} if `turn` would refuse the outlet because of its settings */
+  checkMode?(channel: string): Promise<unknown>;
   turn(channel: string, to: "on" | "off"): Promise<void>;
   /** @throws {CutterFailure} if the switch has no outlets */
   identify(): Promise<{ readonly device: string; readonly outlets: readonly string[] }>;

@@ -67,17 +67,23 @@ function poeSessionOver(rest: Rest, { name, ipAddress }: RouterOs): PoeSession {
     throw new CutterFailure(`${name} has no outlet ${channel}. It has: ${namesOf(outlets).join(", ") || "none"}.`);
   }
 
+  async function switchableId(channel: string): Promise<string> {
+    const { id, label, mode } = await find(channel);
+    // The process that switches it on again may be another one, which cannot know the earlier mode.
+    if (mode !== "off" && mode !== "auto-on") {
+      throw new CutterFailure(
+        `${name} has poe-out=${mode} at ${label}, which would be lost by switching it. Set poe-out=auto-on there.`,
+      );
+    }
+    return id;
+  }
+
   return {
+    checkMode: switchableId,
     isOn: async (channel) => (await find(channel)).mode !== "off",
     delivers: async (channel) => deliversAt(rest, (await find(channel)).label),
     async turn(channel, to) {
-      const { id, label, mode } = await find(channel);
-      // The process that switches it on again may be another one, which cannot know the earlier mode.
-      if (mode !== "off" && mode !== "auto-on") {
-        throw new CutterFailure(
-          `${name} has poe-out=${mode} at ${label}, which would be lost by switching it. Set poe-out=auto-on there.`,
-        );
-      }
+      const id = await switchableId(channel);
       await rest("PATCH", `${poe}/${encodeURIComponent(id)}`, { "poe-out": to === "on" ? "auto-on" : "off" });
     },
     async identify() {

@@ -18,6 +18,8 @@ export async function openPoe(
   const channels = bench.boards.flatMap(({ power }) => (power?.name === source.name ? [power.channel] : []));
   /** The outlets that this process has switched on. A switch needs seconds to detect the board and deliver power. */
   const starting = new Set<string>();
+  /** The outlets whose switching off was requested but not confirmed. A slow switch may still carry it out. */
+  const unconfirmed = new Set<string>();
 
   /** Switching off an outlet from which no board draws power would be a fault that does not happen. */
   async function checkLoad(session: PoeSession, channel: string): Promise<void> {
@@ -33,10 +35,13 @@ export async function openPoe(
     turn: (channel, to, signal) =>
       connect(signal, async (session) => {
         const isOn = await session.isOn(channel);
+        if (to === "on" && unconfirmed.delete(channel) && isOn) await session.turn(channel, to).catch(() => undefined);
         if (isOn === (to === "on")) return;
         if (isOn) await checkLoad(session, channel);
         else starting.add(channel);
+        if (isOn) unconfirmed.add(channel);
         await session.turn(channel, to);
+        unconfirmed.delete(channel);
         if ((await session.isOn(channel)) !== isOn) return;
         throw new CutterFailure(`${name} accepted the request to switch ${channel} ${to}, but did not do it.`);
       }),
@@ -44,13 +49,16 @@ export async function openPoe(
     identify: (signal) =>
       connect(signal, async (session) => {
         const { device, outlets } = await session.identify();
+        let powered: string | null = null;
         for (const channel of channels) {
           // The caller reports outlets that are off or missing.
           if (!(await session.isOn(channel).catch(() => false))) continue;
           await checkLoad(session, channel);
-          // Changes nothing, but fails without write access.
-          await session.turn(channel, "on");
+          await session.checkMode?.(channel);
+          powered = channel;
         }
+        // Changes nothing, but fails without write access. One outlet is enough, and each may take seconds.
+        if (powered !== null) await session.turn(powered, "on");
         return {
           device,
           remarks: [

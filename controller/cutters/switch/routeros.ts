@@ -16,9 +16,10 @@ import { type ConnectionOptions, connect } from "node:tls";
 import { errorCode, messageOf } from "../../../device/errors.ts";
 import { localNetworkAdvice } from "../../../device/mqtt/system-advice.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
+import { patient } from "../../base/patience.ts";
 import { splitAddress } from "../../cluster/access.ts";
 import { CutterFailure } from "../cutter.ts";
-import { untilAborted } from "../deadline.ts";
+import { openMsMax, untilAborted } from "../deadline.ts";
 import { ipAddressOf } from "./snmp.ts";
 import { readSecrets } from "./switch-password.ts";
 
@@ -42,7 +43,6 @@ export type RouterOs = {
 export class RequestRefused extends CutterFailure {}
 
 const enableRest = 'Enable it: "/ip/service/webserver/set rest-secure=yes".';
-const handshakeMsMax = 5_000;
 
 /** Sends nothing to the switch yet. @throws {CutterFailure} if the host name or the secrets are invalid */
 export async function prepareRouterOs(management: SwitchManagement, folder: string): Promise<RouterOs> {
@@ -93,7 +93,10 @@ export async function prepareRouterOs(management: SwitchManagement, folder: stri
     const socket = connect({ ...(options as ConnectionOptions), rejectUnauthorized: false });
     const fail = (error: Error): void => done?.(error, socket);
     socket.once("error", fail);
-    const timer = setTimeout(() => socket.destroy(new Error("the TLS handshake timed out")), handshakeMsMax).unref();
+    const timer = setTimeout(
+      () => socket.destroy(new Error("the TLS handshake timed out")),
+      patient(openMsMax),
+    ).unref();
     socket.once("secureConnect", () => {
       clearTimeout(timer);
       const shown = socket.getPeerCertificate().fingerprint256;

@@ -14,7 +14,7 @@ type LibraryAgent = {
     registerProvider(definition: unknown): void;
   };
   close(): void;
-};
+} & Record<"getRequest" | "getBulkRequest" | "setRequest", (...request: unknown[]) => void>;
 
 /** A table. `entryOid` is the OID of its rows, and `indexLength` the count of numbers in a row's index. */
 export type AgentTable = {
@@ -47,6 +47,14 @@ export class TestAgent {
 
   write(table: string, column: number, index: readonly number[], value: number): void {
     this.#agent.getMib().setTableSingleCell(table, column, index, value);
+  }
+
+  /** Lets `handle` decide when a request is carried out and answered, if at all. */
+  intercept(handle: (isChange: boolean, carryOut: () => void) => void): void {
+    for (const kind of ["getRequest", "getBulkRequest", "setRequest"] as const) {
+      const carryOut = this.#agent[kind].bind(this.#agent);
+      this.#agent[kind] = (...request) => handle(kind === "setRequest", () => carryOut(...request));
+    }
   }
 
   close(): void {

@@ -2,6 +2,7 @@
 
 import { localNetworkAdvice } from "../../../device/mqtt/system-advice.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
+import { slowAdvice } from "../../base/patience.ts";
 import { CutterFailure } from "../cutter.ts";
 import type { Secrets } from "./switch-password.ts";
 
@@ -34,7 +35,8 @@ export class SnmpFailure extends CutterFailure {
 
   constructor(error: Error, request: FailedRequest, login: Login) {
     const reason = causeOf(error, request);
-    const text = explain(reason, error, request, login) + localNetworkAdvice(error.message);
+    const advice = error.name === "RequestTimedOutError" ? ` ${slowAdvice()}` : localNetworkAdvice(error.message);
+    const text = explain(reason, error, request, login) + advice;
     super(`The switch at ${login.management.address} ${text}`, { cause: error });
     this.reason = reason;
   }
@@ -69,7 +71,7 @@ function explain(reason: SnmpCause, error: Error, { change }: FailedRequest, { m
             "since switches do not answer then.";
     case "ignored":
       if (change !== null) {
-        return `answers reads, but not the request to ${change}. Some switches do that if ${login} has no write access.`;
+        return `answers reads, but did not confirm the request to ${change} in time. It is slow, or ${login} has no write access.`;
       }
       return hasUsers
         ? `answers, but ignores the requests of ${login}. Most likely ${wrongPrivacy}. Some switches also ignore an unknown ` +

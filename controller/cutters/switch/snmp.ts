@@ -4,10 +4,12 @@
  */
 
 import { createSocket, type Socket } from "node:dgram";
-import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import snmp, { type Session, type Varbind } from "net-snmp";
+import { addressesOf } from "../../../device/mqtt/host-names.ts";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
+import { inTime } from "../../base/in-time.ts";
+import { patient } from "../../base/patience.ts";
 import { splitAddress } from "../../cluster/access.ts";
 import { CutterFailure } from "../cutter.ts";
 import { untilAborted } from "../deadline.ts";
@@ -39,9 +41,11 @@ export type SnmpAgent = {
   withSession<Result>(signal: AbortSignal, use: (agent: SnmpSession) => Promise<Result>): Promise<Result>;
 };
 
-/** The timeout of one attempt, and the number of retries. */
-const responseMsMax = 700;
-const repeatsMax = 2;
+/** When a request is repeated, in net-snmp's terms. A read waits 4.9 s in all, since the agent may be busy with a change. */
+const readTiming = { timeout: 700, retries: 2, backoff: 2 } as const;
+/** A switch carries out each copy of a change, and may need seconds for each. So only `setInteger` repeats one. */
+const changeTiming = { timeout: 8_000, retries: 0 } as const;
+const changeLostAfterMs = 4_000;
 /** Rows per response, so that a response fits in a datagram of 1,472 bytes. */
 const rowsAtOnce = 16;
 /** More rows than the largest switch has ports. Ends the reading of a table that never ends. */
@@ -102,7 +106,7 @@ export async function productOf(session: SnmpSession): Promise<string> {
 export async function ipAddressOf(host: string): Promise<string> {
   if (isIP(host) !== 0) return host;
   try {
-    return (await lookup(host)).address;
+    return (await addressesOf(host))[0].address;
   } catch (cause) {
     const advice = "Write the switch's IP address instead.";
     throw new CutterFailure(`The host name ${host} of a switch cannot be resolved. ${advice}`, { cause });
@@ -116,7 +120,7 @@ function openSession(
   { management, secrets }: Login,
   algorithms: Algorithms | null,
 ): Session {
-  const options = { dgramModule: { createSocket: () => socket }, port, timeout: responseMsMax, retries: repeatsMax };
+  const options = { dgramModule: { createSocket: () => socket }, port };
   const session =
     algorithms === null
       ? snmp.createSession(ipAddress, secrets.first, { ...options, version: snmp.Version2c })
@@ -132,6 +136,9 @@ function requestsOver(session: Session, explain: (error: Error, change: string |
     send: (done: (error: Error | null, result?: Result) => void) => void,
   ): Promise<Result> =>
     new Promise((resolve, reject) => {
+      const timing = change === null ? readTiming : changeTiming;
+      // net-snmp has no options for one request, and copies these from the session.
+      Object.assign(session, timing, { timeout: patient(timing.timeout) });
       send((error, result) => {
         if (error === null && result !== undefined) resolve(result);
         else reject(explain(error ?? new Error("it sent an empty response"), change));
@@ -145,7 +152,12 @@ function requestsOver(session: Session, explain: (error: Error, change: string |
     },
     setInteger: async (oid, value, what) => {
       const type = snmp.ObjectType.Integer;
-      await request<Varbind[]>(what, (done) => session.set([{ oid, type, value }], done));
+      const set = (): Promise<Varbind[]> => request(what, (done) => session.set([{ oid, type, value }], done));
+      const first = set();
+      if ((await inTime(first, patient(changeLostAfterMs))) !== null) return;
+      // Most agents answer in order. If a later read clearly overtakes the change, a datagram was probably lost.
+      await Promise.race([first, request<Varbind[]>(null, (done) => session.get([oid], done))]);
+      if ((await inTime(first, readTiming.timeout)) === null) await Promise.race([first, set()]);
     },
     column: async (oid) => {
       const column = new Map<string, SnmpValue>();

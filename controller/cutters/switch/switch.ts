@@ -29,6 +29,8 @@ export async function openSwitchCutter(
   const fedBefore = new Map<string, ReadonlyMap<string, boolean>>();
   /** The running request for the links of all cables. The watchers of all cables share it, to spare the switch's processor. */
   let links: Promise<ReadonlyMap<string, boolean>> | null = null;
+  /** The ports whose closing was requested but not confirmed. A slow switch may report them as open, and close them later. */
+  const unconfirmed = new Set<string>();
 
   function labelOf(cable: Cable): string {
     const end = cable.ends.find(({ node }) => node === settings.switch);
@@ -38,6 +40,7 @@ export async function openSwitchCutter(
 
   async function setOpen(session: SwitchSession, port: SwitchPort, open: boolean): Promise<void> {
     const { label } = port;
+    if (open && unconfirmed.delete(label) && port.isOpen) await session.setOpen(port, true).catch(() => undefined);
     if (port.isOpen === open) return;
     if (!open && (await session.isManagedOver(port))) {
       throw new CutterFailure(
@@ -45,7 +48,9 @@ export async function openSwitchCutter(
           "Plug the cable into another port.",
       );
     }
+    if (!open) unconfirmed.add(label);
     await session.setOpen(port, open);
+    unconfirmed.delete(label);
     if ((await session.find(label)).isOpen === open) return;
     throw new CutterFailure(
       `${managed.name} accepted the request to ${open ? "open" : "close"} its port ${label}, but did not do it. ` +

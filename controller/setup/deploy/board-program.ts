@@ -3,6 +3,7 @@
 import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
+import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { formatsOf, whyNotGoBack } from "./going-back.ts";
 import type { Program, ProgramFile } from "./program.ts";
@@ -116,7 +117,7 @@ export class BoardProgram {
 
   async #run(script: string, input = "", withinMs = commandMsMax): Promise<string> {
     const command = asRoot(["sh", "-euc", `${enter}; ${script}`]);
-    const { status, out, err } = await this.#host.run(command, input, AbortSignal.timeout(withinMs));
+    const { status, out, err } = await this.#host.run(command, input, abortedAfter(withinMs));
     if (status === 0) return out;
     const reason = err.trim() || `status ${status}`;
     const advice = reason.startsWith("sudo:") ? " Let this user use sudo without a password." : "";

@@ -93,7 +93,7 @@ describe("given three boards of which the first leads", () => {
     rack.onChange = (board) => void rack.away.add(board);
     const outcomes = await deploy(names, rack.parts());
     expect(outcomes.map(({ outcome }) => outcome)).toEqual(["left", "undone", "left"]);
-    expect(outcomes[1]?.detail).toBe("b did not follow a leader within 0.3 s.");
+    expect(outcomes[1]?.detail).toMatch(/^b did not follow a leader within 0\.3 s\..*ADRIFT_PATIENCE/);
     expect([rack.log, rack.programs.get("b")]).toEqual([["b"], "old"]);
   });
 

@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { BenchFailure } from "../../base/bench.ts";
+import { patient, slowAdvice } from "../../base/patience.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { ClusterObserver } from "../../cluster/observer.ts";
 import type { BoardProgram } from "./board-program.ts";
@@ -122,7 +123,7 @@ async function restore(
 async function awaitOthers(board: string, { cluster, log }: DeployParts): Promise<void> {
   let asked: string | null = null;
   let commitIndex: number | null = null;
-  await awaitNoObstacle(agreementMsMax, async () => {
+  await awaitNoObstacle(patient(agreementMsMax), async () => {
     const statuses = await cluster.statuses();
     commitIndex ??= leaderOf(statuses)?.commitIndex ?? null;
     const obstacle = whyNotWithout(board, statuses, commitIndex ?? 0);
@@ -138,11 +139,11 @@ async function awaitOthers(board: string, { cluster, log }: DeployParts): Promis
 /** Waits until a restarted board follows the leader, and has applied what was committed when it began to. */
 async function awaitFollowing(board: string, { cluster, followMsMax }: DeployParts): Promise<void> {
   let commitIndex: number | null = null;
-  await awaitNoObstacle(followMsMax, async () => {
+  await awaitNoObstacle(patient(followMsMax), async () => {
     const statuses = await cluster.statuses();
     commitIndex ??= leaderOf(statuses)?.commitIndex ?? null;
     if (commitIndex !== null && hasCaughtUp(board, statuses, commitIndex)) return null;
-    return `${board} did not follow a leader within ${followMsMax / 1_000} s.`;
+    return `${board} did not follow a leader within ${patient(followMsMax) / 1_000} s. ${slowAdvice()}`;
   });
 }
 

@@ -4,9 +4,11 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../device/errors.ts";
 import { Connection } from "../../../device/mqtt/connection.ts";
+import { namesResolved } from "../../../device/mqtt/host-names.ts";
 import type { Keys } from "../../../device/mqtt/keys.ts";
 import { controllerName, topicsOf } from "../../../device/transport/topics.ts";
 import { inTime } from "../../base/in-time.ts";
+import { patient } from "../../base/patience.ts";
 
 /** The result of a probe. */
 export type ProbeResult =
@@ -25,7 +27,8 @@ export type ProbeResult =
 /** The broker, and the keys for it. */
 export type BrokerProbe = { readonly url: string; readonly cluster: string; readonly keys: Keys | null };
 
-const upMsMax = 2_000;
+/** As long as a run waits. */
+const upMsMax = 5_000;
 const answerMsMax = 1_000;
 const roundTripsBetween = 6;
 const bursts = 7;
@@ -47,6 +50,7 @@ export async function probeBroker(probe: BrokerProbe): Promise<ProbeResult> {
   const echo = new Echo();
   const clients: ProbeClient[] = [];
   try {
+    await namesResolved([probe.url]);
     const subscriber = new ProbeClient(probe, (text) => echo.receive(text));
     const publisher = new ProbeClient(probe, () => undefined);
     clients.push(subscriber, publisher);
@@ -119,11 +123,11 @@ class ProbeClient {
 
   /** Resolves with `null` once connected, or with the reason if that takes too long. */
   async failure(): Promise<string | null> {
-    return (await inTime(this.#isUp, upMsMax)) === null ? this.#reason : null;
+    return (await inTime(this.#isUp, patient(upMsMax))) === null ? this.#reason : null;
   }
 
   async subscribe(topic: string): Promise<void> {
-    await inTime(new Promise<void>((resolve) => this.connection.subscribe(topic, resolve)), answerMsMax);
+    await inTime(new Promise<void>((resolve) => this.connection.subscribe(topic, resolve)), patient(answerMsMax));
   }
 }
 
@@ -143,7 +147,7 @@ class Echo {
       this.#pending.set(text, () => resolve(performance.now() - fromMs));
     });
     publish(text);
-    return await inTime(back, answerMsMax);
+    return await inTime(back, patient(answerMsMax));
   }
 }
 

@@ -4,6 +4,7 @@ import { isIP } from "node:net";
 import { localNetworkAdvice } from "../../../device/mqtt/system-advice.ts";
 import type { Timing } from "../../../hardware/bench.ts";
 import { benchCommand, initCommand } from "../../base/advice.ts";
+import { slowAdvice } from "../../base/patience.ts";
 import { splitAddress } from "../../cluster/access.ts";
 import type { ProbeResult } from "./broker-probe.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
@@ -88,7 +89,9 @@ function adviceFor(start: readonly string[], reason: string): string {
   if (/ECONNREFUSED/.test(reason)) {
     return `No program listens there. Start it on its machine ("${benchCommand("broker", ...start)}", or Mosquitto), or correct its address in the bench's file.`;
   }
-  if (/connack timeout/i.test(reason)) return "A program listens there and does not answer. Restart the broker.";
+  if (/connack timeout/i.test(reason))
+    return `A program listens there and does not answer. Restart the broker. ${slowAdvice()}`;
+  if (/slow to resolve/.test(reason)) return `Write its IP address into the bench's file. ${slowAdvice()}`;
   if (/ENOTFOUND|EAI_AGAIN/.test(reason))
     return "This host name is unknown. Write its IP address into the bench's file.";
   if (/EHOSTUNREACH|ENETUNREACH|no answer|ETIMEDOUT/.test(reason)) {

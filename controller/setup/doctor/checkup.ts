@@ -9,6 +9,7 @@ import type { Keys } from "../../../device/mqtt/keys.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import type { Bench, Cutter, PowerSource } from "../../../hardware/bench.ts";
+import { slowAdvice } from "../../base/patience.ts";
 import { staleBenches } from "../../benches/local/stale-benches.ts";
 import { netnsLeftovers } from "../../benches/netns/leftovers.ts";
 import { rackBrokers } from "../../cluster/access.ts";
@@ -188,7 +189,7 @@ function switchChecks({ bench, folder, triesCut }: RackCheckup): readonly Check[
     if (management?.driver !== "switch") return [];
     const run = async (): Promise<readonly Finding[]> => {
       const ports = await probeSwitch(management, folder).catch(() => null);
-      if (ports === null) return [unchecked(name, "its ports cannot be read", "See the cutters.")];
+      if (ports === null) return [unchecked(name, "its ports cannot be read", `See the cutters. ${slowAdvice()}`)];
       const power = triesCut === true ? [] : await checkPowerAtPorts(management, { bench, folder });
       return [...judgeSwitch(name, ports, bench), ...power];
     };

@@ -2,6 +2,7 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import { inTime } from "../../base/in-time.ts";
+import { patient, slowAdvice } from "../../base/patience.ts";
 import { type Finding, unchecked } from "./finding.ts";
 
 /** A check of one thing, or of several related things. */
@@ -32,13 +33,13 @@ export type GroupName = (typeof groupNames)[number];
 /** The findings of a group. */
 export type Group = { readonly name: GroupName; readonly findings: readonly Finding[] };
 
-/** The timeout of a check. The slowest working device, a relay board that restarts, needs six seconds. */
-const checkMsMax = 10_000;
+/** The timeout of a check. Longer than opening a device and one call to it, whose own timeouts name the cause. */
+const checkMsMax = 30_000;
 
-/** Runs all checks. Never rejects. Groups without findings are left out. */
+/** Runs all checks. Groups without findings are left out. @throws {UserError} only if `ADRIFT_PATIENCE` is invalid */
 export async function examine(checks: readonly Check[], withinMs = checkMsMax): Promise<readonly Group[]> {
   const results = await Promise.all(
-    checks.map(async (check) => ({ group: check.group, findings: await runInTime(check, withinMs) })),
+    checks.map(async (check) => ({ group: check.group, findings: await runInTime(check, patient(withinMs)) })),
   );
   return groupNames.flatMap((name) => {
     const findings = results.filter(({ group }) => group === name).flatMap((result) => result.findings);
@@ -49,7 +50,7 @@ export async function examine(checks: readonly Check[], withinMs = checkMsMax): 
 async function runInTime({ where, run }: Check, withinMs: number): Promise<readonly Finding[]> {
   try {
     const findings = await inTime(Promise.resolve().then(run), withinMs);
-    const advice = "Try again. If that does not help, check it by hand.";
+    const advice = `Try again, or check it by hand. ${slowAdvice()}`;
     return findings ?? [unchecked(where, `no answer within ${withinMs / 1_000} s`, advice)];
   } catch (error) {
     return [unchecked(where, messageOf(error), null)];

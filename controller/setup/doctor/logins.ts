@@ -2,10 +2,11 @@
 
 import { CutterFailure } from "../../cutters/cutter.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
+import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { type Finding, ok, wrong } from "./finding.ts";
 
-const commandMsMax = 9_000;
+const commandMsMax = 20_000;
 
 /** Cuts by hand, relays and switches need no login, so a rack without one still works in part. */
 const consequence =
@@ -14,7 +15,7 @@ const consequence =
 /** Runs a command as root, as a run would. */
 export async function checkLogin(board: string, host: Pick<CommandHost, "name" | "run">): Promise<readonly Finding[]> {
   try {
-    const { status, err } = await host.run(asRoot(["true"]), "", AbortSignal.timeout(commandMsMax));
+    const { status, err } = await host.run(asRoot(["true"]), "", abortedAfter(commandMsMax));
     if (status === 0) return [ok(board, "SSH and sudo work")];
     const advice = `Let this user use sudo without a password, or write the card again. ${consequence}`;
     return [wrong(host.name, `SSH works, but sudo does not (${err.trim() || `status ${status}`})`, advice)];

@@ -1,7 +1,7 @@
 /** Reads the speed and the spanning tree of a managed switch's ports. */
 
 import type { SwitchManagement } from "../../../hardware/bench.ts";
-import { callDevice } from "../../cutters/deadline.ts";
+import { callDevice, openMsMax } from "../../cutters/deadline.ts";
 import { prepareRouterOs } from "../../cutters/switch/routeros.ts";
 import { prepareSnmpAgent, type SnmpSession, type SnmpValue } from "../../cutters/switch/snmp.ts";
 import { readLabels } from "../../cutters/switch/switch-snmp.ts";
@@ -19,8 +19,6 @@ const dot1dStpPortEnable = "1.3.6.1.2.1.17.2.15.1.4";
 /** RSTP-MIB (RFC 4318). */
 const dot1dStpPortOperEdgePort = "1.3.6.1.2.1.17.2.19.1.3";
 
-const probeMsMax = 6_000;
-
 /** The ports by their labels. @throws {CutterFailure} if the switch does not answer or rejects us */
 export async function probeSwitch(
   management: SwitchManagement,
@@ -28,10 +26,10 @@ export async function probeSwitch(
 ): Promise<ReadonlyMap<string, PortState>> {
   if (management.protocol === "mikrotik") {
     const { name, requests, close } = await prepareRouterOs(management, folder);
-    return await callDevice(name, probeMsMax, (signal) => readMikrotikPorts(requests(signal))).finally(close);
+    return await callDevice(name, openMsMax, (signal) => readMikrotikPorts(requests(signal))).finally(close);
   }
   const agent = await prepareSnmpAgent(management, folder);
-  return await callDevice(agent.name, probeMsMax, (signal) => {
+  return await callDevice(agent.name, openMsMax, (signal) => {
     return agent.withSession(signal, (session) => readPorts(session, agent.name));
   });
 }

@@ -4,6 +4,7 @@ import { get as getHttp, type IncomingMessage } from "node:http";
 import { get as getHttps } from "node:https";
 import { urlToHttpOptions } from "node:url";
 import type { HttpGet, HttpResult } from "../../gateway/gateway.ts";
+import { sharedLookup } from "../../mqtt/host-names.ts";
 
 /** The limits of all requests of one board. */
 export type HttpLimits = {
@@ -107,7 +108,7 @@ async function download(base: URL, firstPath: string, bytesMax: number, signal: 
 function request(base: URL, path: string, signal: AbortSignal): Promise<IncomingMessage> {
   const get = base.protocol === "https:" ? getHttps : getHttp;
   return new Promise((resolve, reject) => {
-    get({ ...urlToHttpOptions(base), path, signal, agent: false }, resolve)
+    get({ ...urlToHttpOptions(base), path, signal, agent: false, lookup: sharedLookup }, resolve)
       .on("error", reject)
       .on("close", () => reject(new Error("the origin closed the connection")));
   });
