@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { retryWhileBusySync } from "../device/board/disk/while-busy.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** Shows `adrift deploy` the highest label of a data folder that the program opens. */
@@ -115,7 +116,7 @@ export function replace(file, contents) {
   mkdirSync(join(file, ".."), { recursive: true });
   const unfinished = `${file}.${randomBytes(4).toString("hex")}`;
   writeFileSync(unfinished, contents);
-  renameSync(unfinished, file);
+  retryWhileBusySync(() => renameSync(unfinished, file));
 }
 
 /** @returns {string} */

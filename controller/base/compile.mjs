@@ -13,6 +13,7 @@ import {
 } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -156,5 +157,5 @@ function replace(file, contents, modified) {
   const unfinished = `${file}.${randomBytes(4).toString("hex")}`;
   writeFileSync(unfinished, contents);
   utimesSync(unfinished, modified, modified);
-  renameSync(unfinished, file);
+  retryWhileBusySync(() => renameSync(unfinished, file));
 }

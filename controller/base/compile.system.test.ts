@@ -19,7 +19,13 @@ describe("given a checkout whose command prints a word from another module", () 
     checkout = join(folder, "checkout");
     for (const made of [...rooms, "controller/cli", "node_modules"])
       mkdirSync(join(checkout, made), { recursive: true });
-    for (const file of ["bin", "controller/base/compile.mjs", "package.json", "tsconfig.json"]) {
+    for (const file of [
+      "bin",
+      "controller/base/compile.mjs",
+      "device/board/disk/while-busy.mjs",
+      "package.json",
+      "tsconfig.json",
+    ]) {
       cpSync(join(root, file), join(checkout, file), { recursive: true });
     }
     symlinkSync(join(root, "node_modules/esbuild"), join(checkout, "node_modules/esbuild"), "junction");

@@ -11,6 +11,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
+import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 import { errorCode } from "../../device/errors.ts";
 
 /** The errors of `link` on file systems without hard links, such as FAT and the shared folders of virtual machines. */
@@ -30,14 +31,14 @@ export function createFile(path: string, text: string, mode: number): void {
     } catch (error) {
       if (!withoutLinks.includes(errorCode(error))) throw error;
       closeSync(openSync(path, "wx", mode));
-      renameSync(unfinished, path);
+      retryWhileBusySync(() => renameSync(unfinished, path));
     }
   });
 }
 
 /** Creates or replaces a file. A process that has opened the old one still reads all of that. */
 export function replaceFile(path: string, text: string, mode = 0o666): void {
-  writeBeside(path, text, mode, (unfinished) => renameSync(unfinished, path));
+  writeBeside(path, text, mode, (unfinished) => retryWhileBusySync(() => renameSync(unfinished, path)));
 }
 
 /** Gives files that root has written, as with `sudo`, to the owner of a folder. */
@@ -56,7 +57,7 @@ export function unfinishedPath(path: string): string {
 function writeBeside(path: string, text: string, mode: number, publish: (unfinished: string) => void): void {
   const unfinished = unfinishedPath(path);
   // A killed process may have had the same id, as is usual in containers.
-  rmSync(unfinished, { force: true });
+  retryWhileBusySync(() => rmSync(unfinished, { force: true }));
   const descriptor = openSync(unfinished, "wx", mode);
   try {
     try {
@@ -67,6 +68,6 @@ function writeBeside(path: string, text: string, mode: number, publish: (unfinis
     }
     publish(unfinished);
   } finally {
-    rmSync(unfinished, { force: true });
+    retryWhileBusySync(() => rmSync(unfinished, { force: true }));
   }
 }

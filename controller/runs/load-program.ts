@@ -5,6 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuildOptions, Message, Plugin } from "esbuild";
+import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 import { messageOf } from "../../device/errors.ts";
 import type { Program } from "../../device/node/index.ts";
 import * as nodeModule from "../../device/program/index.ts";
@@ -109,7 +110,7 @@ async function importBundle(path: string, options: BuildOptions): Promise<Export
     process.setSourceMapsEnabled(true);
     return await import(pathToFileURL(file).href);
   } finally {
-    rmSync(folder, { recursive: true, force: true });
+    retryWhileBusySync(() => rmSync(folder, { recursive: true, force: true }));
   }
 }
 

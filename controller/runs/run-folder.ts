@@ -17,6 +17,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { basename, join, resolve } from "node:path";
+import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 import { platform } from "../../device/board/platform.ts";
 import { readTextFile, textFileBytesMax } from "../../device/board/text-file.ts";
 import { errorCode, messageOf } from "../../device/errors.ts";
@@ -174,8 +175,10 @@ export function pointToLatest(runs: string, path: string): void {
     renameSync(next, latest);
   } catch {
     // A copy of the runs may have turned the link into a folder. Windows does not replace links to folders either.
-    rmSync(latest, { force: true, recursive: true });
-    renameSync(next, latest);
+    retryWhileBusySync(() => {
+      rmSync(latest, { force: true, recursive: true });
+      renameSync(next, latest);
+    });
   }
 }
 
@@ -391,7 +394,7 @@ class WholeLineFile extends LineFile {
   override close(): void {
     try {
       super.close();
-      renameSync(unfinishedPath(this.#path), this.#path);
+      retryWhileBusySync(() => renameSync(unfinishedPath(this.#path), this.#path));
     } finally {
       rmSync(unfinishedPath(this.#path), { force: true });
     }

@@ -3,6 +3,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { judgeTrial, type TrialDemands } from "../analysis/trial.ts";
@@ -72,7 +73,7 @@ export async function runTrials(
     return finished;
   } finally {
     await warden.release();
-    rmSync(folder, { recursive: true, force: true });
+    retryWhileBusySync(() => rmSync(folder, { recursive: true, force: true }));
   }
 }
 

@@ -16,6 +16,7 @@ import {
 import { join } from "node:path";
 import type { BoardConfiguration } from "../../../device/board/configuration/configuration.ts";
 import { formatBoardConfiguration } from "../../../device/board/configuration/format-configuration.ts";
+import { retryWhileBusySync } from "../../../device/board/disk/while-busy.mjs";
 
 /** Writes a board's configuration file and returns its path. */
 export function writeConfiguration(folder: string, configuration: BoardConfiguration): string {
@@ -27,7 +28,8 @@ export function writeConfiguration(folder: string, configuration: BoardConfigura
 
 /** Empties a folder, as for a new card. */
 export function empty(folder: string): void {
-  for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true, force: true });
+  for (const name of readdirSync(folder))
+    retryWhileBusySync(() => rmSync(join(folder, name), { recursive: true, force: true }));
 }
 
 /** The position of a flipped bit. */

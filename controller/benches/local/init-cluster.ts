@@ -9,6 +9,7 @@ import * as z from "zod/mini";
 import { type FoundLog, findLog, isEmptyDataFolder, provision } from "../../../device/board/disk/data-folder.ts";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { Folder } from "../../../device/board/disk/folder.ts";
+import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
@@ -76,7 +77,7 @@ async function begin(folder: string, { cluster, boards }: Bench): Promise<Cluste
 async function complete(folder: string, begun: ClusterRecord): Promise<void> {
   const { cluster, founders } = begun;
   const makeReady = async (board: NodeName) => {
-    await rm(join(folder, board, "log"), { recursive: true, force: true });
+    await retryWhileBusy(() => rm(join(folder, board, "log"), { recursive: true, force: true }));
     await provision(join(folder, board), { cluster, board });
   };
   await Promise.all(founders.map(makeReady));
@@ -137,7 +138,7 @@ async function setAside(folder: string, { boards }: Bench, logs: Logs, rejoin: r
   }
   await mkdir(join(folder, asideName), { recursive: true });
   const place = await mkdtemp(join(folder, asideName, `${new Date().toISOString().slice(0, 10)}-`));
-  for (const board of moved) await rename(join(folder, board), join(place, board));
+  for (const board of moved) await retryWhileBusy(() => rename(join(folder, board), join(place, board)));
 }
 
 /** If all boards have lost their data, no member is left that could accept them. */

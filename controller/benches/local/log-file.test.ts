@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
@@ -30,4 +30,15 @@ test("given that the file cannot be written, then the errors are still collected
   log.follow(out, err);
   err.write("still collected\n");
   await expect.poll(() => log.lastErrors).toEqual(["still collected"]);
+});
+
+test("given a full log that cannot be renamed for a while, then no line is lost", () => {
+  const [path, before] = [join(folder, "log"), join(folder, "log.before")];
+  writeFileSync(path, Buffer.alloc(4 << 20));
+  mkdirSync(before);
+  new LogFile(path).follow(out, null);
+  out.emit("data", Buffer.from("one"));
+  rmSync(before, { recursive: true });
+  out.emit("data", Buffer.from("two"));
+  expect([before, path].map((file) => readFileSync(file, "utf8").slice(-3))).toEqual(["one", "two"]);
 });

@@ -43,12 +43,18 @@ export class LogFile {
     });
   }
 
-  #append(bytes: Buffer): void {
+  #rotate(): void {
     try {
-      if (this.#bytes + bytes.length > partBytesMax) {
-        renameSync(this.path, `${this.path}.before`);
-        this.#bytes = 0;
-      }
+      renameSync(this.path, `${this.path}.before`);
+      this.#bytes = 0;
+    } catch {
+      // A virus scanner or a viewer has the file open. Waiting would stall the bench, so the next write tries again.
+    }
+  }
+
+  #append(bytes: Buffer): void {
+    if (this.#bytes + bytes.length > partBytesMax) this.#rotate();
+    try {
       appendFileSync(this.path, bytes, { mode: 0o600 });
       this.#bytes += bytes.length;
     } catch {

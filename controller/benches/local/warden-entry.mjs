@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { createInterface } from "node:readline";
+import { retryWhileBusySync } from "../../../device/board/disk/while-busy.mjs";
 
 /** @type {Map<number, string | null>} process ids with their start times */
 const processes = new Map();
@@ -51,7 +52,7 @@ function writeRecord(path) {
   };
   try {
     writeFileSync(`${path}~`, JSON.stringify(content), { mode: 0o600 });
-    renameSync(`${path}~`, path);
+    retryWhileBusySync(() => renameSync(`${path}~`, path));
   } catch {
     // The disk is full, or the folder is gone. The file is only needed if this process is killed.
   }

@@ -8,6 +8,7 @@ import { homedir } from "node:os";
 import { join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
+import { retryWhileBusySync } from "../../../device/board/disk/while-busy.mjs";
 import { BenchFailure } from "../../base/bench.ts";
 import type { Warden } from "../local/warden.ts";
 import type { AtEnd } from "../start-cleanly.ts";
@@ -41,7 +42,7 @@ export async function findBaseImage(settings: ImageSettings): Promise<string> {
   mkdirSync(unfinished, { recursive: true });
   await build(join(unfinished, "adrift.img"), cache, settings);
   for (const old of readdirSync(cache)) if (/^board-.*\.img$/.test(old)) rmSync(join(cache, old));
-  renameSync(join(unfinished, "adrift.img"), image);
+  retryWhileBusySync(() => renameSync(join(unfinished, "adrift.img"), image));
   return image;
 }
 

@@ -3,6 +3,7 @@
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { retryWhileBusySync } from "../../../device/board/disk/while-busy.mjs";
 import { messageOf } from "../../../device/errors.ts";
 import { printable } from "../../../device/printable.ts";
 import { createProgressBar } from "../../base/progress.ts";
@@ -62,7 +63,7 @@ export async function gradeClass(shell: Shell, given: readonly string[], options
     }
   } finally {
     judge.close();
-    rmSync(scratch, { recursive: true, force: true });
+    retryWhileBusySync(() => rmSync(scratch, { recursive: true, force: true }));
   }
   if (json === true) out.write(`${JSON.stringify({ seed, learners }, null, 2)}\n`);
   else err.write(`The larger cases are those of the seeds ${seed} to ${seed + seedsMax - 1}.\n`);

@@ -2,6 +2,7 @@
 
 import { constants } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
+import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
 import { errorCode, messageOf } from "../../../device/errors.ts";
 import { UserError } from "../../base/shell.ts";
 import { unfinishedPath } from "./out-file.ts";
@@ -70,7 +71,7 @@ export async function openImageFile(path: string, name: string): Promise<Target>
       });
     },
     async finish() {
-      await rename(unfinished, path).catch((error: unknown) => {
+      await retryWhileBusy(() => rename(unfinished, path)).catch((error: unknown) => {
         throw failing(name, "take its name", error);
       });
     },

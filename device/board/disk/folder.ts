@@ -2,11 +2,11 @@
 
 import fs from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { errorCode } from "../../errors.ts";
 import { platform } from "../platform.ts";
 import { closeFile, openFile, writeAll } from "./append-file.ts";
+import { retryWhileBusy } from "./while-busy.mjs";
 
 /** The suffix of an unfinished file that will replace another one. No other file name may end with it. */
 export const unfinishedSuffix = "~";
@@ -79,7 +79,7 @@ export class Folder {
     const unfinished = path + unfinishedSuffix;
     try {
       await writeDurably(unfinished, bytes);
-      await renameOnto(unfinished, path);
+      await retryWhileBusy(() => fs.promises.rename(unfinished, path));
     } catch (error) {
       await fs.promises.rm(unfinished, { force: true }).catch(() => {});
       throw error;
@@ -118,7 +118,7 @@ export class Folder {
 
   /** Removes a file, durably. */
   async remove(name: string): Promise<void> {
-    await fs.promises.rm(join(this.path, name), { force: true });
+    await retryWhileBusy(() => fs.promises.rm(join(this.path, name), { force: true }));
     await this.flush();
   }
 
@@ -126,29 +126,13 @@ export class Folder {
   async clean(): Promise<void> {
     const names = await this.list();
     for (const name of names.filter((name) => name.endsWith(unfinishedSuffix))) {
-      await fs.promises.rm(join(this.path, name), { force: true });
+      await retryWhileBusy(() => fs.promises.rm(join(this.path, name), { force: true }));
     }
     await this.flush();
   }
 
   close(): Promise<void> {
     return closeFile(this.#folder);
-  }
-}
-
-const renameAttemptsMax = 20;
-const renameAgainAfterMs = 50;
-
-/** Renames a file. On Windows, waits a moment for other programs to close it. */
-async function renameOnto(from: string, to: string): Promise<void> {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      return await fs.promises.rename(from, to);
-    } catch (error) {
-      const mayBeOpen = !platform.canReplaceOpenFiles && ["EPERM", "EBUSY"].includes(errorCode(error));
-      if (!mayBeOpen || attempt === renameAttemptsMax) throw error;
-    }
-    await sleep(renameAgainAfterMs);
   }
 }
 

@@ -4,6 +4,7 @@ import { mkdir, readFile, rename, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCode } from "../../errors.ts";
 import { isObject, parseJson } from "../../json.ts";
+import { retryWhileBusy } from "../disk/while-busy.mjs";
 
 /** One file of a flight recorder, and its lines in memory. */
 export type FlightFile = {
@@ -34,7 +35,7 @@ async function open(folder: string, name: string, readBytesMax: number): Promise
   const lines = text === null ? [] : readLines(text);
   // A torn write or a damaged card can leave some invalid lines, but a file without any valid line is not a recorder's.
   const isReadable = text !== null && (text === "" || lines.length > 0);
-  if (!isReadable) await rename(path, join(folder, `${name}.unreadable`)).catch(() => {});
+  if (!isReadable) await retryWhileBusy(() => rename(path, join(folder, `${name}.unreadable`))).catch(() => {});
   return {
     path,
     lines,
