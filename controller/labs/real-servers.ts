@@ -1,6 +1,7 @@
 /** A learner's experiment with a real Redis, its counterpart on our cache, and the learner's runs of real servers. */
 
 import { type Bench, parseBench } from "../../hardware/bench.ts";
+import { withPython3 } from "../base/python-names.ts";
 import type { VerdictName } from "../check/check.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems } from "../experiment/feasibility/problems.ts";
@@ -45,7 +46,12 @@ export function readServerExperiment(
 ): ServerExperiment | Mistake {
   const real = parseProgramExperiment(text, file);
   const { nodeCount, operationsPerSecond, durationUs } = real;
-  if (nodeCount === null || nodeCount < 3 || nodeCount > 7 || real.program.join(" ") !== "python3 sentinel.py") {
+  if (
+    nodeCount === null ||
+    nodeCount < 3 ||
+    nodeCount > 7 ||
+    withPython3(real.program).join(" ") !== "python3 sentinel.py"
+  ) {
     return { problem: 'This lab needs "program: [python3, sentinel.py]", and "nodes" from 3 to 7.', place: null };
   }
   const names = Array.from({ length: nodeCount }, (_, node) => `n${node}`);

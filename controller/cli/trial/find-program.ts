@@ -1,15 +1,16 @@
 /** Finds the program that runs on the nodes: a command, or a file with a program for this process. */
 
 import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from "node:fs";
-import { extname, resolve } from "node:path";
+import { basename, extname, isAbsolute, resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
+import { pythonNames, withPython3 } from "../../base/python-names.ts";
 import { UserError } from "../../base/shell.ts";
 import { codeBytesMax } from "../../labs/bundle.ts";
 import type { ProgramCommand } from "../../programs/program-process.ts";
-import { sitecustomize, withPythonSettings } from "../../programs/python.ts";
+import { findPython, sitecustomize, withPythonSettings } from "../../programs/python.ts";
 
 /** The interpreter command for each file extension. */
 const interpreters: { readonly [extension: string]: string } = {
@@ -30,20 +31,46 @@ const interpreters: { readonly [extension: string]: string } = {
  * @throws {UserError} if it cannot be started, with advice on how to fix that
  */
 export function findCommand(bin: string | undefined, words: readonly string[], folder: string): ProgramCommand {
+  const [name = "", ...given] = checkedWords(bin, words, folder);
+  const file = locate(name, folder);
+  // Only `py` takes a version as its first option.
+  const args = name === "py" && !/^py\b/.test(basename(file)) ? withPython3([name, ...given]).slice(1) : given;
+  return { file, args, folder, environment: withPythonSettings(process.env, sitecustomize) };
+}
+
+/** Like `findCommand`, but does not look for an interpreter on this machine. The first word is a name or an absolute path. */
+export function checkedWords(bin: string | undefined, words: readonly string[], folder: string): readonly string[] {
   const [name, ...args] = bin === undefined ? words : [bin, ...words];
   if (name === undefined || name === "") {
     throw new UserError(
       `Which program runs on the nodes? Write its command after --, as in: ${adrift} test -w echo -- python3 echo.py`,
     );
   }
-  const environment = withPythonSettings(process.env, sitecustomize);
   const isPath = bin !== undefined || namesFile(name, folder);
-  const file = isPath ? checkedFile(resolve(folder, name), name, args) : onPath(name);
-  return { file, args, folder, environment };
+  const command = [...(isPath ? withInterpreter(checkedFile(resolve(folder, name), name, args)) : [name]), ...args];
+  refuseShellScriptWithCrlf(command, folder);
+  return command;
+}
+
+/** Names a script's interpreter where the system may not find it: with CRLF or a byte order mark, and for Python. */
+function withInterpreter(path: string): readonly string[] {
+  const start = startOf(path);
+  const [, line] = /^\uFEFF?#!\s*(?:\S*\/env\s+(?:-S\s+)?)?(.*)/.exec(start) ?? [];
+  if (line === undefined) return [path];
+  const [written = "", ...options] = line.trim().split(/\s+/);
+  const name = /^\/usr\/bin\/python3?$/.test(written) && !existsSync(written) ? basename(written) : written;
+  return pythonNames.includes(name) || /^\uFEFF|^.*\r/.test(start) ? [name, ...options, path] : [path];
+}
+
+/** Unlike other interpreters, a shell takes the carriage return for a part of each line's last word. */
+function refuseShellScriptWithCrlf([name = "", ...args]: readonly string[], folder: string): void {
+  const script = args.find((word) => !word.startsWith("-")) ?? "";
+  if (!/^(?:ba|da|z)?sh$/.test(basename(name)) || !startOf(resolve(folder, script)).includes("\r\n")) return;
+  throw new UserError(`${script} has the line ends of Windows (CRLF), which a shell cannot read. Save it with LF.`);
 }
 
 /** `echo.py` is a file, but `python3.11` a command. `python.exe` may be either. */
-export function namesFile(name: string, folder: string): boolean {
+function namesFile(name: string, folder: string): boolean {
   const isFileName = platform.hasProgramEnding(name) ? existsSync(resolve(folder, name)) : /\.[a-z]+$/i.test(name);
   return isFileName || /[/\\]/.test(name);
 }
@@ -79,16 +106,28 @@ function checkedFile(path: string, name: string, args: readonly string[]): strin
 
 /** Without `#!`, the system would run a text file as a shell script. */
 function isScriptWithoutInterpreter(path: string): boolean {
-  const start = Buffer.alloc(64);
+  return /^(?!\uFEFF?#!)[\t\n\r -~\x80-\uFFFF]*$/.test(startOf(path));
+}
+
+/** The beginning of a file; empty if there is no such file. */
+function startOf(path: string): string {
+  if (!existsSync(path) || !statSync(path).isFile()) return "";
+  const start = Buffer.alloc(256);
   const file = openSync(path, "r");
   const length = readSync(file, start);
   closeSync(file);
-  const text = start.toString("latin1", 0, length);
-  return !text.startsWith("#!") && /^[\t\n\r -~\x80-\xff]*$/.test(text);
+  return start.toString("utf8", 0, length);
 }
 
-function onPath(name: string): string {
-  const path = platform.findProgram(name);
+function locate(name: string, folder: string): string {
+  if (isAbsolute(name) && existsSync(name)) return name;
+  if (pythonNames.includes(name)) {
+    const python = findPython(name, folder);
+    if (python !== null) return python;
+    throw new UserError("None of the commands python3, python and py runs Python 3 on this machine. Install it.");
+  }
+  // A script's first line may have the path of another system.
+  const path = platform.findProgram(basename(name));
   if (path !== null) return path;
   throw new UserError(
     `There is no command ${name} on this machine. Is it installed? A file needs its path, as in ./${name}.`,

@@ -3,6 +3,7 @@
 import { resolve } from "node:path";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { Bench } from "../../../hardware/model.ts";
+import { withPython3 } from "../../base/python-names.ts";
 import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
 import { systemProblems } from "../../benches/system-limits.ts";
@@ -21,7 +22,7 @@ import type { ProgramOnBoards, TrialPlan } from "../../runs/trials.ts";
 import type { NodeFaultKind } from "../../workload/trial-result.ts";
 import { enterNamespace } from "../namespace.ts";
 import type { RealNodeBench } from "./find-bench.ts";
-import { findCommand, isModule, namesFile } from "./find-program.ts";
+import { checkedWords, isModule } from "./find-program.ts";
 
 /** Other faults need a simulated bench. */
 const faultsOnBoards: readonly string[] = [
@@ -71,15 +72,14 @@ export async function planOnBoards(
 }
 
 async function pack({ words, bin, folder }: ProgramWords): Promise<Shipment> {
-  const [name = "", ...args] = bin === undefined ? words : [bin, ...words];
+  const [name = ""] = words;
   if (bin === undefined && isModule(words, folder)) {
     // Reports an error in the file with its line.
     await loadProgram(resolve(folder, name), name, () => undefined);
     return packModule(resolve(folder, name), name);
   }
   // An interpreter must be on the boards, which check that, and need not be on this machine.
-  const isChecked = name === "" || bin !== undefined || namesFile(name, folder);
-  return packCommand([isChecked ? findCommand(bin, words, folder).file : name, ...args], folder);
+  return packCommand(withPython3(checkedWords(bin, words, folder)), folder);
 }
 
 function checkFaults({ settings }: TrialPlan, { kind, bench: wired }: BoardBench): void {

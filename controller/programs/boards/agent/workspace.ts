@@ -10,7 +10,7 @@ import { entriesIn, orElse } from "../../../benches/cards/files.ts";
 import { LoopCard } from "../../../benches/cards/loop-card.ts";
 import { MountSpace } from "../../../benches/cards/mount-space.ts";
 import type { ProgramCommand } from "../../program-process.ts";
-import { withPythonSettings } from "../../python.ts";
+import { findPython, withPythonSettings } from "../../python.ts";
 import type { AgentSetup, NetworkSetup } from "../protocol.ts";
 import { mirrorMachine } from "./mirror.ts";
 import type { Overlay } from "./overlay.ts";
@@ -130,7 +130,8 @@ export class Workspace {
     const variables = this.clock?.variables ?? [];
     if (this.unconfined === null)
       return this.#confined(variables.length === 0 ? command : ["env", ...variables, ...command]);
-    const [file = "", ...args] = command;
+    const [name = "", ...args] = command;
+    const file = name === "python3" ? (findPython(name) ?? name) : name;
     const environment = withPythonSettings(
       { ...process.env, PATH: searchPath.join(delimiter) },
       join(this.#home, sitecustomizePath),
@@ -163,6 +164,7 @@ export class Workspace {
 
   /** Whether the program's user can run a command, which is given by its name or its absolute path. */
   hasCommand(name: string): boolean {
+    if (this.unconfined !== null && name === "python3") return findPython(name) !== null;
     if (this.unconfined !== null) return name === "node" || name.startsWith("/") || platform.findProgram(name) !== null;
     return this.#run(["sh", "-c", 'test -x "$(command -v "$1")"', "sh", name]).status === 0;
   }
