@@ -1,6 +1,7 @@
 /** Runs commands on this machine, in a network namespace, or over SSH. */
 
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { platform } from "../../../device/board/platform.ts";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import { patient, slowAdvice } from "../../base/patience.ts";
 import { findSshLogin } from "../../keys/ssh-logins.ts";
@@ -85,7 +86,7 @@ function runLocally(
   where: string,
 ): Promise<CommandResult> {
   // In its own session, so that Ctrl-C does not end the command: the controller still needs it to heal.
-  const child = spawn(program, args, { stdio: "pipe", detached: true, signal, killSignal: "SIGKILL" });
+  const child = spawn(program, args, { stdio: "pipe", ...platform.ownGroup, signal, killSignal: "SIGKILL" });
   // A command may end before it has read all input.
   child.stdin.on("error", () => undefined);
   child.stdin.end(input);
@@ -98,7 +99,13 @@ function runLocally(
         : `cannot be started (${message}). Is it installed?`;
       reject(new CutterFailure(`${where}: "${program}" ${reason}`));
     });
-    child.once("close", (code) => resolve({ status: code ?? killedStatus, ...output() }));
+    child.once("close", (code) => {
+      if (output().out.length < outputCharsMax) resolve({ status: code ?? killedStatus, ...output() });
+      else
+        reject(
+          new CutterFailure(`${where}: the output of "${program}" reaches the limit of ${outputCharsMax >> 20} MiB.`),
+        );
+    });
   });
 }
 
@@ -108,7 +115,7 @@ const endMsMax = 2_000;
 
 /** @param takesSignal `false` for SSH: a signal would end the client at once, while the remote command is still ending */
 function holdLocally([program = "", ...args]: readonly string[], takesSignal: boolean): HeldCommand {
-  const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"], detached: true });
+  const child = spawn(program, args, { stdio: ["pipe", "pipe", "pipe"], ...platform.ownGroup });
   child.stdin.on("error", () => undefined);
   const output = collect(child);
   const ended = new Promise<CommandResult>((resolve) => {
@@ -148,4 +155,5 @@ function collect({ stdout, stderr }: ChildProcessWithoutNullStreams) {
   return () => texts;
 }
 
-const outputCharsMax = 1_000_000;
+/** Far more than the largest file that is read in this way, a board's program. */
+const outputCharsMax = 64 << 20;
