@@ -208,7 +208,8 @@ function editorSettings(folder: string): string {
   const ending = import.meta.url.endsWith(".ts") ? "ts" : "d.ts";
   const pathOf = (module: string) => {
     const path = relative(folder, fileURLToPath(new URL(`${module}.${ending}`, import.meta.url)));
-    return path.replaceAll("\\", "/").replace(/^(?!\.)/, "./");
+    // The path is absolute if it is on another drive of Windows.
+    return path.replaceAll("\\", "/").replace(/^(?![./]|\w:)/, "./");
   };
   const types = pathOf("./types");
   const compilerOptions = {

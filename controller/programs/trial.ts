@@ -241,6 +241,6 @@ function failureOf(node: string, error: unknown): Error {
   const stack = error instanceof Error ? (error.stack ?? "") : "";
   const places = stack
     .split("\n")
-    .filter((line) => /^\s+at /.test(line) && !/\/device\/node\/|\/sim\/|node:/.test(line));
+    .filter((line) => /^\s+at /.test(line) && !/\/device\/node\/|\/sim\/|node:/.test(line.replaceAll("\\", "/")));
   return new NodeFailure(`${node} threw an error, and so it died: ${messageOf(error)}`, places);
 }

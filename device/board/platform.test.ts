@@ -112,5 +112,7 @@ describe("programs", () => {
   test("each desktop has its program for addresses", () => {
     const desktop = platformOf("linux", { environment: { WAYLAND_DISPLAY: "wayland-0" } });
     expect([...all, desktop].map((each) => each.browserOpener)).toEqual([null, "open", "explorer", "xdg-open"]);
+    const wsl = platformOf("linux", { environment: { WSL_DISTRO_NAME: "Ubuntu", DISPLAY: ":0" } });
+    expect(wsl.browserOpener).toBe("explorer.exe");
   });
 });

@@ -86,6 +86,11 @@ export class Platform {
     return Buffer.byteLength(path) <= bytesMax ? path : null;
   }
 
+  /** Whether a server can listen on 127.0.0.1 while another has that port on all addresses. It then takes the other's clients. */
+  get canShadowPorts(): boolean {
+    return this.#system.name !== "linux";
+  }
+
   /** The folder for the sockets of shared SSH connections; `null` on Windows, whose OpenSSH cannot share them. */
   get sshSocketFolder(): string | null {
     if (this.#isWindows) return null;
@@ -143,6 +148,7 @@ export class Platform {
   get browserOpener(): string | null {
     if (this.#system.name === "darwin") return "open";
     if (this.#isWindows) return "explorer";
+    if (this.#system.environment["WSL_DISTRO_NAME"] !== undefined) return "explorer.exe";
     const { DISPLAY: x11 = "", WAYLAND_DISPLAY: wayland = "" } = this.#system.environment;
     return x11 === "" && wayland === "" ? null : "xdg-open";
   }

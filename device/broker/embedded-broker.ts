@@ -307,7 +307,8 @@ function certifiedName(socket: Socket): string {
 const listenProblems: Readonly<Record<string, string>> = {
   EADDRINUSE: "another program uses it. Stop that program, or choose another port.",
   EADDRNOTAVAIL: "no network interface of this machine has this address. Choose one that `ip address` lists.",
-  EACCES: "ports below 1024 need root privileges. Choose a port from 1024 to 65535.",
+  EACCES:
+    "ports below 1024 need root privileges, and Windows reserves some others. Choose another port from 1024 to 65535.",
   ENOTFOUND: "this host name cannot be resolved. Use an IP address.",
 };
 

@@ -3,7 +3,8 @@
 import { randomInt } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { createServer, type Server } from "node:net";
+import { connect, createServer, type Server } from "node:net";
+import { platform } from "../../../device/board/platform.ts";
 import { errorCode } from "../../../device/errors.ts";
 import { BenchFailure } from "../../base/bench.ts";
 
@@ -80,10 +81,21 @@ async function isFree(port: number): Promise<boolean> {
     await listen(server, port);
   } catch (error) {
     const code = errorCode(error);
-    if (code === "EADDRINUSE") return false;
+    // Windows denies the ports that it has set aside for Hyper-V and WSL.
+    if (code === "EADDRINUSE" || (code === "EACCES" && port > 1023)) return false;
     if (code !== "EACCES") throw error;
     throw new BenchFailure(`No permission to use port ${port}: choose one above 1023.`);
   }
   await new Promise<void>((resolve) => server.close(() => resolve()));
-  return true;
+  return !(platform.canShadowPorts && (await accepts(port)));
+}
+
+function accepts(port: number): Promise<boolean> {
+  const socket = connect({ host: "127.0.0.1", port });
+  return once(socket, "connect")
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
 }
