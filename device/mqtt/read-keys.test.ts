@@ -58,7 +58,7 @@ describe("reading the keys of a name", () => {
 
   test("given an expired certificate, then the error names the date", () => {
     put("pi-1", authority.keysFor("pi-1", -3));
-    expect(messageOfError()).toMatch(/pi-1\.pem expired on \d{4}-\d\d-\d\d\. Delete it and run/);
+    expect(messageOfError()).toMatch(/pi-1\.pem expired on \d{4}-\d\d-\d\d\. Copy a valid one/);
   });
 
   test("given the certificate of another name, then it is rejected", () => {
