@@ -104,6 +104,11 @@ describe("house rules", () => {
     expect(linesMatching(combining, /AbortSignal\.timeout\(/)).toEqual([]);
   });
 
+  test("source avoids calls that fail on laptops: see CONTRIBUTING.md", () => {
+    const product = code.filter(({ path }) => /^(?:controller|device)\/(?!.*\.fixture\.)/.test(path) && !isTest(path));
+    expect(linesMatching(product, /\bcpSync\(|performance\.timeOrigin/)).toEqual([]);
+  });
+
   test("no file contains a to-do", () => {
     expect(linesMatching(files, /\b(?:TO[D]O|FI[X]ME)\b/)).toEqual([]);
   });

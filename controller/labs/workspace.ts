@@ -1,6 +1,6 @@
 /** A learner's folder for one lab: `my-labs/14-tell-everybody/`. */
 
-import { copyFileSync, cpSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
@@ -43,7 +43,8 @@ export class Workspace implements Desk {
   prepare(): void {
     const { path } = this.#lab;
     mkdirSync(this.path, { recursive: true });
-    cpSync(join(path, "start"), this.path, { recursive: true, force: false });
+    for (const entry of readdirSync(join(path, "start"), { withFileTypes: true }))
+      if (entry.isFile()) copyIfMissing(join(path, "start", entry.name), this.path);
     const pages = readdirSync(path).filter((name) => name.endsWith(".md"));
     for (const page of pages) copyFileSync(join(path, page), join(this.path, page));
     this.#copyLibrary(this.path);
@@ -177,7 +178,7 @@ export class Workspace implements Desk {
   #copyLibrary(folder: string): void {
     const { path, anyLanguage, adapters = [] } = this.#lab;
     for (const file of anyLanguage === undefined ? adapters : [anyLanguage.library])
-      cpSync(join(path, file), join(folder, basename(file)), { force: false });
+      copyIfMissing(join(path, file), folder);
   }
 
   get #command(): string {
@@ -191,6 +192,12 @@ export class Workspace implements Desk {
   get #progress(): string {
     return join(this.path, ".progress.json");
   }
+}
+
+/** Not `cpSync`: in Node 22 for Windows, it crashes or copies nothing if a path has a letter such as "é". */
+function copyIfMissing(file: string, folder: string): void {
+  const copy = join(folder, basename(file));
+  if (!existsSync(copy)) copyFileSync(file, copy);
 }
 
 /** Reads a file that may be missing, a folder, or in the middle of being replaced. */

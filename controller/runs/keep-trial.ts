@@ -1,6 +1,6 @@
 /** Stores a trial of a learner's nodes in a folder under `runs/`, beside the runs of experiments. */
 
-import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { TextFile } from "../base/ready.ts";
@@ -72,7 +72,8 @@ export function keepTrial(
     writeLines(join(folder, runFiles.history), history, stringifyExact);
     writeFileSync(join(folder, runFiles.verdict), `${stringifyExact(trialDocument(finished), 2)}\n`);
     writeFileSync(join(folder, runFiles.report), renderTrialReport(finished, { ...record, name }));
-    for (const log of readdirSync(logFolder)) if (log !== "start.log") cpSync(join(logFolder, log), join(folder, log));
+    for (const log of readdirSync(logFolder))
+      if (log !== "start.log") copyFileSync(join(logFolder, log), join(folder, log));
   });
 }
 
