@@ -19,7 +19,7 @@ export type Document = { readonly path: string; readonly text: string };
 export function readDocuments(): readonly Document[] {
   const inDocs = readdirSync(join(root, "docs"), { recursive: true, encoding: "utf8" })
     .filter((path) => path.endsWith(".md"))
-    .map((path) => `docs/${path}`)
+    .map((path) => `docs/${path.replaceAll("\\", "/")}`)
     .sort();
   return ["README.md", "CONTRIBUTING.md", ...inDocs].map(readDocument);
 }

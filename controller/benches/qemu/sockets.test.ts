@@ -3,6 +3,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { platform } from "../../../device/board/platform.ts";
 import { GuestShell } from "./guest-shell.ts";
 import { executeQmp } from "./qmp.ts";
 
@@ -20,7 +21,7 @@ afterEach(() => {
 
 /** Starts a server that reads lines from a socket. */
 function peer(greet: (socket: Socket) => void, onLine: (line: string, socket: Socket) => void): Promise<string> {
-  const path = join(folder, "socket");
+  const path = platform.socketIn(folder, "socket") ?? "";
   server = createServer((socket) => {
     greet(socket);
     socket.setEncoding("utf8").on("data", (text: string) => {

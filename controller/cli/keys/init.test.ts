@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 
@@ -19,7 +19,7 @@ describe("adrift init", () => {
     const { status, out, err } = await shell.adrift(["init", "rack", "--bench", "three-boards"]);
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toContain("new: authority, pi-1, pi-2, pi-3, broker, controller, client\n");
-    expect(out).toContain("Next: npx adrift up --bench rack/bench.yaml --keys rack/keys\n");
+    expect(out).toContain("Next: npx adrift up --bench rack/bench.yaml --keys rack/keys\n".replaceAll("/", sep));
     expect(textOf("rack/bench.yaml")).toContain("name: three-boards");
     expect(textOf("rack/.gitignore")).toBe("keys/\nruns/\n.adrift/\n");
     expect(readdirSync(join(shell.folder, "rack/keys"))).toHaveLength(14);
@@ -36,7 +36,7 @@ describe("adrift init", () => {
     expect(first.out).toContain("Next: npx adrift flash pi-1 --bench bench.yaml --image FILE");
     expect(first.out).not.toContain("adrift up");
     expect(first.out).toContain(
-      "copy only bench.yaml, keys/authority.pem, keys/broker.pem, keys/broker.key.pem to it.\n",
+      "copy only bench.yaml, keys/authority.pem, keys/broker.pem, keys/broker.key.pem to it.\n".replaceAll("/", sep),
     );
     const key = textOf("keys/broker.key.pem");
     bench("192.168.7.3:8884");
@@ -82,7 +82,7 @@ describe("adrift init", () => {
     writeFileSync(join(shell.folder, "file"), "");
     expect((await shell.adrift(["init", "file"])).err).toMatch(/^file: this is a file/);
     mkdirSync(join(shell.folder, "rack", "bench.yaml"), { recursive: true });
-    expect((await shell.adrift(["init", "rack"])).err).toMatch(/^rack\/bench\.yaml: this is a folder/);
+    expect((await shell.adrift(["init", "rack"])).err).toMatch(/^rack[/\\]bench\.yaml: this is a folder/);
     mkdirSync(join(shell.folder, "other"));
     writeFileSync(join(shell.folder, "other", "keys"), "");
     expect((await shell.adrift(["init", "other"])).err).toMatch(/keys: the name is taken/);
