@@ -41,11 +41,17 @@ export function replaceFile(path: string, text: string, mode = 0o666): void {
   writeBeside(path, text, mode, (unfinished) => retryWhileBusySync(() => renameSync(unfinished, path)));
 }
 
-/** Gives files that root has written, as with `sudo`, to the owner of a folder. */
+/** Gives files that root has written to the owner of a folder, or to the user of `sudo` if the folder is root's, like `/tmp`. */
 export function leaveToOwner(folder: string, paths: readonly string[]): void {
   if (process.getuid?.() !== 0) return;
-  const { uid, gid } = statSync(folder);
-  for (const path of paths) chownSync(path, uid, gid);
+  const owner = statSync(folder);
+  const { SUDO_UID: uid = owner.uid, SUDO_GID: gid = owner.gid } = owner.uid === 0 ? process.env : {};
+  try {
+    for (const path of paths) chownSync(path, Number(uid), Number(gid));
+  } catch (error) {
+    // On file systems without owners, such as exFAT, the mount decides.
+    if (errorCode(error) !== "EPERM") throw error;
+  }
 }
 
 /** The name under which this process writes a file until it is whole. */

@@ -15,6 +15,7 @@ for boot in "$root/boot/firmware" "$root/boot"; do
 done
 card=$boot/adrift
 failed=$boot/adrift-failed.txt
+backups=$root/var/backups/adrift
 node_lowest=20.19
 
 main() {
@@ -25,17 +26,20 @@ main() {
   fi
   check_card
   go_on_with_newest
+  check_system
   # No board may run during the installation: a founding member gets a new log below.
   run systemctl disable adrift.service 2>/dev/null || true
   run systemctl stop --no-block adrift.service 2>/dev/null || true
 
+  keep_copies /etc/hostname /etc/hosts /etc/fstab /etc/adrift/board.yaml
   set_clock
   install_system_files
   install_node
   install_board
   set_up_network
-  set_up_login
   end_system_setup
+  set_up_login
+  set_up_ssh
   create_log
   run systemctl enable adrift.service adrift-link.service
   sync
@@ -48,11 +52,31 @@ main() {
   say "this card is $(cat "$root/etc/adrift/name"), ready"
 }
 
-# Checks that all files are complete and that the root keeps its writes.
-check_card() {
+# Names the same obstacles as adrift flash, which sees only the boot partition.
+check_system() {
+  cure="Write the card again, and give --image the current Raspberry Pi OS Lite (64-bit)."
+  case $(os_release ID) in
+    "" | debian | raspbian) ;;
+    *) fail "This system is $(os_release ID), not Raspberry Pi OS. $cure" ;;
+  esac
+  # A 32-bit system may run a 64-bit kernel, so uname does not show it. Only the 32-bit edition is called raspbian.
+  if [ "$(os_release ID)" = raspbian ] || [ "$(run getconf LONG_BIT || true)" = 32 ]; then
+    fail "This is a 32-bit system, on which Node for the boards does not run. $cure"
+  fi
+  case $(os_release VERSION_ID) in
+    [0-9] | 10 | 11) fail "This is Raspberry Pi OS Bullseye or an older one, but a board needs Bookworm or a newer one. $cure" ;;
+  esac
   if [ "$(findmnt -no FSTYPE "$root/" 2>/dev/null || true)" = overlay ]; then
     fail "The root file system is an overlay, which loses the board's log at each start. Switch it off (raspi-config, Performance, Overlay File System)."
   fi
+  if [ ! -w "$root/etc" ]; then fail "The root file system is read-only. $cure"; fi
+}
+
+os_release() {
+  sed -n "s/^$1=//p" "$root/etc/os-release" 2>/dev/null | tr -d '"'
+}
+
+check_card() {
   (cd "$card" && sha256sum --check --quiet --strict SHA256SUMS) ||
     fail "Files on the boot partition are missing or damaged. Write the card again with adrift flash."
 }
@@ -63,6 +87,19 @@ go_on_with_newest() {
   install -m 644 "$card/first-boot.sh" "$0.new"
   mv "$0.new" "$0"
   exec sh "$0"
+}
+
+# Keeps files and folders as they were before this card's first attempt, where only root can read them.
+keep_copies() {
+  install -d -m 700 "$backups"
+  for path; do
+    copy=$backups/$(cat "$card/card")$path
+    if [ -e "$copy" ] || [ ! -e "$root$path" ]; then continue; fi
+    mkdir -p "$(dirname "$copy")"
+    cp -aHT "$root$path" "$copy.new" || fail "No copy of $path can be kept. Is the card full? Delete files on it."
+    sync
+    mv "$copy.new" "$copy"
+  done
 }
 
 # Without a battery the clock may be earlier than the start of the certificates' validity. At each start, systemd advances it to
@@ -114,7 +151,7 @@ install_node() {
     rm -rf "$root/opt/adrift/node.new"
     install -d "$root/opt/adrift/node.new"
     tar -xf "$card"/node.tar.?z -C "$root/opt/adrift/node.new" --strip-components=1 ||
-      fail "The copy of Node on the card cannot be unpacked. Write the card again with adrift flash."
+      fail "The copy of Node on the card cannot be unpacked. If the card is full, delete files on it. Otherwise write the card again with adrift flash."
     rm -rf "$root/opt/adrift/node"
     mv "$root/opt/adrift/node.new" "$root/opt/adrift/node"
     ln -sfn ../node/bin/node "$root/opt/adrift/bin/node"
@@ -127,7 +164,7 @@ install_node() {
     ln -sfn "$(run command -v node)" "$root/opt/adrift/bin/node"
   fi
   version=$("$root/opt/adrift/bin/node" --version) ||
-    fail "Node does not run here. Is it the one for this machine ($(uname -m))? Write the card again with another --node."
+    fail "Node does not run here. Either this is a 32-bit system, or this Node is too new for it. Write the card again, and give --image the current Raspberry Pi OS Lite (64-bit)."
   if [ "$(printf '%s\n' "$node_lowest" "${version#v}" | sort -V | head -n 1)" != "$node_lowest" ]; then
     fail "Node is $version here, and a board needs $node_lowest or later. Write the card again with adrift flash --node FILE."
   fi
@@ -172,34 +209,62 @@ set_up_network() {
   fi
 }
 
-# Lets the card's keys log in as its user, who may do anything.
+# cloud-init would delay each later boot, and the dialog for a first user waits for a keyboard.
+end_system_setup() {
+  if [ -d "$root/etc/cloud" ]; then touch "$root/etc/cloud/cloud-init.disabled"; fi
+  if ! run systemctl --quiet is-enabled userconfig.service 2>/dev/null; then return; fi
+  # With this file, the service asks nothing. It renames the first account, so it must end before ours is chosen.
+  if [ -f "$boot/userconf.txt" ] || [ -f "$boot/userconf" ]; then run systemctl start userconfig.service || true; fi
+  run cancel-rename "$(run id -nu 1000)" 2>/dev/null || true
+  run systemctl disable --now userconfig.service 2>/dev/null || true
+}
+
+# Lets the card's keys log in as its user, who may do anything. An existing account keeps its password, shell and keys.
 set_up_login() {
   if [ ! -f "$card/user" ]; then return; fi
   user=$(cat "$card/user")
   home=/root
   if [ "$user" != root ]; then
-    home=/home/$user
-    run id "$user" >/dev/null 2>&1 || run useradd --create-home "$user"
-    run usermod --shell /bin/bash "$user"
+    run id "$user" >/dev/null 2>&1 || run useradd --create-home --shell /bin/bash "$user"
+    account=$(grep -s "^$user:" "$root/etc/passwd" || echo ":::::/home/$user:")
+    home=$(echo "$account" | cut -d: -f6)
+    case $account in */nologin | */false) run usermod --shell /bin/bash "$user" ;; esac
+    # For reading the journal.
+    run usermod --append --groups adm "$user" || true
     echo "$user ALL=(ALL) NOPASSWD: ALL" | install -D -m 440 /dev/stdin "$root/etc/sudoers.d/90-adrift"
   fi
+  keys=$home/.ssh/authorized_keys
+  keep_copies "$keys"
   install -d -m 700 "$root$home/.ssh"
-  install -m 600 "$card/authorized_keys" "$root$home/.ssh/authorized_keys"
+  # The keys of an earlier card end with it. Version 0.2.0 marked only the controller's, by its comment.
+  {
+    grep -svE '^ssh-ed25519 [^ ]+ adrift$| \(added by adrift flash\)$' "$root$keys" || true
+    sed '/ adrift$/!s/$/ (added by adrift flash)/' "$card/authorized_keys"
+  } | install -m 600 /dev/stdin "$root$keys.new"
+  sync
+  mv "$root$keys.new" "$root$keys"
   run chown -R "$user:" "$home/.ssh"
+}
+
+set_up_ssh() {
+  if [ ! -f "$card/user" ]; then return; fi
+  # If only Adrift switches SSH on, it must not expose the owner's password, which may be weak. Version 0.2.0 had the line in its own file.
+  if ! run systemctl --quiet is-enabled ssh.service || grep -qs '^PasswordAuthentication no' "$root/etc/ssh/sshd_config.d/10-adrift.conf"; then
+    echo "PasswordAuthentication no" | install -D -m 644 /dev/stdin "$root/etc/ssh/sshd_config.d/90-adrift-keys-only.conf"
+  fi
   install -D -m 600 "$card/keys/ssh-host.key" "$root/etc/ssh/adrift-host.key"
   place sshd.conf /etc/ssh/sshd_config.d/10-adrift.conf
   { run systemctl enable ssh.service && run systemctl --no-block restart ssh.service; } || say "SSH cannot be started"
 }
 
-# cloud-init would delay each later boot, and the dialog for a first user waits for a keyboard.
-end_system_setup() {
-  if [ -d "$root/etc/cloud" ]; then touch "$root/etc/cloud/cloud-init.disabled"; fi
-  run systemctl disable userconfig.service 2>/dev/null || true
-}
-
 # Creates the log of a founding member, in which it is a voter. All existing data belong to an earlier cluster.
 create_log() {
   if [ ! -f "$card/founds" ]; then return; fi
+  # Only the latest cluster's data is kept, and only if that leaves most of the free space to the new one.
+  find "$backups" -mindepth 2 -maxdepth 2 -name var ! -path "*/$(cat "$card/card")/*" -exec rm -rf {} +
+  if [ $((4 * $(du -sk "$root/var/lib/adrift" | cut -f1))) -lt "$(df -k --output=avail "$backups" | tail -n 1)" ]; then
+    keep_copies /var/lib/adrift
+  fi
   find "$root/var/lib/adrift" -mindepth 1 -delete
   rm -rf "$root/var/lib/adrift-nodes"
   run setpriv --reuid=adrift --regid=adrift --clear-groups \
@@ -210,6 +275,10 @@ create_log() {
 # Removes the keys first, so that an interrupted cleanup does not leave them on the card.
 clean_up() {
   rm -rf "$card/keys"
+  # The script of Raspberry Pi Imager removes itself, because it contains passwords. So its copy must not stay readable.
+  for script in "$boot"/adrift-originals/*/firstrun.sh; do
+    if [ -f "$script" ]; then install -D -m 600 "$script" "$backups${script#"$boot"}" && rm "$script"; fi
+  done
   rm -f "$failed"
   sync
   find "$card" -mindepth 1 ! -name card -delete

@@ -17,6 +17,8 @@ import { type Drive, type DriveList, refusalOf } from "../../setup/cards/drives.
 import { type ImageFile, openImage } from "../../setup/cards/image-file.ts";
 import { type NodeArchive, readNodeArchive } from "../../setup/cards/node-archive.ts";
 import { checkOutFile } from "../../setup/cards/out-file.ts";
+import type { StockSystem } from "../../setup/cards/system.ts";
+import { readDriveSystem } from "../../setup/cards/write-card.ts";
 import { findBench, unreadable } from "../files.ts";
 
 /** The options of `adrift flash`. */
@@ -51,11 +53,23 @@ export type FlashPlan = {
   readonly folder: string;
   /** `null` if the cards already have a system. */
   readonly image: ImageFile | null;
-  readonly cards: readonly { readonly board: BoardCard; readonly destination: Destination; readonly founds: boolean }[];
+  readonly cards: readonly PlannedCard[];
   readonly founding: Founding;
   readonly node: (NodeArchive & { readonly name: string }) | null;
   readonly ssh: { readonly name: string; readonly key: string } | null;
 };
+
+/** One card of the plan. */
+export type PlannedCard = {
+  readonly board: BoardCard;
+  readonly destination: Destination;
+  readonly founds: boolean;
+  /** That of the image or of the card; `null` if the card cannot be read, as in a dry run without `sudo`. */
+  readonly system: StockSystem | null;
+};
+
+/** An upper bound for a board's files without Node. */
+const boardBytesMax = 4 << 20;
 
 /** @throws {UserError} for wrong arguments or files */
 export async function planFlash(
@@ -84,14 +98,28 @@ export async function planFlash(
   );
   const files = places.kind === "file" ? outFiles(folder, places.names, sources) : null;
   const image = options.image === undefined ? null : await openImage(resolve(folder, options.image), options.image);
-  if (image !== null) for (const board of prepared) refuseWithoutNode(image.system, board, node !== null);
   const destinations = files ?? (await findDrives(folder, places.names, image, listDrives));
-  const cards = prepared.map((board, at) => {
+  const cards: PlannedCard[] = [];
+  for (const [at, board] of prepared.entries()) {
     const destination = destinations[at];
     if (destination === undefined) throw new Error("a board without a destination");
-    return { board, destination, founds: founding.founds(board.board) };
-  });
+    const path = destination.kind === "drive" ? destination.drive.path : destination.path;
+    const system = image?.system ?? (await readDriveSystem(path));
+    if (system !== null) {
+      refuseWithoutNode(system, board, node !== null);
+      checkRoom(image?.name ?? path, system, boardBytesMax + (node?.content.length ?? 0));
+    }
+    cards.push({ board, destination, founds: founding.founds(board.board), system });
+  }
   return { bench, folder: benchFolder, image, cards, founding, node, ssh };
+}
+
+function checkRoom(name: string, { roomBytes }: StockSystem, neededBytes: number): void {
+  if (neededBytes <= roomBytes) return;
+  throw new UserError(
+    `The boot partition of ${name} is too full: the board's files need ${Math.ceil(neededBytes / 1e6)} MB, and ` +
+      `${Math.floor(roomBytes / 1e6)} MB are free. Move your own files off it, or give --image an unmodified system.`,
+  );
 }
 
 function checkBoards(bench: Bench, boards: readonly string[]): void {

@@ -1,6 +1,6 @@
 /** `adrift flash` with images that mtools reads and writes: what it plans, asks and notes. */
 
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { readBoardConfiguration } from "../../../device/board/configuration/read-configuration.ts";
@@ -143,6 +143,16 @@ describe.skipIf(skipsCards)("adrift flash", () => {
     expect(existsSync(join(shell.folder, "x.img"))).toBe(false);
   });
 
+  it("given an owner's settings, then it lists what it replaces, and a second writing keeps the first copies", async () => {
+    const userData = '#cloud-config\nhostname: "class\\e[2Jroom"\nusers: [{ name: teacher }]\n';
+    makeStockImage(join(shell.folder, "owners.img"), { ...cloudInitFiles, "user-data": userData });
+    const { out } = await shell.adrift(["flash", "pi-2", "--image", "owners.img", "--out", "once.img"]);
+    expect(out).toMatch(/keeps copies in adrift-originals.*host name class[ -~]+room is replaced by pi-2.*host key/s);
+    await shell.adrift(["flash", "pi-3", "--image", "once.img", "--out", "twice.img"]);
+    expect(textIn("twice.img", "user-data")).toContain("name: teacher");
+    expect(textIn("twice.img", "adrift-originals/*/user-data")).toContain(userData);
+  });
+
   it("given a machine without mtools, then it says how to install it", async () => {
     const path = process.env["PATH"];
     process.env["PATH"] = "";
@@ -180,6 +190,32 @@ describe.skipIf(skipsCards)("the drives of adrift flash", () => {
       ["pi-2", { kind: "drive", drive: { ...card, path: "/dev/sdr" } }],
       ["pi-3", { kind: "drive", drive: card }],
     ]);
+  });
+
+  const bullseye = { "cmdline.txt": "rootwait\n", "config.txt": "arm_64bit=1\n", "kernel8.img": "" };
+
+  /** Plans the card of pi-2 on a drive that has these files, and keeps its system. */
+  function planUsed(files: Record<string, string>) {
+    const path = join(realpathSync(shell.folder), "used.card");
+    makeStockImage(path, files);
+    put("node.tar.gz", nodeArchive("node-v22.1.0-linux-arm64"));
+    const options = { bench: "bench.yaml", drive: [path], node: "node.tar.gz" };
+    return planFlash(shell.folder, ["pi-2"], options, () => Promise.resolve([{ ...card, path }]));
+  }
+
+  it.each([
+    ["32-bit", { ...cloudInitFiles, "kernel7.img": "", "kernel8.img": "" }],
+    ["Bullseye", bullseye],
+    ["not Raspberry Pi OS", { ...cloudInitFiles, vmlinuz: "" }],
+    ["not Raspberry Pi OS", { ...bullseye, "kernel.img": "", SYSTEM: "" }],
+    ["overlay", { ...cloudInitFiles, "cmdline.txt": "overlayroot=tmpfs rootwait\n" }],
+    ["too full", { ...cloudInitFiles, "film.mp4": "x".repeat(14 << 20) }],
+  ])("are refused before the question if their system cannot work: %s", async (cause, files) => {
+    await expect(planUsed(files)).rejects.toThrow(cause);
+  });
+
+  it("are accepted with Bookworm, also if its owner has rewritten config.txt", async () => {
+    expect((await planUsed({ ...bullseye, initramfs8: "" })).cards).toMatchObject([{ system: { kind: "firstrun" } }]);
   });
 
   it("are rejected if unknown or unsafe to write, and the error lists possible cards", async () => {

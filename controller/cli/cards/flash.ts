@@ -9,12 +9,13 @@ import { type ExitStatus, exitStatus, type Interruption, type Shell, UserError }
 import { findPrograms } from "../../benches/local/programs.ts";
 import { recordSshLogin, sshKeyOf } from "../../keys/ssh-logins.ts";
 import { boardFiles, type CardSettings } from "../../setup/cards/board-files.ts";
-import { type DriveList, describeDrive, gigabytes, listDrives } from "../../setup/cards/drives.ts";
-import { titles, userOf } from "../../setup/cards/first-boot.ts";
+import { type DriveList, gigabytes, listDrives } from "../../setup/cards/drives.ts";
+import { userOf } from "../../setup/cards/system.ts";
 import { openDrive, openImageFile, type Target } from "../../setup/cards/target.ts";
 import { addFilesToCards, type Card, type CardResult, writeCards } from "../../setup/cards/write-card.ts";
 import { readAnswer } from "../answer.ts";
 import { type Destination, type FlashOptions, type FlashPlan, planFlash } from "./flash-plan.ts";
+import { showPlan } from "./show-plan.ts";
 
 /** The command's access to this machine, which tests replace. */
 export type FlashMachine = {
@@ -60,31 +61,6 @@ export async function flash(
   } finally {
     await Promise.all(targets.map((target) => target.close().catch(() => undefined)));
   }
-}
-
-function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, founding }: FlashPlan): void {
-  const from = image === null ? "the system that is on the card" : `${image.name} (${titles[image.system.kind]})`;
-  out.write(`Cards of ${bench.name}, from ${from}:\n`);
-  for (const { board, destination, founds } of cards) {
-    const place = destination.kind === "drive" ? describeDrive(destination.drive) : destination.name;
-    const address = board.address ?? "address by DHCP";
-    const role = founds
-      ? "founds the cluster"
-      : image === null
-        ? "keeps its log, or joins the cluster without one"
-        : "joins the cluster, with an empty log";
-    out.write(
-      `  ${board.board} → ${place}\n      ${[address, role, ...(board.isSlow ? ["100 Mb/s"] : [])].join(", ")}\n`,
-    );
-  }
-  out.write(`  Node: ${node === null ? "the system's, or installed from the Internet" : node.name}\n`);
-  const user = image === null ? "" : `user ${userOf(image.system)}, `;
-  out.write(`  SSH: ${user}with keys/ssh/controller.key${ssh === null ? "" : ` and ${ssh.name}`}\n`);
-  if (founding.outdated.length === 0) return;
-  err.write(
-    `A new cluster needs new cards on all boards: those of ${founding.outdated.join(", ")} become invalid. Switch the boards on only ` +
-      "when all cards are written: a board with an old card would mix the old cluster with the new one.\n",
-  );
 }
 
 /** Asks before data is lost: on a drive, in an existing file, or because other boards' cards become invalid. */

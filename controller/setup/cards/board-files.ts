@@ -6,9 +6,9 @@ import { fileURLToPath } from "node:url";
 import { UserError } from "../../base/shell.ts";
 import type { BoardCard } from "./board-card.ts";
 import type { CardFile } from "./boot-partition.ts";
-import { withBoardSettings } from "./boot-settings.ts";
-import { firstBootFiles, type StockSystem, titles, userOf } from "./first-boot.ts";
+import { changeSystem } from "./first-boot.ts";
 import type { NodeArchive } from "./node-archive.ts";
+import { type StockSystem, settingFiles, titles, userOf } from "./system.ts";
 
 /** What a card holds. */
 export type CardSettings = {
@@ -30,6 +30,9 @@ export type CardSettings = {
 
 /** The host key, and the texts of the public keys that may log in. */
 export type CardSsh = { readonly hostKey: string; readonly authorizedKeys: readonly string[] };
+
+/** The folder on the boot partition with the system's files as they were before each writing. */
+export const copiesFolder = "adrift-originals";
 
 const folder = "adrift";
 const images = fileURLToPath(new URL("../../../hardware/image/", import.meta.url));
@@ -61,8 +64,8 @@ const consoleFile = "adrift-console.conf";
 export function boardFiles(stock: StockSystem, settings: CardSettings): readonly CardFile[] {
   const { card, id, ssh, node } = settings;
   refuseWithoutNode(stock, card, node !== null);
-  const system = withBoardSettings(stock, card);
-  const firstBoot = firstBootFiles(system, { hostname: card.board, address: card.address, card: id });
+  const { texts } = changeSystem(stock, card, id);
+  const firstBoot = Object.entries(texts).map(([path, text]) => ({ path, content: Buffer.from(text) }));
   const isOwn = ({ path }: CardFile): boolean => path.startsWith(`${folder}/`);
   const own = [
     ...ownFiles(settings),
@@ -70,11 +73,24 @@ export function boardFiles(stock: StockSystem, settings: CardSettings): readonly
     ...firstBoot.filter(isOwn),
   ];
   return [
+    ...copiesOf(stock, firstBoot, settings),
     ...own,
     { path: `${folder}/SHA256SUMS`, content: Buffer.from(sumsOf(own)) },
-    { path: "config.txt", content: Buffer.from(system.configuration) },
     ...firstBoot.filter((file) => !isOwn(file)),
   ];
+}
+
+/** Each writing has its own folder, so that a second one keeps the copies of the first. */
+function copiesOf(
+  { files }: StockSystem,
+  written: readonly CardFile[],
+  { now, id }: CardSettings,
+): readonly CardFile[] {
+  return settingFiles.flatMap((name) => {
+    const content = files[name];
+    if (content === undefined || written.every((file) => file.path !== name)) return [];
+    return [{ path: `${copiesFolder}/${now.toISOString().slice(0, 10)}-${id.slice(0, 8)}/${name}`, content }];
+  });
 }
 
 /** A board that cannot get Node would never start. @throws {UserError} */

@@ -23,9 +23,20 @@ export async function listRoot(boot: BootPartition): Promise<readonly string[]> 
   return listing.split("\n").flatMap((line) => /^::\/([^/]+)\/?$/.exec(line)?.[1] ?? []);
 }
 
-/** The text of a file that is there. @throws {UserError} */
-export function readText(boot: BootPartition, path: string): Promise<string> {
-  return mtools(boot, "mtype", `::/${path}`);
+/** The content of a file that is there. @throws {UserError} */
+export function readBytes(boot: BootPartition, name: string): Promise<Uint8Array> {
+  return withFolder(async (folder) => {
+    await mtools(boot, "mcopy", "-n", `::/${name}`, join(folder, name));
+    return readFileSync(join(folder, name));
+  });
+}
+
+/** The free bytes, with those of a folder that will be removed if it is there. @throws {UserError} */
+export async function roomFor(boot: BootPartition, folder: string): Promise<number> {
+  const isThere = (await listRoot(boot)).includes(folder);
+  const listing = await mtools(boot, "mdir", ...(isThere ? ["-/", `::/${folder}`] : ["::/"]));
+  const [, used = "", free = ""] = /(?:([\d ]+) bytes\n)?([\d ]+) bytes free/.exec(listing) ?? [];
+  return Number(free.replaceAll(" ", "")) + (isThere ? Number(used.replaceAll(" ", "")) : 0);
 }
 
 /** Removes files and folders that are there. @throws {UserError} */

@@ -1,7 +1,7 @@
 /** A board's changes to `config.txt` and `cmdline.txt`, which the firmware of a Raspberry Pi reads. */
 
 import type { BoardCard } from "./board-card.ts";
-import type { StockSystem } from "./first-boot.ts";
+import { type StockSystem, textOf } from "./system.ts";
 
 const begin = "# Begin of the settings of adrift flash";
 const end = "# End of the settings of adrift flash";
@@ -11,7 +11,11 @@ const earlierSettings = new RegExp(`\\n?${begin}[^]*?${end}\\r?\\n?`);
 const serialConsole = /console=(serial0|ttyAMA0|ttyS[01])(,\S+)? ?/g;
 
 /** Adds the settings of a board. Replaces those of an earlier writing of the card. */
-export function withBoardSettings(system: StockSystem, { hasConsole }: BoardCard): StockSystem {
+export function withBoardSettings(
+  system: StockSystem,
+  { hasConsole }: BoardCard,
+): { readonly commandLine: string; readonly configuration: string } {
+  const commandLine = textOf(system, "cmdline.txt");
   const onAllModels = [
     // Energy-efficient Ethernet makes the link flap with some switches.
     "dtparam=eee=off",
@@ -25,9 +29,8 @@ export function withBoardSettings(system: StockSystem, { hasConsole }: BoardCard
   ];
   const settings = [begin, "[all]", ...onAllModels, "[pi5]", ...onPi5, "[all]", end];
   return {
-    ...system,
     // The kernel's messages and a login stay off the line on which the board writes.
-    commandLine: hasConsole ? system.commandLine.replaceAll(serialConsole, "") : system.commandLine,
-    configuration: `${system.configuration.replace(earlierSettings, "")}\n${settings.join("\n")}\n`,
+    commandLine: hasConsole ? commandLine.replaceAll(serialConsole, "") : commandLine,
+    configuration: `${textOf(system, "config.txt").replace(earlierSettings, "")}\n${settings.join("\n")}\n`,
   };
 }

@@ -10,8 +10,8 @@ import type { EmulatedCard } from "../../benches/qemu/open.ts";
 import { boardCard } from "./board-card.ts";
 import { boardFiles } from "./board-files.ts";
 import { writeFiles } from "./boot-partition.ts";
-import { readSystem } from "./first-boot.ts";
 import { findBootPartition } from "./partition-table.ts";
+import { readSystem } from "./system.ts";
 import { runTool, ToolError } from "./tools.ts";
 
 /** Writes the card and the files that QEMU boots from, over older ones. @throws {UserError} */

@@ -128,7 +128,7 @@ describe.skipIf(isMissing)("adrift flash --out, from an image packed by xz", () 
       expect({ name, isSame }).toEqual({ name, isSame: !changed.includes(name) });
     }
     const added = allFiles(card).filter((name) => !stock.includes(name));
-    expect(added.every((name) => name.startsWith("adrift/"))).toBe(true);
+    expect(added.every((name) => /^adrift(-originals)?\//.test(name))).toBe(true);
     expect(added.filter((name) => name.endsWith(".pem"))).toEqual(
       ["authority.pem", "pi-1.key.pem", "pi-1.pem"].map((name) => `adrift/keys/${name}`),
     );
@@ -173,6 +173,12 @@ describe.skipIf(isMissing)("adrift flash --out, from an image packed by xz", () 
       /No room is left for small\/card\.img: the disk is full\.[^\n]*\nsmall\/card\.img was not written\.\n/,
     );
     expect(said).toMatch(/status 1\n$/);
+  });
+
+  it.skipIf(lacks("root"))("gives the image to the user of sudo, also in a folder of root", () => {
+    sh(`mkdir sudo; cp -r bench.yaml keys sudo; cd sudo
+        SUDO_UID=1234 SUDO_GID=1234 "${process.execPath}" "${adrift}" flash pi-3 --image ../stock.img --out card.img`);
+    expect(statSync(join(folder, "sudo", "card.img")).uid).toBe(1234);
   });
 
   it("refuses an incomplete download, and a file as a drive, without changing anything", () => {
@@ -260,6 +266,32 @@ describe.skipIf(isMissing)("the first boot", () => {
     expect(readFileSync(join(root, "acts"), "utf8")).toBe("");
     expect(readFileSync(join(root, "var", "lib", "adrift", "log", "votes"), "utf8")).toBe("mine");
     expect(existsSync(join(firmware, "adrift"))).toBe(false);
+  });
+
+  it.each([
+    ['ID=raspbian\nVERSION_ID="12"\n', "32-bit"],
+    ['ID=debian\nVERSION_ID="11"\n', "Bullseye"],
+    ['ID=ubuntu\nVERSION_ID="24.04"\n', "not Raspberry Pi OS"],
+  ])("given the system %j, then it installs nothing, and names the cause", (release, cause) => {
+    const { root, boot } = makeSystem();
+    writeFileSync(join(root, "etc", "os-release"), release);
+    expect(boot().status).toBe(1);
+    expect(existsSync(join(root, "etc", "adrift"))).toBe(false);
+    expect(readFileSync(join(root, "boot", "firmware", "adrift-failed.txt"), "utf8")).toContain(cause);
+  });
+
+  it("given a used card and a power cut, then the owner's keys stay, ours are replaced, and the first copies are kept", () => {
+    const { root, boot } = makeSystem();
+    const ours = readFileSync(join(card, "adrift", "authorized_keys"), "utf8").split("\n")[0];
+    sh(`cd ${root}; mkdir -p srv/pi/.ssh var/lib/adrift/log; echo grades >var/lib/adrift/log/1
+        echo pi:x:1000:1000::/srv/pi:/bin/zsh >etc/passwd; echo classroom >etc/hostname
+        printf 'ssh-ed25519 OLD adrift\\nssh-rsa GONE a (added by adrift flash)\\nssh-rsa MINE desk' >srv/pi/.ssh/authorized_keys`);
+    expect(boot().status).toBe(0);
+    sh(`rm ${root}/etc/adrift/card; cp -r card/adrift ${root}/boot/firmware/`);
+    expect(boot().status).toBe(0);
+    expect(sh(`head -n 2 ${root}/srv/pi/.ssh/authorized_keys`)).toBe(`ssh-rsa MINE desk\n${ours}\n`);
+    expect(sh(`cd ${root}/var/backups/adrift/*; cat etc/hostname var/lib/adrift/log/1`)).toBe("classroom\ngrades\n");
+    expect(sh(`cat ${root}/acts ${root}/etc/ssh/sshd_config.d/*`)).not.toMatch(/--shell|^PasswordAuthentication/m);
   });
 
   it("given a damaged file, then it installs nothing, and writes the reason on the boot partition", () => {

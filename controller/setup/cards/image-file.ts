@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "../../../device/errors.ts";
 import { UserError } from "../../base/shell.ts";
-import { readSystem, type StockSystem } from "./first-boot.ts";
 import { endOfPartitions, findBootPartition, type Partition } from "./partition-table.ts";
+import { readSystem, type StockSystem } from "./system.ts";
 import { openImageFile } from "./target.ts";
 import { runTool, streamTool, ToolError } from "./tools.ts";
 

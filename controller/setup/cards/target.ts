@@ -3,8 +3,10 @@
 import { constants } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
+import { dirname } from "node:path";
 import { errorCode, messageOf } from "../../../device/errors.ts";
 import { UserError } from "../../base/shell.ts";
+import { leaveToOwner } from "../../base/whole-file.ts";
 import { unfinishedPath } from "./out-file.ts";
 import { runTool } from "./tools.ts";
 
@@ -74,6 +76,7 @@ export async function openImageFile(path: string, name: string): Promise<Target>
       await retryWhileBusy(() => rename(unfinished, path)).catch((error: unknown) => {
         throw failing(name, "take its name", error);
       });
+      leaveToOwner(dirname(path), [path]);
     },
     async close() {
       await file.close();

@@ -6,12 +6,13 @@
  */
 
 import { createHash } from "node:crypto";
+import { createReadStream } from "node:fs";
 import { buffer } from "node:stream/consumers";
 import { UserError } from "../../base/shell.ts";
 import { type BootPartition, type CardFile, holdsFiles, listRoot, removeFiles, writeFiles } from "./boot-partition.ts";
-import { readSystem, type StockSystem } from "./first-boot.ts";
 import type { ImageFile } from "./image-file.ts";
 import { findBootPartition, type Partition } from "./partition-table.ts";
+import { readSystem, type StockSystem } from "./system.ts";
 import type { Target } from "./target.ts";
 
 /** A card to write. */
@@ -110,7 +111,13 @@ export async function addFiles({ target, filesFor, onReady }: Card): Promise<voi
   await target.finish();
 }
 
-function bootOf({ name, path }: Target, { startBytes }: Partition): BootPartition {
+/** Reads the system of a drive without opening it for writing; `null` if that is not allowed. @throws {UserError} */
+export async function readDriveSystem(path: string): Promise<StockSystem | null> {
+  const firstSector = await buffer(createReadStream(path, { end: sectorBytes - 1 })).catch(() => null);
+  return firstSector && (await readSystem(bootOf({ name: path, path }, findBootPartition(firstSector, path))));
+}
+
+function bootOf({ name, path }: Pick<Target, "name" | "path">, { startBytes }: Partition): BootPartition {
   return { name, path, startBytes };
 }
 

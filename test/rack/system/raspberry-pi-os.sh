@@ -8,9 +8,19 @@ program() { printf '#!/bin/sh\n%s\n' "$2" | install -m 755 /dev/stdin "/usr/bin/
 useradd --create-home --shell /usr/sbin/nologin pi
 mkdir -p /boot/firmware /etc/enabled /etc/cloud /etc/NetworkManager/system-connections
 touch /etc/fstab
+printf 'ID=debian\nVERSION_ID="13"\n' >/etc/os-release
 install -m 755 "$1/systemctl.sh" /usr/bin/systemctl
 rm -f /etc/systemd/system/ssh.service
 printf '[Service]\nExecStart=/usr/sbin/sshd -D -e\n' >/etc/systemd/system/ssh.service
 program udevadm true
 program findmnt 'echo ext4'
 program nmcli 'sed -n "s/^address1=//p" /etc/NetworkManager/system-connections/* | xargs -r -I ADDRESS ip address replace ADDRESS dev eth0'
+
+# The sensor of the supply's voltage, beside the real network interfaces.
+mount -t tmpfs -o mode=755 class /sys/class
+ln -s ../devices/virtual/net /sys/class/net
+mkdir -p /sys/class/hwmon/hwmon1
+echo rpi_volt >/sys/class/hwmon/hwmon1/name
+echo 0 >/sys/class/hwmon/hwmon1/in0_lcrit_alarm
+program journalctl 'cat /run/journal'
+program dmesg true

@@ -35,6 +35,7 @@ while [ $# -gt 0 ]; do
     "start "* | "stop "*) "$verb" "$unit" ;;
     "restart "*) stop "$unit" && start "$unit" ;;
     "kill "*) kill -s "$signal" "$(pid_of "$unit")" ;;
+    "is-enabled "*) [ -e "/etc/enabled/$unit" ] ;;
     "show "*) pid_of "$unit" ;;
     "is-active "*) if is_active "$unit"; then echo active; else echo inactive; fi ;;
   esac

@@ -1,0 +1,58 @@
+/** Prints what `adrift flash` will write, and what that replaces. */
+
+import { printable } from "../../../device/printable.ts";
+import type { Shell } from "../../base/shell.ts";
+import { copiesFolder } from "../../setup/cards/board-files.ts";
+import { describeDrive } from "../../setup/cards/drives.ts";
+import { changeSystem } from "../../setup/cards/first-boot.ts";
+import { settingFiles, titles, userOf } from "../../setup/cards/system.ts";
+import type { FlashPlan, PlannedCard } from "./flash-plan.ts";
+
+/** What `first-boot.sh` does to Raspberry Pi OS. The boot partition does not show which of it matters to the card's owner. */
+const firstBoot = `At the first boot:
+  Existing accounts, passwords and authorized keys stay. The user pi is added if it is missing, and may use sudo freely.
+  The host name, the address on Ethernet, SSH's host key and the settings of an earlier board are replaced.
+  SSH is switched on, cloud-init is switched off, and the journal is kept only in memory.
+  Copies of the changed files are kept in /var/backups/adrift.
+`;
+
+/** Prints the plan, before any question. */
+export function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, founding }: FlashPlan): void {
+  const from = image === null ? "the system that is on the card" : `${image.name} (${titles[image.system.kind]})`;
+  out.write(`Cards of ${bench.name}, from ${from}:\n`);
+  for (const card of cards) {
+    const { board, destination } = card;
+    const place = destination.kind === "drive" ? describeDrive(destination.drive) : destination.name;
+    out.write(`  ${board.board} → ${place}\n`);
+    for (const line of [summaryOf(card, image !== null), ...changesOf(card, image !== null)]) {
+      out.write(`      ${printable(line)}\n`);
+    }
+  }
+  out.write(`  Node: ${node === null ? "the system's, or installed from the Internet" : node.name}\n`);
+  const user = image === null ? "" : `user ${userOf(image.system)}, `;
+  out.write(`  SSH: ${user}with keys/ssh/controller.key${ssh === null ? "" : ` and ${ssh.name}`}\n`);
+  if (cards.some(({ system }) => system?.kind !== "adrift image")) out.write(firstBoot);
+  if (founding.outdated.length === 0) return;
+  err.write(
+    `A new cluster needs new cards on all boards: those of ${founding.outdated.join(", ")} become invalid. Switch the boards on only ` +
+      "when all cards are written: a board with an old card would mix the old cluster with the new one.\n",
+  );
+}
+
+function summaryOf({ board, founds }: PlannedCard, hasImage: boolean): string {
+  const joining = hasImage ? "joins the cluster, with an empty log" : "keeps its log, or joins the cluster without one";
+  const role = founds ? "founds the cluster" : joining;
+  return [board.address ?? "address by DHCP", role, ...(board.isSlow ? ["100 Mb/s"] : [])].join(", ");
+}
+
+function changesOf({ board, founds, system }: PlannedCard, hasImage: boolean): readonly string[] {
+  if (system === null) return ["The card cannot be read, so its system is not checked. Run the command with sudo."];
+  const { texts, notices } = changeSystem(system, board, "");
+  const changed = settingFiles.filter((name) => name in texts && name in system.files);
+  const data = "The data of an earlier cluster is removed. If there is room, /var/backups/adrift keeps a copy.";
+  return [
+    `Changes ${changed.join(", ")}; keeps copies in ${copiesFolder}/.`,
+    ...notices,
+    ...(founds && !hasImage ? [data] : []),
+  ];
+}
