@@ -37,9 +37,13 @@ export type Chronicle = {
   /** The requests of faults that the leader refused, or did not answer. */
   readonly refusals: readonly Refusal[];
   readonly outages: readonly OutageEvent[];
+  readonly underVoltages: readonly UnderVoltage[];
   /** The device that ended the run, if any. */
   readonly failure: FailedEvent | null;
 };
+
+/** A board has reported that the voltage of its supply is too low. */
+export type UnderVoltage = { readonly board: string; readonly atUs: number };
 
 /** `reason` is a whole sentence. */
 export type Refusal = { readonly atUs: number; readonly reason: string };

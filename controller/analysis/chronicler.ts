@@ -23,7 +23,7 @@ import type {
   Refusal,
   SeenCut,
 } from "./chronicle.ts";
-import { cutsCables, openedCables, pairName } from "./chronicle.ts";
+import { cutsCables, openedCables, pairName, type UnderVoltage } from "./chronicle.ts";
 import { type Draft, removeWhere } from "./draft.ts";
 import { type ManualChange, ManualCutDetector } from "./manual-cuts.ts";
 
@@ -46,6 +46,7 @@ export class Chronicler {
   readonly #targetWaits: TargetEvent[] = [];
   readonly #refusals: Refusal[] = [];
   readonly #outages: OutageEvent[] = [];
+  readonly #underVoltages: UnderVoltage[] = [];
   #failure: Chronicle["failure"] = null;
   readonly #manualCuts: ManualCutDetector;
   /** Whether no fault of the experiment is active. */
@@ -100,6 +101,7 @@ export class Chronicler {
       }
       case "happening": {
         const { happening, board, atUs, uncertaintyUs = 0 } = event;
+        if (happening.kind === "underVoltage") this.#underVoltages.push({ board, atUs });
         if (happening.kind !== "carrier") return;
         this.#onCarrier({ board, interface: happening.interface, up: happening.up, atUs, uncertaintyUs });
         return;
@@ -156,6 +158,7 @@ export class Chronicler {
       targetWaits: this.#targetWaits,
       refusals: this.#refusals,
       outages: this.#outages,
+      underVoltages: this.#underVoltages,
       failure: this.#failure,
     };
   }
@@ -169,7 +172,14 @@ export class Chronicler {
     for (const spans of [this.#faults, this.#leaderSpans, this.#catchUps]) {
       removeWhere<{ readonly toUs: number }>(spans, ({ toUs }) => toUs < atUs);
     }
-    for (const moments of [this.#moments, this.#boardEvents, this.#seenCuts, this.#carriers, this.#waits]) {
+    for (const moments of [
+      this.#moments,
+      this.#boardEvents,
+      this.#seenCuts,
+      this.#carriers,
+      this.#waits,
+      this.#underVoltages,
+    ]) {
       removeWhere<{ readonly atUs: number }>(moments, (moment) => moment.atUs < atUs);
     }
     for (const [service, events] of this.#serviceEvents) {

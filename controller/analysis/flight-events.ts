@@ -133,7 +133,12 @@ function seenWithinUs(happening: Happening): number {
   return happening.kind === "carrier" ? (happening.withinUs ?? 0) : 0;
 }
 
-const otherKinds: ReadonlySet<unknown> = new Set<Happening["kind"]>(["process", "connection", "carrier"]);
+const otherKinds: ReadonlySet<unknown> = new Set<Happening["kind"]>([
+  "process",
+  "connection",
+  "carrier",
+  "underVoltage",
+]);
 
 /** Parses a happening; `null` for kinds that this version does not know. */
 export function readHappening(happening: Json): Happening | null {

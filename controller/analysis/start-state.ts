@@ -43,6 +43,7 @@ export function startState(
 function update(latest: Map<string, FlightEvent>, flight: FlightEvent): void {
   if (flight.kind === "happening") {
     const { happening } = flight;
+    if (happening.kind === "underVoltage") return;
     if (happening.kind === "process") latest.set("process", flight);
     else if (happening.kind === "connection") latest.set(`broker ${happening.broker}`, flight);
     // An interface without a link is not a cable that was pulled in this run.

@@ -184,8 +184,8 @@ export type RealRun = AnyRun & {
 export type RunRecord = SimulatedRecord | RealRecord;
 
 type AnyRecord = {
-  /** The [label](../../docs/reference/formats.md): 4 if the events have a `TargetEvent`, or with `clientsOnBoards`. */
-  readonly format: 1 | 4;
+  /** The [label](../../docs/reference/formats.md) of its newest content. */
+  readonly format: 1 | 4 | 6;
   readonly experiment: string;
   readonly bench: string;
   /** The original names of the two copied files. */

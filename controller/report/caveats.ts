@@ -1,5 +1,7 @@
 /** Caveats about a run: a device that failed, faults that the bench supports only in part, a busy machine, and cuts without any effect. */
 
+import { groupBy } from "../../device/lists.ts";
+import type { UnderVoltage } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { seconds } from "../base/words.ts";
 import { limitations } from "../experiment/feasibility/problems.ts";
@@ -16,6 +18,7 @@ export function caveats({ experiment, bench, run, unnoticed, chronicle, machine 
   return [
     ...failure,
     ...outages,
+    ...underVoltageCaveats(chronicle.underVoltages),
     ...limitations(experiment, run.kind, areBeside),
     ...gentlePowerCuts(),
     ...busyMachine(),
@@ -48,4 +51,18 @@ export function caveats({ experiment, bench, run, unnoticed, chronicle, machine 
         "have caused elections and missed deadlines. Repeat the run with less load on the machine.",
     ];
   }
+}
+
+/** A sentence for each board. @param reports in the order of time */
+export function underVoltageCaveats(reports: readonly UnderVoltage[]): readonly string[] {
+  return Array.from(
+    groupBy(reports, ({ board }) => board),
+    ([board, own]) => {
+      const [first, last] = [own[0], own.at(-1)].map((report) => seconds(report?.atUs ?? 0));
+      return (
+        `${board} had under-voltage ${first === last ? `at ${first}` : `between ${first} and ${last}`}. Such a board slows down or ` +
+        "crashes, which looks like a fault of the software. Give it a stronger power supply, and repeat the run."
+      );
+    },
+  );
 }

@@ -110,15 +110,16 @@ type RunEnding = {
   readonly shell: Pick<Shell, "commandLine" | "err">;
 };
 
-function hasContentOfFormat4({ experiment, bench, run, chronicle }: ConcludedRun): boolean {
+function formatOf({ experiment, bench, run, chronicle }: ConcludedRun): RunRecord["format"] {
+  if (chronicle.underVoltages.length > 0) return 6;
   const hasNewSetting = "allowNetwork" in bench || "paper" in experiment.raft;
-  return hasNewSetting || "clientsOnBoards" in run || chronicle.targetWaits.length > 0;
+  return hasNewSetting || "clientsOnBoards" in run || chronicle.targetWaits.length > 0 ? 4 : 1;
 }
 
 function recordOf({ concluded, files, source, seed, startedAt, shell }: RunEnding): RunRecord {
   const { experiment, bench, run } = concluded;
   const record = {
-    format: hasContentOfFormat4(concluded) ? 4 : 1,
+    format: formatOf(concluded),
     experiment: experiment.name,
     bench: bench.name,
     experimentFile: basename(files.experimentFile.name),

@@ -21,6 +21,7 @@ import { type FlightRecorder, openFlightRecorder } from "./telemetry/flight-reco
 import type { Log } from "./telemetry/log.ts";
 import type { MetricsSource } from "./telemetry/metrics.ts";
 import { OptionalMetrics } from "./telemetry/optional-metrics.ts";
+import { watchUnderVoltage } from "./telemetry/under-voltage.ts";
 import { readTextFile } from "./text-file.ts";
 import { version } from "./version.ts";
 
@@ -46,6 +47,7 @@ export class BoardRuntime {
   /** Writes the last flight records synchronously, since an exiting process does not complete asynchronous writes. */
   readonly #writeLastRecords = (): void => this.#parts.flight.writeNow();
   readonly #closeConsole: () => void;
+  readonly #endVoltageWatch = watchUnderVoltage(() => this.board.record({ kind: "underVoltage" }));
   readonly #systemd: SystemdNotifier;
   readonly #ownBroker: OwnBroker | null;
   #ports: ReadonlyMap<ProtocolName, number> = new Map();
@@ -177,6 +179,7 @@ export class BoardRuntime {
     this.board.record({ kind: "process", state: "stopping", version });
     await this.board.shutDown(shutdownMsMax);
     carrier.close();
+    this.#endVoltageWatch();
     lights.close();
     this.#closeConsole();
     await Promise.all([flight.close(), disk.close(), this.#ownBroker?.stop(), metrics.close()]);

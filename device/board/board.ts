@@ -11,6 +11,7 @@ import type { GatewayHost } from "../gateway/gateway.ts";
 import type { ProtocolName } from "../gateway/protocols.ts";
 import { contentLabels } from "../machine/labels.ts";
 import { createMachines } from "../machine/machines.ts";
+import { expiryMsOf } from "../mqtt/expiry.ts";
 import type { Keys } from "../mqtt/keys.ts";
 import { createRandom } from "../random.ts";
 import type { Observer, Via } from "../replica/host.ts";
@@ -105,6 +106,7 @@ export class Board {
   );
   readonly #gateways: Gateways;
   readonly #time: SharedTime;
+  readonly #keysExpireAtMs: number | null;
   readonly #electionTimer = new RunningTimer();
   readonly #intervals: readonly NodeJS.Timeout[];
   #wake: NodeJS.Timeout | null = null;
@@ -115,6 +117,7 @@ export class Board {
   constructor(settings: BoardSettings) {
     const { configuration, boot, keys, ownBroker, clock, handlers } = settings;
     this.#settings = settings;
+    this.#keysExpireAtMs = keys && expiryMsOf(keys.certificate, keys.authority);
     const { reserveBytes } = new FreeSpace(settings.logFolder, () => 0);
     this.#options = replicaOptionsOf(configuration, defaultsForHeap(usableHeapBytes(), reserveBytes));
     this.#recorder = new ReplicaRecorder({
@@ -208,6 +211,7 @@ export class Board {
         ownQuotaBytes: this.#options.quotaBytes,
       },
       replication: this.#options.raft.replication,
+      ...(this.#keysExpireAtMs !== null && { keysExpireAtMs: this.#keysExpireAtMs }),
       version,
       carrier: this.#settings.carrier(),
     };

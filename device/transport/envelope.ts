@@ -123,6 +123,8 @@ export type BoardStatus = {
   readonly space?: Space;
   /** Omitted by versions that can only push. */
   readonly replication?: ReplicationKind;
+  /** When the certificate that it uses, or its authority's, expires. Omitted without keys, and by older versions. */
+  readonly keysExpireAtMs?: number;
   /** The version of the board's software. */
   readonly version: string;
   /** Whether its network interface has a carrier; `null` if unknown. */

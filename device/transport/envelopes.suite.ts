@@ -256,6 +256,7 @@ const statusWithoutPlace = fc.record({
       voters: sortedMembers,
       learners: sortedMembers,
       replication: fc.constantFrom("push", "pull"),
+      keysExpireAtMs: whole,
       version: shortText,
       carrier: fc.option(fc.boolean()),
       space: fc.record({ stateBytes: whole, quotaBytes: whole, ownQuotaBytes: whole }),

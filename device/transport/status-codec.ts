@@ -106,6 +106,7 @@ export function readStatus(fields: Fields): BoardStatus {
     ...(fields.has("timeoutInMs") ? { timeoutInMs: fields.whole("timeoutInMs") } : {}),
     ...(fields.has("space") ? { space: readSpace(fields.object("space")) } : {}),
     ...(fields.has("replication") ? { replication: fields.oneOf("replication", replicationKinds) } : {}),
+    ...(fields.has("keysExpireAtMs") ? { keysExpireAtMs: fields.whole("keysExpireAtMs") } : {}),
     version: fields.text("version", 64),
     carrier: fields.isNull("carrier") ? null : fields.boolean("carrier"),
   };

@@ -888,6 +888,9 @@ components:
             ownQuotaBytes:
               description: The quota from this board's configuration, or else from its memory.
               $ref: "#/components/schemas/whole"
+        keysExpireAtMs:
+          description: When the board's certificate or its authority's expires, in milliseconds since 1970. Missing without keys, and in older versions.
+          $ref: "#/components/schemas/whole"
         version: { description: The version of the board's software., type: string, maxLength: 64 }
         replication:
           description: The board's setting. Missing in versions that can only push. Boards of different kinds exchange no Raft messages.

@@ -26,6 +26,8 @@ describe.skipIf(lacks(...classroomParts))("a teacher with an empty home folder f
   let room: Classroom;
   beforeAll(async () => {
     room = await Classroom.create();
+    // The card of pi-3 is from a drawer.
+    room.board("pi-3").sh("usermod -l owner -m -d /home/owner -p hash pi; groupmod -n owner pi; systemctl enable ssh");
   });
   afterAll(() => room?.close());
 
@@ -88,6 +90,12 @@ describe.skipIf(lacks(...classroomParts))("a teacher with an empty home folder f
     expect(screens.at(-1)).toContain("hello");
   });
 
+  test("the owner of a used card still logs in with a password, and a fresh card accepts only keys", () => {
+    const passwords = "sshd -T | grep ^passwordauthentication";
+    expect(room.board("pi-3").sh(`grep ^owner: /etc/shadow; ${passwords}`)).toMatch(/^owner:hash:.* yes\n$/s);
+    expect(room.board("pi-1").sh(passwords)).toMatch(/ no\n$/);
+  });
+
   test("the first experiment is valid, with cables that a person pulls", async () => {
     for (const line of commandsOf("7."))
       expect(await run(line)).toMatchObject({ verdict: "valid", cuts: { length: 3 } });
@@ -105,7 +113,18 @@ describe.skipIf(lacks(...classroomParts))("a teacher with an empty home folder f
     expect(services.cache.lost).toBeGreaterThan(0);
   });
 
-  test("an own node runs on the boards", async () => {
+  const setAlarm = (value: number) => room.board("pi-2").sh(`echo ${value} >/sys/class/hwmon/hwmon1/in0_lcrit_alarm`);
+
+  test("doctor finds a weak supply, and its report has the boards' logs, but no key and no value", async () => {
+    setAlarm(1);
+    const { status, screen } = await room.type("npx adrift doctor --report report.md");
+    expect([status, screen.match(/\S+ it has under-voltage now/g)]).toEqual([1, ["pi-2: it has under-voltage now"]]);
+    const report = await type("cat report.md");
+    expect(report).toMatch(/under-voltage now.*"keysExpireAtMs".*## pi-3: log\n.*"msg":"started".*"type":"role"/s);
+    expect(report).not.toMatch(/hello|greeting|BEGIN|teacher/);
+  });
+
+  test("an own node runs on the boards, and its run names the weak supply", async () => {
     await type(`cp ${checkout}/docs/labs/19-your-own-raft/answer/raft.py ${checkout}/docs/guide/own-node/adrift.py .`);
     const line = "npx adrift test -w lin-kv --bench rack:bench.yaml --time-limit 5 -- python3 raft.py";
     const ended = await repeatAfterStall(
@@ -113,6 +132,8 @@ describe.skipIf(lacks(...classroomParts))("a teacher with an empty home folder f
       ({ screen }) => missOfTrial(screen),
     );
     expect(ended).toMatchObject({ status: 0, screen: expect.stringMatching(/^VALID .* [1-9]\d* ok/m) });
+    expect(ended.screen.match(/\S+ had under-voltage/g)).toEqual(["pi-2 had under-voltage"]);
+    setAlarm(0);
   });
 
   test("a board has its address, its login and its data after a power cut", async () => {

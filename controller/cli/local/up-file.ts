@@ -21,6 +21,8 @@ export type UpFile = {
   readonly keys: string | null;
   /** The path of the bench's control socket. */
   readonly control: string;
+  /** The folder of the processes' logs. Missing from older versions. */
+  readonly logs?: string;
 };
 
 /** The whole file, with the addresses of the boards' ports by protocol. */
@@ -63,6 +65,7 @@ function parseUpFile(json: string): UpFile | null {
       .map((each) => ({ name: text("name", each), url: text("url", each) })),
     keys: fields.isNull("keys") ? null : text("keys"),
     control: text("control"),
+    ...(fields.has("logs") && { logs: text("logs") }),
   };
   return fields.whole("format") === content.format && fields.problem === null ? content : null;
 }

@@ -177,6 +177,7 @@ async function writeUpFileOf(
     protocols: Object.fromEntries(ports.map(({ name, boards }) => [name, boards])),
     keys,
     control: controlAddress(local.runFolder),
+    logs: join(local.folder, "logs"),
   });
 }
 

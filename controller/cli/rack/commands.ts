@@ -43,6 +43,10 @@ export function addRackCommands(program: Command, shell: Shell, exitWith: ExitWi
       "the rack's file (default: ./bench.yaml if it exists; otherwise only this machine is checked)",
     )
     .option("--try-cut", "cut one cable for 5 s on each switch with PoE, to see whether the board loses its power")
+    .option(
+      "--report <file>",
+      "also write versions, the bench, findings and logs to a file, without keys or stored values",
+    )
     .option("--json", "print one JSON document and nothing else")
     .action((options: DoctorOptions) => exitWith(import("./doctor.ts").then(({ doctor }) => doctor(shell, options))));
 }

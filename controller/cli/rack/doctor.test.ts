@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
@@ -39,6 +39,23 @@ describe("adrift doctor", () => {
     expect(out).toMatch(/wrong +\.\/bench\.yaml:2:\d+: /);
     expect(out).toMatch(/Node: v/);
     expect(status).toBe(1);
+  });
+
+  it("given --report and a wrong bench with passwords, then the report has the bench and the findings, but no password", async () => {
+    const bench = "name: room-12 # admin / hunter1\npassword: hunter2\npasswordFile: switch.txt\ntiming: hunter3\n";
+    writeFileSync(join(shell.folder, "bench.yaml"), bench);
+    writeFileSync(join(shell.folder, "switch.txt"), "hunter3\r\n");
+    for (const _ of ["creates", "replaces"]) {
+      const { status, out } = await shell.adrift(["doctor", "--json", "--report", "report.md"]);
+      expect([status, JSON.parse(out).bench]).toEqual([1, null]);
+    }
+    const report = readFileSync(join(shell.folder, "report.md"), "utf8");
+    expect(report).toMatch(/Adrift \d.*Node v.*bench\.yaml:2.*name: room-12\n/s);
+    expect(report).not.toContain("hunter");
+    for (const name of ["bench.yaml", ".", "missing/report.md"]) {
+      expect(await shell.adrift(["doctor", "--report", name])).toMatchObject({ status: 64, out: "" });
+    }
+    expect(readFileSync(join(shell.folder, "bench.yaml"), "utf8")).toBe(bench);
   });
 
   it("given a missing file, then the status is 64", async () => {

@@ -18,9 +18,15 @@ import { doctorText, tallyOf } from "../../setup/doctor/text.ts";
 import { runningIn } from "../client/find-cluster.ts";
 import { askBoards } from "../client/status.ts";
 import { chooseBench, findBench } from "../files.ts";
+import { checkReportFile, writeReportFile } from "./report-file.ts";
 
 /** The options of `adrift doctor`. */
-export type DoctorOptions = { readonly bench?: string; readonly tryCut?: true; readonly json?: true };
+export type DoctorOptions = {
+  readonly bench?: string;
+  readonly tryCut?: true;
+  readonly report?: string;
+  readonly json?: true;
+};
 
 const defaultFile = "bench.yaml";
 const trialMsMax = 60_000;
@@ -29,6 +35,7 @@ const trialMsMax = 60_000;
 export async function doctor(shell: Shell, options: DoctorOptions): Promise<ExitStatus> {
   const ledgerFolder = defaultLedgerFolder();
   const read = readBench(shell.folder, options.bench);
+  if (options.report !== undefined) checkReportFile(shell, options.report);
   const triesCut = options.tryCut === true;
   const rack: RackChecks | null =
     read.bench === null
@@ -56,6 +63,9 @@ export async function doctor(shell: Shell, options: DoctorOptions): Promise<Exit
   } else {
     shell.out.write(doctorText(groups, { columns: shell.out.columns, paint: painter(shell.out.isColoured) }));
   }
+  if (options.report !== undefined) {
+    writeReportFile(shell, options.report, { groups, file: read, evidence: rack?.evidence ?? null });
+  }
   return tally.wrong === 0 ? exitStatus.done : exitStatus.failed;
 }
 
@@ -80,12 +90,18 @@ function relayBoards({ cables, cutters }: Bench): readonly string[] {
     .map(({ name }) => name);
 }
 
-/** The bench, the folder of its file, and the checks of that file. */
-type BenchRead = { readonly bench: Bench | null; readonly folder: string; readonly checks: readonly Check[] };
+/** The bench, the text and the folder of its file, and the checks of that file. */
+type BenchRead = {
+  readonly bench: Bench | null;
+  readonly text: string;
+  readonly folder: string;
+  readonly checks: readonly Check[];
+};
 
 /** @throws {UserError} if the given file cannot be read */
 function readBench(base: string, given: string | undefined): BenchRead {
-  if (given === undefined && !existsSync(join(base, defaultFile))) return { bench: null, folder: base, checks: [] };
+  if (given === undefined && !existsSync(join(base, defaultFile)))
+    return { bench: null, text: "", folder: base, checks: [] };
   // Also accepts rack:FILE, as `adrift run` does.
   const named = given === undefined ? `./${defaultFile}` : (chooseBench(given).bench ?? given);
   const { name, text } = findBench(named, base);
@@ -94,12 +110,12 @@ function readBench(base: string, given: string | undefined): BenchRead {
   try {
     const bench = parseBench(text, name);
     const what = `${bench.name}, ${count(bench.boards.length, "board")}`;
-    return { bench, folder, checks: checksOf(() => [ok(name, what)]) };
+    return { bench, text, folder, checks: checksOf(() => [ok(name, what)]) };
   } catch (error) {
     if (!(error instanceof YamlFileError)) throw error;
     const findings = error.problems.map(({ line, column, message }) =>
       wrong(`${name}:${line}:${column}`, message, null),
     );
-    return { bench: null, folder, checks: checksOf(() => findings) };
+    return { bench: null, text, folder, checks: checksOf(() => findings) };
   }
 }

@@ -4,6 +4,7 @@ import { randomBytes, randomInt } from "node:crypto";
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isReport } from "../../../device/node/raft-reports.ts";
+import { flightEvents } from "../../analysis/flight-events.ts";
 import { endOfWait } from "../../analysis/machine-stalls.ts";
 import { benchCommand } from "../../base/advice.ts";
 import type { Sites } from "../../base/bench.ts";
@@ -13,6 +14,7 @@ import { listed, shortened } from "../../base/words.ts";
 import { tickMs } from "../../benches/agents/channel.ts";
 import { returnWithinUs } from "../../benches/hardware-watch.ts";
 import { realTime, waitUntil } from "../../benches/time.ts";
+import { underVoltageCaveats } from "../../report/caveats.ts";
 import type { LogLine, MachineStall, TrialResult } from "../../workload/trial-result.ts";
 import { drawnKinds } from "../faults/nemesis.ts";
 import { watchMachine } from "../machine-watch.ts";
@@ -54,7 +56,19 @@ export async function runOnBoards(settings: TrialSettings, boards: Boards, tools
   if (settings.network !== undefined && kind === "netns" && bench.delays === undefined && pulledByHand.length === 0) {
     await Promise.all(bench.boards.map(({ name }) => boards.bench.carryOut({ kind: "kill", board: name })));
   }
-  return await new BoardTrial(settings, boards, tools, networkOf).run();
+  const zeroUs = realTime.nowUs();
+  const result = await new BoardTrial(settings, boards, tools, networkOf).run();
+  if (kind !== "rack") return result;
+  const underVoltages = await underVoltagesSince(zeroUs + (result.beganAtUs ?? 0), boards.bench);
+  return { ...result, remarks: [...(result.remarks ?? []), ...underVoltages] };
+}
+
+/** The caveats about weak supplies, from the boards' flight recorders. */
+async function underVoltagesSince(zeroUs: number, rack: ExperimentBench): Promise<readonly string[]> {
+  const durationUs = realTime.nowUs() - zeroUs;
+  const time = { zeroUs, zeroWallUs: realTime.wallUs() - durationUs, durationUs, place: rack.place ?? null };
+  const events = flightEvents(await rack.flightRecords(), time).filter((event) => event.kind === "happening");
+  return underVoltageCaveats(events.filter(({ happening }) => happening.kind === "underVoltage"));
 }
 
 class BoardTrial {

@@ -2,8 +2,8 @@
 
 import { constants } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
-import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
 import { dirname } from "node:path";
+import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
 import { errorCode, messageOf } from "../../../device/errors.ts";
 import { UserError } from "../../base/shell.ts";
 import { leaveToOwner } from "../../base/whole-file.ts";

@@ -1,13 +1,17 @@
 /** Asks all boards of a bench for their status, their time and the history of their links. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { BoardTime } from "../../../device/transport/envelope.ts";
+import type { BoardTime, FlightRecord } from "../../../device/transport/envelope.ts";
+import { readHappening } from "../../analysis/flight-events.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import { BoardClocks } from "../../cluster/clocks.ts";
 import { ClusterObserver, type ClusterObserverSettings } from "../../cluster/observer.ts";
 import type { BoardReport } from "./boards.ts";
 import { countDrops } from "./links.ts";
+import type { UnderVoltageTime } from "./systems.ts";
 
+/** A board repeats its record of under-voltage within this time. */
+const alarmUs = 2_000_000;
 const pollEveryMs = 200;
 const electionMsMax = 3_000;
 
@@ -35,7 +39,10 @@ export async function probeBoards(settings: ClusterObserverSettings): Promise<re
   }
 }
 
-async function probeBoard(cluster: ClusterObserver, board: string): Promise<Pick<BoardReport, "clock" | "linkDrops">> {
+async function probeBoard(
+  cluster: ClusterObserver,
+  board: string,
+): Promise<Pick<BoardReport, "clock" | "linkDrops" | "underVoltage" | "records">> {
   await cluster.giveTime(board);
   const times: BoardTime[] = [];
   const ask = async (): Promise<BoardTime | null> => {
@@ -55,5 +62,12 @@ async function probeBoard(cluster: ClusterObserver, board: string): Promise<Pick
     aheadMs: (time.wallUs - placed.atUs) / 1_000,
     uncertaintyMs: placed.uncertaintyUs / 1_000,
   };
-  return { clock, linkDrops: countDrops(await cluster.flightOf(board), time) };
+  const records = await cluster.flightOf(board);
+  return { clock, linkDrops: countDrops(records, time), underVoltage: underVoltageIn(records, time), records };
+}
+
+function underVoltageIn(records: readonly FlightRecord[], now: BoardTime): UnderVoltageTime {
+  const last = records.findLast(({ happening }) => readHappening(happening)?.kind === "underVoltage");
+  if (last?.boot !== now.boot) return null;
+  return now.monotonicUs - last.monotonicUs < alarmUs ? "now" : "earlier";
 }

@@ -43,6 +43,8 @@ describe("a board", () => {
       /can lose acknowledged writes/,
     ],
     ["without carrier", { ...well, status: { ...status, carrier: false } }, "warning", /no carrier/],
+    ["with an expired certificate", { ...well, status: { ...status, keysExpireAtMs: 0 } }, "wrong", /expired on 1970/],
+    ["that has recorded under-voltage", { ...well, underVoltage: "earlier" }, "warning", /under-voltage/],
     ["whose link flaps", { ...well, linkDrops: 4 }, "warning", /link flaps/],
     ["that has only started", { ...well, clock: { ...clock, upMs: 400 } }, "warning", /less than 30 s ago/],
   ])("given one %s, then that is reported", (_words, report, condition, what) => {

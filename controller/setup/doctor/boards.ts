@@ -1,7 +1,7 @@
 /** Judges the boards: their role, version, link and clock. */
 
 import { sessionLimits } from "../../../device/machine/sessions.ts";
-import type { BoardStatus } from "../../../device/transport/envelope.ts";
+import type { BoardStatus, FlightRecord } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { benchCommand, rackCommand } from "../../base/advice.ts";
 import { adrift } from "../../base/invocation.ts";
@@ -10,14 +10,19 @@ import { leaderOf } from "../../cluster/agreement.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
 import { cardProblems } from "../../cluster/cards.ts";
 import { mixedReplication } from "../../cluster/replication.ts";
+import { judgeExpiry } from "./expiry.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 import { judgeLink } from "./links.ts";
+import { judgeSupply, type UnderVoltageTime } from "./systems.ts";
 
 /** What the brokers and a board report. `clock` is `null` if the board does not answer. */
 export type BoardReport = Pick<BoardRow, "board" | "presence" | "status"> & {
   readonly clock: ClockDifference | null;
   /** How often its link was briefly down in the last hour. */
   readonly linkDrops: number;
+  /** By its flight recorder, which needs no SSH. Both are missing if it does not answer. */
+  readonly underVoltage?: UnderVoltageTime;
+  readonly records?: readonly FlightRecord[];
 };
 
 /** A board's clocks, compared with this machine's. */
@@ -70,6 +75,8 @@ export function judgeBoard(report: BoardReport, ours: string, place: BoardPlace)
     ...roleFindings(board, status, place),
     ...versionFindings(board, status, ours),
     ...restartFindings(board, clock, place),
+    ...judgeSupply(board, report.underVoltage ?? null),
+    ...judgeExpiry(board, "board", status?.keysExpireAtMs),
     ...(place === "service" ? judgeLink(board, report.linkDrops) : []),
   ];
   if (status?.carrier === false) {

@@ -24,13 +24,14 @@ import { openCutter, openPowerSource } from "../../cutters/open-cutter.ts";
 import { unattended } from "../../cutters/person.ts";
 import { takenByBrltty } from "../../cutters/relay/brltty.ts";
 import { probeBoards } from "./board-probe.ts";
-import { type BoardPlace, cardsUnchecked, judgeBoard, judgeCluster } from "./boards.ts";
+import { type BoardPlace, type BoardReport, cardsUnchecked, judgeBoard, judgeCluster } from "./boards.ts";
 import { probeBroker } from "./broker-probe.ts";
 import { brokerOptions, judgeBroker } from "./brokers.ts";
 import { checkCables } from "./cables.ts";
 import { checkCutter, checkPower, type DeviceAccess } from "./cutters.ts";
 import { Devices } from "./devices.ts";
 import type { Check } from "./examine.ts";
+import { judgeExpiry, probeExpiry } from "./expiry.ts";
 import { type Finding, unchecked, wrong } from "./finding.ts";
 import { checkKeys } from "./keys.ts";
 import { checkLogin } from "./logins.ts";
@@ -38,6 +39,8 @@ import { checkAdapters, checkLeftoverCuts, checkLeftoverNamespaces, checkNode, c
 import { checkPowerAtPorts } from "./switch-power.ts";
 import { probeSwitch } from "./switch-probe.ts";
 import { judgeSwitch } from "./switches.ts";
+import { probeSystem, type SystemFacts } from "./system-probe.ts";
+import { judgeSystem } from "./systems.ts";
 
 /** The checks of this machine, with or without a bench. */
 export function machineChecks(ledgerFolder: string): readonly Check[] {
@@ -64,7 +67,10 @@ export type RackCheckup = {
 };
 
 /** The checks of a rack. `release` must be called after the last of them, to unlock the devices. */
-export type RackChecks = { readonly checks: readonly Check[]; release(): Promise<void> };
+export type RackChecks = { readonly checks: readonly Check[]; readonly evidence: Evidence; release(): Promise<void> };
+
+/** What the checks have read from each board so far. */
+export type Evidence = { readonly boards: Map<string, BoardReport>; readonly systems: Map<string, SystemFacts> };
 
 /** Prepares the checks of a rack. Opens nothing yet. */
 export function rackChecks(checkup: RackCheckup): RackChecks {
@@ -77,15 +83,17 @@ export function rackChecks(checkup: RackCheckup): RackChecks {
   const hosts = rackHosts(bench, folder);
   const devices = deviceAccess(checkup, hosts, { keys: found.keys, brokers });
   const isOpenToOthers = urls.some((url) => !isLoopback(new URL(url).hostname));
+  const evidence: Evidence = { boards: new Map(), systems: new Map() };
   return {
+    evidence,
     checks: [
       {
         group: "keys",
         where: keysFolder,
         run: () => checkKeys(bench, keysFolder, { now: new Date(), isOpenToOthers }),
       },
-      ...(hasAddresses ? mqttChecks(checkup, found, brokers) : [withoutAddresses(bench)]),
-      ...loginChecks(bench, hosts),
+      ...(hasAddresses ? mqttChecks(checkup, found, brokers, evidence) : [withoutAddresses(bench)]),
+      ...sshChecks(bench, hosts, evidence),
       ...cutterChecks(bench, devices.access, hasAddresses),
       ...powerChecks(bench, devices.access),
       ...switchChecks(checkup),
@@ -130,6 +138,7 @@ function mqttChecks(
   { bench, folder, version }: RackCheckup,
   found: FoundKeys,
   brokers: readonly BrokerPlace[],
+  evidence: Evidence,
 ): readonly Check[] {
   const { cluster, timing } = bench;
   const { keys } = found;
@@ -139,7 +148,9 @@ function mqttChecks(
       if (url === null) return [wrong(where, reason, null)];
       if (found.kind === "unusable") return [unchecked(where, "it accepts only valid keys", "See the keys.")];
       const start = brokerOptions(name, url, join(folder, "keys"));
-      return judgeBroker(where, await probeBroker({ url, cluster, keys }), timing, start);
+      const result = await probeBroker({ url, cluster, keys });
+      const expiresAtMs = keys === null || result.kind === "unreachable" ? undefined : await probeExpiry(url, keys);
+      return [...judgeBroker(where, result, timing, start), ...judgeExpiry(where, "broker", expiresAtMs)];
     };
     return { group: "brokers", where, run };
   });
@@ -148,6 +159,7 @@ function mqttChecks(
     const places = brokers.flatMap(({ name, url }) => (url === null ? [] : [{ name, url }]));
     const reports = await probeBoards({ bench, brokers: places, keys }).catch(() => null);
     if (reports === null) return [unchecked("all", "no broker can be reached", "See the brokers.")];
+    for (const report of reports) evidence.boards.set(report.board, report);
     const cards = reports.some(({ clock }) => clock !== null) ? [cardsUnchecked()] : [];
     const runsAs = (name: string): BoardPlace =>
       bench.boards.some((board) => board.name === name && board.address !== null) ? "service" : "process";
@@ -157,10 +169,19 @@ function mqttChecks(
   return [...ofBrokers, { group: "boards", where: "all", run }];
 }
 
-function loginChecks({ boards }: Bench, { hostOf }: Hosts): readonly Check[] {
+function sshChecks({ boards }: Bench, { hostOf }: Hosts, { systems }: Evidence): readonly Check[] {
+  const checkSystem = async (name: string): Promise<readonly Finding[]> => {
+    const facts = await probeSystem(hostOf(name));
+    if (facts === null) return [unchecked(name, "its system cannot be read over SSH", "See the logins.")];
+    systems.set(name, facts);
+    return judgeSystem(name, facts);
+  };
   return boards
     .filter(({ address }) => address !== null)
-    .map(({ name }) => ({ group: "logins", where: name, run: () => checkLogin(name, hostOf(name)) }));
+    .flatMap(({ name }): readonly Check[] => [
+      { group: "logins", where: name, run: () => checkLogin(name, hostOf(name)) },
+      { group: "boards", where: name, run: () => checkSystem(name) },
+    ]);
 }
 
 /** The checks of cutters that a cable uses. */

@@ -42,7 +42,9 @@ export async function examine(checks: readonly Check[], withinMs = checkMsMax): 
     checks.map(async (check) => ({ group: check.group, findings: await runInTime(check, patient(withinMs)) })),
   );
   return groupNames.flatMap((name) => {
-    const findings = results.filter(({ group }) => group === name).flatMap((result) => result.findings);
+    const all = results.filter(({ group }) => group === name).flatMap((result) => result.findings);
+    // A board reports some problems over MQTT and over SSH.
+    const findings = [...new Map(all.map((finding) => [JSON.stringify(finding), finding])).values()];
     return findings.length === 0 ? [] : [{ name, findings }];
   });
 }

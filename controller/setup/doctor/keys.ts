@@ -10,10 +10,9 @@ import type { Bench } from "../../../hardware/bench.ts";
 import { initCommand } from "../../base/advice.ts";
 import { count } from "../../base/words.ts";
 import { authorityFile, rosterOf } from "../../keys/roster.ts";
+import { noticeMs } from "./expiry.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
 
-/** How long before its expiry a certificate is reported. */
-const noticeDays = 30;
 const dayMs = 86_400_000;
 
 /**
@@ -75,7 +74,7 @@ function checkName(folder: string, name: string, now: Date): readonly Finding[] 
     return [warning(name, `a board whose clock shows a day before ${start} rejects its certificate`, cure)];
   }
   const end = endOf(certificate);
-  if (Date.parse(end) - now.getTime() > noticeDays * dayMs) return [];
+  if (Date.parse(end) - now.getTime() > noticeMs) return [];
   return [warning(name, `its certificate expires on ${end}`, cure)];
 }
 
@@ -99,7 +98,7 @@ function checkAuthority(folder: string, now: Date): readonly Finding[] {
   const { certificate, privateKey } = keyFiles(folder, authorityFile);
   const findings: Finding[] = [];
   const end = endOf(certificate);
-  if (Date.parse(end) - now.getTime() <= noticeDays * dayMs) {
+  if (Date.parse(end) - now.getTime() <= noticeMs) {
     const cure = "Make a new folder of keys, and new cards: all certificates expire with it.";
     findings.push(warning(authorityFile, `its certificate expires on ${end}`, cure));
   }

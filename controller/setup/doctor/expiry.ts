@@ -1,0 +1,44 @@
+/** Checks the certificates that boards and brokers use. A renewal in `keys/` does not change those. */
+
+import { once } from "node:events";
+import { connect } from "node:tls";
+import type { Keys } from "../../../device/mqtt/keys.ts";
+import { abortedAfter } from "../../cutters/deadline.ts";
+import { type Finding, warning, wrong } from "./finding.ts";
+
+/** How long before its expiry a certificate is reported. */
+export const noticeMs: number = 30 * 86_400_000;
+
+const handshakeMsMax = 15_000;
+
+/** @param expiresAtMs `undefined` if unknown */
+export function judgeExpiry(
+  where: string,
+  of: "board" | "broker",
+  expiresAtMs: number | undefined,
+): readonly Finding[] {
+  if (expiresAtMs === undefined || expiresAtMs - Date.now() > noticeMs) return [];
+  const day = new Date(expiresAtMs).toISOString().slice(0, 10);
+  const install =
+    of === "board"
+      ? "write its card again, with --join and without --image"
+      : "copy it to the broker's machine, and restart the broker";
+  const cure = `If a finding about the keys asks for it, renew the one in keys/ first. Then ${install}.`;
+  if (expiresAtMs < Date.now()) return [wrong(where, `the certificate that it uses expired on ${day}`, cure)];
+  return [warning(where, `the certificate that it uses expires on ${day}`, cure)];
+}
+
+/** When the certificate that a broker presents expires; `undefined` if it presents no valid one, which its probe reports. */
+export async function probeExpiry(url: string, keys: Keys): Promise<number | undefined> {
+  const { hostname, port } = new URL(url);
+  const { authority: ca, certificate: cert, privateKey: key } = keys;
+  const socket = connect({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port), ca, cert, key });
+  try {
+    await once(socket, "secureConnect", { signal: abortedAfter(handshakeMsMax) });
+    return Date.parse(socket.getPeerCertificate().valid_to);
+  } catch {
+    return undefined;
+  } finally {
+    socket.destroy();
+  }
+}

@@ -1,0 +1,38 @@
+/** Reads the state of a board's operating system over SSH, which also works when the board's program cannot start. */
+
+import type { CommandHost } from "../../cutters/cutter-context.ts";
+import { abortedAfter } from "../../cutters/deadline.ts";
+import { asRoot } from "../../cutters/hosts/as-root.ts";
+
+/** Each command only reads, and may be missing. */
+const commands = {
+  model: "tr -d '\\0' </proc/device-tree/model",
+  versions: "grep ^PRETTY_NAME= /etc/os-release; uname -srm; /opt/adrift/bin/node --version",
+  throttled: "timeout 3 vcgencmd get_throttled || cat /sys/devices/platform/soc*/*firmware/get_throttled",
+  alarm: "for each in /sys/class/hwmon/*; do grep -qx rpi_volt $each/name && cat $each/in0_lcrit_alarm; done",
+  kernel:
+    "dmesg | grep -iE 'under-?voltage|mmc.*(error|timeout)|I/O error|EXT4-fs error|read-only|out of memory' | tail -n 40",
+  space: "df -Pk / /var/lib/adrift",
+  mounts: "grep -E '^[^ ]+ /(var/lib/adrift)? ' /proc/mounts",
+  wifi: "cat /sys/class/net/wl*/operstate",
+  certificates: "sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' /etc/adrift/keys/*.pem",
+  firstBoot: "cat /boot/firmware/adrift-failed.txt",
+  journal: "timeout 5 journalctl -u adrift -u adrift-first-boot -n 200 -o cat --no-pager | cut -c 1-4000",
+} as const;
+
+/** The output of each command; empty if it has failed. */
+export type SystemFacts = Readonly<Record<keyof typeof commands, string>>;
+
+const separator = "--- adrift ---";
+const probeMsMax = 20_000;
+
+/** Runs all commands in one login. Returns `null` if that fails: the check of the logins reports why. */
+export async function probeSystem(host: Pick<CommandHost, "run">): Promise<SystemFacts | null> {
+  const script = Object.values(commands).map((command) => `(${command}) 2>/dev/null; echo '${separator}'`);
+  const result = await host
+    .run(asRoot(["sh", "-c", script.join("; ")]), "", abortedAfter(probeMsMax))
+    .catch(() => null);
+  if (result?.status !== 0) return null;
+  const outputs = result.out.split(separator);
+  return Object.fromEntries(Object.keys(commands).map((name, at) => [name, outputs[at]?.trim() ?? ""])) as SystemFacts;
+}
