@@ -82,9 +82,10 @@ function configurationLines(settings: MosquittoSettings): readonly string[] {
     "log_type notice",
     "connection_messages true",
     "",
-    ...accessLines(settings),
-    "",
     ...listenerLines(settings, port, host, "mqtt"),
+    "",
+    "# For all listeners. Do not combine this file with one that has separate settings for each listener.",
+    ...accessLines(settings),
     ...(webSocketPort === null ? [] : ["", ...listenerLines(settings, webSocketPort, host, "websockets")]),
   ];
 }

@@ -50,6 +50,8 @@ describe("adrift broker", () => {
     const { status, out } = await shell.adrift(["broker", "--mosquitto", "--print"]);
 
     expect(out).toMatch(/^listener 1883 127\.0\.0\.1$/m);
+    // Mosquitto 2.1 warns about it at each start.
+    expect(out).not.toContain("per_listener_settings");
     expect(out).toMatch(/^set_tcp_nodelay true$/m);
     expect(out).toMatch(/^allow_anonymous true$/m);
     expect(status).toBe(0);
