@@ -96,7 +96,7 @@ describe.skipIf(lacks(...kernelSwitchParts))("the SNMP v3 users of snmpd", () =>
   test("given an agent that is paused, then the error does not blame the login", async () => {
     kernel.freeze();
     await expect(open("sha1-des").finally(() => kernel.thaw())).rejects.toThrow(
-      /does not answer. It is off or unreachable, or SNMP v3 is disabled there.$/,
+      /does not answer. It is off or unreachable, or SNMP v3 is disabled there. If it is only slow[^.]*.$/,
     );
   });
 });

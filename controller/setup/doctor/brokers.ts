@@ -43,7 +43,7 @@ export function judgeBroker(
         wrong(
           where,
           "it accepts a connection, but does not deliver messages",
-          "Is it a broker of another cluster? Check its rules for the name controller (docs/guide/keys.md).",
+          `Is it a broker of another cluster? Check its rules for the name controller (docs/guide/keys.md). ${slowAdvice()}`,
         ),
       ];
     case "answers":
