@@ -9,6 +9,8 @@ let folder = "";
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "adrift-find-"));
   vi.stubEnv("PATH", folder);
+  // cross-spawn reads this spelling, and in a thread even Windows distinguishes cases.
+  vi.stubEnv("comspec", process.env["COMSPEC"] ?? process.env["ComSpec"]);
 });
 afterEach(() => {
   vi.unstubAllEnvs();
