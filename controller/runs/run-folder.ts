@@ -221,7 +221,7 @@ export function findRunFolder(given: string, base: string): string {
   const path = given === latestName ? latestIn(runs) : resolve(base, given);
   if (existsSync(path)) return path;
   if (given !== latestName) throw new UserError(`There is no folder ${path}. ${whatToGive}`);
-  const wasDeleted = lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+  const wasDeleted = lstatSync(join(runs, latestName), { throwIfNoEntry: false }) !== undefined;
   throw new UserError(
     wasDeleted
       ? `The latest run in ${runs} was deleted. Give the folder of another one.`
