@@ -2,9 +2,9 @@
 
 import json
 import os
+import queue
 import random
-import select
-import sys
+import threading
 import time
 
 
@@ -100,15 +100,30 @@ class Node:
 
     def _lines(self):
         """Yields the lines of standard input, and None when a timer ends in real time."""
-        rest = b""
+        rest, pieces = b"", None
         while True:
             wake_ms = None if self._turns else self._wake_ms()
             wait = None if wake_ms is None else max(0, wake_ms / 1000 - time.monotonic())
-            if not select.select([0], [], [], wait)[0]:
+            if wait is not None and pieces is None:
+                pieces = _read_in_thread()
+            try:
+                received = os.read(0, 65536) if pieces is None else pieces.get(timeout=wait)
+            except queue.Empty:
                 yield None
                 continue
-            received = os.read(0, 65536)
             if not received:
                 return
             *lines, rest = (rest + received).split(b"\n")
             yield from lines
+
+
+def _read_in_thread():
+    """Returns a queue with the pieces of standard input. On Windows, `select` cannot wait for a pipe."""
+    pieces = queue.Queue(1)
+
+    def read():
+        while True:
+            pieces.put(os.read(0, 65536))
+
+    threading.Thread(target=read, daemon=True).start()
+    return pieces
