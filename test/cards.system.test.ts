@@ -103,7 +103,7 @@ describe.skipIf(lacks("kcat"))("given a cluster of three boards", () => {
     expect(printed).not.toContain("died");
   });
 
-  test("when a boot record is damaged, then the others start, and the offered command lets that board rejoin", async () => {
+  test("when a boot record is damaged, then the others start, and the offered command lets that board rejoin [cli/local/up.ts]", async () => {
     writeFileSync(path("data/pi-1/log/boot"), "garbage");
     writeFileSync(path("data/pi-2/boot"), "garbage");
     await up();

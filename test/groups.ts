@@ -86,6 +86,7 @@ const rest: readonly Group[] = [
       "controller/benches/netns/{hands,rack}",
       "controller/setup/deploy/*",
       "test/cards",
+      "test/advice/*",
       "test/rack/first-day",
       "test/page/live",
       "test/upgrades/rolling-earlier",

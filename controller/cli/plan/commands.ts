@@ -27,7 +27,8 @@ export function addPlanCommands(program: Command, shell: Shell, exitWith: ExitWi
 
 const examples = `
 Choose one:
-  ${adrift} plan 'pi-1,pi-2 | pi-3,pi-4,pi-5'  the two groups cannot communicate
+  ${adrift} plan 'pi-1,pi-2 | pi-3,pi-4,pi-5' --bench two-switches
+${" ".repeat(adrift.length + 39)}the two groups cannot communicate
   ${adrift} plan --isolate pi-3                 separate pi-3 from all others
   ${adrift} plan --from pi-1 --to pi-2          lose only messages from pi-1 to pi-2
   ${adrift} plan --cut pi-3,trunk               which boards can still communicate

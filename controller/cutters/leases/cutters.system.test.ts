@@ -1,3 +1,4 @@
+import { commandsIn, wordsOf } from "../../../test/advice/user.fixture.ts";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from "node:fs";
@@ -114,10 +115,11 @@ describe.skipIf(lacks(...firewallParts))("a controller that is killed or hangs",
     await expectWhole();
   });
 
-  test("given a killed controller and guardian, when a user runs adrift heal, then the cable is whole", async () => {
+  test("given a killed controller and guardian, when a user runs adrift heal, then the cable is whole [cutters/leases/leftovers.ts]", async () => {
     await killBoth();
+    const advised = commandsIn((await leftoverCuts(ledgerFolder))[0]?.advice ?? "");
     const heal = () =>
-      spawnSync(process.execPath, [adrift, "heal"], {
+      spawnSync(process.execPath, [adrift, ...advised.flatMap(wordsOf)], {
         cwd: stateHome,
         env: { ...process.env, XDG_STATE_HOME: stateHome },
         encoding: "utf8",

@@ -1,3 +1,4 @@
+import { commandsIn, wordsOf } from "../../../test/advice/user.fixture.ts";
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -117,11 +118,11 @@ cutter: ports
     expect(portState()).toBe(up);
   });
 
-  it("given adrift doctor --try-cut, then it cuts the port, heals it, and prints the result", async () => {
-    rack();
+  it("given adrift doctor --try-cut, then it cuts the port, heals it, and prints the result [setup/doctor/switch-power.ts]", async () => {
+    const advised = commandsIn((await findings("switches"))?.map(({ advice }) => advice).join("\n") ?? "", "doctor");
     const options = { cwd: folder, env: { ...process.env, XDG_STATE_HOME: folder } };
     const printed = new Promise((resolve) => {
-      execFile(process.execPath, [command, "doctor", "--try-cut"], options, (_error, out) => resolve(out));
+      execFile(process.execPath, [command, ...advised.flatMap(wordsOf)], options, (_error, out) => resolve(out));
     });
     await expect.poll(portState).toBe(down);
     expect(await printed).toContain("pi-1 kept its power during a cut");

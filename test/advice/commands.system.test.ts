@@ -1,0 +1,216 @@
+/** The commands that messages name on one machine, typed as they are printed. */
+
+import { execSync } from "node:child_process";
+import { chmodSync, renameSync } from "node:fs";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { hopeless } from "../../controller/check/hard-history.fixture.ts";
+import { cloudInitFiles, makeStockImage, skipsCards } from "../../controller/setup/cards/stock-card.fixture.ts";
+import { checkKeys } from "../../controller/setup/doctor/keys.ts";
+import { parseBoardConfiguration } from "../../device/board/configuration/read-configuration.ts";
+import { messageOf } from "../../device/errors.ts";
+import { freePort } from "../../device/mqtt/free-port.fixture.ts";
+import { keyFiles, readKeys } from "../../device/mqtt/read-keys.ts";
+import { parseBench } from "../../hardware/bench.ts";
+import { commandsIn, User } from "./user.fixture.ts";
+
+const python = `import json, sys
+for line in sys.stdin:
+    m = json.loads(line)
+    body = dict(echo=m["body"].get("echo"), type=m["body"]["type"] + "_ok", in_reply_to=m["body"]["msg_id"])
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+`;
+
+let user: User;
+beforeEach(() => {
+  user = new User();
+  user.write("short.yaml", "duration: 1s\n");
+  user.write("echo.mjs", "export default () => ({ echo: ({ echo }) => ({ echo }) });\n");
+  user.write("echo.py", python);
+  user.write("own.yaml", "program: echo.mjs\nworkload: { kind: echo }\nduration: 1s\n");
+});
+afterEach(() => user.leave());
+
+const run = () => user.type("run short.yaml --seed 1", 0);
+const trial = (program: string) => () => user.type(`test -w echo --node-count 1 --time-limit 1 ${program}`, 0);
+const storedWith = (fields: object) => async () => {
+  await run();
+  user.write("runs/latest/run.json", JSON.stringify({ ...JSON.parse(user.read("runs/latest/run.json")), ...fields }));
+};
+const nothing = () => undefined;
+
+test.each([
+  ["run", "[cli/run.ts]", nothing],
+  ["run short.yaml", "[cli/run.ts]", nothing],
+  ["run short.yaml --open", "[cli/run.ts]", run],
+  ["run own.yaml --open", "[cli/trial/run-file.ts]", () => user.type("run own.yaml", 0)],
+  ["replay latest", "of a real run [cli/replay.ts, cli/replay.ts]", storedWith({ kind: "local" })],
+  ["replay latest", "of a changed run [cli/replay.ts]", storedWith({ fingerprint: "0123456789abcdef" })],
+  ["replay latest", "of real nodes [cli/trial/replay.ts]", trial("--real -- python3 echo.py")],
+  ["replay latest --node n0", "[cli/trial/replay.ts]", trial("echo.mjs")],
+  ["test --leave-db-running", "[cli/trial/jepsen-options.ts]", trial("-- python3 echo.py")],
+  ["test", "[cli/trial/find-program.ts]", nothing],
+  ["serve --host 0.0.0.0", "[cli/options.ts]", run],
+  ["plan", "[cli/plan/plan.ts]", nothing],
+  ["plan --help", "[cli/plan/commands.ts: 4]", nothing],
+  ["lab 99", "[labs/lab-folders.ts]", nothing],
+])("adrift %s %s names commands that succeed", async (command, _, given) => {
+  await given();
+  await user.follow((await user.type(command)).replace(/^Usage:.*/, ""));
+});
+
+test.each([
+  ["replay latest", "[runs/run-folder.ts]"],
+  ["put x 1 --timeout 1m", "[cli/client/find-cluster.ts]"],
+  ["cut pi-1", "[cli/local/up-file.ts]"],
+])("adrift %s succeeds after its advice %s", async (command) => {
+  await user.follow(await user.type(command, 64));
+  await user.type(command, 0);
+});
+
+test.each([
+  ["run short.yaml --seed 1 --mutant answers-before-commit", "[cli/run.ts]", "run", 1, /invalid/i],
+  ["lab --once", "[cli/lab/lab.ts]", "lab", 1, /14/],
+])("adrift %s %s names a command that shows the failure", async (command, _, start, status, shown) => {
+  expect(await user.follow(await user.type(command), start, {}, status)).toMatch(shown);
+});
+
+test("a mutant that no client observes is caught by the advised campaign [cli/run.ts: 2]", async () => {
+  const mutant = "--mutant forgets-its-term";
+  const message = await user.type(`run ${mutant}`, 64);
+  expect(commandsIn(await user.type(`run short.yaml --seed 1 ${mutant}`), "fuzz")).toEqual(commandsIn(message, "fuzz"));
+  expect(await user.follow(message, "fuzz")).toMatch(/caught/i);
+});
+
+test("a caught mutant is shown again [cli/campaign/campaign.ts, cli/campaign/test-mutants.ts, cli/campaign/text.ts: 2, report/html.ts: 3]", async () => {
+  const message = await user.type("fuzz --mutant answers-before-commit --replication pull", 0);
+  const report =
+    user
+      .read("runs/latest/report.html")
+      .match(/<pre class="command">npx[^<]*/g)
+      ?.join("\n") ?? "";
+  expect(commandsIn(report, "fuzz")).toEqual(commandsIn(message, "fuzz"));
+  for (const start of ["fuzz", "replay", "open"]) await user.follow(`${message}\n${report}`, start);
+  expect(await user.type(commandsIn(report, "check").join())).toMatch(/valid/i);
+  await user.follow(message, "run", {}, 1);
+});
+
+test("the advised check accepts a history [check/linearizability/keys.ts]", async () => {
+  user.write(
+    "hard.jsonl",
+    hopeless("x")
+      .map((event) => JSON.stringify(event))
+      .join("\n"),
+  );
+  await run();
+  // The hard one would take all of the longer time.
+  await user.follow(await user.type("check hard.jsonl --time-limit 0.1", 2), "", { FILE: "runs/latest/history.jsonl" });
+});
+
+test("the example grades a class [cli/lab/lab.ts]", async () => {
+  await user.type("lab 14 --once");
+  renameSync(user.path("my-labs"), user.path("class"));
+  await user.type(commandsIn(await user.type("lab --csv grades.csv", 64)).join());
+  expect(user.read("grades.csv")).toContain("14");
+});
+
+test("from init to a running bench, each step names the next [cli/keys/init.ts: 2, cli/local/up.ts: 6]", async () => {
+  const next = await user.type("init 'my lab' --bench three-boards --client anna", 0);
+  user.remove("my lab/keys/pi-2.pem");
+  await user.follow(await user.type(commandsIn(next).join(), 64));
+  const instructions = await user.follow(next);
+  await user.type("put ready 1 --as anna --timeout 1m", 0);
+  await user.follow(instructions.replaceAll(/ (reads|ends it)$/gm, ""));
+  await user.follow(user.read("my lab/bench.yaml"), "init");
+});
+
+test("on the advised bench, both groups have a broker [cli/local/faults.ts]", async () => {
+  const partition = "partition 'pi-1,pi-2 | pi-3,pi-4,pi-5'";
+  await user.start("up");
+  const message = await user.type(partition, 0);
+  await user.stop();
+  await user.follow(message);
+  expect(await user.type(partition, 0)).not.toContain("isolated");
+});
+
+test("advice leads from a run to the rack's broker [runs/board-trials.ts, cluster/access.ts, benches/rack/open.ts, setup/doctor/brokers.ts: 2]", async () => {
+  const file = "my rack/lab.yaml";
+  user.write(file, `boards: 1\nbrokers: [{ name: hub, address: "127.0.0.1:${await freePort()}" }]\n`);
+  const own = `test -w echo --bench 'rack:${file}' -- python3 echo.py`;
+  await user.follow(await user.type(own), "init");
+  user.remove("my rack/keys/controller.pem");
+  await user.follow(await user.type(own), "init");
+  user.edit(file, "127.0.0.1", "127.0.0.2");
+  const doctor = commandsIn(await user.type(`run short.yaml --bench 'rack:${file}'`), "doctor").join();
+  const noBroker = await user.type(doctor);
+  await user.follow(noBroker, "broker");
+  await user.follow(await user.type(doctor), "init");
+  await user.stop();
+  await user.follow(noBroker, "broker");
+  expect(await user.type(doctor)).toMatch(/brokers +(ok|warning)/);
+});
+
+test.skipIf(skipsCards)(
+  "a card is written after each advice [setup/cards/addresses.ts, setup/cards/board-card.ts: 3, cli/keys/init.ts]",
+  async () => {
+    const file = "my rack/bench.yaml";
+    user.write(file, "boards: 1\nbrokers: [{ name: hub, address: 192.0.2.0 }]\n");
+    makeStockImage(user.path("stock.img"), cloudInitFiles);
+    const next = commandsIn(await user.type("init 'my rack'", 0)).join();
+    const flash = next.replace("FILE --drive DRIVE", "stock.img --out card.img --yes");
+    const message = await user.type(flash, 64);
+    user.edit(file, "2.0", "2.1");
+    await user.follow(message);
+    for (const harm of [
+      () => user.edit(file, "2.1", "2.2"),
+      () => user.remove("my rack/keys/pi-1.pem"),
+      () => user.write("my rack/keys/hub.pem", "garbage"),
+    ]) {
+      await user.type(`${flash} --dry-run`, 0);
+      harm();
+      await user.follow(await user.type(flash, 64));
+    }
+    await user.type(flash, 0);
+  },
+);
+
+test("a rack gets the keys that it lacks [setup/doctor/keys.ts]", async () => {
+  user.write("bench.yaml", "boards: 1\n");
+  const bench = parseBench(user.read("bench.yaml"), "bench.yaml");
+  const check = () => checkKeys(bench, user.path("keys"), { now: new Date(), isOpenToOthers: true });
+  await user.follow(check()[0]?.advice ?? "");
+  expect(check()).toMatchObject([{ condition: "ok" }]);
+});
+
+test("a board gets the keys that it lacks [device/board/configuration/configuration-rules.ts: 3]", async () => {
+  const text = `board: pi-1
+boards: [{ name: pi-1, inbox: hub }]
+brokers: [{ name: hub, url: "mqtt://192.0.2.1:1883" }]
+serves: { broker: hub, host: 0.0.0.0, port: 1883 }
+redis: { host: 0.0.0.0, port: 6379 }
+`;
+  const parse = async (yaml: string) => parseBoardConfiguration(yaml, user.path("board.yaml"), {});
+  const message = await parse(text).then(() => "", messageOf);
+  expect(message.match(/adrift init/g)).toHaveLength(3);
+  await user.follow(message);
+  readKeys(user.path("keys"), "pi-1");
+  await parse(`${text.replace("mqtt:", "mqtts:")}keys: ${JSON.stringify(keyFiles("keys", "pi-1"))}`);
+});
+
+test.each([
+  [
+    "a private key",
+    "keys/client.key.pem",
+    "status --broker mqtts://127.0.0.1:PORT --cluster a --keys keys --timeout 1ms",
+  ],
+  ["a private key", "keys/pi-1.key.pem", "init"],
+  ["the authority's key", "keys/authority.key.pem", "doctor --json"],
+  ["a program", "echo.py", "test -w echo --node-count 1 --time-limit 1 -- ./echo.py"],
+])("the advised chmod cures the mode of %s (%s)", async (_, file, words) => {
+  const command = words.replace("PORT", String(await freePort()));
+  user.write("bench.yaml", "boards: 1\n");
+  user.write("echo.py", `#!/usr/bin/env python3\n${python}`);
+  await user.type("init", 0);
+  chmodSync(user.path(file), 0o644);
+  execSync(/chmod [^"`]+/.exec(await user.type(command))?.[0] ?? "false", { cwd: user.shell.folder });
+  expect(await user.type(command)).not.toContain("chmod");
+});

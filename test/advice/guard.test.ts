@@ -1,0 +1,93 @@
+/**
+ * Every command that a message names has a test that runs it. Such a test names the message's source in its title, in square
+ * brackets and without `controller/`, with a count after a colon if it runs several commands of that file.
+ */
+
+import { readdirSync, readFileSync } from "node:fs";
+import { Command } from "commander";
+import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { commandsIn, User } from "./user.fixture.ts";
+
+/** The commands that no test runs from their message, by the reason. The command line must still accept them. */
+const onlyParsed = {
+  "needs a card in a drive, and a Pi that boots from it": "cluster/cards.ts: 2, cutters/hosts/ssh.ts",
+  "needs a microcontroller": "cutters/relay/relay-adrift.ts, cutters/relay/relay-firmata.ts",
+  "needs a board with a wrong clock or an old release; test/upgrades runs deploy there":
+    "setup/doctor/boards.ts, device/board/links/older-boards.ts, device/board/links/same-replication.ts, device/gateway/kafka/requests/replicas.ts",
+  "a board prints it, for the rack's folder on another machine":
+    "device/board/board.ts, device/board/gateways/threads.ts",
+  "needs a failure in the middle of an operation, or a minute without a leader; the command only diagnoses":
+    "benches/broker-outages.ts, benches/first-leader.ts: 4, cluster/observer.ts, programs/boards/board-trial.ts, cli/services/event-log/event-log.ts",
+  "needs a device that fails to heal and then recovers": "cutters/leases/cutters.ts: 2, setup/doctor/cutters.ts",
+  "names Adrift's broker as the replacement of another, whose machine and options are unknown":
+    "cutters/broker.ts, cutters/leases/cutters.ts, cutters/open-cutter.ts, planner/suggestions.ts, device/board/broker-main.ts",
+  "is an example or a next step, and no cure of a fault":
+    "cli/command-line.ts: 4, cli/demo.ts: 6, cli/services/event-log/commands.ts: 4, cli/lab/lab.ts, labs/course/course-text.ts: 2, runs/real-time.ts",
+  "is shown in a browser":
+    "page/labs/lab-list.tsx, page/tab/compare/choices.tsx, page/tab/rules/rules.tsx, page/tab/start/chapters.tsx, page/tab/tools/editor.tsx",
+  "guards a reader of runs that the commands bypass for such a run": "runs/run-folder.ts",
+};
+
+/** Texts that name a command without advising it, as in "the keys that adrift init created". */
+const noAdvice =
+  "cli/campaign/keep.ts: 2, setup/cards/first-boot.ts, cli/cards/commands.ts, cli/client/commands.ts, cli/client/options.ts, cli/lab/test-runs.ts, cli/rack/doctor.ts, " +
+  "cli/replay.ts, experiment/experiment.ts, experiment/file/schema.ts, setup/cards/boot-settings.ts: 2, setup/doctor/boards.ts";
+
+const user = new User();
+afterAll(() => user.leave());
+afterEach(() => vi.restoreAllMocks());
+
+const names = (await user.type("--help"))
+  .split("Commands:")[1]
+  ?.match(/(?<=^ {2})[a-z]+/gm)
+  ?.join("|");
+const mention = new RegExp(
+  String.raw`\$\{adrift\} |\badrift (?=(?:${names})\b)|\b(?:(?:bench|rack|client|init)Command|commandWith|asCalled)\(`,
+  "g",
+);
+const files = ["controller", "device", "hardware", "sim", "test"]
+  .flatMap((folder) =>
+    readdirSync(folder, { recursive: true, encoding: "utf8" }).map((path) => `${folder}/${path.replaceAll("\\", "/")}`),
+  )
+  .filter((path) => /\.tsx?$/.test(path));
+const sources = new Map(
+  files
+    .filter((path) => !/^test\/|\.(test|fixture|suite)\.|base\/(advice|invocation)\./.test(path))
+    .map((path) => [path.replace("controller/", ""), readFileSync(path, "utf8").replaceAll(/^ *(\/\/|\/?\*).*/gm, "")]),
+);
+
+function countsIn(lists: readonly string[]): Record<string, number> {
+  const counts: Record<string, number> = {};
+  for (const [file = "", count = 1] of lists.flatMap((list) => list.split(", ")).map((entry) => entry.split(": "))) {
+    counts[file] = (counts[file] ?? 0) + Number(count);
+  }
+  return counts;
+}
+
+test("each command in a message is run by a test, or listed here with the reason", () => {
+  const titles = files
+    .filter((path) => path.endsWith(".test.ts"))
+    .flatMap((path) => readFileSync(path, "utf8").match(/(?<=\[)\w+\/[\w/-]+\.ts[^\]\n]*(?=\]")/g) ?? []);
+  const found = [...sources].flatMap(([file, text]) => Array.from(text.matchAll(mention), () => file));
+  expect(countsIn(found)).toEqual(countsIn([...titles, ...Object.values(onlyParsed), noAdvice]));
+});
+
+test.each(Object.keys(countsIn(Object.values(onlyParsed))))(
+  "the command line accepts the commands in %s",
+  async (file) => {
+    const { action } = Command.prototype;
+    vi.spyOn(Command.prototype, "action").mockImplementation(function (this: Command) {
+      return action.call(this, () => undefined);
+    });
+    const text = (sources.get(file) ?? "")
+      .replaceAll(
+        /\$\{(?:bench|rack|client)Command\((.*?)\)\}/g,
+        (_, words) => `npx adrift ${words.replaceAll(/[",]/g, "")} --bench lab.yaml`,
+      )
+      .replaceAll(/\$\{adrift\}|(?<=>)adrift/g, "npx adrift")
+      .replaceAll(/\$\{`(.*?)`\.padEnd\(\d+\)\}/g, "$1  ")
+      .replaceAll(/\$?\{[\w.+ ()[\]]+\}/g, "1")
+      .replaceAll("\\n", "\n");
+    for (const command of commandsIn(text.replaceAll(/^import .*/gm, ""))) await user.type(command, 0);
+  },
+);

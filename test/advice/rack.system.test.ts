@@ -1,0 +1,112 @@
+/** The commands that messages name for a running rack, typed in another folder than the rack's. */
+
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { version } from "../../controller/base/version.ts";
+import { RackOfProcesses, rackParts } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
+import { freePort } from "../../device/mqtt/free-port.fixture.ts";
+import { lacks } from "../parts.fixture.ts";
+import { commandsIn, User } from "./user.fixture.ts";
+
+describe.skipIf(lacks(...rackParts))("given a rack", () => {
+  const user = new User();
+  let rack: RackOfProcesses;
+  const client = (words: string, status?: number, timeout = "1m") =>
+    user.type(`${words} --bench ${rack.benchFile} --as anna --timeout ${timeout}`, status);
+  const doctor = () => user.type(`doctor --bench ${rack.benchFile}`);
+  const run = (words: string, status?: number) => user.type(`run ${words} --bench rack:${rack.benchFile}`, status);
+  const configurationOf = (board: string) => join(rack.folder, board, "etc/adrift/board.yaml");
+  const setInBench = (line: string) =>
+    user.edit(rack.benchFile, new RegExp(`${line.split(":")[0]}:.*\n|$`), `${line}\n`);
+  const until = (ask: () => Promise<string>, fault: RegExp) =>
+    vi.waitFor(async () => {
+      const message = await ask();
+      expect(message).toMatch(fault);
+      return message;
+    }, 120_000);
+
+  async function restart(board: string): Promise<void> {
+    await rack.control(board, "stop");
+    await rack.control(board, "start");
+  }
+
+  beforeAll(async () => {
+    rack = await RackOfProcesses.start();
+    user.write("short.yaml", "duration: 1s\n");
+    await client("put founded 1", 0);
+  });
+  afterAll(async () => {
+    await rack?.stop();
+    await user.leave();
+  });
+
+  test("when it lacks a port, then the advised deploy opens it [benches/rack/ports.ts, cli/services/event-log/topics.ts]", async () => {
+    user.write("log.yaml", "duration: 1s\nworkload: { kind: event-log }\n");
+    const message = await client("topics groups", 64);
+    expect(commandsIn(await run("log.yaml"))).toEqual(commandsIn(message));
+    // The boards share this machine, so each must keep its own host.
+    for (const { name, address } of rack.bench.boards)
+      user.edit(configurationOf(name), /$/, `kafka: { host: ${address}, port: 0 }\n`);
+    setInBench(`protocols: { kafka: { port: ${await freePort()} } }`);
+    await user.follow(message);
+    await until(() => client("topics groups"), /no groups/);
+  });
+
+  test.each([
+    ["topics", "[cli/services/event-log/actions.ts]"],
+    ["topics describe unheard-of", "[cli/services/event-log/actions.ts]"],
+    ["topics describe", "[cli/services/event-log/topics.ts]"],
+    ["topics list orders", "[cli/services/event-log/topics.ts]"],
+    ["tree set /a", "[cli/client/tree.ts]"],
+    ["identify pi-1", "[cli/rack/identify.ts]"],
+  ])("then adrift %s names a command that succeeds %s", async (command) => {
+    await user.follow(await client(command), "", { NAME: "orders", TOPIC: "orders", PATH: "/a" });
+  });
+
+  test("when a topic's setting is in a file, then the advised command takes it [device/spelling/foreign-words.ts]", async () => {
+    user.write("wrong.yaml", "duration: 1s\nretention.ms: 7d\n");
+    await client(
+      commandsIn(await user.type("run wrong.yaml", 64))
+        .join()
+        .replace("NAME=VALUE", "retention.ms=7d"),
+      0,
+    );
+    expect(await client("topics describe TOPIC")).toMatch(/retention\.ms +604800000/);
+  });
+
+  test("when a board has another version, then the advised deploy updates it [setup/doctor/boards.ts: 2]", async () => {
+    user.write(join(rack.folder, "pi-1/opt/adrift/board.mjs"), rack.program.replaceAll(version, "0.0.9"));
+    await restart("pi-1");
+    await user.follow(await until(doctor, /Bring\s+all/), "deploy");
+    expect(await doctor()).not.toContain("0.0.9");
+  });
+
+  test("when the boards have another replication, then the advised deploy changes it [cluster/replication.ts: 2]", async () => {
+    const message = await run("short.yaml --replication pull");
+    user.edit(configurationOf("pi-1"), /^raft:.*\n( .*\n)*/m, "raft: { replication: pull }\n");
+    await restart("pi-1");
+    expect(commandsIn(await until(doctor, /same\s+kind/), "deploy")).toEqual(commandsIn(message));
+    setInBench(/raft: \{.*?\}/.exec(message)?.[0] ?? "");
+    await user.follow(message);
+    expect(await run("short.yaml --replication pull")).toContain("Stored in");
+  });
+
+  test("then the report's command repeats a run [report/html.ts: 2]", async () => {
+    const [command = ""] = /<pre class="command">npx adrift run[^<]*/.exec(user.read("runs/latest/report.html")) ?? [];
+    expect(await user.type(commandsIn(command).join())).toContain("Stored in");
+  });
+
+  test("when a run was killed, then the advised check judges it [runs/opened-run.ts]", async () => {
+    user.edit("runs/latest/run.json", /"durationUs": \d+/, '"durationUs": 0');
+    await user.follow(await user.type("open latest --export site", 64));
+  });
+
+  test("when boards are off, then the advised status shows them [setup/doctor/boards.ts, cli/services/event-log/actions.ts, cli/services/event-log/event-log.ts]", async () => {
+    await user.follow(await user.type(`status --bench ${rack.benchFile}`, 64));
+    for (const board of ["pi-2", "pi-3"]) await rack.control(board, "stop");
+    const messages = [await until(doctor, /no\s+board\s+leads/), await until(() => client("topics", undefined, "5s"), /adrift status/)];
+    await rack.control("pi-1", "stop");
+    messages.push(await client("topics create late", undefined, "3s"));
+    for (const message of messages) expect(await user.follow(message, "status", {}, 1)).toMatch(/pi-2 +offline/);
+  });
+});
