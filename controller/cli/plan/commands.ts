@@ -27,10 +27,9 @@ export function addPlanCommands(program: Command, shell: Shell, exitWith: ExitWi
 
 const examples = `
 Choose one:
-  ${adrift} plan 'pi-1,pi-2 | pi-3,pi-4,pi-5' --bench two-switches
-${" ".repeat(adrift.length + 39)}the two groups cannot communicate
-  ${adrift} plan --isolate pi-3                 separate pi-3 from all others
-  ${adrift} plan --from pi-1 --to pi-2          lose only messages from pi-1 to pi-2
-  ${adrift} plan --cut pi-3,trunk               which boards can still communicate
+  ${adrift} plan 'pi-1,pi-2 | pi-3,pi-4,pi-5' --bench two-switches  split into two groups
+  ${adrift} plan --isolate pi-3                                     separate pi-3 from all
+  ${adrift} plan --from pi-1 --to pi-2                              one way, by the cutter broker
+  ${adrift} plan --cut pi-3,trunk --bench two-switches              show what stays connected
 
 Exit status: 0 possible, 1 impossible (with suggestions), 64 wrong arguments or files.`;
