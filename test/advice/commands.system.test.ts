@@ -43,7 +43,7 @@ test.each([
   ["run short.yaml", "[cli/run.ts]", nothing],
   ["run short.yaml --open", "[cli/run.ts]", run],
   ["run own.yaml --open", "[cli/trial/run-file.ts]", () => user.type("run own.yaml", 0)],
-  ["replay latest", "of a real run [cli/replay.ts, cli/replay.ts]", storedWith({ kind: "local" })],
+  ["replay latest", "of a real run [cli/replay.ts: 2]", storedWith({ kind: "local" })],
   ["replay latest", "of a changed run [cli/replay.ts]", storedWith({ fingerprint: "0123456789abcdef" })],
   ["replay latest", "of real nodes [cli/trial/replay.ts]", trial("--real -- python3 echo.py")],
   ["replay latest --node n0", "[cli/trial/replay.ts]", trial("echo.mjs")],
@@ -51,7 +51,11 @@ test.each([
   ["test", "[cli/trial/find-program.ts]", nothing],
   ["serve --host 0.0.0.0", "[cli/options.ts]", run],
   ["plan", "[cli/plan/plan.ts]", nothing],
-  ["plan --help", "[cli/plan/commands.ts: 4]", nothing],
+  [
+    "plan --help",
+    "[cli/plan/commands.ts: 4]",
+    () => user.write("bench.yaml", "boards: 5\ncutters: [{ name: broker, driver: broker }]\n"),
+  ],
   ["lab 99", "[labs/lab-folders.ts]", nothing],
 ])("adrift %s %s names commands that succeed", async (command, _, given) => {
   await given();
@@ -90,7 +94,7 @@ test("a caught mutant is shown again [cli/campaign/campaign.ts, cli/campaign/tes
       ?.join("\n") ?? "";
   expect(commandsIn(report, "fuzz")).toEqual(commandsIn(message, "fuzz"));
   for (const start of ["fuzz", "replay", "open"]) await user.follow(`${message}\n${report}`, start);
-  expect(await user.type(commandsIn(report, "check").join())).toMatch(/valid/i);
+  expect(await user.type(commandsIn(report, "check").join())).toContain("linearizable");
   await user.follow(message, "run", {}, 1);
 });
 
@@ -158,10 +162,10 @@ test.skipIf(skipsCards)(
     const next = commandsIn(await user.type("init 'my rack'", 0)).join();
     const flash = next.replace("FILE --drive DRIVE", "stock.img --out card.img --yes");
     const message = await user.type(flash, 64);
-    user.edit(file, "2.0", "2.1");
+    user.edit(file, "0.2.0", "0.2.1");
     await user.follow(message);
     for (const harm of [
-      () => user.edit(file, "2.1", "2.2"),
+      () => user.edit(file, "0.2.1", "0.2.2"),
       () => user.remove("my rack/keys/pi-1.pem"),
       () => user.write("my rack/keys/hub.pem", "garbage"),
     ]) {

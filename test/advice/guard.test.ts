@@ -30,7 +30,7 @@ const onlyParsed = {
 
 /** Texts that name a command without advising it, as in "the keys that adrift init created". */
 const noAdvice =
-  "cli/campaign/keep.ts: 2, setup/cards/first-boot.ts, cli/cards/commands.ts, cli/client/commands.ts, cli/client/options.ts, cli/lab/test-runs.ts, cli/rack/doctor.ts, " +
+  "cli/campaign/keep.ts: 2, setup/cards/first-run.ts: 5, cli/cards/commands.ts, cli/client/commands.ts, cli/client/options.ts, cli/lab/test-runs.ts, cli/rack/doctor.ts, " +
   "cli/replay.ts, experiment/experiment.ts, experiment/file/schema.ts, setup/cards/boot-settings.ts: 2, setup/doctor/boards.ts";
 
 const user = new User();

@@ -103,10 +103,14 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
 
   test("when boards are off, then the advised status shows them [setup/doctor/boards.ts, cli/services/event-log/actions.ts, cli/services/event-log/event-log.ts]", async () => {
     await user.follow(await user.type(`status --bench ${rack.benchFile}`, 64));
+    const closed = `topics groups --address 127.0.0.1:${await freePort()}`;
+    const noPort = await until(() => client(closed, undefined, "3s"), /No board serves/);
     for (const board of ["pi-2", "pi-3"]) await rack.control(board, "stop");
-    const messages = [await until(doctor, /no\s+board\s+leads/), await until(() => client("topics", undefined, "5s"), /adrift status/)];
-    await rack.control("pi-1", "stop");
-    messages.push(await client("topics create late", undefined, "3s"));
+    const messages = [
+      noPort,
+      await until(doctor, /no\s+board\s+leads/),
+      await until(() => client("topics", undefined, "5s"), /adrift status/),
+    ];
     for (const message of messages) expect(await user.follow(message, "status", {}, 1)).toMatch(/pi-2 +offline/);
   });
 });

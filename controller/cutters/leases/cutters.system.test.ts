@@ -1,10 +1,10 @@
-import { commandsIn, wordsOf } from "../../../test/advice/user.fixture.ts";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { commandsIn, wordsOf } from "../../../test/advice/user.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { builtCommand, builtProgram } from "../../base/command.fixture.ts";
 import { firewallBench, firewallParts, Namespaces } from "../firewall/firewall-namespaces.fixture.ts";

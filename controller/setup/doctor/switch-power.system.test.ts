@@ -1,10 +1,10 @@
-import { commandsIn, wordsOf } from "../../../test/advice/user.fixture.ts";
 import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
+import { commandsIn, wordsOf } from "../../../test/advice/user.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
 import { FakeRouter } from "../../cutters/switch/routeros.fixture.ts";
