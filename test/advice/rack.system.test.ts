@@ -103,7 +103,7 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
 
   test("when boards are off, then the advised status shows them [setup/doctor/boards.ts, cli/services/event-log/actions.ts, cli/services/event-log/event-log.ts]", async () => {
     await user.follow(await user.type(`status --bench ${rack.benchFile}`, 64));
-    const closed = `topics groups --address 127.0.0.1:${await freePort()}`;
+    const closed = `topics create late --address 127.0.0.1:${await freePort()}`;
     const noPort = await until(() => client(closed, undefined, "3s"), /No board serves/);
     for (const board of ["pi-2", "pi-3"]) await rack.control(board, "stop");
     const messages = [
