@@ -2,6 +2,8 @@
 
 import { once } from "node:events";
 import { connect } from "node:tls";
+import { secureContextOf } from "../../../device/mqtt/connection.ts";
+import { hostIn, sharedLookup } from "../../../device/mqtt/host-names.ts";
 import type { Keys } from "../../../device/mqtt/keys.ts";
 import { abortedAfter } from "../../cutters/deadline.ts";
 import { type Finding, warning, wrong } from "./finding.ts";
@@ -30,9 +32,8 @@ export function judgeExpiry(
 
 /** When the certificate that a broker presents expires; `undefined` if it presents no valid one, which its probe reports. */
 export async function probeExpiry(url: string, keys: Keys): Promise<number | undefined> {
-  const { hostname, port } = new URL(url);
-  const { authority: ca, certificate: cert, privateKey: key } = keys;
-  const socket = connect({ host: hostname.replace(/^\[|\]$/g, ""), port: Number(port), ca, cert, key });
+  const place = { host: hostIn(url), port: Number(new URL(url).port), lookup: sharedLookup };
+  const socket = connect({ ...place, secureContext: secureContextOf(keys) });
   try {
     await once(socket, "secureConnect", { signal: abortedAfter(handshakeMsMax) });
     return Date.parse(socket.getPeerCertificate().valid_to);

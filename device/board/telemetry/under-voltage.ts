@@ -3,11 +3,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
+const root = "/sys/class/hwmon";
 /** Shorter than the alarm lasts, so that none is missed. */
 const everyMs = 1_000;
 
 /** Calls `onAlarm` each second while the alarm is set. Returns a function that ends the watch. */
-export function watchUnderVoltage(onAlarm: () => void, root = "/sys/class/hwmon"): () => void {
+export function watchUnderVoltage(onAlarm: () => void): () => void {
   let sensor: string | undefined;
   // The kernel has these files in memory. Its driver may be loaded after the board has started.
   const read = (folder: string, file: string): string => readFileSync(join(root, folder, file), "latin1").trim();
