@@ -36,8 +36,8 @@ const directWriters = [
   "controller/benches/netns/enter.ts",
   "controller/benches/netns/relays.ts",
   "controller/cli/campaign/watch.ts",
-  "controller/cutters/leases/guardian.ts",
-  "controller/cutters/leases/guardian-duty.ts",
+  "controller/cutters/leases/cut-healer.ts",
+  "controller/cutters/leases/cut-healer-duty.ts",
   "device/board/broker-main.ts",
   // The user's own command keeps the terminal, and a node's output is its protocol.
   "controller/cli/client/hold.ts",

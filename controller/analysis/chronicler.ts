@@ -183,7 +183,7 @@ export class Chronicler {
       removeWhere<{ readonly atUs: number }>(moments, (moment) => moment.atUs < atUs);
     }
     for (const [service, events] of this.#serviceEvents) {
-      this.#serviceEvents.set(service, service.withoutPast(events, atUs));
+      this.#serviceEvents.set(service, service.dropEventsBefore(events, atUs));
     }
     this.#fromUs = atUs;
   }

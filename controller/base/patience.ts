@@ -1,4 +1,4 @@
-/** `ADRIFT_PATIENCE`: one factor for the controller's timeouts towards equipment. The guardian of a run's cuts inherits it. */
+/** `ADRIFT_PATIENCE`: one factor for the controller's timeouts towards equipment. The cut healer of a run's cuts inherits it. */
 
 import { printable } from "../../device/printable.ts";
 import { UserError } from "./shell.ts";

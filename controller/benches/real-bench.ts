@@ -13,7 +13,7 @@ import type { OperatorAction, Refusal } from "../cluster/operator.ts";
 import type { CircuitState } from "../cutters/cutter.ts";
 import type { Person } from "../cutters/cutter-context.ts";
 import type { RaftSettings } from "../experiment/model.ts";
-import type { Circuits } from "./circuits.ts";
+import type { CableDetector } from "./cable-detector.ts";
 import { type NeededProtocols, type ServedProtocol, servedProtocols } from "./protocol-ports.ts";
 import type { AtEnd } from "./start-cleanly.ts";
 
@@ -81,7 +81,7 @@ export type BenchParts = {
   /** The keys of the controller and its clients. */
   readonly keys: RackAccess["keys"];
   /** Observes cables that a person pulls; `null` if the bench cuts all cables itself. */
-  readonly circuits: Circuits | null;
+  readonly detector: CableDetector | null;
   /** The observed state of a cable; `null` if nothing shows it at the moment. */
   readonly stateOf: (cable: Cable) => CircuitState | null;
   /** Grows when a process dies by itself. */
@@ -106,14 +106,14 @@ export async function connectCluster(
 
 /** Combines the parts to a bench for experiments. The caller closes them. */
 export function createRealBench(parts: BenchParts): Omit<ExperimentBench, "close"> {
-  const { kind, bench, machines, cluster, circuits, deaths, brokersBeside } = parts;
+  const { kind, bench, machines, cluster, detector, deaths, brokersBeside } = parts;
   return {
     kind,
     bench,
     deaths,
-    pulledByHand: circuits === null ? [] : cablesPulledByHand(bench),
+    pulledByHand: detector === null ? [] : cablesPulledByHand(bench),
     carryOut(action) {
-      circuits?.note(action);
+      detector?.note(action);
       return carryOut(action, parts);
     },
     view: () => cluster.view(machines.running),

@@ -67,7 +67,7 @@ export function personAtAny(places: readonly Person[]): Person {
   };
 }
 
-/** For processes without a terminal, such as the guardian. */
+/** For processes without a terminal, such as the cut healer. */
 export const absentPerson: Person = { ask: () => Promise.resolve("absent") };
 
 /** The part of a `CutterContext` for devices that are used outside a run: no person, no observed cables, no brokers. */

@@ -2,20 +2,20 @@
 
 import type { BenchAction } from "../base/bench-action.ts";
 import type { AnyEvent } from "../services/findings.ts";
-import type { Role, Service } from "../services/service.ts";
+import type { FaultTarget, Service } from "../services/service.ts";
 
 /** The roles of one run. */
 export class Roles {
   /** A real bench knows this only once its clients have connected. */
   areClientsBesideBoards: boolean;
-  readonly #roles: ReadonlyMap<string, Role>;
+  readonly #targets: ReadonlyMap<string, FaultTarget>;
   readonly #eventKinds: readonly string[];
   /** By role: the sighting with the highest rank so far. Its board is `null` from when the role ended with a process. */
   readonly #latest = new Map<string, { readonly board: string | null; readonly rank: number }>();
 
   /** @param service That of the workload, if it has one. */
   constructor(service: Pick<Service, "targets" | "eventKinds"> | undefined, areClientsBesideBoards: boolean) {
-    this.#roles = new Map(Object.entries(service?.targets ?? {}));
+    this.#targets = new Map(Object.entries(service?.targets ?? {}));
     this.#eventKinds = service?.eventKinds ?? [];
     this.areClientsBesideBoards = areClientsBesideBoards;
   }
@@ -23,8 +23,8 @@ export class Roles {
   /** Takes any event of the run. */
   add(event: AnyEvent): void {
     if (!this.#eventKinds.includes(event.kind)) return;
-    for (const [name, role] of this.#roles) {
-      const seen = role.sighting(event);
+    for (const [name, target] of this.#targets) {
+      const seen = target.sighting(event);
       const { board, rank } = this.#latest.get(name) ?? { rank: 0 };
       if (seen !== null && (board === null ? seen.rank > rank : seen.rank >= rank)) this.#latest.set(name, seen);
     }
@@ -34,18 +34,18 @@ export class Roles {
   note(action: BenchAction): void {
     if (action.kind !== "kill" && action.kind !== "powerOff") return;
     for (const [name, { board, rank }] of this.#latest) {
-      if (board === action.board && this.#roles.get(name)?.endsWithProcess)
+      if (board === action.board && this.#targets.get(name)?.endsWithProcess)
         this.#latest.set(name, { board: null, rank });
     }
   }
 
   has(role: string): boolean {
-    return this.#roles.has(role);
+    return this.#targets.has(role);
   }
 
   /** Whether the role is that of a client beside a board, and the run has no such clients. */
   lacksClient(role: string): boolean {
-    return this.#roles.get(role)?.isOfClient === true && !this.areClientsBesideBoards;
+    return this.#targets.get(role)?.isOfClient === true && !this.areClientsBesideBoards;
   }
 
   boardOf(role: string): string | null {

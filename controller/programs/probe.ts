@@ -42,7 +42,7 @@ export async function findWhetherItKeepsTurns(
 async function probe(
   command: ProgramCommand,
   nodes: readonly string[],
-  { warden, logFolder }: TrialTools,
+  { cleanup, logFolder }: TrialTools,
   { offersTurns, allowance }: { readonly offersTurns: boolean; readonly allowance: Allowance },
 ): Promise<boolean | Failed> {
   const [node = ""] = nodes;
@@ -74,7 +74,7 @@ async function probe(
         if (body.type === "turn") resolve(true);
         else if (dest === initiator && !hasTurns && !hasAccepted) resolve(false);
       };
-      trial.process = new ProgramProcess(node, { ...command, environment }, log, warden, { onLine, onFailure });
+      trial.process = new ProgramProcess(node, { ...command, environment }, log, cleanup, { onLine, onFailure });
       trial.process.setLimit(allowance, (overrun) =>
         hasAccepted ? lateTurn(start, overrun) : lateStart(node, overrun),
       );

@@ -6,8 +6,8 @@ import { isReport } from "../../device/node/raft-reports.ts";
 import { messagesPerTurnMax } from "../../device/node/turns.ts";
 import type { BegunTurn, Death, Host, HostStart, TurnInput } from "../../sim/nodes/node-host.ts";
 import { count } from "../base/words.ts";
+import type { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import type { LogFile } from "../benches/local/log-file.ts";
-import type { Warden } from "../benches/local/warden.ts";
 import { parseMessage } from "./parse-message.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
 import { type Allowance, forStart, forTurn, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
@@ -16,7 +16,7 @@ import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./tri
 /** The dependencies of a process host. */
 export type HostTools = {
   readonly log: Pick<LogFile, "follow">;
-  readonly warden: Pick<Warden, "watch" | "forget">;
+  readonly cleanup: Pick<CleanupProcess, "watch" | "forget">;
   /** The `id` of the next message to this node. */
   readonly nextMessageId: () => number;
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
@@ -79,9 +79,9 @@ export class ProcessHost implements Host {
     this.#keepsTurns = keepsTurns;
     this.#listener = listener;
     this.#tools = tools;
-    const { log, warden, onErrorLine } = tools;
+    const { log, cleanup, onErrorLine } = tools;
     const environment = { ...command.environment, ADRIFT_SEED: String(start.seed), ADRIFT_AT: String(start.atMs) };
-    this.#process = new ProgramProcess(start.id, { ...command, environment }, log, warden, {
+    this.#process = new ProgramProcess(start.id, { ...command, environment }, log, cleanup, {
       onLine: (line) => this.#receive(line),
       onErrorLine: (line) => onErrorLine?.(start.id, line),
       onFailure: (failure) => this.#fail(failure),

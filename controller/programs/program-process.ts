@@ -5,8 +5,8 @@ import { createInterface } from "node:readline";
 import { Transform } from "node:stream";
 import { spawn } from "cross-spawn";
 import { platform } from "../../device/board/platform.ts";
+import type { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import type { LogFile } from "../benches/local/log-file.ts";
-import type { Warden } from "../benches/local/warden.ts";
 import { residentBytes } from "../speed/memory.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
 import { ProcessMeter } from "./process-meter.ts";
@@ -48,7 +48,7 @@ export class ProgramProcess {
   readonly #child: ChildProcess;
   readonly #wrappers: number;
   readonly #listener: ProcessListener;
-  readonly #warden: Pick<Warden, "watch" | "forget">;
+  readonly #cleanup: Pick<CleanupProcess, "watch" | "forget">;
   readonly #checks: NodeJS.Timeout;
   /** `null` unless a time limit has run at the last check. */
   #meter: ProcessMeter | null = null;
@@ -65,18 +65,18 @@ export class ProgramProcess {
     name: string,
     command: ProgramCommand,
     log: Pick<LogFile, "follow">,
-    warden: Pick<Warden, "watch" | "forget">,
+    cleanup: Pick<CleanupProcess, "watch" | "forget">,
     listener: ProcessListener,
   ) {
     this.#name = name;
     this.#listener = listener;
-    this.#warden = warden;
+    this.#cleanup = cleanup;
     const { file, args, folder, environment, wrappers = 0 } = command;
     this.#wrappers = wrappers;
     // Unlike Node's `spawn`, this one also starts `.cmd` files and scripts with `#!` on Windows.
     const child = spawn(file, args, { cwd: folder, env: environment, ...platform.ownGroup });
     this.#child = child;
-    if (child.pid !== undefined) warden.watch(child.pid);
+    if (child.pid !== undefined) cleanup.watch(child.pid);
     const errors = child.stderr.pipe(breakingLongLines());
     log.follow(null, errors);
     createInterface({ input: errors }).on("line", (line) => this.#noteError(line));
@@ -118,7 +118,7 @@ export class ProgramProcess {
     const { pid, stdin, stdout, stderr } = this.#child;
     clearInterval(this.#checks);
     platform.killGroup(this.#child);
-    if (pid !== undefined) this.#warden.forget(pid);
+    if (pid !== undefined) this.#cleanup.forget(pid);
     stdin?.destroy();
     stdout?.destroy();
     // The log still needs the last errors.

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Program } from "../../device/node/index.ts";
 import { hostOf } from "../../sim/nodes/node-host.ts";
+import type { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import { LogFile } from "../benches/local/log-file.ts";
-import type { Warden } from "../benches/local/warden.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import { Abandoned, type StartHost, TrialDriver, type Watcher } from "./drive.ts";
 import { type Guard, withGuard } from "./guarded.ts";
@@ -21,7 +21,7 @@ export type NodeProgram =
 
 /** The dependencies of a trial. */
 export type TrialTools = {
-  readonly warden: Warden;
+  readonly cleanup: CleanupProcess;
   /** Where each node's standard error goes: `n0.log` and so on. */
   readonly logFolder: string;
   readonly watcher: Watcher;
@@ -64,7 +64,7 @@ export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
   return { ...trial.result(failure), interrupted, lagUs, stalls };
 }
 
-function startHostOf(program: NodeProgram, { warden, logFolder, onErrorLine }: TrialTools): StartHost {
+function startHostOf(program: NodeProgram, { cleanup, logFolder, onErrorLine }: TrialTools): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
   const { keepsTurns } = program;
   const command = keepsTurns ? inVirtualTime(program.command) : program.command;
@@ -75,7 +75,7 @@ function startHostOf(program: NodeProgram, { warden, logFolder, onErrorLine }: T
     idsByNode.set(start.id, nextMessageId);
     const log = new LogFile(join(logFolder, `${start.id}.log`));
     const onSave = (state: string) => savedByNode.set(start.id, state);
-    const tools = { log, warden, nextMessageId, onErrorLine, onSave };
+    const tools = { log, cleanup, nextMessageId, onErrorLine, onSave };
     return new ProcessHost(
       { ...start, saved: savedByNode.get(start.id) ?? start.saved },
       command,

@@ -8,7 +8,7 @@ import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { judgeTrial, type TrialDemands } from "../analysis/trial.ts";
 import { measureTrial } from "../analysis/trial-costs.ts";
-import { Warden } from "../benches/local/warden.ts";
+import { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import type { Watcher } from "../programs/drive.ts";
 import { findWhetherItKeepsTurns } from "../programs/probe.ts";
 import { type NodeProgram, runTrial, type TrialTools } from "../programs/run-trial.ts";
@@ -63,16 +63,16 @@ export async function runTrials(
   watcher: TrialsWatcher,
   keep: (finished: ReportedTrial, logFolder: string) => void,
 ): Promise<ReportedTrial> {
-  const warden = new Warden();
+  const cleanup = new CleanupProcess();
   const folder = mkdtempSync(join(tmpdir(), "adrift-trial-"));
-  warden.remove(folder);
-  const tools: TrialTools = { warden, logFolder: folder, watcher, onErrorLine: watcher.onErrorLine };
+  cleanup.remove(folder);
+  const tools: TrialTools = { cleanup, logFolder: folder, watcher, onErrorLine: watcher.onErrorLine };
   try {
     const finished = await runInPossibleTime(plan, watcher, tools);
     keep(finished, folder);
     return finished;
   } finally {
-    await warden.release();
+    await cleanup.release();
     retryWhileBusySync(() => rmSync(folder, { recursive: true, force: true }));
   }
 }

@@ -16,7 +16,7 @@ export type Analyst<Settings, Event extends AnyEvent> = {
   /** Called for every run, whatever its workload, and by the page whenever a run has grown. */
   analyse(events: readonly Event[], run: AnalysedRun<Settings>): Findings;
   /** Omits the events before `atUs`, except those that show what still exists then. Limits the memory of a live bench. */
-  withoutPast(events: readonly Event[], atUs: number): Event[];
+  dropEventsBefore(events: readonly Event[], atUs: number): Event[];
 };
 
 /** What is known of a run before it begins. */

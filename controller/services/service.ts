@@ -30,7 +30,7 @@ export type Service<Written = object, Settings = unknown, Event extends AnyEvent
   /** Its promises of safety, for `expect`. */
   readonly promises: readonly string[];
   /** Its targets for faults, by their word. */
-  readonly targets: Readonly<Record<string, Role<Event>>>;
+  readonly targets: Readonly<Record<string, FaultTarget<Event>>>;
   /** Creates a client of a workload that uses the port. */
   createClient(workload: PortWorkload<Settings>, place: ClientPlace<Event>): ServiceClient;
   /** Replaces the search for one order of all operations, if a run of its workloads promises something else. */
@@ -86,10 +86,10 @@ export type WorkloadKind<Written = object, Settings = unknown> = {
 };
 
 /**
- * A role that one board has in a service. In a run, it is the board of the sighting with the highest rank. Campaigns record no
- * events, and ask `ServicePart.boardOf` instead.
+ * A target of faults: the board that has a certain role in a service. In a run, it is the board of the sighting with the highest
+ * rank. Campaigns record no events, and ask `ServicePart.boardOf` instead.
  */
-export type Role<Event = AnyEvent> = {
+export type FaultTarget<Event = AnyEvent> = {
   /** Completes "The target needs ...". */
   readonly needs: string;
   /** Whether the role is that of a client, and the board the one beside which it runs. */

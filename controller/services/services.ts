@@ -3,7 +3,7 @@
 import { cache } from "./cache/service.ts";
 import { coordination } from "./coordination/service.ts";
 import { eventLog } from "./event-log/service.ts";
-import type { Role, Service, WorkloadKind } from "./service.ts";
+import type { FaultTarget, Service, WorkloadKind } from "./service.ts";
 
 const listed = [coordination, cache, eventLog] as const;
 
@@ -34,9 +34,12 @@ export const workloadKinds: ReadonlyMap<string, WorkloadKind> = new Map(
 export const servicePromises: readonly ServicePromise[] = listed.flatMap(({ promises }) => promises);
 
 /** The targets of all services, by their word. */
-export const roles: Readonly<Record<RoleName, Role>> = Object.assign({}, ...listed.map(({ targets }) => targets));
+export const faultTargets: Readonly<Record<RoleName, FaultTarget>> = Object.assign(
+  {},
+  ...listed.map(({ targets }) => targets),
+);
 
 /** Whether a service has this target. */
 export function isRoleName(word: string): word is RoleName {
-  return Object.hasOwn(roles, word);
+  return Object.hasOwn(faultTargets, word);
 }

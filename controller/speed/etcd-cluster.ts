@@ -2,8 +2,8 @@
 
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import type { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import { reservePort } from "../benches/local/ports.ts";
-import type { Warden } from "../benches/local/warden.ts";
 import type { Contestant } from "./contestant.ts";
 import { MemberProcess } from "./member-process.ts";
 import { startPeer } from "./peer-cluster.ts";
@@ -34,7 +34,7 @@ export function startEtcd(): Promise<Contestant> {
   });
 }
 
-async function configure(folder: string, warden: Warden): Promise<readonly Member[]> {
+async function configure(folder: string, cleanup: CleanupProcess): Promise<readonly Member[]> {
   const ports: number[] = [];
   for (let count = 0; count < 2 * memberNames.length; count += 1) ports.push(await reservePort());
   const urlOf = (at: number): string => `http://127.0.0.1:${ports[at]}`;
@@ -55,7 +55,7 @@ async function configure(folder: string, warden: Warden): Promise<readonly Membe
       ["--log-level", "error"],
     ].flat();
     const command = { name, program: "etcd", args, logFile: join(folder, `${name}.log`) };
-    return { clientUrl, process: new MemberProcess(command, warden) };
+    return { clientUrl, process: new MemberProcess(command, cleanup) };
   });
 }
 

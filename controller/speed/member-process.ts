@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { openSync } from "node:fs";
-import type { Warden } from "../benches/local/warden.ts";
+import type { CleanupProcess } from "../benches/local/cleanup-process.ts";
 
 /** The command of a member, and the file for its output. */
 export type MemberCommand = {
@@ -16,12 +16,12 @@ export type MemberCommand = {
 /** A member that can be killed and started again. It ends with this program. */
 export class MemberProcess {
   readonly #command: MemberCommand;
-  readonly #warden: Warden;
+  readonly #cleanup: CleanupProcess;
   #child: ChildProcess | null = null;
 
-  constructor(command: MemberCommand, warden: Warden) {
+  constructor(command: MemberCommand, cleanup: CleanupProcess) {
     this.#command = command;
-    this.#warden = warden;
+    this.#cleanup = cleanup;
   }
 
   get name(): string {
@@ -39,7 +39,7 @@ export class MemberProcess {
     // Its own session, so that Ctrl-C reaches only this program, which then ends the members.
     const child = spawn(program, args, { stdio: ["ignore", log, log], detached: true });
     child.on("error", () => undefined);
-    if (child.pid !== undefined) this.#warden.watch(child.pid);
+    if (child.pid !== undefined) this.#cleanup.watch(child.pid);
     this.#child = child;
   }
 
@@ -50,7 +50,7 @@ export class MemberProcess {
     const gone = once(child, "exit");
     child.kill("SIGKILL");
     await gone;
-    this.#warden.forget(child.pid);
+    this.#cleanup.forget(child.pid);
     this.#child = null;
   }
 }

@@ -4,7 +4,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { BenchFailure } from "../base/bench.ts";
-import { Warden } from "../benches/local/warden.ts";
+import { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import { type Contestant, until } from "./contestant.ts";
 import type { LoadTarget } from "./load/load-client.ts";
 import { LoadProcess } from "./load/load-process.ts";
@@ -18,7 +18,7 @@ export type PeerSystem<Member extends { readonly process: MemberProcess }> = {
   /** How long a member may take to start. */
   readonly startMsMax: number;
   /** Writes the members' settings into a folder. */
-  configure(folder: string, warden: Warden): Promise<readonly Member[]>;
+  configure(folder: string, cleanup: CleanupProcess): Promise<readonly Member[]>;
   /** The member that leads now; `null` if none does. */
   leaderOf(members: readonly Member[]): Promise<Member | null>;
   hasCaughtUp(member: Member, members: readonly Member[]): Promise<boolean>;
@@ -31,18 +31,18 @@ export async function startPeer<Member extends { readonly process: MemberProcess
   system: PeerSystem<Member>,
 ): Promise<Contestant> {
   const { title, startMsMax } = system;
-  const warden = new Warden();
+  const cleanup = new CleanupProcess();
   const folder = mkdtempSync(join(tmpdir(), "adrift-peer-"));
-  warden.remove(folder);
+  cleanup.remove(folder);
   let load: LoadProcess | null = null;
 
   async function close(): Promise<void> {
     await load?.kill();
-    await warden.release();
+    await cleanup.release();
   }
 
   try {
-    const members = await system.configure(folder, warden);
+    const members = await system.configure(folder, cleanup);
 
     function awaitElection(): Promise<void> {
       return until(`a leader of ${title}`, async () => (await system.leaderOf(members)) !== null, startMsMax);

@@ -2,8 +2,8 @@
 
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import { reservePort } from "../benches/local/ports.ts";
-import type { Warden } from "../benches/local/warden.ts";
 import type { Contestant } from "./contestant.ts";
 import { MemberProcess } from "./member-process.ts";
 import { startPeer } from "./peer-cluster.ts";
@@ -42,7 +42,7 @@ export function startZooKeeper(): Promise<Contestant> {
   });
 }
 
-async function configure(folder: string, warden: Warden): Promise<readonly Server[]> {
+async function configure(folder: string, cleanup: CleanupProcess): Promise<readonly Server[]> {
   const places: { readonly client: number; readonly peer: number; readonly election: number }[] = [];
   for (let count = 0; count < serverCount; count += 1) {
     places.push({ client: await reservePort(), peer: await reservePort(), election: await reservePort() });
@@ -73,7 +73,7 @@ async function configure(folder: string, warden: Warden): Promise<readonly Serve
       args: ["-cp", archive, mainClass, file],
       logFile: join(folder, `${name}.log`),
     };
-    return { address: `127.0.0.1:${client}`, process: new MemberProcess(command, warden) };
+    return { address: `127.0.0.1:${client}`, process: new MemberProcess(command, cleanup) };
   });
 }
 

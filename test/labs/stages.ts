@@ -4,7 +4,7 @@ import { copyFileSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { judgeTrial } from "../../controller/analysis/trial.ts";
-import { Warden } from "../../controller/benches/local/warden.ts";
+import { CleanupProcess } from "../../controller/benches/local/cleanup-process.ts";
 import { findCommand } from "../../controller/cli/trial/find-program.ts";
 import { allChecks } from "../../controller/labs/checks.ts";
 import { loadLearner } from "../../controller/labs/learner.ts";
@@ -24,14 +24,14 @@ export async function failedCase({ path, text }: Source, cases: readonly StageCa
 }
 
 async function failedInPython(text: string, cases: readonly StageCase[]): Promise<StageCase | undefined> {
-  const warden = new Warden();
+  const cleanup = new CleanupProcess();
   const folder = mkdtempSync(join(tmpdir(), "adrift-lab-"));
-  warden.remove(folder);
+  cleanup.remove(folder);
   try {
     writeFileSync(join(folder, "raft.py"), text);
     copyFileSync(join(root, "docs/guide/own-node/adrift.py"), join(folder, "adrift.py"));
     const command = findCommand(undefined, ["python3", "raft.py"], folder);
-    const tools = { warden, logFolder: folder, watcher: { onProgress: () => undefined, isInterrupted: () => false } };
+    const tools = { cleanup, logFolder: folder, watcher: { onProgress: () => undefined, isInterrupted: () => false } };
     for (const each of cases) {
       const settings = stageSettings(each, false);
       const result = await runTrial(settings, { kind: "command", command, keepsTurns: true }, tools);
@@ -39,6 +39,6 @@ async function failedInPython(text: string, cases: readonly StageCase[]): Promis
     }
     return undefined;
   } finally {
-    await warden.release();
+    await cleanup.release();
   }
 }

@@ -88,7 +88,7 @@ export class LoopCard {
     const readAll = (): readonly FileEnd[] => orElse(() => readEnds(files), []);
     // This fills the cache. A read that needs the frozen device blocks until the shutdown, and then no file is torn.
     readAll();
-    // A warden kills all processes of a bench's networks, which must not leave the device frozen.
+    // A cleanup process kills all processes of a bench's networks, which must not leave the device frozen.
     const words = ["--net", ...this.#space.prefix, "perl", "-e", cut, this.#folder];
     const child = spawn("unshare", words, { env: systemEnvironment, detached: true });
     const ended = Promise.all([text(child.stderr), once(child, "close")]);

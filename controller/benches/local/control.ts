@@ -10,7 +10,7 @@ import { capitalized } from "../../base/words.ts";
 import { parseTarget } from "../../experiment/file/target.ts";
 import { followersIn } from "../../experiment/resolve.ts";
 import { askBoards, QueryFailure } from "../../services/poller.ts";
-import { isRoleName, type RoleName, roles } from "../../services/services.ts";
+import { faultTargets, isRoleName, type RoleName } from "../../services/services.ts";
 import type { Cabling } from "./cabling.ts";
 import type { ControlReply, ControlRequest, ControlResult } from "./control-protocol.ts";
 import type { ProcessMachines } from "./machines.ts";
@@ -108,7 +108,7 @@ async function resolveRole(on: Controllable, typed: string): Promise<string> {
   const [board, other] = new Set(seen.map(([, each]) => each));
   if (board === undefined) {
     throw new UserError(
-      `No board is "${role}" at the moment. The target needs ${roles[role].needs}, and is missing during a failover. Try again, or name a board.`,
+      `No board is "${role}" at the moment. The target needs ${faultTargets[role].needs}, and is missing during a failover. Try again, or name a board.`,
     );
   }
   if (other === undefined) return board;
@@ -117,7 +117,7 @@ async function resolveRole(on: Controllable, typed: string): Promise<string> {
 }
 
 async function findRole(on: Controllable, role: RoleName): Promise<ReadonlyMap<string, string>> {
-  const { find } = roles[role];
+  const { find } = faultTargets[role];
   if (find === undefined) throw new UserError(`Only the clients of an experiment can be "${role}". Name a board.`);
   let timer: NodeJS.Timeout | undefined;
   const timeout = new Promise<never>((_, reject) => {

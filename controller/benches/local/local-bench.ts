@@ -1,7 +1,7 @@
 /**
  * The local bench: boards and brokers are processes of this machine, and forwarders between them take the place of cables.
  *
- * When the process that started it ends, for whatever reason, a warden removes everything: see `warden.ts`.
+ * When the process that started it ends, for whatever reason, a cleanup process removes everything: see `cleanup-process.ts`.
  */
 
 import { resolve } from "node:path";
@@ -9,12 +9,12 @@ import { type Bench, controllerNode, type NodeName } from "../../../hardware/ben
 import type { BrokerAddress } from "../../cluster/access.ts";
 import { startCleanly } from "../start-cleanly.ts";
 import { type CableEvent, Cabling } from "./cabling.ts";
+import { CleanupProcess } from "./cleanup-process.ts";
 import { type ForwardedPorts, type ForwardedPortsSettings, placePorts } from "./forwarded-ports.ts";
 import { type ProcessMachines, startMachines } from "./machines.ts";
 import { portsFrom } from "./ports.ts";
 import type { HostLayout, MachineEvent, MachineSettings } from "./processes.ts";
 import { createRunFolder } from "./stale-benches.ts";
-import { Warden } from "./warden.ts";
 
 /** The settings of a local bench. */
 export type LocalBenchSettings = Omit<MachineSettings, "onEvent"> &
@@ -57,9 +57,9 @@ const noInterfaces: readonly string[] = ["none"];
 export function startLocalBench(settings: LocalBenchSettings): Promise<LocalBench> {
   const { bench, onEvent = () => undefined } = settings;
   return startCleanly(async (atEnd) => {
-    const warden = new Warden();
-    atEnd(() => warden.release());
-    const runFolder = await createRunFolder(warden);
+    const cleanup = new CleanupProcess();
+    atEnd(() => cleanup.release());
+    const runFolder = await createRunFolder(cleanup);
     const cabling = new Cabling(bench, onEvent);
     atEnd(() => cabling.close());
     const { portOf, addressesFor } = await placeBrokers(settings, cabling);
@@ -68,7 +68,7 @@ export function startLocalBench(settings: LocalBenchSettings): Promise<LocalBenc
     const layout: HostLayout = {
       folder,
       runFolder,
-      warden,
+      cleanup,
       endpointOf: ({ name }) => ({ host: "127.0.0.1", port: portOf(name), webSocketPort: null }),
       brokersFor: addressesFor,
       listenAddressOf: (protocol, board) => ({ host: "127.0.0.1", port: ports.portOf(protocol, board) }),
@@ -82,7 +82,7 @@ export function startLocalBench(settings: LocalBenchSettings): Promise<LocalBenc
       onEvent(event);
     };
     const machines = await startMachines({ ...settings, onEvent: onMachineEvent }, layout, atEnd);
-    const removeAtEnd = (file: string) => warden.removeIfOwned(file);
+    const removeAtEnd = (file: string) => cleanup.removeIfOwned(file);
     return {
       bench,
       brokers: addressesFor(controllerNode),

@@ -60,5 +60,5 @@ export function forwardedCables(bench: Bench, cabling: Cabling, access: RackAcce
     deliver: (from, to) => brokerCutter.deliver(from, to),
   };
   const stateOf = ({ name }: Cable) => cabling.cuts.find(({ cable }) => cable === name)?.direction ?? "whole";
-  return { cables, circuits: null, stateOf };
+  return { cables, detector: null, stateOf };
 }

@@ -19,11 +19,11 @@ import { configurePorts, type ServedProtocol } from "../protocol-ports.ts";
 import { writeConfiguration } from "./board-files.ts";
 import { BoardProcess } from "./board-process.ts";
 import { createBrokerProcess, type Endpoint } from "./broker-process.ts";
+import type { CleanupProcess } from "./cleanup-process.ts";
 import { initCluster } from "./init-cluster.ts";
 import { LogFile } from "./log-file.ts";
 import { findPrograms } from "./programs.ts";
 import type { ProcessChange, SupervisedProcess } from "./supervised-process.ts";
-import type { Warden } from "./warden.ts";
 
 /** The settings of boards and brokers as processes of this computer. */
 export type MachineSettings = {
@@ -58,7 +58,7 @@ export type HostLayout = {
   readonly folder: string;
   /** A temporary folder, removed with the bench. */
   readonly runFolder: string;
-  readonly warden: Warden;
+  readonly cleanup: CleanupProcess;
   /** Without them, a power cut only kills. */
   readonly cards?: BoardCards | null;
   /** The address and ports of a broker. */
@@ -103,7 +103,7 @@ const heapLimit = `--max-old-space-size=${Math.floor(totalmem() / 2 ** 21)}`;
  */
 export async function createProcesses(settings: MachineSettings, layout: HostLayout): Promise<Processes> {
   const { bench, keys = null, onEvent } = settings;
-  const { folder, runFolder, warden } = layout;
+  const { folder, runFolder, cleanup } = layout;
   const programs = await findPrograms();
   rejectSeveralBrokers(bench);
   const logs = new Map([...bench.boards, ...bench.brokers].map(({ name }) => [name, logFileOf(folder, name)]));
@@ -112,7 +112,7 @@ export async function createProcesses(settings: MachineSettings, layout: HostLay
   function processOf(what: "board" | "broker", name: NodeName) {
     const onChange = (change: ProcessChange) => onEvent({ kind: "process", name, change });
     const command = [...layout.commandOn(name), process.execPath, heapLimit, programs[what]];
-    return { name, command, log: logOf(name), warden, onChange };
+    return { name, command, log: logOf(name), cleanup, onChange };
   }
 
   const boards = new Map<NodeName, BoardProcess>();

@@ -1,6 +1,6 @@
 /**
- * Cleans up after benches whose process and warden were both killed: a folder is left, and paused boards, which could not
- * notice the end. The next bench of the same user does this.
+ * Cleans up after benches whose process and cleanup process were both killed: a folder is left, and paused boards, which
+ * could not notice the end. The next bench of the same user does this.
  */
 
 import { mkdtempSync } from "node:fs";
@@ -10,12 +10,12 @@ import { join } from "node:path";
 import * as z from "zod/mini";
 import { isAlive, type ProcessIdentity } from "../../../device/board/disk/process-identity.ts";
 import { platform } from "../../../device/board/platform.ts";
-import type { Warden } from "./warden.ts";
+import type { CleanupProcess } from "./cleanup-process.ts";
 
 /** The prefix of the temporary folders of benches. */
 const runFolderPrefix = "adrift-";
 
-/** The file in such a folder that lists the bench's processes. The warden writes it. */
+/** The file in such a folder that lists the bench's processes. The cleanup process writes it. */
 export function recordIn(runFolder: string): string {
   return join(runFolder, "processes.json");
 }
@@ -27,11 +27,11 @@ const identity = z.object({
 const record = z.object({ owner: identity, processes: z.array(identity) });
 
 /** Creates the temporary folder of a bench, and cleans up after dead benches. */
-export async function createRunFolder(warden: Warden): Promise<string> {
+export async function createRunFolder(cleanup: CleanupProcess): Promise<string> {
   await sweepStaleBenches(tmpdir());
   const folder = mkdtempSync(join(tmpdir(), runFolderPrefix));
-  warden.remove(folder);
-  warden.record(recordIn(folder));
+  cleanup.remove(folder);
+  cleanup.record(recordIn(folder));
   return folder;
 }
 

@@ -2,22 +2,22 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { CleanupProcess } from "./cleanup-process.ts";
 import { LogFile } from "./log-file.ts";
 import { type ProcessChange, SupervisedProcess } from "./supervised-process.ts";
-import { Warden } from "./warden.ts";
 
 /** Reports its start, and dies immediately. */
 const unlucky = 'process.send({ type: "started" }); process.stderr.write("out of luck\\n", () => process.exit(3));';
 const endless = 'process.send({ type: "started" }); setInterval(() => {}, 1_000);';
 
 let folder: string;
-let warden: Warden;
+let cleanup: CleanupProcess;
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), "adrift-supervised-"));
-  warden = new Warden();
+  cleanup = new CleanupProcess();
 });
 afterEach(async () => {
-  await warden.release();
+  await cleanup.release();
   rmSync(folder, { recursive: true, force: true });
 });
 
@@ -33,11 +33,11 @@ test("given a process that always dies, then it is restarted a few times, and it
   expect(supervised.state).toBe("stopped");
 });
 
-test("given a running process, when the warden cleans up, then the process is not restarted", async () => {
+test("given a running process, when the cleanup process cleans up, then the process is not restarted", async () => {
   const changes: ProcessChange[] = [];
   const supervised = supervise(endless, changes);
   await supervised.start();
-  await warden.release();
+  await cleanup.release();
   const startCount = () => changes.filter(({ kind }) => kind === "started").length;
   await vi.waitUntil(() => supervised.state === "stopped" || startCount() > 1, { timeout: 40_000, interval: 50 });
   await supervised.kill();
@@ -49,7 +49,7 @@ function supervise(program: string, changes: ProcessChange[]): SupervisedProcess
     command: [process.execPath, "--eval", program],
     channel: {},
     log: new LogFile(join(folder, "program.log")),
-    warden,
+    cleanup,
     onChange: (change) => changes.push(change),
   });
 }

@@ -3,8 +3,8 @@
 import { type ChildProcess, type Serializable, spawn } from "node:child_process";
 import { platform } from "../../../device/board/platform.ts";
 import { isObject, type JsonObject } from "../../../device/json.ts";
+import type { CleanupProcess } from "./cleanup-process.ts";
 import type { LogFile } from "./log-file.ts";
-import type { Warden } from "./warden.ts";
 
 /** The settings of a process. */
 export type ProcessSettings = {
@@ -13,7 +13,7 @@ export type ProcessSettings = {
   /** The process reports its start over this channel. Without one, it counts as running once it is spawned. */
   readonly channel?: Channel;
   readonly log: LogFile;
-  readonly warden: Warden;
+  readonly cleanup: CleanupProcess;
   /** Called when the process starts, stops or dies. */
   onChange(change: ProcessChange): void;
 };
@@ -121,7 +121,7 @@ export class SupervisedProcess {
   }
 
   #spawn(): void {
-    const { command, channel, log, warden } = this.#settings;
+    const { command, channel, log, cleanup } = this.#settings;
     const [program = "", ...args] = command;
     // Ctrl-C must reach only the controller, which then ends the boards.
     const child = spawn(program, args, {
@@ -131,7 +131,7 @@ export class SupervisedProcess {
     this.#child = child;
     this.#state = "starting";
     this.#started = this.#awaitStart(child);
-    warden.watchChild(child);
+    cleanup.watchChild(child);
     log.follow(child.stdout, child.stderr);
     let failure: string | null = null;
     child.on("error", (error) => {
@@ -179,9 +179,9 @@ export class SupervisedProcess {
     this.#settings.onChange({ kind: "died", reason, lines: this.#settings.log.lastErrors, willRestart });
   }
 
-  /** After the warden has cleaned up, nothing would end a restarted process, and the controller could not exit. */
+  /** After the cleanup process has cleaned up, nothing would end a restarted process, and the controller could not exit. */
   #restartIfGuarded(): void {
-    if (this.#settings.warden.isReleased) this.#state = "stopped";
+    if (this.#settings.cleanup.isReleased) this.#state = "stopped";
     else this.#spawn();
   }
 }

@@ -1,6 +1,6 @@
 /**
  * A run on a netns bench must itself be in a network namespace. The command creates the controller's, starts itself again in
- * it, and forwards signals and the exit status. Each of the two processes has a warden that cleans up if it dies.
+ * it, and forwards signals and the exit status. Each of the two processes has a cleanup process that cleans up if it dies.
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { controllerNode } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { UserError } from "../../base/shell.ts";
-import { Warden } from "../local/warden.ts";
+import { CleanupProcess } from "../local/cleanup-process.ts";
 import { Commands } from "./ip.ts";
 import { sweepNetnsLeftovers, thisRun } from "./leftovers.ts";
 import { namespaceFolder, namespaceOf, namespacePrefix, parseNamespace, type RunId } from "./names.ts";
@@ -36,14 +36,14 @@ export async function runInNamespace(listen: (() => Promise<Server>) | null = nu
   const server = listen === null ? null : await listen();
   const signals = new SignalForwarder();
   const run = await thisRun();
-  const warden = new Warden();
-  warden.removeNamespacesOf(namespacePrefix(run));
+  const cleanup = new CleanupProcess();
+  cleanup.removeNamespacesOf(namespacePrefix(run));
   const namespace = namespaceOf(run, controllerNode);
   try {
-    const prefix = isRoot() ? await createAsRoot(namespace, warden) : createAsUser(namespace);
-    const { status, signal } = await runIn(namespace, prefix, { signals, warden, server });
+    const prefix = isRoot() ? await createAsRoot(namespace, cleanup) : createAsUser(namespace);
+    const { status, signal } = await runIn(namespace, prefix, { signals, cleanup, server });
     if (signal === null) {
-      if (signals.isForced) await reportStop(warden);
+      if (signals.isForced) await reportStop(cleanup);
       return status ?? 0;
     }
     if (!signals.received.includes(signal)) {
@@ -52,7 +52,7 @@ export async function runInNamespace(listen: (() => Promise<Server>) | null = nu
   } finally {
     // If it was not handed over, it would keep this process alive.
     server?.close();
-    await warden.release();
+    await cleanup.release();
     signals.close();
   }
   // Ends by the same signal, so that the parent process sees it.
@@ -62,9 +62,9 @@ export async function runInNamespace(listen: (() => Promise<Server>) | null = nu
 }
 
 /** Creates the namespace. Returns the prefix of a command that runs in it. */
-async function createAsRoot(namespace: string, warden: Warden): Promise<readonly string[]> {
+async function createAsRoot(namespace: string, cleanup: CleanupProcess): Promise<readonly string[]> {
   await sweepNetnsLeftovers();
-  await new Commands(warden).ip([`netns add ${namespace}`]).catch((error: BenchFailure) => {
+  await new Commands(cleanup).ip([`netns add ${namespace}`]).catch((error: BenchFailure) => {
     throw new UserError(`${error.message}\nIn a container, network namespaces need the option --privileged.`);
   });
   // nsenter keeps the mounts, so that the names of further namespaces are visible outside.
@@ -87,8 +87,8 @@ export function outerServer(): Promise<Server> {
 }
 
 /** After a forced end, the progress bar of the inner process may still be on the terminal. */
-async function reportStop(warden: Warden): Promise<void> {
-  await warden.release();
+async function reportStop(cleanup: CleanupProcess): Promise<void> {
+  await cleanup.release();
   const { stderr } = process;
   if (stderr.isTTY) stderr.write("\r\u001b[2K");
   stderr.write("Stopped. All boards, cables and namespaces of this run are removed.\n");
@@ -117,12 +117,16 @@ function identityOf(path: string): string | undefined {
 
 type End = { readonly status: number | null; readonly signal: NodeJS.Signals | null };
 
-type Surroundings = { readonly signals: SignalForwarder; readonly warden: Warden; readonly server: Server | null };
+type Surroundings = {
+  readonly signals: SignalForwarder;
+  readonly cleanup: CleanupProcess;
+  readonly server: Server | null;
+};
 
 function runIn(
   namespace: string,
   [program = "", ...options]: readonly string[],
-  { signals, warden, server }: Surroundings,
+  { signals, cleanup, server }: Surroundings,
 ): Promise<End> {
   const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   // Its own session, so that Ctrl-C reaches only this process, which forwards it once.
@@ -133,7 +137,7 @@ function runIn(
   });
   // From then on, only the inner process accepts connections.
   if (server !== null) child.send("server", server, () => server.close());
-  warden.watchChild(child);
+  cleanup.watchChild(child);
   signals.forwardTo(child);
   return new Promise((resolve, reject) => {
     child.once("error", (error) => reject(new BenchFailure(`"${program}" cannot be started: ${error.message}.`)));

@@ -8,11 +8,11 @@ import { defaultSecurePort, type RackAccess, urlOf } from "../../cluster/access.
 import { createRunKeys } from "../../keys/key-folder.ts";
 import { BoardCards } from "../cards/board-cards.ts";
 import type { Endpoint } from "../local/broker-process.ts";
+import type { CleanupProcess } from "../local/cleanup-process.ts";
 import { noteDeath, type ProcessMachines, startMachines } from "../local/machines.ts";
 import type { HostLayout, MachineEvent } from "../local/processes.ts";
 import { createRunFolder } from "../local/stale-benches.ts";
 import type { ProcessChange } from "../local/supervised-process.ts";
-import type { Warden } from "../local/warden.ts";
 import { onAllInterfaces } from "../protocol-ports.ts";
 import type { BenchSettings, Machines } from "../real-bench.ts";
 import type { AtEnd } from "../start-cleanly.ts";
@@ -29,7 +29,7 @@ import { SnmpAgent } from "./snmp-agent.ts";
 export type HardwareSettings = Pick<BenchSettings, "bench" | "raft" | "cutsPower"> & {
   /** The controller's namespace of this run must exist. */
   readonly run: RunId;
-  readonly warden: Warden;
+  readonly cleanup: CleanupProcess;
   /** Further lines for the `snmpd.conf` of each switch. */
   readonly snmpExtensions?: readonly string[];
 };
@@ -40,7 +40,7 @@ export type Hardware = {
   readonly folder: string;
   readonly plan: NetworkPlan;
   readonly network: Network;
-  readonly warden: Warden;
+  readonly cleanup: CleanupProcess;
   /** The management of each switch. */
   readonly agents: ReadonlyMap<NodeName, SnmpAgent>;
   readonly power: Power;
@@ -55,13 +55,13 @@ export type Hardware = {
 
 /** Resolves when all processes run. The bench's delays apply from then on. @throws {BenchFailure} if they do not start */
 export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): Promise<Hardware> {
-  const { bench, raft, run, warden, snmpExtensions = [] } = settings;
-  const folder = await createRunFolder(warden);
+  const { bench, raft, run, cleanup, snmpExtensions = [] } = settings;
+  const folder = await createRunFolder(cleanup);
   const plan = planNetwork(bench);
-  const network = new Network(run, plan, warden);
-  for (const name of network.namespaces) warden.removeNamespace(name);
+  const network = new Network(run, plan, cleanup);
+  for (const name of network.namespaces) cleanup.removeNamespace(name);
   await network.build();
-  const parts = { folder, plan, network, warden };
+  const parts = { folder, plan, network, cleanup };
   const deaths: Death[] = [];
   const onEvent = (event: MachineEvent) => event.kind === "process" && noteDeath(deaths, event.name, event.change);
   const { delays } = bench;
@@ -81,7 +81,7 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
     cards,
     folder,
     runFolder: folder,
-    warden,
+    cleanup,
     endpointOf: ({ node }) => endpointAt(node, plan),
     brokersFor: () => brokers,
     listenAddressOf: onAllInterfaces,
@@ -98,7 +98,7 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
 
 /** Starts the management of each switch. */
 async function startAgents(
-  { folder, plan, network, warden }: Pick<Hardware, "folder" | "plan" | "network" | "warden">,
+  { folder, plan, network, cleanup }: Pick<Hardware, "folder" | "plan" | "network" | "cleanup">,
   extensions: readonly string[],
   onEvent: (event: MachineEvent) => void,
   atEnd: AtEnd,
@@ -106,7 +106,7 @@ async function startAgents(
   const agents = plan.switches.map(({ node: name, management: { address } }) => {
     const place = { namespace: network.namespaceOf(name), address, folder: join(folder, "switches", name) };
     const onChange = (change: ProcessChange) => onEvent({ kind: "process", name, change });
-    return new SnmpAgent({ name, ...place, extensions, warden, onChange });
+    return new SnmpAgent({ name, ...place, extensions, cleanup, onChange });
   });
   atEnd(() => Promise.all(agents.map((agent) => agent.kill())));
   await Promise.all(agents.map((agent) => agent.start()));

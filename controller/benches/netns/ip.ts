@@ -5,20 +5,20 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { messageOf } from "../../../device/errors.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import type { Warden } from "../local/warden.ts";
+import type { CleanupProcess } from "../local/cleanup-process.ts";
 
 /** Normally a command takes milliseconds. */
 const commandMsMax = 15_000;
 
 /**
- * Runs commands of `ip` and of the shell. The warden kills them if this process dies, so that they cannot create anything after
- * its cleanup.
+ * Runs commands of `ip` and of the shell. The cleanup process kills them if this process dies, so that they cannot create
+ * anything after its cleanup.
  */
 export class Commands {
-  readonly #warden: Warden;
+  readonly #cleanup: CleanupProcess;
 
-  constructor(warden: Warden) {
-    this.#warden = warden;
+  constructor(cleanup: CleanupProcess) {
+    this.#cleanup = cleanup;
   }
 
   /** Runs lines of `ip`, one after the other. @throws {BenchFailure} with the error of `ip` */
@@ -41,7 +41,7 @@ export class Commands {
     const [program = "", ...args] = command;
     // Its own session, so that Ctrl-C reaches only the controller, which must still clean up.
     const child = spawn(program, args, { detached: true });
-    this.#warden.watchChild(child);
+    this.#cleanup.watchChild(child);
     child.stdin.on("error", () => undefined).end(lines.map((line) => `${line}\n`).join(""));
     const timer = setTimeout(() => child.kill("SIGKILL"), commandMsMax);
     const [out, err, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")])

@@ -1,12 +1,12 @@
 /**
- * Cleans up after netns benches whose process and wardens were all killed. The names of the namespaces contain the process, so
- * no further record is needed.
+ * Cleans up after netns benches whose process and cleanup processes were all killed. The names of the namespaces contain the
+ * process, so no further record is needed.
  */
 
 import { readdir } from "node:fs/promises";
 import { isAlive, thisProcess } from "../../../device/board/disk/process-identity.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { Warden } from "../local/warden.ts";
+import { CleanupProcess } from "../local/cleanup-process.ts";
 import { namespaceFolder, namespacePrefix, parseNamespace, type RunId } from "./names.ts";
 
 /** The run id of this process. */
@@ -33,7 +33,7 @@ export async function netnsLeftovers(): Promise<readonly string[]> {
 export async function sweepNetnsLeftovers(): Promise<void> {
   const runs = (await netnsLeftovers()).flatMap((name) => parseNamespace(name)?.run ?? []);
   if (runs.length === 0) return;
-  const warden = new Warden();
-  for (const prefix of new Set(runs.map(namespacePrefix))) warden.removeNamespacesOf(prefix);
-  await warden.release();
+  const cleanup = new CleanupProcess();
+  for (const prefix of new Set(runs.map(namespacePrefix))) cleanup.removeNamespacesOf(prefix);
+  await cleanup.release();
 }

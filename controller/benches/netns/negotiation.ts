@@ -6,7 +6,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { NodeName } from "../../../hardware/bench.ts";
-import type { Warden } from "../local/warden.ts";
+import type { CleanupProcess } from "../local/cleanup-process.ts";
 import { managingSwitch } from "./managed-bench.ts";
 import type { Network } from "./network.ts";
 import type { NetworkPlan, PlannedEnd } from "./plan-network.ts";
@@ -15,12 +15,12 @@ import type { NetworkPlan, PlannedEnd } from "./plan-network.ts";
 export type NegotiationSettings = {
   readonly plan: NetworkPlan;
   readonly network: Network;
-  readonly warden: Warden;
+  readonly cleanup: CleanupProcess;
   readonly linkMs: number;
 };
 
 /** Follows the kernel's reports, so that it also delays cuts by SNMP or by a person. Returns a function that ends it. */
-export function delayLinks({ plan, network, warden, linkMs }: NegotiationSettings): () => Promise<unknown> {
+export function delayLinks({ plan, network, cleanup, linkMs }: NegotiationSettings): () => Promise<unknown> {
   const links = [...plan.cables.values()].map(([first, second]) => {
     const isCutAtSecond = managingSwitch([first, second], plan) === second.node;
     const [near, far] = isCutAtSecond ? [second, first] : [first, second];
@@ -29,7 +29,7 @@ export function delayLinks({ plan, network, warden, linkMs }: NegotiationSetting
   const monitor = (node: NodeName) => {
     const args = ["-n", network.namespaceOf(node), "-o", "monitor", "link"];
     const child = spawn("ip", args, { detached: true, stdio: ["ignore", "pipe", "ignore"] });
-    warden.watchChild(child);
+    cleanup.watchChild(child);
     createInterface({ input: child.stdout }).on("line", (line) => {
       const [, name, flags = ""] = /^\d+: ([^@:]+)[^<]*<([^>]*)>/.exec(line) ?? [];
       const found = links.find(({ near }) => near.node === node && near.interface === name);

@@ -176,12 +176,12 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
       await run.portClosed("switch");
       const names = [...run.namespaces.values()].toSorted();
       const before = run.folders();
-      const wardens = output(["pgrep", "-f", `warden-entry.mjs (${run.pid}|${run.insider})$`])
+      const cleanups = output(["pgrep", "-f", `cleanup-process-entry.mjs (${run.pid}|${run.insider})$`])
         .trim()
         .split("\n");
-      const guardians = run.processesOf("controller").filter((pid) => pid !== run.insider);
+      const healers = run.processesOf("controller").filter((pid) => pid !== run.insider);
       const insider = run.insider;
-      for (const pid of [run.pid, ...wardens.map(Number), ...guardians, insider]) kill(pid);
+      for (const pid of [run.pid, ...cleanups.map(Number), ...healers, insider]) kill(pid);
       await run.ended;
       await vi.waitUntil(async () => (await netnsLeftovers()).length === names.length, patience);
       expect(await netnsLeftovers()).toEqual(names);

@@ -1,7 +1,7 @@
 /** The network of a bench in the kernel: namespaces for machines, veth pairs for cables, bridges for switches. */
 
 import { controllerNode, type NodeName } from "../../../hardware/bench.ts";
-import type { Warden } from "../local/warden.ts";
+import type { CleanupProcess } from "../local/cleanup-process.ts";
 import { Commands } from "./ip.ts";
 import { namespaceOf, type RunId } from "./names.ts";
 import {
@@ -24,9 +24,9 @@ export class Network {
   readonly #reasons = new Map<string, Set<DownReason>>();
   readonly #commands: Commands;
 
-  constructor(run: RunId, plan: NetworkPlan, warden: Warden) {
+  constructor(run: RunId, plan: NetworkPlan, cleanup: CleanupProcess) {
     this.#run = run;
-    this.#commands = new Commands(warden);
+    this.#commands = new Commands(cleanup);
     this.#plan = plan;
   }
 

@@ -9,8 +9,8 @@ import type { RackAccess } from "../../cluster/access.ts";
 import { openBrokerCutter } from "../../cutters/broker.ts";
 import { createHosts } from "../../cutters/hosts/command-host.ts";
 import { type CuttersSettings, openCutters } from "../../cutters/leases/cutters.ts";
-import { Circuits } from "../circuits.ts";
-import { Warden } from "../local/warden.ts";
+import { CableDetector } from "../cable-detector.ts";
+import { CleanupProcess } from "../local/cleanup-process.ts";
 import { type ServedProtocol, withAllProtocols, withProtocols } from "../protocol-ports.ts";
 import { type BenchSettings, type Cables, connectCluster, createRealBench } from "../real-bench.ts";
 import { startCleanly } from "../start-cleanly.ts";
@@ -32,18 +32,18 @@ export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
   const bench = withProtocols(withAllProtocols(settings.bench), settings.protocols);
   const run = ownRun();
   return startCleanly(async (atEnd, leftovers) => {
-    const warden = new Warden();
-    atEnd(() => warden.release());
-    const hardware = await startHardware({ bench, raft, cutsPower, run, warden }, atEnd);
+    const cleanup = new CleanupProcess();
+    atEnd(() => cleanup.release());
+    const hardware = await startHardware({ bench, raft, cutsPower, run, cleanup }, atEnd);
     const { folder, plan, network, power, machines, brokers, deaths } = hardware;
     const access = { brokers, keys: readKeys(join(folder, "keys"), controllerName) };
     const cluster = await connectCluster(bench, access, atEnd);
 
-    const circuits = new Circuits(bench);
-    const cutters = await openCutters(cutterSettings(settings, access, hardware, circuits));
+    const detector = new CableDetector(bench);
+    const cutters = await openCutters(cutterSettings(settings, access, hardware, detector));
     atEnd(async () => leftovers.push(...(await cutters.close()).leftovers));
     // Not earlier: while the boards connect, their cables seem to be out.
-    circuits.observe(cluster.boards);
+    detector.observe(cluster.boards);
     const byHand = cablesPulledByHand(bench);
     const manage = (cable: string, act: () => Promise<void>) =>
       power.manage(cable, byHand.includes(cable) ? act : () => switchSlowly(bench.delays, `The cable ${cable}`, act));
@@ -53,7 +53,7 @@ export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
       withhold: (from, to) => cutters.withhold(from, to),
       deliver: (from, to) => cutters.deliver(from, to),
     };
-    const relays = new Relays({ brokers, plan, warden, namespaceOf: (board) => network.namespaceOf(board) });
+    const relays = new Relays({ brokers, plan, cleanup, namespaceOf: (board) => network.namespaceOf(board) });
     atEnd(async () => relays.close());
     const forClients = {
       brokersBeside: (board: NodeName) => relays.brokersFor(board),
@@ -61,7 +61,7 @@ export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
         relays.addressesFor(bench.boards, hardware.advertised.beside(protocol, from) ?? protocol, from),
       keys: access.keys,
     };
-    const observed = { cluster, circuits, stateOf: circuits.stateOf };
+    const observed = { cluster, detector, stateOf: detector.stateOf };
     const real = createRealBench({ kind: "netns", bench, machines, cables, ...observed, ...forClients, deaths });
     return { ...real, placeOf: hardware.processes.placeOf, hasCards: hardware.cards !== null };
   });
@@ -72,7 +72,7 @@ function cutterSettings(
   { bench, person }: BenchSettings,
   access: RackAccess,
   { folder, plan, network, agents }: Hardware,
-  circuits: Circuits,
+  detector: CableDetector,
 ): CuttersSettings {
   const managed = managedBench(bench, plan, new Map([...agents].map(([name, { management }]) => [name, management])));
   return {
@@ -84,7 +84,7 @@ function cutterSettings(
       folder,
       hostOf: createHosts((name) => ({ kind: "namespace", namespace: network.namespaceOf(name) })).hostOf,
       person,
-      circuitSeen: circuits.stateOf,
+      circuitSeen: detector.stateOf,
       virtual: new DirectCutter(network, plan),
       openBrokers: () => Promise.resolve(openBrokerCutter({ bench, ...access })),
     },

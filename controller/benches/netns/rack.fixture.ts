@@ -13,9 +13,9 @@ import { type Bench, controllerNode, parseBench } from "../../../hardware/bench.
 import type { Delays } from "../../../hardware/model.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
+import { CleanupProcess } from "../local/cleanup-process.ts";
 import { LogFile } from "../local/log-file.ts";
 import { SupervisedProcess } from "../local/supervised-process.ts";
-import { Warden } from "../local/warden.ts";
 import { type AtEnd, startCleanly } from "../start-cleanly.ts";
 import { type Hardware, startHardware } from "./hardware.ts";
 import { Commands } from "./ip.ts";
@@ -50,14 +50,14 @@ const outlets = ".1.3.6.1.2.1.105.1.1.1.3";
 /** Starts five boards on two managed switches, with a broker on each side. @param delays as in a bench's file */
 export function startNetnsRack(delays: "realistic" | Partial<Delays>): Promise<NetnsRack> {
   return startCleanly(async (atEnd) => {
-    const warden = new Warden();
-    atEnd(() => warden.release());
+    const cleanup = new CleanupProcess();
+    atEnd(() => cleanup.release());
     const run = await thisRun();
     const controller = namespaceOf(run, controllerNode);
-    warden.removeNamespacesOf(namespacePrefix(run));
-    await new Commands(warden).ip([`netns add ${controller}`]);
+    cleanup.removeNamespacesOf(namespacePrefix(run));
+    await new Commands(cleanup).ip([`netns add ${controller}`]);
     const tools = mkdtempSync(join(tmpdir(), "netns-rack-"));
-    warden.remove(tools);
+    cleanup.remove(tools);
     const socket = join(tools, "socket");
     writeScript(tools, "poe", `echo "poe $*" | socat -t 60 - UNIX-CONNECT:${socket}`);
     writeScript(tools, "systemctl", `echo "$BOARD $*" | socat -t 60 - UNIX-CONNECT:${socket}`);
@@ -65,7 +65,7 @@ export function startNetnsRack(delays: "realistic" | Partial<Delays>): Promise<N
     const wiring = parseBench(JSON.stringify({ ...describeRack(null), delays }), "rack.yaml");
     const { raft } = parseExperiment("duration: 1s", "defaults.yaml");
     const snmpExtensions = [`pass ${outlets} ${tools}/poe`];
-    const hardware = await startHardware({ bench: wiring, raft, run, warden, snmpExtensions }, atEnd);
+    const hardware = await startHardware({ bench: wiring, raft, run, cleanup, snmpExtensions }, atEnd);
     await serveTools(socket, hardware, atEnd);
     await startSsh(tools, wiring, hardware, atEnd);
     const text = JSON.stringify(describeRack(hardware), null, 2);
@@ -172,7 +172,7 @@ async function serveTools(socket: string, { machines }: Hardware, atEnd: AtEnd):
 async function startSsh(
   tools: string,
   { boards }: Bench,
-  { network, warden, processes }: Hardware,
+  { network, cleanup, processes }: Hardware,
   atEnd: AtEnd,
 ): Promise<void> {
   mkdirSync("/run/sshd", { recursive: true, mode: 0o755 });
@@ -192,7 +192,7 @@ async function startSsh(
     const server = new SupervisedProcess({
       command: ["ip", "netns", "exec", network.namespaceOf(name), "/usr/sbin/sshd", "-D", "-f", "none", ...options],
       log: new LogFile(join(tools, `sshd-${name}.log`)),
-      warden,
+      cleanup,
       onChange: () => undefined,
     });
     atEnd(() => server.kill());

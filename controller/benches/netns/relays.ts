@@ -10,8 +10,8 @@ import type { Listener } from "../../../device/board/configuration/enabled-ports
 import { type Board, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import type { BoardAddress } from "../../base/bench.ts";
 import type { BrokerAddress } from "../../cluster/access.ts";
+import type { CleanupProcess } from "../local/cleanup-process.ts";
 import { listen } from "../local/ports.ts";
-import type { Warden } from "../local/warden.ts";
 import { addressOf, type NetworkPlan } from "./plan-network.ts";
 
 const program = fileURLToPath(new URL("./relay-entry.mjs", import.meta.url));
@@ -20,7 +20,7 @@ const program = fileURLToPath(new URL("./relay-entry.mjs", import.meta.url));
 export type RelaysSettings = {
   readonly brokers: readonly BrokerAddress[];
   readonly plan: NetworkPlan;
-  readonly warden: Warden;
+  readonly cleanup: CleanupProcess;
   readonly namespaceOf: (board: NodeName) => string;
 };
 
@@ -81,13 +81,13 @@ export class Relays {
   }
 
   #start(board: NodeName): ChildProcess {
-    const { warden, namespaceOf } = this.#settings;
+    const { cleanup, namespaceOf } = this.#settings;
     const child = spawn("ip", ["netns", "exec", namespaceOf(board), process.execPath, program], {
       detached: true,
       stdio: ["ignore", "ignore", "inherit", "ipc"],
     });
     this.#children.set(board, child);
-    warden.watchChild(child);
+    cleanup.watchChild(child);
     return child;
   }
 }

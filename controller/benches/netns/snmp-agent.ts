@@ -8,9 +8,9 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
+import type { CleanupProcess } from "../local/cleanup-process.ts";
 import { LogFile } from "../local/log-file.ts";
 import { type ProcessChange, SupervisedProcess } from "../local/supervised-process.ts";
-import type { Warden } from "../local/warden.ts";
 import { realTime, waitUntil } from "../time.ts";
 
 /** The settings of the agent. */
@@ -23,7 +23,7 @@ export type SnmpAgentSettings = {
   readonly folder: string;
   /** Further lines of its configuration. */
   readonly extensions: readonly string[];
-  readonly warden: Warden;
+  readonly cleanup: CleanupProcess;
   readonly onChange: (change: ProcessChange) => void;
 };
 
@@ -38,7 +38,7 @@ export class SnmpAgent {
   readonly #process: SupervisedProcess;
   readonly #log: LogFile;
 
-  constructor({ name, namespace, address, folder, extensions, warden, onChange }: SnmpAgentSettings) {
+  constructor({ name, namespace, address, folder, extensions, cleanup, onChange }: SnmpAgentSettings) {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     const passwordFile = join(folder, "password");
     const [authentication, privacy] = [randomBytes(16).toString("hex"), randomBytes(16).toString("hex")];
@@ -61,7 +61,7 @@ export class SnmpAgent {
     // The path is relative, because snmpd would split an absolute one at each comma.
     const daemon = ["snmpd", "-f", "-Lo", "-C", "-c", "./snmpd.conf", "-p", join(folder, "snmpd.pid")];
     const command = ["ip", "netns", "exec", namespace, ...environment, ...daemon];
-    this.#process = new SupervisedProcess({ command, log: this.#log, warden, onChange });
+    this.#process = new SupervisedProcess({ command, log: this.#log, cleanup, onChange });
   }
 
   /** Starts snmpd. Resolves when it listens. @throws {BenchFailure} after a timeout */

@@ -10,16 +10,16 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { retryWhileBusySync } from "../../../device/board/disk/while-busy.mjs";
 import { BenchFailure } from "../../base/bench.ts";
-import type { Warden } from "../local/warden.ts";
+import type { CleanupProcess } from "../local/cleanup-process.ts";
 import type { AtEnd } from "../start-cleanly.ts";
 
 /** What the build of an image needs. */
 export type ImageSettings = {
   /** The board's program. */
   readonly program: string;
-  /** A temporary folder that the warden removes. */
+  /** A temporary folder that the cleanup process removes. */
   readonly folder: string;
-  readonly warden: Warden;
+  readonly cleanup: CleanupProcess;
   readonly atEnd: AtEnd;
   /** Called with each message of the build. */
   readonly log: (line: string) => void;
@@ -38,7 +38,7 @@ export async function findBaseImage(settings: ImageSettings): Promise<string> {
   settings.log(`Building the card image in ${cache}: a few minutes, once.`);
   mkdirSync(cache, { recursive: true });
   const unfinished = join(cache, `unfinished-${process.pid}`);
-  settings.warden.remove(unfinished);
+  settings.cleanup.remove(unfinished);
   mkdirSync(unfinished, { recursive: true });
   await build(join(unfinished, "adrift.img"), cache, settings);
   for (const old of readdirSync(cache)) if (/^board-.*\.img$/.test(old)) rmSync(join(cache, old));
@@ -57,7 +57,7 @@ function fingerprint(folder: string): string {
 }
 
 async function build(image: string, cache: string, settings: ImageSettings): Promise<void> {
-  const { program, folder, warden, atEnd, log } = settings;
+  const { program, folder, cleanup, atEnd, log } = settings;
   // Its own process group, so that one signal ends all its programs.
   const child = spawn("sh", [join(sources, "build", "make.sh"), image, cache], {
     detached: true,
@@ -66,9 +66,9 @@ async function build(image: string, cache: string, settings: ImageSettings): Pro
   });
   const { pid } = child;
   const ended = once(child, "close");
-  warden.watchChild(child);
+  cleanup.watchChild(child);
   atEnd(async () => {
-    // Unlike the warden's SIGKILL, this lets fakeroot end its daemon.
+    // Unlike the cleanup process's SIGKILL, this lets fakeroot end its daemon.
     if (pid !== undefined && child.exitCode === null && child.signalCode === null) process.kill(-pid, "SIGINT");
     await ended;
   });

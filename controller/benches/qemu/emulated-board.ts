@@ -13,7 +13,7 @@ import { type Model, machineFiles, qemuCommand } from "./models.ts";
 import { executeQmp } from "./qmp.ts";
 
 /** The settings of an emulated board. */
-export type EmulatedBoardSettings = Pick<ProcessSettings, "warden" | "onChange"> & {
+export type EmulatedBoardSettings = Pick<ProcessSettings, "cleanup" | "onChange"> & {
   readonly name: string;
   readonly model: Model;
   /** The folder of its `machineFiles`. */
@@ -46,13 +46,13 @@ export class EmulatedBoard {
   #hasCarrier = true;
 
   constructor(settings: EmulatedBoardSettings) {
-    const { name, model, folder, ports, warden, onChange } = settings;
+    const { name, model, folder, ports, cleanup, onChange } = settings;
     this.name = name;
     this.#settings = settings;
     this.shell = new GuestShell(name, join(folder, machineFiles.shell));
     this.#log = new LogFile(join(folder, "qemu.log"));
     const command = qemuCommand(model, folder, ports);
-    this.#process = new SupervisedProcess({ command, log: this.#log, warden, onChange });
+    this.#process = new SupervisedProcess({ command, log: this.#log, cleanup, onChange });
   }
 
   /** Boots the machine. Resolves when the board's program is ready. @throws {BenchFailure} with the machine's last output */

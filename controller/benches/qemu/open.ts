@@ -16,6 +16,7 @@ import type { RaftSettings } from "../../experiment/model.ts";
 import { createRunKeys } from "../../keys/key-folder.ts";
 import { createBrokerProcess } from "../local/broker-process.ts";
 import { Cabling } from "../local/cabling.ts";
+import { CleanupProcess } from "../local/cleanup-process.ts";
 import { type ForwardedPorts, placePorts } from "../local/forwarded-ports.ts";
 import { placeBrokers } from "../local/local-bench.ts";
 import { LogFile } from "../local/log-file.ts";
@@ -24,7 +25,6 @@ import { forwardedCables } from "../local/open.ts";
 import { findPrograms } from "../local/programs.ts";
 import { createRunFolder } from "../local/stale-benches.ts";
 import type { ProcessChange, SupervisedProcess } from "../local/supervised-process.ts";
-import { Warden } from "../local/warden.ts";
 import { configurePorts, onAllInterfaces, servedProtocols, withProtocols } from "../protocol-ports.ts";
 import { type BenchSettings, type Cables, connectCluster, createRealBench } from "../real-bench.ts";
 import { type AtEnd, startCleanly } from "../start-cleanly.ts";
@@ -120,11 +120,11 @@ export function openQemuBench(given: QemuSettings): Promise<QemuBench> {
 /** Creates keys, forwarders, cards and processes, without starting the processes. */
 async function createParts(settings: QemuSettings, atEnd: AtEnd) {
   const { bench, raft, log, modelOf = () => virt } = settings;
-  const warden = new Warden();
-  atEnd(() => warden.release());
-  const folder = await createRunFolder(warden);
+  const cleanup = new CleanupProcess();
+  atEnd(() => cleanup.release());
+  const folder = await createRunFolder(cleanup);
   const programs = await findPrograms();
-  const image = await duringStart(findBaseImage({ program: programs.board, folder, warden, atEnd, log }), settings);
+  const image = await duringStart(findBaseImage({ program: programs.board, folder, cleanup, atEnd, log }), settings);
 
   const keys = join(folder, "keys");
   await createRunKeys(keys, bench, [guestNetwork.host]);
@@ -137,7 +137,7 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
   const folderOf = (name: NodeName): string => join(folder, "machines", name);
   function machineOf(name: NodeName) {
     mkdirSync(folderOf(name), { recursive: true });
-    return { name, warden, onChange: (change: ProcessChange) => noteDeath(deaths, name, change) };
+    return { name, cleanup, onChange: (change: ProcessChange) => noteDeath(deaths, name, change) };
   }
   const writeCard = (board: NodeName, founds: boolean): Promise<void> =>
     settings.writeCard({

@@ -12,7 +12,7 @@ import { openBrokerCutter } from "../../cutters/broker.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
 import { rackSites } from "../agents/sites.ts";
-import { Circuits } from "../circuits.ts";
+import { CableDetector } from "../cable-detector.ts";
 import { type BenchSettings, connectCluster, createRealBench } from "../real-bench.ts";
 import { startCleanly } from "../start-cleanly.ts";
 import { realTime } from "../time.ts";
@@ -39,8 +39,8 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
     await cluster.giveTimeToAll();
     const brokers = new BrokerWatch(bench, realTime.nowUs);
     cluster.watchBrokers((broker, isUp) => brokers.changed(broker, isUp));
-    const circuits = new Circuits(bench);
-    circuits.observe(cluster.boards);
+    const detector = new CableDetector(bench);
+    detector.observe(cluster.boards);
 
     const { hostOf, close: closeHosts } = rackHosts(bench, folder);
     atEnd(closeHosts);
@@ -48,12 +48,12 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
     atEnd(() => keys.clear());
     const members = new RunMembers(cluster);
     atEnd(async () => leftovers.push(...(await members.restore())));
-    const context = { bench, folder, hostOf, person, circuitSeen: circuits.stateOf, virtual: uncutCables() };
+    const context = { bench, folder, hostOf, person, circuitSeen: detector.stateOf, virtual: uncutCables() };
     const openBrokers = () => Promise.resolve(openBrokerCutter({ bench, ...access }));
     const cutters = await openCutters({ bench, log, context: { ...context, openBrokers } });
     atEnd(async () => leftovers.push(...(await cutters.close()).leftovers));
     const machines = new RackMachines(bench, hostOf, cutters);
-    const observed = { cluster, circuits, stateOf: circuits.stateOf };
+    const observed = { cluster, detector, stateOf: detector.stateOf };
     atEnd(async () => leftovers.push(...(await machines.startAll())));
     await undoEarlierRuns(bench, cluster, machines, log);
     // systemd restarts a board that dies, and its flight recorder has the event.

@@ -8,7 +8,7 @@ import type { BenchClient } from "../../base/bench.ts";
 import { rackAccess, urlOf } from "../../cluster/access.ts";
 import type { CommandHost, CommandResult } from "../../cutters/cutter-context.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { Circuits } from "../circuits.ts";
+import { CableDetector } from "../cable-detector.ts";
 import { RackMachines } from "./machines.ts";
 import { RunKeys } from "./run-keys.ts";
 
@@ -69,15 +69,20 @@ cables: [{ name: trunk, ends: ["s:8", "t:8"] }, { name: a1, ends: ["a:eth0", "s:
     "table.yaml",
   );
   /** `up` lists the connections that are up, such as `a left`. A question mark means unknown. */
-  function look(name: string, up: readonly string[], carrier: boolean | null = null, circuits = new Circuits(bench)) {
+  function look(
+    name: string,
+    up: readonly string[],
+    carrier: boolean | null = null,
+    detector = new CableDetector(bench),
+  ) {
     const cable = bench.cables.find((each) => each.name === name);
     if (cable === undefined) throw new Error(`There is no cable ${name}.`);
-    circuits.observe({
+    detector.observe({
       isReached: (broker) => up.includes(`controller ${broker}`),
       isConnected: (board, broker) => (up.includes(`${board} ${broker}?`) ? null : up.includes(`${board} ${broker}`)),
       hasCarrier: () => carrier,
     });
-    return circuits.stateOf(cable);
+    return detector.stateOf(cable);
   }
 
   it("given a board with one cable, then it is whole while one broker is connected to the board", () => {
@@ -97,15 +102,15 @@ cables: [{ name: trunk, ends: ["s:8", "t:8"] }, { name: a1, ends: ["a:eth0", "s:
   });
 
   it("given a board or a broker that was stopped, then its lost connections say nothing about a cable", () => {
-    const circuits = new Circuits(bench);
-    circuits.note({ kind: "kill", board: "b" });
-    expect(look("b", [], null, circuits)).toBeNull();
-    circuits.note({ kind: "start", board: "b" });
-    expect(look("b", [], null, circuits), "it starts").toBeNull();
-    expect(look("b", ["b right"], null, circuits)).toBe("whole");
-    expect(look("b", [], null, circuits)).toBe("both");
-    circuits.note({ kind: "stopBroker", broker: "left", loses: [] });
-    expect(look("left", [], null, circuits)).toBeNull();
+    const detector = new CableDetector(bench);
+    detector.note({ kind: "kill", board: "b" });
+    expect(look("b", [], null, detector)).toBeNull();
+    detector.note({ kind: "start", board: "b" });
+    expect(look("b", [], null, detector), "it starts").toBeNull();
+    expect(look("b", ["b right"], null, detector)).toBe("whole");
+    expect(look("b", [], null, detector)).toBe("both");
+    detector.note({ kind: "stopBroker", broker: "left", loses: [] });
+    expect(look("left", [], null, detector)).toBeNull();
   });
 
   it("given a board with two cables, then it reports the carrier of each itself", () => {

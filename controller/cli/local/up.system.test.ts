@@ -119,12 +119,12 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     });
   });
 
-  test("given kill -9 of adrift up and of its warden, then the next one removes the leftovers", async () => {
+  test("given kill -9 of adrift up and of its cleanup process, then the next one removes the leftovers", async () => {
     const first = await up();
     const pids = childrenOf(first.file.pid);
     await pauseOneBoard(first);
-    const warden = pids.find((pid) => readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("warden-entry"));
-    process.kill(warden ?? Number.NaN, "SIGKILL");
+    const cleanup = pids.find((pid) => readFileSync(`/proc/${pid}/cmdline`, "utf8").includes("cleanup-process-entry"));
+    process.kill(cleanup ?? Number.NaN, "SIGKILL");
     first.child.kill("SIGKILL");
     await first.ended;
     const isLeft = () => pids.filter((pid) => existsSync(`/proc/${pid}`)).length;

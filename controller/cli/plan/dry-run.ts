@@ -11,7 +11,7 @@ import type { Fault } from "../../experiment/model.ts";
 import { painter } from "../../report/paint.ts";
 import { wrapped } from "../../report/text.ts";
 import type { Prepared } from "../../runs/prepare.ts";
-import { isRoleName, roles } from "../../services/services.ts";
+import { faultTargets, isRoleName } from "../../services/services.ts";
 import { impossibleLines, stepLines, type TextOptions } from "./plan-text.ts";
 
 /** Prints what each fault would cut. Fails if a fault is impossible for any board that its target may select. */
@@ -113,7 +113,7 @@ function conditionOf(fault: Fault, boards: readonly string[]): string {
   if (!("target" in fault)) return names;
   if (fault.target.kind === "leader") return `if ${names} leads`;
   if (fault.target.kind === "follower") return `if ${names} is the selected follower`;
-  if (isRoleName(fault.target.kind)) return roles[fault.target.kind].condition(names);
+  if (isRoleName(fault.target.kind)) return faultTargets[fault.target.kind].condition(names);
   if (fault.target.kind === "next") return `when it is the turn of ${names}`;
   return fault.target.kind === "all"
     ? capitalized(names)

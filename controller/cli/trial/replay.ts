@@ -10,8 +10,8 @@ import { commandText } from "../../base/command-text.ts";
 import { adrift, asCalled } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { count } from "../../base/words.ts";
+import { CleanupProcess } from "../../benches/local/cleanup-process.ts";
 import { LogFile } from "../../benches/local/log-file.ts";
-import { Warden } from "../../benches/local/warden.ts";
 import { parseProgramExperiment } from "../../experiment/program-experiment.ts";
 import { NodeFailure } from "../../programs/trial-types.ts";
 import { Comparison, type Difference } from "../../runs/comparison.ts";
@@ -133,13 +133,13 @@ async function replayOne(
     );
   }
   const command = findCommand(bin, words, folder);
-  const warden = new Warden();
+  const cleanup = new CleanupProcess();
   const logFolder = mkdtempSync(join(tmpdir(), "adrift-trial-"));
-  warden.remove(logFolder);
+  cleanup.remove(logFolder);
   try {
     const recorded = { node, ids, seed: record.seed, events, keepsTurns: record.fingerprint !== null };
     const onErrorLine = (_node: string, line: string) => shell.err.write(`${line}\n`);
-    const tools = { warden, log: new LogFile(join(logFolder, "node.log")), onErrorLine };
+    const tools = { cleanup, log: new LogFile(join(logFolder, "node.log")), onErrorLine };
     const { same, difference } = await replayNode(recorded, command, tools);
     shell.out.write(
       `${comparisonWord(difference === null, shell.out)}  ${node} printed the same ${count(same, "message")} as in the run`,
@@ -157,6 +157,6 @@ async function replayOne(
     shell.out.write(`${error.message}\n`);
     return exitStatus.failed;
   } finally {
-    await warden.release();
+    await cleanup.release();
   }
 }

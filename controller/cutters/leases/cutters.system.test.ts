@@ -69,7 +69,7 @@ describe.skipIf(lacks(...firewallParts))("a controller that is killed or hangs",
     },
   );
 
-  test("given a controller that hangs, when its lease expires, then the guardian kills it and heals", async () => {
+  test("given a controller that hangs, when its lease expires, then the cut healer kills it and heals", async () => {
     const controller = await startController("cut", { leaseMs: 1_500 });
     controller.kill("SIGSTOP");
     await gone(controller);
@@ -77,7 +77,7 @@ describe.skipIf(lacks(...firewallParts))("a controller that is killed or hangs",
     await expectWhole();
   });
 
-  test("given a laptop that has slept longer than a lease, when the controller renews it, then the guardian spares it", async () => {
+  test("given a laptop that has slept longer than a lease, when the controller renews it, then the cut healer spares it", async () => {
     const controller = await startController("cut", { leaseMs: 15_000 });
     const [name = ""] = readdirSync(ledgerFolder).filter((file) => file.endsWith(".cut"));
     const renewedMs = () => statSync(join(ledgerFolder, name)).mtimeMs;
@@ -91,16 +91,16 @@ describe.skipIf(lacks(...firewallParts))("a controller that is killed or hangs",
     await expectWhole();
   });
 
-  test("given a guardian that is killed, then another one replaces it", async () => {
+  test("given a cut healer that is killed, then another one replaces it", async () => {
     const controller = await startController("cut");
-    const first = guardianPid();
+    const first = healerPid();
     await kill(first);
-    await expect.poll(() => guardianPid()).not.toBe(first);
+    await expect.poll(() => healerPid()).not.toBe(first);
     controller.kill("SIGKILL");
     await expectWhole();
   });
 
-  test("given a killed controller and guardian, then the cut is listed, and the next start heals it", async () => {
+  test("given a killed controller and cut healer, then the cut is listed, and the next start heals it", async () => {
     await killBoth();
     expect(await leftoverCuts(ledgerFolder)).toEqual([
       { what: "the cable uplink of the bench firewalls", advice: expect.stringContaining("npx adrift heal") },
@@ -115,7 +115,7 @@ describe.skipIf(lacks(...firewallParts))("a controller that is killed or hangs",
     await expectWhole();
   });
 
-  test("given a killed controller and guardian, when a user runs adrift heal, then the cable is whole [cutters/leases/leftovers.ts]", async () => {
+  test("given a killed controller and cut healer, when a user runs adrift heal, then the cable is whole [cutters/leases/leftovers.ts]", async () => {
     await killBoth();
     const advised = commandsIn((await leftoverCuts(ledgerFolder))[0]?.advice ?? "");
     const heal = () =>
@@ -178,12 +178,12 @@ describe.skipIf(lacks(...firewallParts))("a controller that is killed or hangs",
 
   async function killBoth(): Promise<void> {
     const controller = await startController("cut");
-    const guardian = guardianPid();
-    // Stopped first, so that the guardian cannot react to the end of its controller.
-    process.kill(guardian, "SIGSTOP");
+    const healer = healerPid();
+    // Stopped first, so that the cut healer cannot react to the end of its controller.
+    process.kill(healer, "SIGSTOP");
     controller.kill("SIGKILL");
     await gone(controller);
-    await kill(guardian);
+    await kill(healer);
     expect(await namespaces.look(uplink)).toBe("both");
   }
 
@@ -191,20 +191,20 @@ describe.skipIf(lacks(...firewallParts))("a controller that is killed or hangs",
     const isWhole = async () => {
       expect(await namespaces.look(uplink)).toBe("whole");
       expect(readdirSync(ledgerFolder).filter((name) => name !== "devices")).toEqual([]);
-      expect(guardians()).toEqual([]);
+      expect(healers()).toEqual([]);
     };
     await vi.waitFor(isWhole, { timeout: healedMsMax, interval: 5 });
   }
 
-  /** The process ids of the guardians of this ledger. */
-  function guardians(): readonly number[] {
+  /** The process ids of the cut healers of this ledger. */
+  function healers(): readonly number[] {
     const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
-    return pids.filter((pid) => commandLine(pid).includes(`guardian-entry.mjs\0${ledgerFolder}\0`)).map(Number);
+    return pids.filter((pid) => commandLine(pid).includes(`cut-healer-entry.mjs\0${ledgerFolder}\0`)).map(Number);
   }
 
-  function guardianPid(): number {
-    const [pid] = guardians();
-    if (pid === undefined) throw new Error("There is no guardian.");
+  function healerPid(): number {
+    const [pid] = healers();
+    if (pid === undefined) throw new Error("There is no cut healer.");
     return pid;
   }
 });

@@ -1,7 +1,7 @@
 /**
  * All cutters of a bench behind one interface, which addresses cables and boards by name. Every cut is a lease, recorded in
  * the ledger before the device cuts and renewed while this process runs. `close` heals all cuts. If this process dies, the
- * guardian heals them; if the guardian dies too, the next start does.
+ * cut healer heals them; if the cut healer dies too, the next start does.
  */
 
 import { resolve } from "node:path";
@@ -16,8 +16,8 @@ import type { CutterContext } from "../cutter-context.ts";
 import { deviceMsMax, retry } from "../deadline.ts";
 import { personMsMax } from "../hand.ts";
 import { watchLinks } from "../link-watch.ts";
+import { CutHealer } from "./cut-healer.ts";
 import { healAbandoned, type OpenDevices, openDevices } from "./cutters-opening.ts";
-import { Guardian } from "./guardian.ts";
 import { type Circuit, LeaseKeeper } from "./lease.ts";
 import { defaultLedgerFolder, type LeaseTarget, Ledger, nameOf } from "./ledger.ts";
 import {
@@ -44,7 +44,7 @@ export type CuttersSettings = {
 const defaultLeaseMs = 15_000;
 /** How long a failed heal is retried at the start. */
 const startRetryMs = 5_000;
-/** Longer than the guardian of an earlier run normally needs to heal and release the devices. */
+/** Longer than the cut healer of an earlier run normally needs to heal and release the devices. */
 const lockTimeoutMs = 5_000;
 
 /**
@@ -58,17 +58,17 @@ export async function openCutters(settings: CuttersSettings): Promise<Cutters> {
   const ledger = await Ledger.open(resolve(settings.ledgerFolder ?? defaultLedgerFolder()));
   const devices = devicesOfBench({ ...context, bench });
   const lock = await takeDevices(ledger.folder, devices, lockTimeoutMs);
-  const guardian = devices.length > 0 ? await Guardian.start(ledger.folder) : null;
+  const healer = devices.length > 0 ? await CutHealer.start(ledger.folder) : null;
   let open: OpenDevices;
   try {
     await healAbandoned(ledger, devices, context, log);
     open = await openDevices(bench, context);
   } catch (error) {
-    guardian?.release();
+    healer?.release();
     await lock.release();
     throw error;
   }
-  const cutters = new Cutters({ bench, context, ledger, leaseMs, log, lock, guardian, open });
+  const cutters = new Cutters({ bench, context, ledger, leaseMs, log, lock, healer, open });
   try {
     await cutters.healAll();
     return cutters;
@@ -81,7 +81,7 @@ export async function openCutters(settings: CuttersSettings): Promise<Cutters> {
 type Parts = Required<Omit<CuttersSettings, "ledgerFolder">> & {
   readonly ledger: Ledger;
   readonly lock: FolderLock;
-  readonly guardian: Guardian | null;
+  readonly healer: CutHealer | null;
   readonly open: OpenDevices;
 };
 
@@ -203,12 +203,12 @@ export class Cutters {
   }
 
   async #close(): Promise<BenchClosing> {
-    const { open, guardian, lock } = this.#parts;
+    const { open, healer, lock } = this.#parts;
     this.#endLinkWatch();
     const leftovers = await this.#leases.close();
     await open.close();
     await lock.release();
-    guardian?.release();
+    healer?.release();
     return { leftovers };
   }
 

@@ -29,7 +29,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** When the lease of the only cut ends, as the guardian reads it; 0 without a cut. */
+/** When the lease of the only cut ends, as the cut healer reads it; 0 without a cut. */
 async function leaseEndMs(): Promise<number> {
   const [file] = await ledger.list();
   return file === undefined || file.entry === null ? 0 : file.untilMs;

@@ -168,7 +168,7 @@ export class LeaseKeeper {
     const held = this.#held.get(nameOf(circuit.target));
     if (held !== undefined) held.isWanted = false;
     await circuit.heal(signal);
-    // Before the circuit is forgotten: the guardian ends a process that does not renew all of its entries.
+    // Before the circuit is forgotten: the cut healer ends a process that does not renew all of its entries.
     const path = held?.path ?? null;
     if (path !== null) await this.#ledger.remove(path);
     this.#held.delete(nameOf(circuit.target));

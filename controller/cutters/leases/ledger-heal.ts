@@ -1,4 +1,4 @@
-/** Heals a ledger entry of a dead process. Used by the guardian, the next run and `adrift heal`. */
+/** Heals a ledger entry of a dead process. Used by the cut healer, the next run and `adrift heal`. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { isAlive } from "../../../device/board/disk/process-identity.ts";

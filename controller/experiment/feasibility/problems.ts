@@ -7,7 +7,7 @@ import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { BenchKind } from "../../base/bench.ts";
 import { listed } from "../../base/words.ts";
 import { isReplaced, meansOf, missingCutterMessage } from "../../planner/means.ts";
-import { type Role, serviceOf } from "../../services/service.ts";
+import { type FaultTarget, serviceOf } from "../../services/service.ts";
 import { services } from "../../services/services.ts";
 import { targetWords } from "../file/target.ts";
 import type { Experiment, Fault, FaultKind, Target } from "../model.ts";
@@ -108,7 +108,7 @@ export function limitations(
     );
   }
   const { targets = {} } = serviceOf(services, workload) ?? {};
-  for (const [word, { isOfClient }] of Object.entries<Role>(targets)) {
+  for (const [word, { isOfClient }] of Object.entries<FaultTarget>(targets)) {
     const isUsed = experiment.faults.some(({ fault }) => "target" in fault && fault.target.kind === word);
     if (isUsed && isOfClient && !areBeside) {
       inPart.push(`No client runs beside a board, so a fault with the target "${word}" cannot happen.`);

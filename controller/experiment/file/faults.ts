@@ -2,7 +2,7 @@
 
 import type { Path, Problems } from "../../../hardware/yaml-file.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
-import { isRoleName, roles, workloadKinds } from "../../services/services.ts";
+import { faultTargets, isRoleName, workloadKinds } from "../../services/services.ts";
 import type { Fault, Schedule, ScheduledFault, Target } from "../model.ts";
 import type { ExperimentFile, FaultEntry } from "./schema.ts";
 import { formatTarget, parseGroups, parseTarget, targetWords } from "./target.ts";
@@ -41,7 +41,10 @@ export function resolveFaults(file: ExperimentFile, durationUs: number, problems
 function checkRole({ kind: word }: Target, file: ExperimentFile, place: Path, problems: Problems): void {
   if (!isRoleName(word) || kindOf(file.workload).targets.includes(word)) return;
   const kinds = [...workloadKinds].flatMap(([kind, { targets }]) => (targets.includes(word) ? [`"${kind}"`] : []));
-  problems.add(place, `The target "${word}" needs ${roles[word].needs}: use the workload ${kinds.join(" or ")}.`);
+  problems.add(
+    place,
+    `The target "${word}" needs ${faultTargets[word].needs}: use the workload ${kinds.join(" or ")}.`,
+  );
 }
 
 /** Only names may be in a list: `[leader, pi-1]` would be ambiguous when pi-1 leads. */

@@ -2,7 +2,7 @@
 
 import { plainWord } from "../../../device/spelling/words.ts";
 import type { Bench } from "../../../hardware/model.ts";
-import { isRoleName, roles } from "../../services/services.ts";
+import { faultTargets, isRoleName } from "../../services/services.ts";
 import type { Experiment, ScheduledFault, Target } from "../model.ts";
 
 const wordKinds = {
@@ -15,7 +15,7 @@ const wordKinds = {
 } as const satisfies Record<string, Target["kind"]>;
 
 /** The words for boards that are determined only when the fault begins. */
-export const targetWords: readonly string[] = [...Object.keys(wordKinds), ...Object.keys(roles)];
+export const targetWords: readonly string[] = [...Object.keys(wordKinds), ...Object.keys(faultTargets)];
 
 /** Parses a target. `problems` checks its names. */
 export function parseTarget(written: string | readonly string[]): Target {

@@ -213,7 +213,7 @@ export type FilmPart = {
 /** A service, as far as a film needs it to forget the past. */
 export type Forgetting<Event extends AnyEvent = AnyEvent> = {
   readonly name: string;
-  withoutPast(events: readonly Event[], atUs: number): Event[];
+  dropEventsBefore(events: readonly Event[], atUs: number): Event[];
 };
 
 const noSummary: FilmSummary = {
@@ -355,7 +355,8 @@ export class Film {
     this.operations.forgetBefore(atUs);
     for (const [name, events] of Object.entries(this.serviceEvents)) {
       const service = services.find((each) => each.name === name);
-      this.serviceEvents[name] = service?.withoutPast(events, atUs) ?? events.filter((event) => event.atUs >= atUs);
+      this.serviceEvents[name] =
+        service?.dropEventsBefore(events, atUs) ?? events.filter((event) => event.atUs >= atUs);
     }
   }
 

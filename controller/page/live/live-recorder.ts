@@ -22,7 +22,7 @@ import { Film, type FilmContradiction, type FilmSummary } from "../film/film.ts"
 import { BoardFollower } from "./board-follower.ts";
 import { LiveCables } from "./live-cables.ts";
 import { SeenLogs } from "./seen-logs.ts";
-import { Unseen } from "./unseen.ts";
+import { SilentPeriods } from "./silent-periods.ts";
 
 /** An event without a timestamp. The recorder adds the current time. */
 export type UndatedEvent = RunEvent extends infer Event
@@ -57,7 +57,7 @@ export class LiveRecorder {
   readonly #boards: BoardFollower;
   readonly #logs: SeenLogs;
   readonly #experiment: Experiment;
-  readonly #unseen = new Unseen();
+  readonly #silentPeriods = new SilentPeriods();
   #history: HistoryEvent[] = [];
   /** The processes whose answers are not checked. */
   readonly #unchecked = new Set<string>();
@@ -81,12 +81,12 @@ export class LiveRecorder {
     this.#logs = new SeenLogs(this.#builder);
     bench.watch({
       record: (board, { happening }) => {
-        this.#unseen.saw(board, this.nowUs);
+        this.#silentPeriods.saw(board, this.nowUs);
         const read = readHappening(happening);
         if (read?.kind === "replica") this.#boards.onEvent(board, read.event, this.nowUs);
       },
       status: (board, status) => {
-        this.#unseen.saw(board, this.nowUs);
+        this.#silentPeriods.saw(board, this.nowUs);
         const { nowUs } = this;
         this.#boards.onStatus(board, status, nowUs);
         if (status.timeoutInMs !== undefined)
@@ -214,7 +214,9 @@ export class LiveRecorder {
     const { boards } = this.#bench.bench;
     return {
       ...summary,
-      boards: boards.map(({ name }, place) => this.#unseen.apply(name, summary.boards[place] ?? [], summary.endUs)),
+      boards: boards.map(({ name }, place) =>
+        this.#silentPeriods.apply(name, summary.boards[place] ?? [], summary.endUs),
+      ),
       cables: this.cables.all,
       story: [...this.#storyBefore, ...summary.story].toSorted((one, other) => one.atUs - other.atUs),
       contradiction: this.#contradiction ?? summary.contradiction,
@@ -226,7 +228,7 @@ export class LiveRecorder {
     const atUs = this.#keptFromUs();
     if (atUs <= this.film.fromUs) return;
     this.film.forgetBefore(atUs, services);
-    for (const each of [this.#builder, this.cables, this.#unseen]) each.forgetBefore(atUs);
+    for (const each of [this.#builder, this.cables, this.#silentPeriods]) each.forgetBefore(atUs);
     this.#storyBefore = this.#storyBefore.filter((sentence) => sentence.atUs >= atUs);
   }
 

@@ -2,8 +2,8 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import { InteractiveRun, sliceUs, type WorkerParts } from "./interactive-run.ts";
-import { Parked } from "./parked.ts";
 import type { FromWorker, ToWorker } from "./protocol.ts";
+import { SpareSimulations } from "./spare-simulations.ts";
 
 /** The runs of one page. */
 export class Runs {
@@ -13,7 +13,7 @@ export class Runs {
   readonly #parts: WorkerParts;
   /** By the number of the run; `null` for one that has not started yet. */
   readonly #simulations = new Map<number, InteractiveRun | null>();
-  readonly #parked: Parked;
+  readonly #spares: SpareSimulations;
   /** The run in which the user can act. */
   #branching = 0;
 
@@ -21,7 +21,7 @@ export class Runs {
     this.#reply = reply;
     this.#later = later;
     this.#parts = parts;
-    this.#parked = new Parked(later, parts);
+    this.#spares = new SpareSimulations(later, parts);
   }
 
   receive(message: ToWorker): void {
@@ -62,8 +62,8 @@ export class Runs {
 
   #begin({ id, run, sinceUs, untilUs }: Extract<ToWorker, { readonly type: "run" }>): void {
     if (!this.#simulations.has(id)) return;
-    const parked = sinceUs === null ? null : this.#parked.take(run, sinceUs);
-    this.#simulations.set(id, parked ?? new InteractiveRun(run, sinceUs ?? 0, this.#parts));
+    const spare = sinceUs === null ? null : this.#spares.take(run, sinceUs);
+    this.#simulations.set(id, spare ?? new InteractiveRun(run, sinceUs ?? 0, this.#parts));
     if (sinceUs !== null) this.#branching = id;
     this.#extend(id, untilUs);
   }
@@ -73,13 +73,13 @@ export class Runs {
     if (simulation == null) return;
     const { recorder } = simulation;
     simulation.to(Math.min(untilUs, simulation.nowUs + sliceUs));
-    if (this.#branching === id) this.#parked.keepPace();
+    if (this.#branching === id) this.#spares.keepPace();
     if (simulation.nowUs < untilUs && !recorder.isOver) {
       this.#later(() => this.#attempt(id, () => this.#extend(id, untilUs)));
       return;
     }
     const { fingerprint } = recorder.session;
     this.#reply({ type: "part", id, part: recorder.takePart(), fingerprint, isLast: recorder.isOver });
-    if (this.#branching === id && !recorder.isOver) this.#parked.follow(simulation);
+    if (this.#branching === id && !recorder.isOver) this.#spares.follow(simulation);
   }
 }

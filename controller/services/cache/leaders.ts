@@ -27,7 +27,7 @@ export function leadersOf(events: readonly CacheEvent[], endUs: number): readonl
 }
 
 /** Omits the events before `atUs`, except the one with which the present leader began. */
-export function withoutPast(events: readonly CacheEvent[], atUs: number): CacheEvent[] {
+export function dropEventsBefore(events: readonly CacheEvent[], atUs: number): CacheEvent[] {
   const earlier = events.filter((event) => event.atUs < atUs);
   const present = leadersOf(earlier, atUs).findLast(({ toUs }) => toUs === atUs);
   return events.filter((event) => event.atUs >= atUs || event.atUs === present?.fromUs);

@@ -4,7 +4,7 @@ import { CountingClient, type CountingSettings } from "../../../sim/services/cac
 import type { CacheEvent } from "../../../sim/services/cache/events.ts";
 import type { Service } from "../service.ts";
 import { analyse, checkerOf } from "./analyse.ts";
-import { withoutPast } from "./leaders.ts";
+import { dropEventsBefore } from "./leaders.ts";
 import { findLeader, watchCache } from "./watch.ts";
 import { counting, type Written, workloadKeys } from "./workload.ts";
 
@@ -29,5 +29,5 @@ export const cache = {
   eventKinds: ["cacheLeader", "cacheReached"],
   checkerOf,
   analyse,
-  withoutPast,
+  dropEventsBefore,
 } as const satisfies Service<Written, CountingSettings, CacheEvent>;

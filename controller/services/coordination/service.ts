@@ -3,7 +3,7 @@
 import { KeyClient, type KeyClientSettings } from "../../../sim/services/coordination/key-client.ts";
 import type { Service } from "../service.ts";
 import { analyse } from "./analyse.ts";
-import { type CoordinationEvent, withoutPast } from "./state.ts";
+import { type CoordinationEvent, dropEventsBefore } from "./state.ts";
 import { watchTree } from "./watch.ts";
 import { type Written, workloadKeys, workloads } from "./workloads.ts";
 
@@ -29,5 +29,5 @@ export const coordination = {
   watch: watchTree,
   eventKinds: ["tree", "treeLost", "session", "lock"],
   analyse,
-  withoutPast,
+  dropEventsBefore,
 } as const satisfies Service<Written, KeyClientSettings, CoordinationEvent>;

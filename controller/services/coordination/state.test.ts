@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { LockChange } from "../../../sim/services/coordination/applications/lock-belief.ts";
 import type { SessionChange } from "../../../sim/services/coordination/events.ts";
-import { beliefAt, type CoordinationEvent, CoordinationState, withoutPast } from "./state.ts";
+import { beliefAt, type CoordinationEvent, CoordinationState, dropEventsBefore } from "./state.ts";
 
 const second = 1_000_000;
 const node = "/locks/till/0000000001";
@@ -107,7 +107,7 @@ test("when the past is forgotten, then the same nodes, live sessions, watches an
     session(6, { type: "expired" }, 2),
     tree(9, "/later", null),
   ];
-  const kept = withoutPast(events, 8 * second);
+  const kept = dropEventsBefore(events, 8 * second);
   expect(kept).toHaveLength(7);
   const [whole, rest] = [stateAfter(...events), stateAfter(...kept)];
   expect(rest.nodes).toEqual(whole.nodes);

@@ -204,7 +204,7 @@ export function timeLeftAt({ activeUs, confirmedUs, timeoutUs }: SessionNow, now
 }
 
 /** Omits the events before `atUs`, except those that show what still exists then. */
-export function withoutPast(events: readonly CoordinationEvent[], atUs: number): CoordinationEvent[] {
+export function dropEventsBefore(events: readonly CoordinationEvent[], atUs: number): CoordinationEvent[] {
   const last = new Map<string, CoordinationEvent>();
   for (const event of events.filter((each) => each.atUs < atUs)) {
     last.set(subjectOf(event), event);

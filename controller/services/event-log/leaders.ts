@@ -24,7 +24,7 @@ export function leadersOf(events: readonly EventLogEvent[], endUs: number): read
 }
 
 /** Omits the events before `atUs`, except the latest about each partition, replica, group and client that exists then. */
-export function withoutPast(events: readonly EventLogEvent[], atUs: number): EventLogEvent[] {
+export function dropEventsBefore(events: readonly EventLogEvent[], atUs: number): EventLogEvent[] {
   const earlier = events.filter((event) => event.atUs < atUs);
   const latest = new Set<EventLogEvent>();
   const [seen, deleted] = [new Set<string>(), new Set<string>()];

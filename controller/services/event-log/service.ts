@@ -7,7 +7,7 @@ import { judgeWithLogs, tallyOf } from "../../check/logs/logs.ts";
 import type { PlannedRun } from "../findings.ts";
 import type { Service } from "../service.ts";
 import { analyse, promises } from "./analyse.ts";
-import { withoutPast } from "./leaders.ts";
+import { dropEventsBefore } from "./leaders.ts";
 import { openTerms, termsOf } from "./terms.ts";
 import { findReplicas, watchEventLog } from "./watch.ts";
 import { producing, type Written, workloadKeys } from "./workload.ts";
@@ -84,7 +84,7 @@ export const eventLog = {
   countLost: (history, run) => tallyOf({ terms: openTerms(settingsOf(run)), ...history }).lost,
   termsOf: (events, run) => termsOf(events, settingsOf(run), run),
   analyse,
-  withoutPast,
+  dropEventsBefore,
 } as const satisfies Service<Written, EventLogSettings, EventLogEvent>;
 
 /** Only this service's workload leads here, and `resolve` has made its settings. */

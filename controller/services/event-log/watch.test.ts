@@ -3,7 +3,7 @@ import type { Step } from "../../../device/machine/groups/index.ts";
 import type { EventLogEvent } from "../../../sim/services/event-log/events.ts";
 import { Roles } from "../../experiment/roles.ts";
 import { Watched } from "../watched.fixture.ts";
-import { withoutPast } from "./leaders.ts";
+import { dropEventsBefore } from "./leaders.ts";
 import { eventLog } from "./service.ts";
 import { watchEventLog } from "./watch.ts";
 
@@ -45,7 +45,7 @@ test("given deleted topics, offsets and groups, then the past keeps only what ex
   const { watched, write, use } = createLog();
   const past = async () => {
     await watched.pass();
-    return withoutPast(watched.events, watched.nowUs).map(({ kind }) => kind);
+    return dropEventsBefore(watched.events, watched.nowUs).map(({ kind }) => kind);
   };
   watched.start(watchEventLog);
   // The second round shows that the recorder has forgotten the first.

@@ -4,9 +4,9 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { CleanupProcess } from "../../benches/local/cleanup-process.ts";
 import { Forwarder } from "../../benches/local/forwarder.ts";
 import { reservePort } from "../../benches/local/ports.ts";
-import { Warden } from "../../benches/local/warden.ts";
 import type { AtEnd } from "../../benches/start-cleanly.ts";
 import { until } from "../contestant.ts";
 import { MemberProcess } from "../member-process.ts";
@@ -84,10 +84,10 @@ const serverSettings = ['save ""', "repl-diskless-sync-delay 0"];
 
 /** Returns a function that starts one process, and waits until it answers. */
 function createStarter({ program, title }: Product, atEnd: AtEnd) {
-  const warden = new Warden();
-  atEnd(() => warden.release());
+  const cleanup = new CleanupProcess();
+  atEnd(() => cleanup.release());
   const folder = mkdtempSync(join(tmpdir(), "adrift-peer-"));
-  warden.remove(folder);
+  cleanup.remove(folder);
   return async (port: number, settings: readonly string[], ...flags: readonly string[]): Promise<void> => {
     const name = `server-${port}`;
     const data = join(folder, name);
@@ -95,7 +95,7 @@ function createStarter({ program, title }: Product, atEnd: AtEnd) {
     mkdirSync(data);
     writeFileSync(file, `${["bind 127.0.0.1", `port ${port}`, ...settings].join("\n")}\n`);
     const args = [file, ...flags, "--dir", data];
-    new MemberProcess({ name, program, args, logFile: join(data, "log") }, warden).start();
+    new MemberProcess({ name, program, args, logFile: join(data, "log") }, cleanup).start();
     await until(`${title} has started`, async () => (await ask(port, "PING")) !== undefined);
   };
 }

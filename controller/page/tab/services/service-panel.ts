@@ -5,7 +5,7 @@ import type { AnyEvent } from "../../../services/findings.ts";
 import type { Film, Forgetting } from "../../film/film.ts";
 import type { Player } from "../player.ts";
 
-/** `name` and `withoutPast` are those of the controller's service. */
+/** `name` and `dropEventsBefore` are those of the controller's service. */
 export type ServicePanel<Event extends AnyEvent = AnyEvent> = Forgetting<Event> & {
   /** For screen readers. */
   readonly title: string;

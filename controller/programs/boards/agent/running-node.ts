@@ -135,7 +135,7 @@ export class RunningNode {
       offersTurns,
       {
         log: { follow: (_, errors) => this.#limitErrors(errors) },
-        warden: { watch: (pid) => this.#setPid(pid), forget: () => this.#setPid(null) },
+        cleanup: { watch: (pid) => this.#setPid(pid), forget: () => this.#setPid(null) },
         nextMessageId: this.#nextMessageId,
         onErrorLine: (_, line) => record({ kind: "error line", line }),
         onSave: (state) => {

@@ -6,13 +6,13 @@ import type { Reply, Request } from "../../../transport/protocol.ts";
 import type { AddressedMessage, GatewayMessage, HttpGet, HttpResult } from "../../gateway.ts";
 import type { Backend, CacheFigures, Caller, Candidate, RunForScript } from "../backend.ts";
 import { maxmemoryBytesOf } from "../settings.ts";
-import { Between } from "./between.ts";
 import { CacheCaller, type Executor } from "./caller.ts";
 import { type Bounds, Clock } from "./clock.ts";
 import { type Context, machineOf, sessionUsOf } from "./context.ts";
 import type { Copy } from "./copy.ts";
 import { Election } from "./election.ts";
 import { Leader, type LeaderLinks } from "./leader.ts";
+import { LeaderlessExecutor } from "./leaderless-executor.ts";
 import { Offsets } from "./offsets.ts";
 import { answerTime, TrueTime } from "./true-time.ts";
 import { confirmEntry } from "./waits.ts";
@@ -31,7 +31,7 @@ export class Cache implements Backend {
   readonly #context: Context;
   readonly #links: LeaderLinks;
   readonly #election: Election;
-  readonly #between: Between;
+  readonly #leaderless: LeaderlessExecutor;
   readonly #offsets: Offsets;
   /** Follows the log, also while this board leads. A leader has its own. */
   readonly #clock: Clock;
@@ -70,7 +70,7 @@ export class Cache implements Backend {
     };
     this.#election = new Election(context, this.#links.queries);
     this.#clock = new Clock(context);
-    this.#between = new Between(context, this.#clock, this.#links.startGet);
+    this.#leaderless = new LeaderlessExecutor(context, this.#clock, this.#links.startGet);
     this.#offsets = new Offsets(context);
   }
 
@@ -91,7 +91,7 @@ export class Cache implements Backend {
   }
 
   figures(): CacheFigures {
-    const copy = this.#leader?.copy ?? this.#between.view();
+    const copy = this.#leader?.copy ?? this.#leaderless.view();
     const { machine, counts } = copy;
     const [leader = null, ...standbys] = this.#election.candidates;
     return {
@@ -153,14 +153,14 @@ export class Cache implements Backend {
   }
 
   fetched(result: HttpResult): void {
-    this.#between.fetched(result);
+    this.#leaderless.fetched(result);
     this.#leader?.executor.fetched(result);
   }
 
   nextWakeUs(): number {
     const { entries, queries } = this.#links;
     return Math.min(
-      this.#between.jobs.canContinue ? this.#nowUs : this.#election.nextWakeUs,
+      this.#leaderless.jobs.canContinue ? this.#nowUs : this.#election.nextWakeUs,
       this.#leader?.nextWakeUs ?? Number.POSITIVE_INFINITY,
       this.#offsets.nextWakeUs,
       this.#trueTime?.nextWakeUs ?? Number.POSITIVE_INFINITY,
@@ -200,7 +200,7 @@ export class Cache implements Backend {
 
   /** Continues unfinished commands, and returns the effects since the last call. */
   drain(nowUs: number): CacheEffects {
-    this.#between.jobs.continue();
+    this.#leaderless.jobs.continue();
     const bounds = this.#askTime(nowUs);
     this.#leader?.drain(this.#election.candidates, bounds, nowUs, this.#effects.messages);
     this.#offsets.drain(this.#election.candidates[0], nowUs, this.#effects.messages);
@@ -211,7 +211,7 @@ export class Cache implements Backend {
   }
 
   readonly #executor = (): Executor =>
-    this.#isServing && this.#leader !== null ? this.#leader.executor : this.#between;
+    this.#isServing && this.#leader !== null ? this.#leader.executor : this.#leaderless;
 
   #takeOver(node: Candidate, nowUs: number): void {
     const { host } = this.#context;

@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../../../device/lists.ts";
 import type { CacheEvent } from "../../../../../sim/services/cache/events.ts";
-import { withoutPast } from "../../../../services/cache/leaders.ts";
+import { dropEventsBefore } from "../../../../services/cache/leaders.ts";
 import { formatWait, waitSentences } from "../answers.ts";
 import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { cacheAt, type Increment, lossSentences } from "./state.ts";
@@ -12,7 +12,7 @@ export const cachePanel: ServicePanel<CacheEvent> = {
   title: "Cache",
   subject: "cache",
   Content,
-  withoutPast,
+  dropEventsBefore,
 };
 
 const valuesMax = 7;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type CoordinationEvent, stateAfter, withoutPast } from "../../../../services/coordination/state.ts";
+import { type CoordinationEvent, dropEventsBefore, stateAfter } from "../../../../services/coordination/state.ts";
 import { filmedReady } from "../services.fixture.ts";
 import { conflictSentence, locksOf, roleWords, sessionWords, writeSentence, writesUntil } from "./lock-state.ts";
 
@@ -32,7 +32,7 @@ test("given a holder that sleeps, then its session runs down, it only believes, 
   expect(locksAt(13.5)).toHaveLength(3);
   expect(writesAt(12.9).filter((text) => !text.endsWith("accepted."))).toEqual([]);
   expect(writesAt(13.5).filter((text) => /refused, since its token is old/.test(text))).toHaveLength(1);
-  const remembered = withoutPast(events, 10_000_000).filter(({ atUs }) => atUs <= 10_000_000);
+  const remembered = dropEventsBefore(events, 10_000_000).filter(({ atUs }) => atUs <= 10_000_000);
   expect(stateAfter(remembered).claims).toEqual(stateAt(10).claims);
 });
 

@@ -1,7 +1,7 @@
 /** The coordination service at the shown moment: its locks and, below them, its sessions, tree and watches. */
 
 import { useMemo } from "preact/hooks";
-import { type CoordinationEvent, withoutPast } from "../../../../services/coordination/state.ts";
+import { type CoordinationEvent, dropEventsBefore } from "../../../../services/coordination/state.ts";
 import { logAt } from "../../logs.ts";
 import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { Locks } from "./locks.tsx";
@@ -15,7 +15,7 @@ export const coordinationPanel: ServicePanel<CoordinationEvent> = {
   title: "Coordination service",
   subject: "locks, sessions and tree",
   Content,
-  withoutPast,
+  dropEventsBefore,
 };
 
 function Content({ player, film, events }: ContentProps<CoordinationEvent>) {

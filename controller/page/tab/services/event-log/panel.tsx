@@ -3,7 +3,7 @@
 import { useMemo } from "preact/hooks";
 import type { EventLogEvent } from "../../../../../sim/services/event-log/events.ts";
 import { count } from "../../../../base/words.ts";
-import { withoutPast } from "../../../../services/event-log/leaders.ts";
+import { dropEventsBefore } from "../../../../services/event-log/leaders.ts";
 import type { Film } from "../../../film/film.ts";
 import { answersUntil, waitSentences } from "../answers.ts";
 import { Sections } from "../sections.tsx";
@@ -17,7 +17,7 @@ export const eventLogPanel: ServicePanel<EventLogEvent> = {
   title: "Event log",
   subject: "partitions and groups",
   Content,
-  withoutPast,
+  dropEventsBefore,
 };
 
 /** A live bench can have a thousand partitions, and the panel is drawn in each frame. */

@@ -5,7 +5,7 @@ import { type FilmSpan, silentAfterUs } from "../film/film.ts";
 
 type Period = { readonly fromUs: number; readonly toUs: number | null };
 
-export class Unseen {
+export class SilentPeriods {
   readonly #seenUs = new Map<string, number>();
   readonly #periods = new Map<string, Period[]>();
 

@@ -15,7 +15,7 @@ type Witness = { readonly machine: NodeName; readonly broker: Bench["brokers"][n
  * of them whose state is known are down. If no connection depends on the cable alone, the board at its end reports the carrier,
  * over another cable.
  */
-export class Circuits {
+export class CableDetector {
   readonly #bench: Bench;
   readonly #witnesses: ReadonlyMap<string, readonly Witness[]>;
   /** The machines that the experiment has stopped. Their lost connections say nothing about cables. */

@@ -7,8 +7,8 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 
-/** A line to the warden. */
-type WardenLine =
+/** A line to the cleanup process. */
+type CleanupDuty =
   /** A process that must not outlive the controller. */
   | { readonly watch: number }
   /** A registered process has ended. */
@@ -21,19 +21,19 @@ type WardenLine =
   | { readonly removeNamespace: string }
   /** All network namespaces with this prefix. */
   | { readonly removeNamespacesOf: string }
-  /** The file for the list of processes, in case the warden is killed too. */
+  /** The file for the list of processes, in case the cleanup process is killed too. */
   | { readonly record: string };
 
-const program = fileURLToPath(new URL("./warden-entry.mjs", import.meta.url));
+const program = fileURLToPath(new URL("./cleanup-process-entry.mjs", import.meta.url));
 
-/** A warden that is killed is replaced. One that ends earlier than this cannot start at all. */
+/** A cleanup process that is killed is replaced. One that ends earlier than this cannot start at all. */
 const livesAtLeastMs = 100;
 
-/** Starts the warden, and registers what it must clean up. */
-export class Warden {
+/** Starts the cleanup process, and registers what it must clean up. */
+export class CleanupProcess {
   #child: ChildProcess;
   #isReleased = false;
-  /** The lines that a warden needs when it replaces one that was killed. */
+  /** The lines that a cleanup process needs when it replaces one that was killed. */
   readonly #duties = new Set<string>();
 
   constructor() {
@@ -74,8 +74,8 @@ export class Warden {
   }
 
   /**
-   * Registers a network namespace to remove, with all processes in it. Another warden there is not killed: it must finish its
-   * own cleanup, after which it ends.
+   * Registers a network namespace to remove, with all processes in it. Another cleanup process there is not killed: it must
+   * finish its own cleanup, after which it ends.
    */
   removeNamespace(name: string): void {
     this.#register({ removeNamespace: name });
@@ -86,7 +86,7 @@ export class Warden {
     this.#register({ removeNamespacesOf: prefix });
   }
 
-  /** Sets the file that lists the processes, in case the warden is killed too: see `stale-benches.ts`. */
+  /** Sets the file that lists the processes, in case the cleanup process is killed too: see `stale-benches.ts`. */
   record(file: string): void {
     this.#register({ record: file });
   }
@@ -110,7 +110,7 @@ export class Warden {
     const startedMs = performance.now();
     child.stdin?.on("error", () => undefined);
     child.once("error", (error) => {
-      throw new Error(`The warden, which cleans up after this process, did not start: ${error.message}.`);
+      throw new Error(`The cleanup process did not start: ${error.message}.`);
     });
     child.once("exit", () => {
       if (this.#isReleased) return;
@@ -121,12 +121,12 @@ export class Warden {
     return child;
   }
 
-  #register(duty: WardenLine): void {
+  #register(duty: CleanupDuty): void {
     this.#duties.add(lineOf(duty));
     this.#child.stdin?.write(lineOf(duty));
   }
 }
 
-function lineOf(duty: WardenLine): string {
+function lineOf(duty: CleanupDuty): string {
   return `${JSON.stringify(duty)}\n`;
 }

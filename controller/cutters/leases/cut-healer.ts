@@ -1,6 +1,6 @@
 /**
- * Starts the guardian: a child process that heals this process's cuts if this process dies, or hangs until a lease expires.
- * The guardian reads the cuts from the ledger, and detects the death by the end of a pipe.
+ * Starts the cut healer: a child process that heals this process's cuts if this process dies, or hangs until a lease expires.
+ * The cut healer reads the cuts from the ledger, and detects the death by the end of a pipe.
  */
 
 import { type ChildProcess, spawn } from "node:child_process";
@@ -9,14 +9,14 @@ import { fileURLToPath } from "node:url";
 import { thisProcess } from "../../../device/board/disk/process-identity.ts";
 import { abortedAfter } from "../deadline.ts";
 
-const program = fileURLToPath(new URL("./guardian-entry.mjs", import.meta.url));
+const program = fileURLToPath(new URL("./cut-healer-entry.mjs", import.meta.url));
 
-/** A guardian that exits is replaced after this delay, so that one that always crashes does not keep the machine busy. */
+/** A cut healer that exits is replaced after this delay, so that one that always crashes does not keep the machine busy. */
 const replaceAfterMs = 500;
 const startMsMax = 15_000;
 
-/** The running guardian, replaced if it exits. */
-export class Guardian {
+/** The running cut healer, replaced if it exits. */
+export class CutHealer {
   readonly #args: readonly string[];
   #child: ChildProcess;
   #isReleased = false;
@@ -26,18 +26,18 @@ export class Guardian {
     this.#child = this.#spawn();
   }
 
-  /** Resolves when the guardian is ready, or after `startMsMax`. @param ledgerFolder the ledger of this process */
-  static async start(ledgerFolder: string): Promise<Guardian> {
-    const guardian = new Guardian([ledgerFolder, JSON.stringify(await thisProcess())]);
-    const { stdout } = guardian.#child;
-    // A guardian that becomes ready later still finds all cuts in the ledger, so a timeout is not an error.
+  /** Resolves when the cut healer is ready, or after `startMsMax`. @param ledgerFolder the ledger of this process */
+  static async start(ledgerFolder: string): Promise<CutHealer> {
+    const healer = new CutHealer([ledgerFolder, JSON.stringify(await thisProcess())]);
+    const { stdout } = healer.#child;
+    // A cut healer that becomes ready later still finds all cuts in the ledger, so a timeout is not an error.
     const isReady = stdout === null ? Promise.resolve() : once(stdout, "data", { signal: abortedAfter(startMsMax) });
     await isReady.catch(() => undefined);
     stdout?.destroy();
-    return guardian;
+    return healer;
   }
 
-  /** Detaches the guardian. It exits once nothing is cut, and until then retries for a limited time. */
+  /** Detaches the cut healer. It exits once nothing is cut, and until then retries for a limited time. */
   release(): void {
     this.#isReleased = true;
     this.#child.stdin?.end();
@@ -45,10 +45,10 @@ export class Guardian {
   }
 
   #spawn(): ChildProcess {
-    // In its own session, so that closing the controller's terminal does not end the guardian.
+    // In its own session, so that closing the controller's terminal does not end the cut healer.
     const child = spawn(process.execPath, [program, ...this.#args], {
       detached: true,
-      // Only a terminal inherits stderr: a program that reads it through a pipe would wait for the guardian's end.
+      // Only a terminal inherits stderr: a program that reads it through a pipe would wait for the cut healer's end.
       stdio: ["pipe", "pipe", process.stderr.isTTY === true ? "inherit" : "ignore"],
     });
     child.stdin?.on("error", () => undefined);

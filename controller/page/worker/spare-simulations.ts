@@ -1,18 +1,18 @@
 /**
- * Spare simulations of a run, parked at earlier moments. A world cannot be copied, so an act in the past means
- * replaying the run from its start. After an hour, that takes seconds; from a parked simulation, it takes milliseconds.
+ * Spare simulations of a run, paused at earlier moments. A world cannot be copied, so an act in the past means
+ * replaying the run from its start. After an hour, that takes seconds; from a spare simulation, it takes milliseconds.
  */
 
 import { InteractiveRun, sliceUs, type WorkerParts } from "./interactive-run.ts";
 import type { RunDescription } from "./protocol.ts";
 
 /**
- * How far the parked simulations lag behind the run, which is itself 10 to 20 s ahead of the page, or 2 min at high speed.
+ * How far the spare simulations lag behind the run, which is itself 10 to 20 s ahead of the page, or 2 min at high speed.
  * The one further behind serves rewinds, and replaces the nearer one once that has been taken.
  */
 const lagsUs = [30_000_000, 150_000_000] as const;
 
-export class Parked {
+export class SpareSimulations {
   readonly #later: (callback: () => void) => void;
   readonly #parts: WorkerParts;
   /** The latest first. */
@@ -35,7 +35,7 @@ export class Parked {
     return latest;
   }
 
-  /** Makes the parked simulations follow this one. */
+  /** Makes the spare simulations follow this one. */
   follow(leader: InteractiveRun): void {
     this.#leader = leader;
     if (this.#isWorking) return;

@@ -1,6 +1,6 @@
 // Waits until the process that started it has ended, and then removes what that process left: child processes, also paused
-// ones, files and sockets. Its standard input lists them, a line of JSON each (WardenLine in warden.ts). The end of that pipe
-// is the end of the process.
+// ones, files and sockets. Its standard input lists them, a line of JSON each (CleanupDuty in cleanup-process.ts). The end
+// of that pipe is the end of the process.
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
@@ -22,7 +22,7 @@ const ownerStart = startOf(Number(owner));
 /** @type {string | null} the file that lists the owner and its processes */
 let record = null;
 
-// The warden must outlive its owner, also when the terminal is closed or Ctrl-C is pressed.
+// The cleanup process must outlive its owner, also when the terminal is closed or Ctrl-C is pressed.
 for (const signal of ["SIGINT", "SIGHUP", "SIGTERM"]) process.on(signal, () => undefined);
 
 createInterface({ input: process.stdin }).on("line", take).on("close", cleanUp);
@@ -41,7 +41,7 @@ function take(line) {
 }
 
 /**
- * Lists the processes in case the warden is killed too: see stale-benches.ts.
+ * Lists the processes in case the cleanup process is killed too: see stale-benches.ts.
  *
  * @param {string} path
  */
@@ -90,7 +90,7 @@ function namespacesLeft() {
 
 /** @param {string} name */
 function removeNamespace(name) {
-  for (const pid of ip("netns", "pids", name).split("\n").map(Number)) if (pid > 0 && !isWarden(pid)) kill(pid);
+  for (const pid of ip("netns", "pids", name).split("\n").map(Number)) if (pid > 0 && !isCleanupProcess(pid)) kill(pid);
   ip("netns", "delete", name);
 }
 
@@ -108,12 +108,12 @@ function ip(...args) {
 }
 
 /**
- * A warden in a namespace must finish its own cleanup, after which it ends.
+ * A cleanup process in a namespace must finish its own cleanup, after which it ends.
  *
  * @param {number} pid
  */
-function isWarden(pid) {
-  return textOf(`/proc/${pid}/cmdline`)?.includes("warden-entry.mjs") === true;
+function isCleanupProcess(pid) {
+  return textOf(`/proc/${pid}/cmdline`)?.includes("cleanup-process-entry.mjs") === true;
 }
 
 /** @param {number} pid a process, or a process group if negative */

@@ -1,4 +1,4 @@
-/** The guardian's work: it waits until its controller ends or a lease expires, then heals the controller's cuts. */
+/** The cut healer's work: it waits until its controller ends or a lease expires, then heals the controller's cuts. */
 
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -43,7 +43,7 @@ async function watchLeases(folder: string, owner: ProcessIdentity): Promise<void
     // After a laptop's sleep all leases have expired, and the controller renews them when its timer continues.
     await sleep(renewEveryMs(expired.entry.leaseMs) + graceMs);
     if ((await findExpired(folder, owner)) === undefined) continue;
-    // A running controller holds the devices and could cut again what the guardian heals.
+    // A running controller holds the devices and could cut again what the cut healer heals.
     if (await isAlive(owner)) end(owner);
     return;
   }
@@ -58,7 +58,7 @@ function end({ pid }: ProcessIdentity): void {
   try {
     process.kill(pid, "SIGKILL");
     process.stderr.write(
-      "\nAdrift did not respond until the leases of its cuts expired. The guardian ended it and is healing the cuts. " +
+      "\nAdrift did not respond until the leases of its cuts expired. The cut healer ended it and is healing the cuts. " +
         "The recorded part of the run is in runs/latest.\n",
     );
   } catch {

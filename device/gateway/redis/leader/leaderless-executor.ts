@@ -16,7 +16,7 @@ import { parseCall } from "./requests.ts";
 const tryAgain = error("TRYAGAIN this board reaches no leader of the cache; try again, or use another board");
 
 /** The commands of a board that does not lead. None of them changes anything. */
-export class Between implements Executor {
+export class LeaderlessExecutor implements Executor {
   readonly jobs: Jobs;
   readonly #context: Context;
   readonly #clock: Clock;
