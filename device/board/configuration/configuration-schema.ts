@@ -4,6 +4,7 @@ import * as z from "zod/mini";
 import { kafkaDefaults } from "../../gateway/kafka/settings.ts";
 import { cacheDefaults } from "../../gateway/redis/settings.ts";
 import { replicationKinds } from "../../raft/options.ts";
+import { describeLimits, kafkaValues, type Limits, redisValues } from "../../spelling/protocol-settings.ts";
 import { namePattern } from "../../transport/topics.ts";
 
 const mqttUrlPattern = /^mqtts?:\/\/(?:\[[0-9A-Fa-f:.]+\]|[A-Za-z0-9._-]+)(?::\d+)?$/;
@@ -19,11 +20,13 @@ const led = text("the name of an LED in /sys/class/leds, such as ACT", /^(?!\.{1
 const serialLine = text("the path of a serial line, such as /dev/serial0", /^\/dev\/[^\0]{1,250}$/);
 const milliseconds = count(1, 600_000, "of milliseconds");
 const port = count(0, 65_535, "(a port; 0: any free port)");
-const aLag = "must be a whole number of changes, 1 to 1000000, or none";
-const origin = text(
-  "an http:// or https:// URL without a user, a query or a fragment",
-  /^https?:\/\/[^\s/?#@]+(?:\/[^\s?#]*)?$/,
-).check(z.refine((url) => URL.canParse(url), { error: "must be a URL with a valid host, and a port up to 65535" }));
+const aLag = `must be ${describeLimits(redisValues.lagMax)}, or none`;
+const lag = z
+  .int()
+  .check(z.gte(redisValues.lagMax.min, { error: aLag }), z.lte(redisValues.lagMax.max, { error: aLag }));
+const origin = text(redisValues.origin.meaning, redisValues.origin.patternOfBoard).check(
+  z.refine((url) => URL.canParse(url), { error: "must be a URL with a valid host, and a port up to 65535" }),
+);
 
 /** The URL of a broker. */
 export const brokerUrl = text("mqtt://host:port, or mqtts://host:port with keys", mqttUrlPattern).check(
@@ -55,24 +58,19 @@ export const boardFile = mapping({
   serves: orNull(mapping({ broker: name, host, port, webSocketPort: orNull(port) })),
   zookeeper: protocolPort({ linearizableReads: z._default(flag(), false) }),
   redis: protocolPort({
-    mode: z._default(word(["majority", "best-effort"]), cacheDefaults.mode),
-    lagMax: z._default(
-      z.union([z.int().check(z.gte(1, { error: aLag }), z.lte(1_000_000, { error: aLag })), z.literal("none")], {
-        error: aLag,
-      }),
-      cacheDefaults.lagMax,
-    ),
-    between: z._default(word(["wait", "work", "stale"]), cacheDefaults.between),
-    sessionMs: orNull(count(1_000, 60_000, "of milliseconds")),
-    maxmemoryMegabytes: z._default(count(1, 1_000_000, "of megabytes"), cacheDefaults.maxmemoryMegabytes),
-    eviction: z._default(word(["volatile-lru", "allkeys-lru", "noeviction"]), cacheDefaults.eviction),
+    mode: z._default(word(redisValues.mode), cacheDefaults.mode),
+    lagMax: z._default(z.union([lag, z.literal("none")], { error: aLag }), cacheDefaults.lagMax),
+    between: z._default(word(redisValues.between), cacheDefaults.between),
+    sessionMs: orNull(within(redisValues.sessionMs)),
+    maxmemoryMegabytes: z._default(within(redisValues.maxmemoryMegabytes), cacheDefaults.maxmemoryMegabytes),
+    eviction: z._default(word(redisValues.eviction), cacheDefaults.eviction),
     origin: orNull(origin),
-    version: z.optional(text("a version of three numbers, such as 4.0.0", /^\d{1,3}\.\d{1,3}\.\d{1,3}$/)),
+    version: z.optional(text(redisValues.version.meaning, redisValues.version.pattern)),
   }),
   kafka: protocolPort({
     autoCreateTopics: z._default(flag(), kafkaDefaults.autoCreateTopics),
-    partitions: z._default(count(1, 1_024, "of partitions"), kafkaDefaults.partitions),
-    replicas: z._default(count(1, 7, "of replicas"), kafkaDefaults.replicas),
+    partitions: z._default(within(kafkaValues.partitions), kafkaDefaults.partitions),
+    replicas: z._default(within(kafkaValues.replicas), kafkaDefaults.replicas),
   }),
   timing: z._default(
     mapping({
@@ -131,6 +129,10 @@ function text(meaning: string, pattern: RegExp) {
 function count(min: number, max: number, unit: string) {
   const error = `must be a whole number ${unit}, ${min} to ${max}`;
   return z.int({ error }).check(z.gte(min, { error }), z.lte(max, { error }));
+}
+
+function within({ min, max, unit }: Limits) {
+  return count(min, max, `of ${unit}`);
 }
 
 function flag() {
