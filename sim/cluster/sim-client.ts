@@ -6,7 +6,7 @@ import type { Random } from "../../device/random.ts";
 import type { Reply, Request } from "../../device/transport/protocol.ts";
 import { type EventQueue, noTicket, type Ticket } from "../kernel/queue.ts";
 import type { HistoryEvent } from "./history.ts";
-import { OperationSource, type Workload } from "./workload.ts";
+import { drawThinkUs, OperationSource, type Workload } from "./workload.ts";
 
 /** The settings of a simulated client. */
 export type SimClientSettings = {
@@ -43,7 +43,6 @@ export class SimClient {
   readonly #settings: SimClientSettings;
   readonly #client: SingleClient;
   readonly #operations: OperationSource;
-  readonly #thinkUs: number;
   /** The processes without a pending operation. */
   readonly #idle: string[];
   #processes = 1;
@@ -75,7 +74,6 @@ export class SimClient {
       },
     });
     this.#operations = new OperationSource(workload, name, random);
-    this.#thinkUs = Math.floor((1_000_000 * workload.clients * pendingMax) / workload.operationsPerSecond);
   }
 
   /** Starts the workload: as many operations at once as may be pending, at the workload's rate. */
@@ -155,9 +153,8 @@ export class SimClient {
   }
 
   #scheduleNext(): void {
-    const { queue, random } = this.#settings;
-    const half = Math.floor(this.#thinkUs / 2);
-    const at = queue.nowUs + random.between(half, this.#thinkUs + half + 1);
+    const { queue, random, workload, pendingMax } = this.#settings;
+    const at = queue.nowUs + drawThinkUs(random, workload, pendingMax);
     queue.cancel(this.#begun);
     this.#begun = queue.schedule(at, this.#onNext, 0, 0);
   }

@@ -114,3 +114,14 @@ export function keysOf({ keys }: Workload): readonly string[] {
 
 const kinds = ["register", "number", "text"] as const;
 const operations = ["read", "write", "cas", "append", "add", "delete"] as const;
+
+/** Draws a client's pause between two operations: 0.5 to 1.5 times the mean at which all clients together reach the rate. */
+export function drawThinkUs(
+  random: Random,
+  { clients, operationsPerSecond }: Pick<Workload, "clients" | "operationsPerSecond">,
+  pendingMax = 1,
+): number {
+  const meanUs = Math.floor((1_000_000 * clients * pendingMax) / operationsPerSecond);
+  const halfUs = Math.floor(meanUs / 2);
+  return random.between(halfUs, meanUs + halfUs + 1);
+}

@@ -4,7 +4,7 @@ import type { CallOutcome } from "../../../device/client/client.ts";
 import type { KeyValueOperation } from "../../../device/client/key-value-call.ts";
 import type { Random } from "../../../device/random.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
-import { OperationSource } from "../../../sim/cluster/workload.ts";
+import { drawThinkUs, OperationSource } from "../../../sim/cluster/workload.ts";
 import type { ServiceClient } from "../../../sim/services/client.ts";
 import type { BenchClient, ExperimentWorkload } from "../../base/bench.ts";
 import type { Time } from "../time.ts";
@@ -25,7 +25,6 @@ export class WorkingClient implements ServiceClient {
   readonly name: string;
   readonly #settings: WorkingClientSettings;
   readonly #operations: OperationSource;
-  readonly #thinkUs: number;
   #processes = 1;
   #isWorking = false;
   #isOpen = false;
@@ -37,7 +36,6 @@ export class WorkingClient implements ServiceClient {
     this.name = name;
     this.#settings = settings;
     this.#operations = new OperationSource(workload, name, random);
-    this.#thinkUs = Math.floor((1_000_000 * workload.clients) / workload.operationsPerSecond);
   }
 
   /** Whether no operation is open. */
@@ -62,10 +60,9 @@ export class WorkingClient implements ServiceClient {
   }
 
   async #work(): Promise<void> {
-    const { random, time } = this.#settings;
-    const half = Math.floor(this.#thinkUs / 2);
+    const { random, time, workload } = this.#settings;
     for (;;) {
-      await time.sleep(random.between(half, this.#thinkUs + half + 1));
+      await time.sleep(drawThinkUs(random, workload));
       if (!this.#isWorking) return;
       if (!this.#isOpen) void this.#perform(this.#operations.next());
     }

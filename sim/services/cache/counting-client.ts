@@ -2,6 +2,7 @@
 
 import { isError, type Reply, type Request } from "../../../device/gateway/redis/resp/index.ts";
 import type { Json } from "../../../device/json.ts";
+import { drawThinkUs } from "../../cluster/workload.ts";
 import { noTicket, type Ticket } from "../../kernel/queue.ts";
 import type { ClientPlace, PortWorkload, ServiceClient } from "../client.ts";
 import { OperationRecorder } from "../operation-recorder.ts";
@@ -59,10 +60,8 @@ export class CountingClient implements ServiceClient {
 
   startWork(): void {
     const { queue, random } = this.#place;
-    const thinkUs = Math.floor((1_000_000 * this.#workload.clients) / this.#workload.operationsPerSecond);
-    const half = Math.floor(thinkUs / 2);
     queue.cancel(this.#next);
-    this.#next = queue.at(queue.nowUs + random.between(half, thinkUs + half + 1), () => {
+    this.#next = queue.at(queue.nowUs + drawThinkUs(random, this.#workload), () => {
       if (this.#open === null) this.#begin();
       this.startWork();
     });

@@ -4,7 +4,7 @@ import type { KeyValueOperation } from "../../../device/client/key-value-call.ts
 import { type Asked, readStat } from "../../../device/gateway/zookeeper/client-codec.ts";
 import type { Json } from "../../../device/json.ts";
 import { treeError } from "../../../device/machine/tree/index.ts";
-import { keysOf, OperationSource, type Workload } from "../../cluster/workload.ts";
+import { drawThinkUs, keysOf, OperationSource, type Workload } from "../../cluster/workload.ts";
 import { noTicket, type Ticket } from "../../kernel/queue.ts";
 import type { ClientPlace, PortWorkload, ServiceClient } from "../client.ts";
 import { OperationRecorder } from "../operation-recorder.ts";
@@ -65,10 +65,8 @@ export class KeyClient implements ServiceClient {
 
   startWork(): void {
     const { queue, random } = this.#place;
-    const thinkUs = Math.floor((1_000_000 * this.#workload.clients) / this.#workload.operationsPerSecond);
-    const half = Math.floor(thinkUs / 2);
     queue.cancel(this.#next);
-    this.#next = queue.at(queue.nowUs + random.between(half, thinkUs + half + 1), () => {
+    this.#next = queue.at(queue.nowUs + drawThinkUs(random, this.#workload), () => {
       if (this.#isConnected && this.#open === null) this.#begin(this.#operations.next());
       this.startWork();
     });
