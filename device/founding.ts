@@ -12,6 +12,9 @@ export type Founding = {
   readonly isInherited?: true;
 };
 
+/** The form of `Founding.id`. */
+export const foundingIdPattern = /^[0-9a-f]{1,32}$/;
+
 /** The first format with identities. */
 export const foundingFormat = 6;
 
@@ -23,7 +26,7 @@ export function settledIdOf(founding: Founding | null): string | null {
 /** Parses an identity; `null` if `value` is not one. */
 export function parseFounding(value: unknown): Founding | null {
   const { id, isTentative, isInherited } = isObject(value) ? value : {};
-  if (!isText(id) || !/^[0-9a-f]{1,32}$/.test(id)) return null;
+  if (!isText(id) || !foundingIdPattern.test(id)) return null;
   if (isTentative === undefined && isInherited === undefined) return { id };
   if ((isTentative ?? true) !== true || (isInherited ?? true) !== true) return null;
   return { id, ...(isTentative === true && { isTentative }), ...(isInherited === true && { isInherited }) };

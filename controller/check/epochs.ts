@@ -11,7 +11,7 @@ import { count } from "../base/words.ts";
 import { type CheckOptions, judge, type Verdict } from "./check.ts";
 import { diagramOf } from "./explain.ts";
 import { showName } from "./history/history.ts";
-import type { History, Operation } from "./history/operations.ts";
+import { type History, numberSeenBy, type Operation } from "./history/operations.ts";
 
 /** What one leader answered about one counter. */
 export type Epoch = {
@@ -74,11 +74,6 @@ export function judgeEpochs(history: History, options: CheckOptions = {}): Verdi
   const lost = all.reduce((sum, epoch) => sum + epoch.lost.length, 0);
   const reason = `Changes of the leader lost ${count(lost, "acknowledged add")}. All other adds counted exactly once, and the answers of each leader have one order.`;
   return { ...verdict, reason };
-}
-
-/** The number that an operation observed; an absent counter is 0. */
-export function numberSeenBy({ result }: Operation): number {
-  return typeof result === "number" ? result : 0;
 }
 
 /** The lost adds, and the reads that a deposed leader may have answered. */

@@ -5,7 +5,7 @@
  */
 
 import { show, showName } from "./history/history.ts";
-import type { History, Operation } from "./history/operations.ts";
+import { type History, numberSeenBy, type Operation } from "./history/operations.ts";
 import { shrink } from "./linearizability/shrink.ts";
 import { countBelow } from "./linearizability/sorted.ts";
 
@@ -249,10 +249,6 @@ function isObserver({ op, result }: Operation): boolean {
 
 function seenBy({ result }: Operation): string {
   return typeof result === "string" ? result : "";
-}
-
-function numberSeenBy({ result }: Operation): number {
-  return typeof result === "number" ? result : 0;
 }
 
 function isOk({ outcome }: Operation): boolean {

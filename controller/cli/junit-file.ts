@@ -3,8 +3,8 @@
 import { mkdirSync, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { messageOf } from "../../device/errors.ts";
+import { orElse, readBytes } from "../base/file-system.ts";
 import { UserError } from "../base/shell.ts";
-import { orElse, readBytes } from "../benches/cards/files.ts";
 import { type JunitSuite, junitXml } from "../report/junit.ts";
 
 const unfinished = "The command ended without a verdict. Its output has the reason.";

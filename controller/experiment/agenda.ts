@@ -9,7 +9,7 @@ import { inOrder, type Occurrence, planOccurrences, type Step, stepsOf } from ".
 import { isLasting, type Lack } from "./targets.ts";
 
 /** How long a fault waits for its target. */
-export const targetWaitUsMax = 30_000_000;
+const targetWaitUsMax = 30_000_000;
 const retryEveryUs = 20_000;
 
 /** The result of a wait, without its time. */

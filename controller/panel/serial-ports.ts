@@ -1,9 +1,10 @@
 /** Finds the panel's serial port, if neither the command nor the bench names it. */
 
-import { readdirSync, realpathSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Bench } from "../../hardware/bench.ts";
 import { BenchFailure } from "../base/bench.ts";
+import { realPath } from "../base/file-system.ts";
 import { listed } from "../base/words.ts";
 
 /** The names of USB serial ports on Linux and macOS. */
@@ -16,11 +17,11 @@ const usbPort = /^(?:ttyACM|ttyUSB|cu\.usb|cu\.wchusb)/;
  */
 export function findPanelPort({ cutters, boards }: Bench, devices = "/dev"): string {
   const ofCutters = cutters.flatMap((cutter) => ("serialPort" in cutter ? [cutter.serialPort] : []));
-  const taken = [...ofCutters, ...boards.flatMap(({ console }) => console ?? [])].map(resolveLinks);
+  const taken = [...ofCutters, ...boards.flatMap(({ console }) => console ?? [])].map(realPath);
   const free = namesIn(devices)
     .filter((name) => usbPort.test(name))
     .map((name) => join(devices, name))
-    .filter((path) => !taken.includes(resolveLinks(path)));
+    .filter((path) => !taken.includes(realPath(path)));
   const [only] = free;
   if (only !== undefined && free.length === 1) return only;
   const advice = 'name its port as the argument, or as "serialPort" under "panel" in the bench\'s file';
@@ -36,13 +37,5 @@ function namesIn(folder: string): readonly string[] {
     return readdirSync(folder).toSorted();
   } catch {
     return [];
-  }
-}
-
-function resolveLinks(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch {
-    return path;
   }
 }

@@ -1,14 +1,14 @@
 /** Loads a learner's program, written in TypeScript or JavaScript, into this process. */
 
-import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { mkdtempSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BuildOptions, Message, Plugin } from "esbuild";
-import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 import { messageOf } from "../../device/errors.ts";
 import type { Program } from "../../device/node/index.ts";
 import * as nodeModule from "../../device/program/index.ts";
+import { removePath } from "../base/file-system.ts";
 import { UserError } from "../base/shell.ts";
 import { Interrupted, withGuard } from "../programs/guarded.ts";
 
@@ -110,7 +110,7 @@ async function importBundle(path: string, options: BuildOptions): Promise<Export
     process.setSourceMapsEnabled(true);
     return await import(pathToFileURL(file).href);
   } finally {
-    retryWhileBusySync(() => rmSync(folder, { recursive: true, force: true }));
+    removePath(folder);
   }
 }
 

@@ -3,8 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import type { ListeningPlace } from "../../device/broker/loopback-server.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { concludeFromEvents } from "../analysis/whole-run.ts";
 import type { ExperimentBench, RealKind } from "../base/bench.ts";
 import { adrift } from "../base/invocation.ts";
 import { createProgressBar, type ProgressBar } from "../base/progress.ts";
@@ -29,7 +28,6 @@ import { createPanelBench } from "../panel/panel-bench.ts";
 import { watchMachine } from "../programs/machine-watch.ts";
 import { faultSentence, healSentence, targetSentence } from "../report/fault-words.ts";
 import { awaitedWords } from "../report/hardware-story.ts";
-import { services } from "../services/services.ts";
 import { type KeptRun, keepRun, openJournal, openRunFolder } from "./keep.ts";
 import type { Prepared } from "./prepare.ts";
 import type { RunFolder } from "./run-folder.ts";
@@ -63,9 +61,7 @@ export async function runAndKeep(
     kept.folder = openRunFolder(prepared, startedAt, shell);
     return kept.folder && openJournal(kept.folder, { ...prepared, files: prepared, startedAt, shell });
   }).finally(offer.close);
-  const chronicler = new Chronicler(bench, services);
-  for (const event of events) chronicler.add(event);
-  const concluded = concludeRun(experiment, bench, run, chronicler);
+  const concluded = concludeFromEvents(experiment, bench, run, events);
   const { folder } = kept;
   if (folder === null) return { concluded, folder, leftovers };
   for (const event of events) folder.addEvent(event);

@@ -3,11 +3,11 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { judgeTrial, type TrialDemands } from "../analysis/trial.ts";
 import { measureTrial } from "../analysis/trial-costs.ts";
+import { removePath } from "../base/file-system.ts";
 import { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import type { Watcher } from "../programs/drive.ts";
 import { findWhetherItKeepsTurns } from "../programs/probe.ts";
@@ -73,7 +73,7 @@ export async function runTrials(
     return finished;
   } finally {
     await cleanup.release();
-    retryWhileBusySync(() => rmSync(folder, { recursive: true, force: true }));
+    removePath(folder);
   }
 }
 

@@ -1,5 +1,6 @@
 /** The encoding of a board's status, which is retained by the broker, and of its will. */
 
+import { foundingIdPattern } from "../founding.ts";
 import { type JsonObject, toAsciiJson } from "../json.ts";
 import { replicationKinds } from "../raft/options.ts";
 import type { Decoded } from "./decoded.ts";
@@ -100,7 +101,7 @@ export function readStatus(fields: Fields): BoardStatus {
     voters: fields.members("voters"),
     learners: fields.members("learners"),
     ...(fields.has("pinned") ? { pinned: fields.members("pinned") } : {}),
-    ...(fields.has("founding") ? { founding: fields.matching("founding", /^[0-9a-f]{1,32}$/, "an id") } : {}),
+    ...(fields.has("founding") ? { founding: fields.matching("founding", foundingIdPattern, "an id") } : {}),
     ...(fields.has("strangers") ? { strangers: fields.members("strangers") } : {}),
     ...(fields.has("copies") ? { copies: fields.allMatching("copies", placePattern, "a list of places") } : {}),
     ...(fields.has("timeoutInMs") ? { timeoutInMs: fields.whole("timeoutInMs") } : {}),

@@ -1,8 +1,9 @@
 /** Reads the files of a stopped process, and leaves half-written ends in them. */
 
-import { appendFileSync, closeSync, lstatSync, openSync, readdirSync, readSync, type Stats } from "node:fs";
+import { appendFileSync, lstatSync, readdirSync, type Stats } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "../../../device/random.ts";
+import { orElse, readBytes } from "../../base/file-system.ts";
 
 /** A file, folder or link. */
 export type FolderEntry = { readonly path: string; readonly stats: Stats };
@@ -13,26 +14,6 @@ export function* entriesIn(path: string): Generator<FolderEntry> {
   if (stats !== null) yield { path, stats };
   if (stats?.isDirectory() !== true) return;
   for (const name of orElse(() => readdirSync(path), [])) yield* entriesIn(join(path, name));
-}
-
-/** The result of `read`, or `other` if it throws. */
-export function orElse<Value, Other>(read: () => Value, other: Other): Value | Other {
-  try {
-    return read();
-  } catch {
-    return other;
-  }
-}
-
-/** Up to `length` bytes of a file. */
-export function readBytes(path: string, from: number, length: number): Buffer {
-  const bytes = Buffer.alloc(length);
-  const file = openSync(path, "r");
-  try {
-    return bytes.subarray(0, readSync(file, bytes, 0, length, from));
-  } finally {
-    closeSync(file);
-  }
 }
 
 /** The files that are not empty, the most recently changed one first. */

@@ -5,7 +5,8 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Random } from "../../../device/random.ts";
-import { type FileEnd, orElse, readEnds, tearEnds } from "./files.ts";
+import { orElse } from "../../base/file-system.ts";
+import { type FileEnd, readEnds, tearEnds } from "./files.ts";
 import { type MountSpace, systemEnvironment } from "./mount-space.ts";
 
 /**

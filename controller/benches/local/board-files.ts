@@ -8,7 +8,6 @@ import {
   readdirSync,
   readFileSync,
   readSync,
-  rmSync,
   statSync,
   writeFileSync,
   writeSync,
@@ -16,7 +15,7 @@ import {
 import { join } from "node:path";
 import type { BoardConfiguration } from "../../../device/board/configuration/configuration.ts";
 import { formatBoardConfiguration } from "../../../device/board/configuration/format-configuration.ts";
-import { retryWhileBusySync } from "../../../device/board/disk/while-busy.mjs";
+import { removePath } from "../../base/file-system.ts";
 
 /** Writes a board's configuration file and returns its path. */
 export function writeConfiguration(folder: string, configuration: BoardConfiguration): string {
@@ -28,8 +27,7 @@ export function writeConfiguration(folder: string, configuration: BoardConfigura
 
 /** Empties a folder, as for a new card. */
 export function empty(folder: string): void {
-  for (const name of readdirSync(folder))
-    retryWhileBusySync(() => rmSync(join(folder, name), { recursive: true, force: true }));
+  for (const name of readdirSync(folder)) removePath(join(folder, name));
 }
 
 /** The position of a flipped bit. */

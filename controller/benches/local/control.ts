@@ -5,6 +5,7 @@ import type { Bench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
 import type { ClusterView, ExperimentBench } from "../../base/bench.ts";
+import { inTime } from "../../base/in-time.ts";
 import { UserError } from "../../base/shell.ts";
 import { capitalized } from "../../base/words.ts";
 import { parseTarget } from "../../experiment/file/target.ts";
@@ -119,19 +120,16 @@ async function resolveRole(on: Controllable, typed: string): Promise<string> {
 async function findRole(on: Controllable, role: RoleName): Promise<ReadonlyMap<string, string>> {
   const { find } = faultTargets[role];
   if (find === undefined) throw new UserError(`Only the clients of an experiment can be "${role}". Name a board.`);
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    timer = setTimeout(reject, findWithinMs, new QueryFailure(`No leader answered within ${findWithinMs / 1_000} s.`));
-  });
   try {
-    return await Promise.race([find((machine, query) => askBoards(on, machine, query)), timeout]);
+    const finding = find((machine, query) => askBoards(on, machine, query));
+    const found = await inTime(finding, findWithinMs);
+    if (found === null) throw new QueryFailure(`No leader answered within ${findWithinMs / 1_000} s.`);
+    return found;
   } catch (error) {
     if (!(error instanceof QueryFailure)) throw error;
     throw new UserError(
       `Finding "${role}" needs a leader with a majority. ${error.message} Try again after the election, or name a board.`,
     );
-  } finally {
-    clearTimeout(timer);
   }
 }
 

@@ -284,3 +284,8 @@ export function isPair(value: Json | undefined): value is readonly [Json, Json] 
 function describe({ op, key, value }: Pick<HistoryEvent, "op" | "key" | "value">): string {
   return value === undefined ? `${op} "${showName(key)}"` : `${op} "${showName(key)}" ${show(value)}`;
 }
+
+/** The number that an operation observed; an absent counter is 0. */
+export function numberSeenBy({ result }: Operation): number {
+  return typeof result === "number" ? result : 0;
+}

@@ -1,12 +1,12 @@
 /** Reads and checks the arguments of `adrift flash` before anything is written. */
 
-import { realpathSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import { printableLines } from "../../../device/printable.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
+import { realPath } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
 import { capitalized } from "../../base/words.ts";
 import { checkAddresses } from "../../setup/cards/addresses.ts";
@@ -197,15 +197,6 @@ function noSuchDrive(name: string, drives: readonly Drive[]): string {
   const cards = drives.filter((drive) => refusalOf(drive, null) === null).map(({ path }) => path);
   const hint = cards.length === 0 ? "No card is plugged in." : `These could be cards: ${cards.join(", ")}.`;
   return `${name} is not a drive of this machine. ${hint}`;
-}
-
-/** Resolves links such as /dev/disk/by-id/... */
-function realPath(path: string): string {
-  try {
-    return realpathSync(path);
-  } catch {
-    return path;
-  }
 }
 
 async function readNode(folder: string, given: string): Promise<FlashPlan["node"]> {

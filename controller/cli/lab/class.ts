@@ -1,11 +1,11 @@
 /** `adrift lab --grade`: grades a whole class, with the same checks that learners see, plus new seeds. */
 
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { retryWhileBusySync } from "../../../device/board/disk/while-busy.mjs";
 import { messageOf } from "../../../device/errors.ts";
 import { printable } from "../../../device/printable.ts";
+import { removePath } from "../../base/file-system.ts";
 import { createProgressBar } from "../../base/progress.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { bundle } from "../../labs/bundle.ts";
@@ -63,7 +63,7 @@ export async function gradeClass(shell: Shell, given: readonly string[], options
     }
   } finally {
     judge.close();
-    retryWhileBusySync(() => rmSync(scratch, { recursive: true, force: true }));
+    removePath(scratch);
   }
   if (json === true) out.write(`${JSON.stringify({ seed, learners }, null, 2)}\n`);
   else err.write(`The larger cases are those of the seeds ${seed} to ${seed + seedsMax - 1}.\n`);

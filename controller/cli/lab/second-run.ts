@@ -4,15 +4,13 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
-import { Chronicler } from "../../analysis/chronicler.ts";
-import { concludeRun } from "../../analysis/conclude.ts";
+import { concludeFromEvents } from "../../analysis/whole-run.ts";
 import { UserError } from "../../base/shell.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import type { RunEvent } from "../../experiment/run-result.ts";
 import { gapOf } from "../../labs/gap.ts";
 import type { Workspace } from "../../labs/workspace.ts";
 import { findRunFolder, parseLines, readRunFolder, runFiles } from "../../runs/run-folder.ts";
-import { services } from "../../services/services.ts";
 import { findRealRuns } from "./real-runs.ts";
 
 /**
@@ -44,9 +42,8 @@ function keepGap(workspace: Workspace, folder: string): void {
   // A run in real time counts as interrupted until it has ended.
   if (record.kind === "simulated" || record.interrupted || file.text !== workspace.source) return;
   const bench = parseBench(kept.bench.text, kept.bench.name, kept.bench);
-  const chronicler = new Chronicler(bench, services);
-  for (const event of parseLines<RunEvent>(kept, "events")) chronicler.add(event);
   const run = { ...record, history: parseLines<HistoryEvent>(kept, "history") };
-  const gap = gapOf(concludeRun(parseExperiment(file.text, file.name, file), bench, run, chronicler));
+  const events = parseLines<RunEvent>(kept, "events");
+  const gap = gapOf(concludeFromEvents(parseExperiment(file.text, file.name, file), bench, run, events));
   if (gap !== null) workspace.keepSecondRun({ text: file.text, kind: record.kind, gap });
 }

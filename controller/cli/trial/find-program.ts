@@ -1,10 +1,11 @@
 /** Finds the program that runs on the nodes: a command, or a file with a program for this process. */
 
-import { accessSync, closeSync, constants, existsSync, openSync, readSync, statSync } from "node:fs";
+import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { basename, extname, isAbsolute, resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import { commandText } from "../../base/command-text.ts";
+import { readBytes } from "../../base/file-system.ts";
 import { adrift } from "../../base/invocation.ts";
 import { pythonNames, withPython3 } from "../../base/python-names.ts";
 import { UserError } from "../../base/shell.ts";
@@ -112,11 +113,7 @@ function isScriptWithoutInterpreter(path: string): boolean {
 /** The beginning of a file; empty if there is no such file. */
 function startOf(path: string): string {
   if (!existsSync(path) || !statSync(path).isFile()) return "";
-  const start = Buffer.alloc(256);
-  const file = openSync(path, "r");
-  const length = readSync(file, start);
-  closeSync(file);
-  return start.toString("utf8", 0, length);
+  return readBytes(path, 0, 256).toString();
 }
 
 function locate(name: string, folder: string): string {

@@ -3,15 +3,13 @@
 import type { Json } from "../../../device/json.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { FaultSpan } from "../../analysis/chronicle.ts";
-import { Chronicler } from "../../analysis/chronicler.ts";
-import { type ConcludedRun, concludeRun } from "../../analysis/conclude.ts";
+import type { ConcludedRun } from "../../analysis/conclude.ts";
+import { simulateAndConclude } from "../../analysis/whole-run.ts";
 import { adrift } from "../../base/invocation.ts";
 import { capitalized, count, ordinal, seconds } from "../../base/words.ts";
-import { simulate } from "../../experiment/simulate.ts";
 import { faultSentence, healSentence } from "../../report/fault-words.ts";
 import { drawLanes } from "../../report/lanes.ts";
 import { painter } from "../../report/paint.ts";
-import { services } from "../../services/services.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
 import { drawGaps, gapOf, waitOf } from "../gap.ts";
 import { beat } from "../judge/pulse.ts";
@@ -79,13 +77,11 @@ function experimentOf(learner: Learner): LearnersExperiment {
 
 function runExperiment(learner: Learner, seed: number): ConcludedRun {
   const { experiment, bench } = experimentOf(learner);
-  const chronicler = new Chronicler(bench, services);
   const shouldContinue = (): boolean => {
     beat();
     return true;
   };
-  const run = simulate(experiment, bench, { seed, shouldContinue, onEvent: (event) => chronicler.add(event) });
-  return concludeRun(experiment, bench, run, chronicler);
+  return simulateAndConclude(experiment, bench, { seed, shouldContinue });
 }
 
 function failureOf(learner: Learner, run: ConcludedRun, seed: number): Failure | null {

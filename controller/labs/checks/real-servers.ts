@@ -1,13 +1,11 @@
 /** Lab 20: the same fault on our cache and on a real Redis, and both kinds of reads on a real ZooKeeper. */
 
-import { Chronicler } from "../../analysis/chronicler.ts";
-import { type ConcludedRun, concludeRun } from "../../analysis/conclude.ts";
+import type { ConcludedRun } from "../../analysis/conclude.ts";
+import { simulateAndConclude } from "../../analysis/whole-run.ts";
 import { adrift } from "../../base/invocation.ts";
 import { count } from "../../base/words.ts";
-import { simulate } from "../../experiment/simulate.ts";
 import { drawLanes } from "../../report/lanes.ts";
 import { painter } from "../../report/paint.ts";
-import { services } from "../../services/services.ts";
 import type { Check, Outcome } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../learner.ts";
@@ -67,13 +65,11 @@ function checkOf(judge: (learners: ServerExperiment) => Outcome): Check {
 }
 
 function imitate({ imitation, bench }: ServerExperiment): ConcludedRun {
-  const chronicler = new Chronicler(bench, services);
   const shouldContinue = (): boolean => {
     beat();
     return true;
   };
-  const run = simulate(imitation, bench, { seed: 1, shouldContinue, onEvent: (event) => chronicler.add(event) });
-  return concludeRun(imitation, bench, run, chronicler);
+  return simulateAndConclude(imitation, bench, { seed: 1, shouldContinue });
 }
 
 function lostIn(run: ConcludedRun): number {

@@ -4,8 +4,8 @@ import type { CacheSettings } from "../../../device/gateway/redis/settings.ts";
 import type { CacheEvent } from "../../../sim/services/cache/events.ts";
 import type { StoryLine } from "../../base/story-line.ts";
 import { grouped, seconds } from "../../base/words.ts";
-import { type Epoch, epochsOf, judgeEpochs, numberSeenBy } from "../../check/epochs.ts";
-import type { Operation } from "../../check/history/operations.ts";
+import { type Epoch, epochsOf, judgeEpochs } from "../../check/epochs.ts";
+import { numberSeenBy, type Operation } from "../../check/history/operations.ts";
 import { BoardRoles } from "../board-roles.ts";
 import type {
   AnalysedRun,

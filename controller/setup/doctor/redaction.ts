@@ -3,6 +3,7 @@
 import { homedir } from "node:os";
 import { resolve, sep } from "node:path";
 import { readTextFile } from "../../../device/board/text-file.ts";
+import { orElse } from "../../base/file-system.ts";
 
 const removed = "[removed]";
 
@@ -51,16 +52,9 @@ export function withoutComments(yaml: string): string {
 export function secretsOf(yaml: string, folder: string): readonly string[] {
   return [...withoutComments(yaml).matchAll(secretSetting)].flatMap(([, , written = ""]) => {
     const value = written.trim().replace(/^(["'])(.*)\1$/, "$2");
-    return (contentOf(resolve(folder, value)) ?? value).split("\n").flatMap((line) => line.trim() || []);
+    const text = orElse(() => readTextFile(resolve(folder, value)), value);
+    return text.split("\n").flatMap((line) => line.trim() || []);
   });
-}
-
-function contentOf(path: string): string | null {
-  try {
-    return readTextFile(path);
-  } catch {
-    return null;
-  }
 }
 
 /** Any text, without these secrets, whatever looks like one, and the user's home folder. */

@@ -5,7 +5,7 @@
 
 import { lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { orElse } from "../../../benches/cards/files.ts";
+import { orElse } from "../../../base/file-system.ts";
 import type { MountSpace } from "../../../benches/cards/mount-space.ts";
 
 /** These are empty, or get mounts of their own. */

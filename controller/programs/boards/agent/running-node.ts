@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Message } from "../../../../device/node/message.ts";
-import { orElse } from "../../../benches/cards/files.ts";
+import { orElse } from "../../../base/file-system.ts";
 import { messageIds } from "../../message-ids.ts";
 import { type HostTools, ProcessHost } from "../../process-host.ts";
 import { EndlessTurn, NodeFailure, Runaway } from "../../trial-types.ts";

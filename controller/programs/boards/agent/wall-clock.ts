@@ -2,7 +2,7 @@
 
 import { chmodSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { orElse, readBytes } from "../../../benches/cards/files.ts";
+import { orElse, readBytes } from "../../../base/file-system.ts";
 
 /** Within the program's root. */
 const library = "/.libfaketime.so";

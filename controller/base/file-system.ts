@@ -1,0 +1,34 @@
+/** Small operations on files that Node lacks. */
+
+import { closeSync, openSync, readSync, realpathSync, rmSync } from "node:fs";
+import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
+
+/** The result of `read`, or `other` if it throws. */
+export function orElse<Value, Other>(read: () => Value, other: Other): Value | Other {
+  try {
+    return read();
+  } catch {
+    return other;
+  }
+}
+
+/** Up to `length` bytes of a file. */
+export function readBytes(path: string, from: number, length: number): Buffer {
+  const bytes = Buffer.alloc(length);
+  const file = openSync(path, "r");
+  try {
+    return bytes.subarray(0, readSync(file, bytes, 0, length, from));
+  } finally {
+    closeSync(file);
+  }
+}
+
+/** Resolves links, such as those in /dev/disk/by-id. Returns a path that cannot be resolved unchanged. */
+export function realPath(path: string): string {
+  return orElse(() => realpathSync(path), path);
+}
+
+/** Removes a file, or a folder with its content, if it exists. Retries while a virus scanner has it open. */
+export function removePath(path: string): void {
+  retryWhileBusySync(() => rmSync(path, { recursive: true, force: true }));
+}
