@@ -1,40 +1,34 @@
 /** Cards that are damaged, mixed up, restored or copied, under `adrift up`. Each test starts from a backup of one cluster. */
 
 import { spawn } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { parse } from "yaml";
-import { builtCommand, endOf } from "../controller/base/command.fixture.ts";
+import { startAdrift } from "../controller/base/adrift-process.fixture.ts";
+import { endOf } from "../controller/base/command.fixture.ts";
 import { reservePort } from "../controller/benches/local/ports.ts";
 import { findPrograms } from "../controller/benches/local/programs.ts";
 import { readUpFile } from "../controller/cli/local/up-file.ts";
+import { useTemporaryFolder } from "./folders.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 
-const command = await builtCommand();
-const folder = mkdtempSync(join(tmpdir(), "adrift-cards-"));
+const folder = useTemporaryFolder();
 const path = (name: string): string => join(folder, name);
 const patience = { timeout: 90_000, interval: 250 };
-const adrift = (...words: string[]) => endOf(spawn(process.execPath, [command, ...words], { cwd: folder }));
+const adrift = (...words: string[]) => startAdrift(words, { cwd: folder }).ended;
 let stop = async (): Promise<unknown> => undefined;
-let printed = "";
+let printed = (): string => "";
 
 async function up(line = "up --bench bench.yaml --data data"): Promise<void> {
-  const words = [command, ...line.split(" "), "--port", String(await reservePort())];
-  const child = spawn(process.execPath, words, { cwd: folder });
-  const ended = new Promise((resolve) => child.once("close", resolve));
-  printed = "";
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on("data", (text) => {
-      printed += text;
-    });
-  }
+  const words = [...line.split(" "), "--port", String(await reservePort())];
+  const { child, ended, output } = startAdrift(words, { cwd: folder });
+  printed = output;
   stop = () => {
     child.kill("SIGINT");
     return ended;
   };
-  await vi.waitFor(() => expect(printed).toContain("leads, in term"), patience);
+  await vi.waitFor(() => expect(printed()).toContain("leads, in term"), patience);
 }
 
 function replace(target: string, source: string | null): void {
@@ -70,14 +64,12 @@ async function expectWhole(...values: string[]): Promise<void> {
 
 /** Stops the bench, and runs the command that it has offered for pi-1. */
 async function followAdvice(): Promise<void> {
-  const [line] = await vi.waitUntil(() => /up --bench .* --rejoin pi-1/.exec(printed), patience);
+  const [line] = await vi.waitUntil(() => /up --bench .* --rejoin pi-1/.exec(printed()), patience);
   expect((await adrift("get", "x")).out).toContain("value-new");
   await stop();
   await up(line);
   await expectWhole("value-old", "value-new");
 }
-
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe.skipIf(lacks("kcat"))("given a cluster of three boards", () => {
   beforeAll(async () => {
@@ -100,7 +92,7 @@ describe.skipIf(lacks("kcat"))("given a cluster of three boards", () => {
     await up();
     await write("value-again");
     await expectWhole("value-old", "value-again");
-    expect(printed).not.toContain("died");
+    expect(printed()).not.toContain("died");
   });
 
   test("when a boot record is damaged, then the others start, and the offered command lets that board rejoin [cli/local/up.ts]", async () => {
@@ -121,7 +113,7 @@ describe.skipIf(lacks("kcat"))("given a cluster of three boards", () => {
   test("when one board is restored from a backup while all are off, then it stops", async () => {
     replace("data/pi-1", "older/pi-1");
     await up();
-    await expect.poll(() => printed, patience).toContain("may be a restored copy");
+    await expect.poll(() => printed(), patience).toContain("may be a restored copy");
     await followAdvice();
   });
 
@@ -166,6 +158,6 @@ describe.skipIf(lacks("kcat"))("given a cluster of three boards", () => {
     expect((await adrift("doctor")).out).toMatch(new RegExp(`wrong +pi-1.*two copies[^]*process\\s+${copy.pid}`));
     await write("value-next");
     await expectWhole("value-old", "value-new", "value-next");
-    expect(printed).not.toContain("died");
+    expect(printed()).not.toContain("died");
   });
 });

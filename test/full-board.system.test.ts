@@ -1,6 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { reservePort } from "../controller/benches/local/ports.ts";
@@ -8,12 +7,12 @@ import { findPrograms } from "../controller/benches/local/programs.ts";
 import { provision } from "../device/board/disk/data-folder.ts";
 import { connect } from "../device/mqtt/client.ts";
 import type { BoardStatus } from "../device/transport/envelope.ts";
+import { useTemporaryFolder } from "./folders.fixture.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-full-"));
+const folder = useTemporaryFolder();
 const children: ChildProcess[] = [];
 afterAll(() => {
   for (const child of children) child.kill("SIGKILL");
-  rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
 });
 
 const names = ["pi-1", "pi-2", "pi-3"];

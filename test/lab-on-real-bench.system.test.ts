@@ -1,19 +1,17 @@
-import { spawnSync } from "node:child_process";
-import { cpSync, rmSync } from "node:fs";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
-import { builtCommand } from "../controller/base/command.fixture.ts";
+import { expect, test } from "vitest";
+import { runAdriftSync } from "../controller/base/adrift-process.fixture.ts";
 import { type JudgedRun, validRun } from "../controller/benches/stalls.fixture.ts";
-import { blocksOf, commandsOf, makeFolder, readDocument, root } from "./documents.ts";
+import { blocksOf, commandsOf, readDocument, root } from "./documents.ts";
+import { useTemporaryFolder } from "./folders.fixture.ts";
 
 const name = "03-cut-the-leaders-cable";
-const adrift = await builtCommand();
-const folder = makeFolder();
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 function run(command: string) {
   const args = command.replace("npx adrift ", "").split(" ");
-  return spawnSync(process.execPath, [adrift, ...args], { cwd: folder, encoding: "utf8" });
+  return runAdriftSync(args, { cwd: folder });
 }
 
 test("given an experiment that shows the gap, then the lab is passed after the command in its README.md [labs/checks/experiment.ts]", async () => {

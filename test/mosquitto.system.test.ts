@@ -1,20 +1,19 @@
-import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { builtCommand } from "../controller/base/command.fixture.ts";
+import { runAdriftSync } from "../controller/base/adrift-process.fixture.ts";
 import { freePort } from "../device/mqtt/free-port.fixture.ts";
+import { useTemporaryFolder } from "./folders.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
-const command = await builtCommand();
 
 describe.skipIf(lacks("mosquitto"))("given three boards with keys on Debian's mosquitto, set up as documented", () => {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-keys-")));
+  const folder = useTemporaryFolder();
   const running = new Map<string, ChildProcess>();
   let url = "";
 
@@ -31,7 +30,6 @@ describe.skipIf(lacks("mosquitto"))("given three boards with keys on Debian's mo
 
   afterAll(async () => {
     await Promise.all([...running.keys()].map((name) => end(name, "SIGKILL")));
-    rmSync(folder, { recursive: true, force: true });
   });
 
   test("when a client writes from the command line, then reads of every mode return the value", () => {
@@ -130,10 +128,7 @@ keys: { ${keys} }
   }
 
   function adrift(...args: readonly string[]) {
-    const { status, stdout, stderr } = spawnSync(process.execPath, [command, ...args], {
-      cwd: folder,
-      encoding: "utf8",
-    });
+    const { status, stdout, stderr } = runAdriftSync(args, { cwd: folder });
     return { status, out: stdout, err: stderr };
   }
 });

@@ -1,13 +1,14 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { rmSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { builtCommand } from "../controller/base/command.fixture.ts";
 import { connect } from "../device/mqtt/client.ts";
 import { freePort } from "../device/mqtt/free-port.fixture.ts";
 import type { BoardStatus } from "../device/transport/envelope.ts";
-import { type Block, blocksOf, makeFolder, readDocument } from "./documents.ts";
+import { type Block, blocksOf, readDocument } from "./documents.ts";
+import { useTemporaryFolder } from "./folders.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 
 /** In the document, pi-1 leads, and the first session has the number 2. */
@@ -23,7 +24,7 @@ const endedWithinMs = 10_000;
 describe.skipIf(lacks("mosquitto_pub", "stdbuf"))(
   "the examples in docs/reference/mqtt.md, with Debian's mosquitto-clients",
   () => {
-    const folder = makeFolder();
+    const folder = useTemporaryFolder();
     const children: ChildProcess[] = [];
     /** The output lines of all subscriptions. */
     const shown: string[] = [];
@@ -51,7 +52,6 @@ describe.skipIf(lacks("mosquitto_pub", "stdbuf"))(
         await ended;
         clearTimeout(killer);
       }
-      rmSync(folder, { recursive: true, force: true });
     });
 
     test("the boards start, and elect a leader", async () => {

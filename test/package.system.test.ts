@@ -1,23 +1,23 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
-import { afterAll, beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
+import { beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import { rooms } from "../controller/base/compile.mjs";
 import { simavrParts } from "../controller/cutters/relay/avr-board.fixture.ts";
 import { fetchFirmata } from "../controller/cutters/relay/firmata.fixture.ts";
 import { plugInPanel } from "../controller/panel/panel.fixture.ts";
 import { cutCableAt, lacksBrowser } from "./browser.fixture.ts";
+import { useTemporaryFolder } from "./folders.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const top = realpathSync(mkdtempSync(join(tmpdir(), "adrift-package-")));
+const top = useTemporaryFolder();
 /** The project that has installed the tarball. */
 const folder = join(top, "tarball");
 const installed = join(folder, "node_modules/adrift-raft");
@@ -39,8 +39,6 @@ beforeAll(() => {
   install("global", "--global", "--prefix", globalPrefix, tarball);
   install("git", `git+${pathToFileURL(commitCheckout())}`);
 });
-
-afterAll(() => rmSync(top, { recursive: true, force: true }));
 
 describe.each([
   { kind: "tarball", called: "npx adrift" },

@@ -1,13 +1,13 @@
 /** The commands of the guide "Real servers" and of lab 20, with Debian's servers. */
 
-import { execFile } from "node:child_process";
-import { cpSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { builtCommand } from "../controller/base/command.fixture.ts";
+import { beforeAll, describe, expect, test } from "vitest";
+import { startAdrift } from "../controller/base/adrift-process.fixture.ts";
 import { netnsParts } from "../controller/benches/netns/requirements.fixture.ts";
 import { repeatAfterStall, stallIn } from "../controller/benches/stalls.fixture.ts";
-import { blocksOf, makeFolder, readDocument, root } from "./documents.ts";
+import { blocksOf, readDocument, root } from "./documents.ts";
+import { useTemporaryFolder } from "./folders.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 
 const clients = ["kazoo", "redis", "psycopg2"].map((name) => `/usr/lib/python3/dist-packages/${name}`);
@@ -23,22 +23,17 @@ function commandsIn(path: string): readonly string[] {
 }
 
 describe.skipIf(lacks(...netnsParts, "python3", ...servers, ...clients))("real servers on a netns bench", () => {
-  const folder = makeFolder();
+  const folder = useTemporaryFolder();
   const readLatest = (name: string) => readFileSync(join(folder, "runs/latest", name), "utf8");
   beforeAll(async () => {
     cpSync(join(root, "docs/guide/real-servers"), folder, { recursive: true });
     await adrift("lab 20 --once");
     cpSync(join(folder, "master-cut.yaml"), join(folder, labFolder, "master-cut.yaml"));
   });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   async function adrift(line: string): Promise<{ status: number | null; text: string }> {
-    const words = [await builtCommand(), ...line.split(" ")];
-    return await new Promise((resolve) => {
-      const child = execFile(process.execPath, words, { cwd: folder }, (_, out, err) =>
-        resolve({ status: child.exitCode, text: out + err }),
-      );
-    });
+    const { status, out, err } = await startAdrift(line.split(" "), { cwd: folder }).ended;
+    return { status, text: out + err };
   }
 
   /**

@@ -1,6 +1,5 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, writeFileSync } from "node:fs";
 import { Socket } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { explainSsh } from "../controller/cutters/hosts/ssh.ts";
@@ -10,6 +9,7 @@ import { platform } from "../device/board/platform.ts";
 import { connect } from "../device/mqtt/client.ts";
 import { privacyAdvice } from "../device/mqtt/system-advice.ts";
 import { parseBench } from "../hardware/bench.ts";
+import { temporaryFolder } from "./folders.fixture.ts";
 
 describe.each(["darwin", "linux"])("given no route to a host on %s", (system) => {
   const error = new Error("connect EHOSTUNREACH 127.0.0.1:1");
@@ -43,8 +43,7 @@ describe.each(["darwin", "linux"])("given no route to a host on %s", (system) =>
 test.runIf(platform.hasFileModes)(
   "given a key with the mode of all files below /mnt/c, then the advice is to move it",
   () => {
-    const folder = mkdtempSync(join(tmpdir(), "adrift-advice-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const folder = temporaryFolder();
     const key = join(folder, "key");
     writeFileSync(key, "");
     expect(privacyAdvice(key)).toMatch(/^Run `chmod 600 .*`\.$/);

@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { rooms } from "./compile.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
@@ -15,7 +15,7 @@ describe("given a checkout whose command prints a word from another module", () 
   const adrift = () => spawnSync(process.execPath, [join(checkout, "bin/adrift.mjs")], { encoding: "utf8" });
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "adrift-compile-"));
+    folder = temporaryFolder();
     checkout = join(folder, "checkout");
     for (const made of [...rooms, "controller/cli", "node_modules"])
       mkdirSync(join(checkout, made), { recursive: true });
@@ -34,8 +34,6 @@ describe("given a checkout whose command prints a word from another module", () 
     writeWord('export const word: string = "one";');
     expect(adrift().stdout).toBe("one");
   });
-
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
   test("when the module changes, then the next command runs the new code", () => {
     writeWord('export const word: string = "two";');

@@ -1,12 +1,11 @@
-import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, openSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { createFile, replaceFile, unfinishedPath } from "./whole-file.ts";
 
 function newPath(): string {
-  const folder = mkdtempSync(join(tmpdir(), "adrift-whole-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   return join(folder, "file");
 }
 

@@ -1,11 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { concludeFromEvents } from "../analysis/whole-run.ts";
 import type { BrokerOutage } from "../base/bench.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { caveats } from "../report/caveats.ts";
-import { services } from "../services/services.ts";
 import { runInRealTime } from "./run.ts";
 import { createStandIn } from "./stand-in-bench.fixture.ts";
 
@@ -38,9 +36,7 @@ async function runWithOutage(fromUs: number | null, forUs = Number.POSITIVE_INFI
   const rack = { ...standIn, brokerOutages: () => outages };
   const settings = { seed: 1, time, isInterrupted: () => false, openJournal };
   const { run, events } = await passUntilSettled(runInRealTime(experiment, rack, settings));
-  const chronicler = new Chronicler(bench, services);
-  for (const event of events) chronicler.add(event);
-  return concludeRun(experiment, bench, run, chronicler);
+  return concludeFromEvents(experiment, bench, run, events);
 }
 
 describe("a rack whose broker stops answering", () => {

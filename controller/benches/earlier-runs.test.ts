@@ -2,11 +2,9 @@ import { describe, expect, it } from "vitest";
 import type { Json } from "../../device/json.ts";
 import { simpleConfiguration } from "../../device/raft/index.ts";
 import { parseBench } from "../../hardware/bench.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { concludeFromEvents } from "../analysis/whole-run.ts";
 import type { BoardRecord } from "../base/bench.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { services } from "../services/services.ts";
 import { runInRealTime } from "./run.ts";
 import { createStandIn } from "./stand-in-bench.fixture.ts";
 
@@ -34,9 +32,7 @@ async function runAfter(happenings: readonly Json[], isOverwritten = false) {
   ];
   const settings = { seed: 1, time, isInterrupted: () => false, openJournal };
   const { run, events } = await passUntilSettled(runInRealTime(experiment, { ...standIn, flightRecords }, settings));
-  const chronicler = new Chronicler(bench, services);
-  for (const event of events) chronicler.add(event);
-  const { judgement, chronicle } = concludeRun(experiment, bench, run, chronicler);
+  const { judgement, chronicle } = concludeFromEvents(experiment, bench, run, events);
   return {
     verdict: judgement.verdict,
     faults: chronicle.faults.map(({ fault }) => fault.kind),

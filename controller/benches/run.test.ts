@@ -1,13 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { concludeFromEvents } from "../analysis/whole-run.ts";
 import type { BenchAction } from "../base/bench-action.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { caveats } from "../report/caveats.ts";
 import { coordination } from "../services/coordination/service.ts";
 import { type CoordinationEvent, stateAfter } from "../services/coordination/state.ts";
-import { services } from "../services/services.ts";
 import { type RealOutcome, runInRealTime } from "./run.ts";
 import type { RealTimeSettings } from "./run-settings.ts";
 import { createStandIn, type StandIn } from "./stand-in-bench.fixture.ts";
@@ -37,9 +35,7 @@ async function run(text: string, around: Around = {}) {
   return { ...outcome, standIn, concluded: conclude(outcome) };
 
   function conclude({ run: result, events }: RealOutcome) {
-    const chronicler = new Chronicler(bench, services);
-    for (const event of events) chronicler.add(event);
-    return concludeRun(experiment, bench, result, chronicler);
+    return concludeFromEvents(experiment, bench, result, events);
   }
 }
 

@@ -1,11 +1,9 @@
 import { describe, expect, inject, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { concludeFromEvents } from "../analysis/whole-run.ts";
 import type { BoardRecord, ExperimentBench } from "../base/bench.ts";
 import type { BenchAction } from "../base/bench-action.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { services } from "../services/services.ts";
 import { subjectOf } from "./action-queue.ts";
 import { runInRealTime } from "./run.ts";
 import { createStandIn } from "./stand-in-bench.fixture.ts";
@@ -72,9 +70,7 @@ async function run(faults: string, expects: string, { takes = {}, timesOut, reco
   const outcome = await passUntilSettled(
     runInRealTime(experiment, rack, { seed: 1, time, isInterrupted: () => false }),
   );
-  const chronicler = new Chronicler(bench, services);
-  for (const event of outcome.events) chronicler.add(event);
-  const { judgement, waits, chronicle } = concludeRun(experiment, bench, outcome.run, chronicler);
+  const { judgement, waits, chronicle } = concludeFromEvents(experiment, bench, outcome.run, outcome.events);
   const waited = waits.map(
     ({ step, commandedUs, readyUs }) => `${step} ${Math.round((readyUs - commandedUs) / second)}`,
   );

@@ -1,13 +1,11 @@
-import { spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { lacksBrowser, launchBrowser, visit } from "../../test/browser.fixture.ts";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { lacks } from "../../test/parts.fixture.ts";
-import { builtCommand } from "../base/command.fixture.ts";
+import { startAdrift } from "../base/adrift-process.fixture.ts";
 import { startLocalBench } from "../benches/local/local-bench.ts";
 import { simavrParts } from "../cutters/relay/avr-board.fixture.ts";
 import { fetchFirmata } from "../cutters/relay/firmata.fixture.ts";
@@ -16,39 +14,30 @@ import { plugInPanel } from "../panel/panel.fixture.ts";
 
 const firmata = fetchFirmata();
 const hex = firmata ?? "";
-const command = await builtCommand();
 const ready = "is ready.";
 
 let folder = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "panel-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  folder = temporaryFolder();
 });
 
 /** Starts a command in the folder. It ends with the test. */
 function start(...args: readonly string[]) {
-  const env = { ...process.env, XDG_STATE_HOME: folder };
-  const child = spawn(process.execPath, [command, ...args], { cwd: folder, env });
-  let output = "";
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on("data", (text) => {
-      output += text;
-    });
-  }
-  const status = once(child, "close").then(([code]) => code);
+  const { child, ended, output } = startAdrift(args, { cwd: folder, env: { XDG_STATE_HOME: folder } });
+  const status = ended.then((result) => result.status);
   const end = (signal: NodeJS.Signals = "SIGINT") => {
     child.kill(signal);
     return status;
   };
   onTestFinished(async () => void (await end()));
-  const count = (text: string): number => output.split(text).length - 1;
+  const count = (text: string): number => output().split(text).length - 1;
   return {
     status,
     end,
     count,
-    output: () => output,
-    printed: (text: string) => () => output.includes(text),
-    until: (text: string, times = 1) => expect.poll(() => count(text) >= times || output).toBe(true),
+    output,
+    printed: (text: string) => () => output().includes(text),
+    until: (text: string, times = 1) => expect.poll(() => count(text) >= times || output()).toBe(true),
   };
 }
 

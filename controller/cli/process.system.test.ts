@@ -1,23 +1,19 @@
 import { spawn } from "node:child_process";
-import { closeSync, existsSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { closeSync, existsSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { useTemporaryFolder } from "../../test/folders.fixture.ts";
+import { runAdriftSync, startAdrift } from "../base/adrift-process.fixture.ts";
 import { builtCommand } from "../base/command.fixture.ts";
 
 const command = await builtCommand();
-const folder = mkdtempSync(join(tmpdir(), "adrift-process-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 describe("the process of a command", () => {
   it("given a reader that closes the pipe, then it continues silently and exits with its verdict", async () => {
-    const child = spawn(process.execPath, [command, "demo"], { cwd: folder, stdio: ["ignore", "pipe", "pipe"] });
-    let err = "";
-    child.stderr.on("data", (piece: Buffer) => {
-      err += piece.toString();
-    });
+    const { child, ended } = startAdrift(["demo"], { cwd: folder });
     child.stdout.destroy();
-    const status = await new Promise((resolve) => child.once("close", resolve));
+    const { status, err } = await ended;
     expect({ status, err }).toEqual({ status: 0, err: "" });
   });
 
@@ -42,18 +38,12 @@ describe("the process of a command", () => {
   it("given many simulations in one command, then Node warns of no leak", async () => {
     writeFileSync(join(folder, "short.yaml"), "duration: 1s\n");
     // No client notices this mutant without a restart, so many seeds are tried.
-    const args = [command, "run", "short.yaml", "--mutant", "forgets-its-term"];
-    const child = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "ignore", "pipe"] });
-    let err = "";
-    child.stderr.on("data", (piece: Buffer) => {
-      err += piece.toString();
-    });
-    await new Promise((resolve) => child.once("close", resolve));
+    const args = ["run", "short.yaml", "--mutant", "forgets-its-term"];
+    const { err } = await startAdrift(args, { cwd: folder }).ended;
     expect(err).toBe("");
   });
 
-  it("given wrong arguments, then its status is 64", async () => {
-    const child = spawn(process.execPath, [command, "run", "--seed", "x"], { cwd: folder, stdio: "ignore" });
-    expect(await new Promise((resolve) => child.once("close", resolve))).toBe(64);
+  it("given wrong arguments, then its status is 64", () => {
+    expect(runAdriftSync(["run", "--seed", "x"], { cwd: folder }).status).toBe(64);
   });
 });

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { lacks } from "../../test/parts.fixture.ts";
 import { builtCommand } from "../base/command.fixture.ts";
 
@@ -15,7 +15,7 @@ let folder = "";
 let all: Started[] = [];
 
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-surroundings-")));
+  folder = temporaryFolder();
   all = [];
 });
 
@@ -23,7 +23,6 @@ afterEach(async () => {
   for (const { child } of all) child.kill("SIGINT");
   await Promise.all(all.map(({ status }) => status));
   chmodSync(folder, 0o700);
-  rmSync(folder, { recursive: true, force: true });
 });
 
 function start([program = "", ...args]: readonly string[], cwd = folder, env = process.env): Started {

@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { SerialLine } from "../../device/board/indicators/serial-line.ts";
 import { encodeConsoleLine } from "../../device/transport/console-codec.ts";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { lacks } from "../../test/parts.fixture.ts";
 import { builtProgram } from "../base/command.fixture.ts";
 
@@ -23,14 +23,13 @@ describe.skipIf(lacks("socat"))("a serial line between a board and the controlle
   const ends = () => ({ board: join(folder, "board"), controller: join(folder, "controller") });
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "adrift-console-"));
+    folder = temporaryFolder();
     [seen, troubles, failures] = [[], [], []];
   });
   afterEach(async () => {
     await stopReading();
     line?.close();
     await unplug();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   async function plug(): Promise<void> {

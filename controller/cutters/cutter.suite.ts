@@ -1,11 +1,9 @@
 /** The tests that every cutter must pass. Each driver runs them against a real or simulated device. */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { Cable } from "../../hardware/bench.ts";
 import type { CutDirection } from "../../sim/network/network-types.ts";
+import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { type CircuitState, CutterFailure, type OpenCutter } from "./cutter.ts";
 import { retry } from "./deadline.ts";
 import { LeaseKeeper } from "./leases/lease.ts";
@@ -62,7 +60,7 @@ export function describeCutter(title: string, setUp: () => Promise<CutterSetup>)
     let inTrouble: Trouble | null = null;
     let deadlineMs: number = callMsMax.working;
     let leases: LeaseKeeper;
-    const folder = mkdtempSync(join(tmpdir(), "adrift-suite-"));
+    const folder = useTemporaryFolder();
 
     beforeAll(async () => {
       leases = new LeaseKeeper(await Ledger.open(folder), longLeaseMs, () => undefined);
@@ -78,7 +76,6 @@ export function describeCutter(title: string, setUp: () => Promise<CutterSetup>)
       await leases.close();
       await setup?.cutter.close();
       await setup?.peer.dispose();
-      rmSync(folder, { recursive: true });
     });
 
     const call = <Value>(act: (signal: AbortSignal) => Promise<Value>): Promise<Value> =>

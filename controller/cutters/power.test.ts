@@ -1,7 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
+import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { CutterFailure } from "./cutter.ts";
 import type { CommandHost, CommandResult } from "./cutter-context.ts";
 import { openUsbHub } from "./hosts/power-usb-hub.ts";
@@ -12,8 +12,7 @@ import { contextFor } from "./switch/switch-bench.fixture.ts";
 /** Never aborted. */
 const { signal } = new AbortController();
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-power-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = useTemporaryFolder();
 
 describe("power over Ethernet (RFC 3621)", () => {
   const agents: TestAgent[] = [];

@@ -1,19 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { simulateAndConclude } from "../analysis/whole-run.ts";
 import { storyOf } from "../report/story.ts";
-import { services } from "../services/services.ts";
 import { parseExperiment } from "./experiment.ts";
 import { limitations } from "./feasibility/problems.ts";
-import { simulate } from "./simulate.ts";
 
 function run(text, boards = 3) {
   const experiment = parseExperiment(text, "tried.yaml");
   const bench = parseBench(`boards: ${boards}`, "bench.yaml");
-  const chronicler = new Chronicler(bench, services);
-  const result = simulate(experiment, bench, { seed: 1, onEvent: (event) => chronicler.add(event) });
-  const concluded = concludeRun(experiment, bench, result, chronicler);
+  const concluded = simulateAndConclude(experiment, bench, { seed: 1 });
   const { chronicle, judgement } = concluded;
   const story = storyOf(concluded).map(({ text }) => text);
   return { ...concluded, ...chronicle, ...judgement, story: story.join("\n") };

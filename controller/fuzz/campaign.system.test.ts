@@ -1,20 +1,14 @@
-import { execFileSync } from "node:child_process";
 import { describe, expect, test } from "vitest";
 import { situations } from "../../sim/checks/situations.ts";
 import { mutants } from "../../sim/mutants.ts";
-import { builtCommand } from "../base/command.fixture.ts";
+import { runAdriftSync } from "../base/adrift-process.fixture.ts";
 import { faultKinds } from "./random-fault.ts";
-
-const adrift = await builtCommand();
 
 /** Runs `adrift fuzz --json` and parses its output, whatever its exit status. */
 function fuzz(...options: readonly string[]): unknown {
-  try {
-    return JSON.parse(execFileSync(process.execPath, [adrift, "fuzz", "--json", ...options], { encoding: "utf8" }));
-  } catch (error) {
-    if (error instanceof Error && "stdout" in error) return JSON.parse(String(error.stdout));
-    throw error;
-  }
+  const { stdout, stderr } = runAdriftSync(["fuzz", "--json", ...options]);
+  expect(stdout, stderr).not.toBe("");
+  return JSON.parse(stdout);
 }
 
 describe("a campaign", () => {

@@ -1,14 +1,12 @@
 import { spawnSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { keyFiles } from "../../device/mqtt/read-keys.ts";
+import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { lacks } from "../../test/parts.fixture.ts";
 import { fillKeyFolder } from "./key-folder.ts";
 
-const folder = join(mkdtempSync(join(tmpdir(), "adrift-openssl-")), "keys");
-afterAll(() => rmSync(join(folder, ".."), { recursive: true, force: true }));
+const folder = join(useTemporaryFolder(), "keys");
 
 describe.skipIf(lacks("openssl"))("OpenSSL", () => {
   it("given a new folder of keys, then it accepts each certificate for its purpose only", async () => {

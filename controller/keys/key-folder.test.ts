@@ -1,16 +1,15 @@
 import { X509Certificate } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect as connectTcp } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, createServer, type TLSSocket } from "node:tls";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import { platform } from "../../device/board/platform.ts";
 import { keyFiles } from "../../device/mqtt/read-keys.ts";
+import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { fillKeyFolder, type KeyFolderSettings } from "./key-folder.ts";
 
-const base = mkdtempSync(join(tmpdir(), "adrift-keys-"));
-afterAll(() => rmSync(base, { recursive: true, force: true }));
+const base = useTemporaryFolder();
 
 const serves = ["localhost", "127.0.0.1", "::1"];
 const settings: KeyFolderSettings = {

@@ -1,15 +1,14 @@
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { platform } from "../../device/board/platform.ts";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { findSshLogin, recordSshLogin, sshKeyOf } from "./ssh-logins.ts";
 
 let folder = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-ssh-"));
+  folder = temporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 test("a board keeps its host key from card to card, and only its owner can read it", () => {
   const key = sshKeyOf(folder, "pi-1");

@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { bundle } from "./bundle.ts";
 import { functionOf, loadLearner } from "./learner.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-places-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 test("given two files with types, then each error has the line of its source", async () => {
   writeFileSync(

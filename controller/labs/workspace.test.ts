@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { temporaryFolder } from "../../device/board/disk/folder.fixture.ts";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { findLab } from "./lab-folders.ts";
 import { Workspace } from "./workspace.ts";
 

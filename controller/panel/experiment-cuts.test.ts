@@ -1,13 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { messageOf } from "../../device/errors.ts";
 import { parseBench } from "../../hardware/bench.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { concludeFromEvents } from "../analysis/whole-run.ts";
 import { runInRealTime } from "../benches/run.ts";
 import { createStandIn } from "../benches/stand-in-bench.fixture.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { storyOf } from "../report/story.ts";
-import { services } from "../services/services.ts";
 import { ExperimentCuts } from "./experiment-cuts.ts";
 
 const bench = parseBench("boards: 3", "bench.yaml");
@@ -36,9 +34,7 @@ expect: [linearizable, available within 2s of heal]`,
   };
   const settings = { seed: 1, time, isInterrupted: () => false, openJournal, endOtherFaults: () => panel.end() };
   const { run, events } = await standIn.passUntilSettled(runInRealTime(experiment, panel.bench, settings));
-  const chronicler = new Chronicler(bench, services);
-  for (const event of events) chronicler.add(event);
-  const concluded = concludeRun(experiment, bench, run, chronicler);
+  const concluded = concludeFromEvents(experiment, bench, run, events);
   const story = storyOf(concluded).map(({ text }) => text);
   return { verdict: concluded.judgement.verdict, liveness: run.liveness, story: story.join("\n"), refusals };
 }

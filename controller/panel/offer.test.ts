@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { findOfferedBench, offerBench } from "./offer.ts";
 import type { PanelBench } from "./panel-bench.ts";
 
@@ -11,11 +9,10 @@ const { signal } = new AbortController();
 let folder = "";
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "offer-"));
+  folder = temporaryFolder();
   vi.stubEnv("XDG_STATE_HOME", folder);
   return () => {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
   };
 });
 

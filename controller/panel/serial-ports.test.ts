@@ -1,13 +1,12 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { findPanelPort } from "./serial-ports.ts";
 
 it("the panel's port is the only USB serial port that the bench does not use otherwise", () => {
-  const devices = mkdtempSync(join(tmpdir(), "devices-"));
-  onTestFinished(() => rmSync(devices, { recursive: true }));
+  const devices = temporaryFolder();
   const plugIn = (name: string): void => writeFileSync(join(devices, name), "");
   const relays = { name: "relays", driver: "relay", serialPort: join(devices, "ttyACM0") };
   const bench = parseBench(JSON.stringify({ boards: 3, cutters: [relays] }), "bench.yaml");

@@ -2,15 +2,13 @@ import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { lawful } from "../../sim/laws.ts";
 import { mutantNamed } from "../../sim/mutants.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
+import type { ConcludedRun } from "../analysis/conclude.ts";
+import { simulateAndConclude } from "../analysis/whole-run.ts";
 import { readyBench, readyExperiment } from "../base/ready.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { RunRecord } from "../experiment/run-result.ts";
 import type { SimulationSettings } from "../experiment/session.ts";
-import { simulate } from "../experiment/simulate.ts";
 import { noOutcome } from "../runs/run-folder.ts";
-import { services } from "../services/services.ts";
 import { boardStoryOf } from "./board-story.ts";
 import { renderReport } from "./html.ts";
 import { drawLanes } from "./lanes.ts";
@@ -30,10 +28,8 @@ function concluded(
   more: Pick<SimulationSettings, "laws" | "showsDamage"> = {},
 ): ConcludedRun {
   const experiment = parseExperiment(text, "tried.yaml");
-  const chronicler = new Chronicler(parseBench(bench, "bench.yaml"), services);
   const parsed = parseBench(bench, "bench.yaml");
-  const run = simulate(experiment, parsed, { seed: 1, onEvent: (event) => chronicler.add(event), ...more });
-  return concludeRun(experiment, parsed, run, chronicler);
+  return simulateAndConclude(experiment, parsed, { seed: 1, ...more });
 }
 
 const cut = concluded("duration: 6s\nfaults:\n  - { fault: cut, target: leader, at: 2s, for: 2s }\n");

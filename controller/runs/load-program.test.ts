@@ -1,12 +1,11 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { startProgram } from "../../device/node/index.ts";
+import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { loadProgram } from "./load-program.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-load-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 /** Starts two nodes of a program, and returns the `value` of each one's first answer. */
 async function answersOf(source: string) {

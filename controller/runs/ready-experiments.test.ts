@@ -1,6 +1,5 @@
 import { describe, expect, inject, test } from "vitest";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { simulateAndConclude } from "../analysis/whole-run.ts";
 import {
   defaultBench,
   readyBench,
@@ -8,8 +7,6 @@ import {
   readyExperimentNames,
   simulatedExperimentNames,
 } from "../base/ready.ts";
-import { simulate } from "../experiment/simulate.ts";
-import { services } from "../services/services.ts";
 import { prepare } from "./prepare.ts";
 
 /** One with a service, and one with snapshots. */
@@ -28,10 +25,8 @@ describe.each(cases)("given %s replication", (replication, names) => {
       ({ bench }) => readyBench(bench ?? defaultBench) ?? expect.unreachable(),
       { replication },
     );
-    const chronicler = new Chronicler(bench, services);
-    const run = simulate(experiment, bench, { seed: 1, onEvent: (event) => chronicler.add(event) });
+    const { run, judgement } = simulateAndConclude(experiment, bench, { seed: 1 });
     expect(run).toMatchObject({ violation: null, liveness: null });
-    const { judgement } = concludeRun(experiment, bench, run, chronicler);
     expect(judgement.verdict, JSON.stringify(judgement)).toBe("valid");
   });
 });

@@ -1,25 +1,15 @@
-import {
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { beforeEach, describe, expect, it } from "vitest";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { unfinishedPath } from "../base/whole-file.ts";
 import type { RunRecord } from "../experiment/run-result.ts";
 import { noOutcome, RunFolder, readRunFolder } from "./run-folder.ts";
 
 let base = "";
 beforeEach(() => {
-  base = realpathSync(mkdtempSync(join(tmpdir(), "adrift-runs-")));
+  base = temporaryFolder();
 });
-afterEach(() => rmSync(base, { recursive: true, force: true }));
 
 const startedAt = new Date("2026-03-04T05:06:07.890Z");
 

@@ -1,18 +1,15 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, inject, it } from "vitest";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { simulateAndConclude } from "../analysis/whole-run.ts";
 import { readyExperiment, readyExperimentNames } from "../base/ready.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems, settingsProblem } from "../experiment/feasibility/problems.ts";
 import type { Experiment } from "../experiment/model.ts";
-import { simulate } from "../experiment/simulate.ts";
 import { renderReport } from "../report/html.ts";
 import { painter } from "../report/paint.ts";
 import { runText } from "../report/text.ts";
 import { verdictDocument } from "../report/verdict-document.ts";
-import { services } from "../services/services.ts";
 
 function rack(name: string, delays = "realistic"): Bench {
   const text = readFileSync(new URL(`../../hardware/benches/${name}.yaml`, import.meta.url), "utf8");
@@ -24,9 +21,7 @@ function ready(name: string): Experiment {
 }
 
 function run(experiment: Experiment, bench: Bench, seed = 1) {
-  const chronicler = new Chronicler(bench, services);
-  const result = simulate(experiment, bench, { seed, onEvent: (event) => chronicler.add(event) });
-  return concludeRun(experiment, bench, result, chronicler);
+  return simulateAndConclude(experiment, bench, { seed });
 }
 
 describe("a simulated bench with realistic delays", () => {

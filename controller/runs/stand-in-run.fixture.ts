@@ -2,12 +2,10 @@
 
 import { join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { concludeRun } from "../analysis/conclude.ts";
+import { concludeFromEvents } from "../analysis/whole-run.ts";
 import { runInRealTime } from "../benches/run.ts";
 import { createStandIn } from "../benches/stand-in-bench.fixture.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { services } from "../services/services.ts";
 import { keepRun, type RunInputs } from "./keep.ts";
 import { RunFolder } from "./run-folder.ts";
 
@@ -18,15 +16,11 @@ export async function storeStandInRun({ benchFile, experimentFile }: RunInputs, 
   const { time, passUntilSettled, bench: running } = createStandIn(experiment, bench);
   const settings = { seed: 1, time, isInterrupted: () => false };
   const { run, events } = await passUntilSettled(runInRealTime(experiment, running, settings));
-  const chronicler = new Chronicler(bench, services);
   const startedAt = new Date("2026-03-04T05:06:07Z");
   const files = { bench: benchFile, experiment: experimentFile };
   const runFolder = new RunFolder({ runs: join(folder, "runs"), name: experiment.name, startedAt, ...files });
-  for (const event of events) {
-    chronicler.add(event);
-    runFolder.addEvent(event);
-  }
-  const concluded = concludeRun(experiment, bench, run, chronicler);
+  for (const event of events) runFolder.addEvent(event);
+  const concluded = concludeFromEvents(experiment, bench, run, events);
   const err = { write: () => undefined, isTerminal: false, isColoured: false, isClosed: false, columns: 100 };
   const shell = { commandLine: `adrift run ${experimentFile.name}`, err };
   const source = { kind: "experiment" } as const;

@@ -1,8 +1,8 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { checkHistory, parseEvent } from "../check/index.ts";
 import { firstByNextLeader } from "./fail-over.ts";
 import { figureOf } from "./figure.ts";
@@ -15,8 +15,7 @@ import { rowOf } from "./row.ts";
 import type { SpeedReport } from "./speed.ts";
 import { tableText } from "./table.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-speed-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 describe("figures", () => {
   it("given several rounds, then the figure is their median", () => {

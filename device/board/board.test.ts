@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import type { RunningBroker } from "../broker/broker.ts";
 import { startBroker } from "../broker/embedded-broker.ts";
 import { batchOf, produceOf } from "../gateway/kafka/cluster.fixture.ts";
@@ -27,7 +27,7 @@ let broker: RunningBroker;
 let runtimes: Map<string, BoardRuntime>;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-board-"));
+  folder = temporaryFolder();
   broker = await serve(0);
   runtimes = new Map();
   for (const name of names) {
@@ -43,7 +43,6 @@ afterEach(async () => {
   );
   for (const group of [followers, leaders]) await Promise.all((group ?? []).map((runtime) => runtime.shutDown()));
   await broker.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test("given three boards on a broker, when they start, then they elect a leader and apply a client's writes", async () => {

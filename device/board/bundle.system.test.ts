@@ -1,22 +1,12 @@
 import { type ChildProcess, execFileSync, fork, type StdioOptions, spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import {
-  closeSync,
-  mkdtempSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  realpathSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { closeSync, openSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterEach, beforeAll, describe, expect, test } from "vitest";
+import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { freePort } from "../mqtt/free-port.fixture.ts";
 import { bootLabels } from "../storage/sealed-text.ts";
 import type { BrokerOrder } from "./broker-orders.ts";
@@ -26,7 +16,7 @@ import { provision } from "./disk/data-folder.ts";
 const bytesMax = 1_450_000;
 
 // Outside of this checkout, so that the programs cannot import its packages.
-const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-bundle-")));
+const folder = useTemporaryFolder();
 const children: ChildProcess[] = [];
 const programs = { board: join(folder, "board.mjs"), lua: join(folder, "lua.mjs"), broker: join(folder, "broker.mjs") };
 
@@ -36,7 +26,6 @@ beforeAll(() => {
 afterEach(() => {
   for (const child of children.splice(0)) child.kill("SIGKILL");
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("given the bundled programs in a separate folder", () => {
   test("then the board's first line has the highest label that it opens", () => {

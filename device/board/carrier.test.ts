@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { type CarrierWatch, watchCarrier } from "./carrier.ts";
 
 let root = "";
@@ -9,12 +9,11 @@ let watch: CarrierWatch | null = null;
 let changes: string[] = [];
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), "adrift-carrier-"));
+  root = temporaryFolder();
   changes = [];
 });
 afterEach(() => {
   watch?.close();
-  rmSync(root, { recursive: true, force: true });
 });
 
 describe("given a machine with one cable", () => {

@@ -1,14 +1,13 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { boardFile } from "./configuration/configuration-schema.ts";
 import { readBoardConfiguration } from "./configuration/read-configuration.ts";
 import { createMetrics } from "./telemetry/metrics.ts";
 
 const reference = readFileSync(new URL("../../docs/reference/board.md", import.meta.url), "utf8");
-const folder = mkdtempSync(join(tmpdir(), "adrift-reference-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 describe("docs/reference/board.md", () => {
   test("each example of a board.yaml is valid", () => {

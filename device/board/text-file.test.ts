@@ -1,7 +1,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { temporaryFolder } from "./disk/folder.fixture.ts";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { decodeText, FileTooLargeError, readTextFile } from "./text-file.ts";
 
 const text = "name: “Zoë” – 5 µs 🙂\r\n";

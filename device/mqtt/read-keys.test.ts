@@ -1,7 +1,6 @@
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { chmodSync, writeFileSync } from "node:fs";
+import { beforeEach, describe, expect, test } from "vitest";
+import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { createTestAuthority } from "./certificates.fixture.ts";
 import type { Keys } from "./keys.ts";
 import { KeysError, keyFiles, readKeys } from "./read-keys.ts";
@@ -10,10 +9,8 @@ let folder = "";
 const authority = createTestAuthority();
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-keys-"));
+  folder = temporaryFolder();
 });
-
-afterEach(() => rmSync(folder, { recursive: true }));
 
 function put(name: string, keys: Keys): void {
   const files = keyFiles(folder, name);

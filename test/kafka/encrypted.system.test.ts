@@ -1,17 +1,15 @@
 /** Stock clients on a bench with keys, and across its restart. */
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
 import { rosterOf } from "../../controller/keys/roster.ts";
 import { keyFiles } from "../../device/mqtt/read-keys.ts";
+import { useTemporaryFolder } from "../folders.fixture.ts";
 import { linesOf } from "../zookeeper/programs.fixture.ts";
 import { bench, type EventLog, recordsOf, startEventLog } from "./stock-bench.fixture.ts";
 import { kcat, kcatOptions, libraries } from "./stock-clients.fixture.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-keys-"));
+const folder = useTemporaryFolder();
 let log: EventLog;
 
 beforeAll(async () => {
@@ -21,7 +19,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await log.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test("each client with a certificate reads all records, and continues at its offset after all boards were killed", async () => {

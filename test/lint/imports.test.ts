@@ -1,10 +1,10 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { importProblem, sourceFolders } from "../../lint/rooms.ts";
+import { temporaryFolder } from "../folders.fixture.ts";
 
 test.each([
   ["device/raft/raft.ts", "device/raft/deeper/log.ts"],
@@ -37,8 +37,7 @@ test.each([
 });
 
 test("the command fails with the line of each forbidden import, in any form", () => {
-  const cwd = mkdtempSync(join(tmpdir(), "adrift-imports-"));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const cwd = temporaryFolder();
   for (const folder of sourceFolders) mkdirSync(join(cwd, folder));
   const forbidden = [
     'import "../sim/a.ts";',

@@ -1,10 +1,7 @@
 import { spawn } from "node:child_process";
 import { EventEmitter, once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { readyBench, readyExperiment } from "../../controller/base/ready.ts";
 import { parseExperiment } from "../../controller/experiment/experiment.ts";
@@ -13,6 +10,7 @@ import { Session } from "../../controller/experiment/session.ts";
 import { readSite } from "../../controller/page/site.ts";
 import type { RunDescription } from "../../controller/page/worker/protocol.ts";
 import { parseBench } from "../../hardware/bench.ts";
+import { temporaryFolder } from "../folders.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 
 /** Two browsers with different JavaScript engines. */
@@ -55,7 +53,7 @@ async function fingerprintIn(
   argumentsFor: (url: string, profile: string) => string[],
 ): Promise<string> {
   const site = await readSite(null);
-  const profile = mkdtempSync(join(tmpdir(), "adrift-browser-"));
+  const profile = temporaryFolder();
   const results = new EventEmitter();
   const server = createServer(({ url = "" }, response) => {
     if (url.startsWith("/result/")) results.emit("result", decodeURIComponent(url.slice("/result/".length)));
@@ -79,6 +77,5 @@ async function fingerprintIn(
     await ended;
     server.closeAllConnections();
     server.close();
-    rmSync(profile, { recursive: true, force: true, maxRetries: 20 });
   }
 }

@@ -1,4 +1,4 @@
-import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { type ChildProcess, execFile } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { builtCommand } from "../../controller/base/command.fixture.ts";
+import { startAdrift } from "../../controller/base/adrift-process.fixture.ts";
 import { reservePort } from "../../controller/benches/local/ports.ts";
 import { namespaceFolder, parseNamespace } from "../../controller/benches/netns/names.ts";
 import { netnsParts } from "../../controller/benches/netns/requirements.fixture.ts";
@@ -14,7 +14,6 @@ import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser
 import { lacks } from "../parts.fixture.ts";
 
 const execute = promisify(execFile);
-const command = await builtCommand();
 /** The deadline of one step. It is shorter than that of a test, so that a failure names its step. */
 const patienceMs = 120_000;
 
@@ -42,18 +41,12 @@ describe.skipIf(lacksBrowser)("the page of a bench that runs now", () => {
 
   /** Starts a command, and returns the address of its page. */
   async function start(...args: readonly string[]): Promise<string> {
-    const child = spawn(process.execPath, [command, ...args], { cwd: folder });
+    const { child, output } = startAdrift(args, { cwd: folder });
     running = { child, ended: once(child, "exit") };
-    let out = "";
-    for (const stream of [child.stdout, child.stderr]) {
-      stream.on("data", (piece: Buffer) => {
-        out += piece.toString();
-      });
-    }
     return await vi.waitUntil(
       () => {
-        if (child.exitCode !== null) throw new Error(`The command has ended: ${out}`);
-        return /http:\S+/.exec(out)?.[0];
+        if (child.exitCode !== null) throw new Error(`The command has ended: ${output()}`);
+        return /http:\S+/.exec(output())?.[0];
       },
       { timeout: patienceMs },
     );
@@ -93,7 +86,7 @@ describe.skipIf(lacksBrowser)("the page of a bench that runs now", () => {
     await button(other, `Plug in cable ${name}`).click();
     await button(page, `Cut cable ${name}`).waitFor();
 
-    await execute(process.execPath, [command, "cut", "pi-2"], { cwd: folder });
+    expect(await startAdrift(["cut", "pi-2"], { cwd: folder }).ended).toMatchObject({ status: 0 });
     await button(page, "Plug in cable pi-2").click();
     await button(other, "Cut cable pi-2").waitFor();
 

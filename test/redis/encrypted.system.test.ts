@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { createClient } from "redis";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
@@ -8,11 +5,12 @@ import { rosterOf } from "../../controller/keys/roster.ts";
 import { createTestAuthority } from "../../device/mqtt/certificates.fixture.ts";
 import type { Keys } from "../../device/mqtt/keys.ts";
 import { keyFiles, readKeys } from "../../device/mqtt/read-keys.ts";
+import { useTemporaryFolder } from "../folders.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { linesOf } from "../zookeeper/programs.fixture.ts";
 import { benchWith, type CacheBench, leaderAt, startCache } from "./bench.fixture.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-keys-"));
+const folder = useTemporaryFolder();
 let cache: CacheBench;
 
 const optionsOf = ({ certificate, privateKey }: Keys) => ({ cert: certificate, key: privateKey });
@@ -27,7 +25,6 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await cache.local.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test.skipIf(lacks("redis-cli"))("given keys, then each board serves redis-cli with a certificate", async () => {

@@ -1,8 +1,8 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { temporaryFolder } from "../folders.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { startBoards, type TestBoards } from "./boards.fixture.ts";
 import { askWord, jars, lacksKazoo, linesOf } from "./programs.fixture.ts";
@@ -16,12 +16,11 @@ let classes = "";
 // New boards for each test, since a test that is retried must not find its own nodes.
 beforeEach(async () => {
   boards = await startBoards(3);
-  classes = mkdtempSync(join(tmpdir(), "adrift-classes-"));
+  classes = temporaryFolder();
 });
 
 afterEach(async () => {
   await boards?.close();
-  rmSync(classes, { recursive: true, force: true });
 });
 
 test("given three boards, when node-zookeeper-client uses them, then its requests work", async () => {

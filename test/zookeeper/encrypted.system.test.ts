@@ -1,16 +1,13 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
 import { rosterOf } from "../../controller/keys/roster.ts";
 import { parseBench } from "../../hardware/bench.ts";
+import { useTemporaryFolder } from "../folders.fixture.ts";
 import { startBoards } from "./boards.fixture.ts";
 import { lacksKazoo, linesOf } from "./programs.fixture.ts";
 
-const keys = mkdtempSync(join(tmpdir(), "adrift-keys-"));
-afterAll(() => rmSync(keys, { recursive: true, force: true }));
+const keys = useTemporaryFolder();
 
 test.skipIf(lacksKazoo())(
   "given a board with keys, then it serves clients with a certificate, and no others",

@@ -1,6 +1,3 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { connect } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
 import type { ExperimentBench } from "../../controller/base/bench.ts";
@@ -14,11 +11,11 @@ import { secureContextOf } from "../../device/mqtt/connection.ts";
 import { readKeys } from "../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
+import { temporaryFolder } from "../folders.fixture.ts";
 import { startBoards } from "./boards.fixture.ts";
 
 test("given a rack with keys, when two runs use its port at once, then each has a valid history over TLS, and leaves no node", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "adrift-keys-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder();
   const bench = parseBench("boards: 1\nbrokers: [{ name: broker, board: pi-1 }]", "bench.yaml");
   const subjects = rosterOf(bench, { clients: ["alice"], hosts: [] });
   await fillKeyFolder(folder, { authorityName: "test", subjects, days: 2, now: new Date() });

@@ -1,19 +1,19 @@
 import { spawn } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { afterAll, expect, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { netnsParts } from "../../controller/benches/netns/requirements.fixture.ts";
 import { output, WatchedRun } from "../../controller/benches/netns/run.fixture.ts";
+import { useTemporaryFolder } from "../folders.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { lacksKazoo } from "./programs.fixture.ts";
 
 const isSkipped = lacks(...netnsParts) || lacksKazoo();
 
-const folder = mkdtempSync(join(tmpdir(), "netns-zookeeper-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 test.skipIf(isSkipped)(
   "given boards in network namespaces, then kazoo reaches a board, and loses it when that board's cable is cut",

@@ -1,12 +1,10 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { TopicsMachine } from "../../../device/machine/topics/index.ts";
 import { Tree } from "../../../device/machine/tree/index.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { readyBench } from "../../base/ready.ts";
 import { type Controllable, carryOutRequest } from "./control.ts";
 import { askBench, NoBenchError } from "./control-client.ts";
@@ -46,7 +44,7 @@ let leader: string | null;
 let cuts: Map<string, { readonly direction: CutDirection; readonly leaseMs: number | null }>;
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-control-"));
+  folder = temporaryFolder();
   path = controlAddress(folder);
   cuts = new Map();
   const bench = parseBench(readyBench("two-switches")?.text ?? "", "two-switches.yaml");
@@ -74,7 +72,6 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await server.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 async function did(request: ControlRequest) {

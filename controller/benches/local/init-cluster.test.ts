@@ -1,10 +1,10 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { findLog, provision } from "../../../device/board/disk/data-folder.ts";
 import { encodeBootRecord } from "../../../device/storage/boot-record.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { initCluster } from "./init-cluster.ts";
 
 const three = parseBench("name: table\nboards: 3", "bench.yaml");
@@ -13,9 +13,8 @@ const founders = ["pi-1", "pi-2", "pi-3"];
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-founding-"));
+  folder = temporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 const path = (...names: readonly string[]) => join(folder, ...names);
 

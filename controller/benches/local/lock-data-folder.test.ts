@@ -1,12 +1,11 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { lockDataFolder } from "./processes.ts";
 
-const checkout = mkdtempSync(join(tmpdir(), "adrift-checkout-"));
-afterAll(() => rmSync(checkout, { recursive: true, force: true }));
+const checkout = useTemporaryFolder();
 
 test("given a data folder inside a checkout, then git ignores its files", async () => {
   execFileSync("git", ["init", "--quiet"], { cwd: checkout });

@@ -1,19 +1,18 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { LogFile } from "./log-file.ts";
 
 let folder: string;
 let out: PassThrough;
 let err: PassThrough;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-log-file-"));
+  folder = temporaryFolder();
   out = new PassThrough();
   err = new PassThrough();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 test("given a board that fails, then the last errors contain the reason in its log, once", async () => {
   const log = new LogFile(join(folder, "log"));

@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { builtProgram } from "../../base/command.fixture.ts";
 import { readyBench } from "../../base/ready.ts";
 import { fillKeyFolder } from "../../keys/key-folder.ts";
@@ -21,7 +21,7 @@ const attackMs = 2_000;
 const writeMsMax = 2_000;
 
 const attackerProgram = await builtProgram(new URL("./attacker.fixture.ts", import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), "adrift-attacks-"));
+const folder = useTemporaryFolder();
 const keys = join(folder, "keys");
 const bench = parseBench(readyBench(process.env["ATTACK_BENCH"] ?? "five-boards")?.text ?? "", "bench.yaml");
 const boards = bench.boards.map(({ name }) => name);
@@ -40,8 +40,6 @@ beforeAll(async () => {
   const subjects = rosterOf(bench, { clients: ["alice", "eve"], hosts: [] });
   await fillKeyFolder(keys, { authorityName: "attacks", subjects, days: 2, now: new Date() });
 });
-
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const attacks: readonly AttackName[] = [
   "flightRecords",

@@ -1,14 +1,11 @@
 /** Runs `adrift run` on a local bench, as a user would. Each function takes the command's working directory. */
 
-import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { builtCommand, endOf } from "../../base/command.fixture.ts";
+import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { type JudgedRun, validRun } from "../stalls.fixture.ts";
-
-const command = await builtCommand();
 
 /** The ready experiments that `promises.system.test.ts` runs. `experiments.system.test.ts` runs the others. */
 export const experimentsOfPromises = [
@@ -52,14 +49,14 @@ export async function expectValidRun(folder: string, experiment: string, bench =
 export function startRun(folder: string, experiment: string, bench: string) {
   const mark = `ADRIFT_TEST_RUN=${randomUUID()}`;
   const [name = "", value] = mark.split("=");
-  const args = [command, "run", experiment, "--bench", bench, "--json"];
-  const adrift = spawn(process.execPath, args, { cwd: folder, env: { ...process.env, [name]: value } });
-  const ended = endOf(adrift).then(({ status, out, err }) => {
+  const args = ["run", experiment, "--bench", bench, "--json"];
+  const adrift = startAdrift(args, { cwd: folder, env: { [name]: value } });
+  const ended = adrift.ended.then(({ status, out, err }) => {
     if (out === "") throw new Error(`${experiment} on ${bench} ended with ${status}: ${err}`);
     const document: Document = JSON.parse(out);
     return { status, document };
   });
-  return { mark, ended, interrupt: () => adrift.kill("SIGINT") };
+  return { mark, ended, interrupt: () => adrift.child.kill("SIGINT") };
 }
 
 /** The actions that the bench carried out, in order. */

@@ -1,15 +1,14 @@
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { thisProcess } from "../../../device/board/disk/process-identity.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { recordIn, sweepStaleBenches } from "./stale-benches.ts";
 
 let parent: string;
 beforeEach(() => {
-  parent = mkdtempSync(join(tmpdir(), "stale-benches-"));
+  parent = temporaryFolder();
 });
-afterEach(() => rmSync(parent, { recursive: true, force: true }));
 
 const longGone = { ticks: "1", machineStart: "another start of this machine" };
 

@@ -1,7 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { CleanupProcess } from "./cleanup-process.ts";
 import { LogFile } from "./log-file.ts";
 import { type ProcessChange, SupervisedProcess } from "./supervised-process.ts";
@@ -13,12 +12,11 @@ const endless = 'process.send({ type: "started" }); setInterval(() => {}, 1_000)
 let folder: string;
 let cleanup: CleanupProcess;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-supervised-"));
+  folder = temporaryFolder();
   cleanup = new CleanupProcess();
 });
 afterEach(async () => {
   await cleanup.release();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 test("given a process that always dies, then it is restarted a few times, and its last errors are reported", async () => {

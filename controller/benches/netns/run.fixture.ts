@@ -1,14 +1,13 @@
 /** Runs `adrift run` on a netns bench, and observes it from outside. */
 
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync, type spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, vi } from "vitest";
-import { builtCommand, type Ended, endOf } from "../../base/command.fixture.ts";
+import { startAdrift } from "../../base/adrift-process.fixture.ts";
+import type { Ended } from "../../base/command.fixture.ts";
 import { type JudgedRun, validRun } from "../stalls.fixture.ts";
 import { namespaceFolder, parseNamespace } from "./names.ts";
-
-const command = await builtCommand();
 
 /** The fields of `adrift run --json` that tests use. */
 export type Document = JudgedRun & {
@@ -40,11 +39,10 @@ export class WatchedRun {
 
   /** @param folder the working directory, which gets `runs/` */
   constructor(folder: string, args: readonly string[], environment: NodeJS.ProcessEnv = {}) {
-    const env = { ...process.env, ...environment };
-    const child = spawn(process.execPath, [command, "run", ...args], { cwd: folder, env });
+    const { child, ended } = startAdrift(["run", ...args], { cwd: folder, env: environment });
     this.#folder = folder;
     this.#child = child;
-    this.ended = endOf(child);
+    this.ended = ended;
   }
 
   /** The outer process. The one in the namespace is its child. */

@@ -1,9 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { platform } from "../../../device/board/platform.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { GuestShell } from "./guest-shell.ts";
 import { executeQmp } from "./qmp.ts";
 
@@ -11,12 +9,11 @@ let folder: string;
 let server: Server;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-test-"));
+  folder = temporaryFolder();
 });
 
 afterEach(() => {
   server.close();
-  rmSync(folder, { recursive: true });
 });
 
 /** Starts a server that reads lines from a socket. */

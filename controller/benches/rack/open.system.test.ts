@@ -1,17 +1,13 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
 import { connect } from "../../../device/mqtt/client.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import { Chronicler } from "../../analysis/chronicler.ts";
-import { concludeRun } from "../../analysis/conclude.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
+import { concludeFromEvents } from "../../analysis/whole-run.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import { askStatus } from "../../cluster/questions.ts";
 import type { Person } from "../../cutters/cutter-context.ts";
 import { absentPerson } from "../../cutters/person.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { services } from "../../services/services.ts";
 import { type LocalBench, startLocalBench } from "../local/local-bench.ts";
 import { runInRealTime } from "../run.ts";
 import { realTime } from "../time.ts";
@@ -27,11 +23,10 @@ let folder = "";
 afterEach(async () => {
   await running?.close();
   running = null;
-  rmSync(folder, { recursive: true, force: true });
 });
 
 async function startBoards() {
-  folder = mkdtempSync(join(tmpdir(), "rack-"));
+  folder = temporaryFolder();
   const bench = parseBench(`boards: ${boards}`, "table.yaml");
   running = await startLocalBench({ bench, folder: null, forwarders: true });
   const [broker] = running.brokers;
@@ -86,9 +81,7 @@ describe("a rack", () => {
     });
     const closing = await rack.close();
 
-    const chronicler = new Chronicler(bench, services);
-    for (const event of events) chronicler.add(event);
-    const { judgement, cuts } = concludeRun(experiment, bench, run, chronicler);
+    const { judgement, cuts } = concludeFromEvents(experiment, bench, run, events);
     expect({ verdict: judgement.verdict, ...closing }).toEqual({ verdict: "valid", leftovers: [] });
     const [cut] = cuts;
     expect(cut?.seenUs).toBeGreaterThanOrEqual(cut?.commandedUs ?? Number.POSITIVE_INFINITY);
@@ -170,14 +163,12 @@ describe("a rack", () => {
     const { run, events } = await runInRealTime(experiment, rack, settings);
     process.kill(pid, "SIGCONT");
     await rack.close();
-    const chronicler = new Chronicler(bench, services);
-    for (const event of events) chronicler.add(event);
-    const { judgement } = concludeRun(experiment, bench, run, chronicler);
+    const { judgement } = concludeFromEvents(experiment, bench, run, events);
     expect(judgement).toMatchObject({ verdict: "unknown", findings: [], hardwareFailure: { device: "broker" } });
   });
 
   test("given brokers that do not answer, then the error says so", async () => {
-    folder = mkdtempSync(join(tmpdir(), "rack-"));
+    folder = temporaryFolder();
     const bench = parseBench('boards: 3\nbrokers: [{ name: broker, address: "127.0.0.1:1" }]', "table.yaml");
     const settings = { bench, folder, person: absentPerson, run: "tried", log: () => undefined };
     await expect(openBench(settings)).rejects.toThrow(/^The rack table does not answer: .*adrift doctor/s);

@@ -1,9 +1,7 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { KeyValueOperation } from "../../../device/client/key-value-call.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import type { BenchClient } from "../../base/bench.ts";
 import { rackAccess, urlOf } from "../../cluster/access.ts";
 import type { CommandHost, CommandResult } from "../../cutters/cutter-context.ts";
@@ -13,8 +11,7 @@ import { RackMachines } from "./machines.ts";
 import { RunKeys } from "./run-keys.ts";
 
 describe("the addresses of a rack's brokers", () => {
-  const folder = mkdtempSync(join(tmpdir(), "rack-"));
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = useTemporaryFolder();
 
   it("given an address without a port, then the default port is used, which depends on keys", () => {
     expect(urlOf("192.168.7.2", false)).toBe("mqtt://192.168.7.2:1883");

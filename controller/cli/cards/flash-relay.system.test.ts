@@ -1,9 +1,10 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { type Ended, runInShell } from "../../base/shell.fixture.ts";
 import { exitStatus, UserError } from "../../base/shell.ts";
@@ -15,12 +16,11 @@ describe("adrift flash relay, with a fake avrdude", () => {
   let folder: string;
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "adrift-flash-relay-"));
+    folder = temporaryFolder();
     vi.stubEnv("PATH", `${folder}${delimiter}${process.env["PATH"]}`);
   });
   afterEach(() => {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   const calls = (): string => readFileSync(join(folder, "calls"), "utf8");

@@ -1,12 +1,11 @@
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import type { StateListener } from "../../../device/mqtt/client-session.ts";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { runWhileHeld } from "./hold.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-hold-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 const silent = { write: () => undefined, isTerminal: false, isColoured: false, isClosed: false, columns: 80 };
 

@@ -1,18 +1,17 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { clientWithKeys } from "./client-with-keys.ts";
 
 const bench = parseBench("boards: 3", "bench.yaml");
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-client-"));
+  folder = temporaryFolder();
   for (const name of ["authority", "controller", "broker", "pi-1", "pi-2", "pi-3"]) addKeys(name);
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 function addKeys(name: string): void {
   for (const file of [`${name}.pem`, `${name}.key.pem`]) writeFileSync(join(folder, file), "");

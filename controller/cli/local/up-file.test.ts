@@ -1,9 +1,7 @@
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { expect, onTestFinished, test } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { upFilePath, writeUpFile } from "./up-file.ts";
 
 /** Reads the file as soon as it exists. */
@@ -16,11 +14,10 @@ const poller = `
 `;
 
 test("a command that waits for up.json finds it whole", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "adrift-up-"));
+  const folder = temporaryFolder();
   const worker = new Worker(poller, { eval: true, workerData: upFilePath(folder), execArgv: [] });
   onTestFinished(async () => {
     await worker.terminate();
-    rmSync(folder, { recursive: true });
   });
   await once(worker, "message");
   // A long file takes long enough to write for the reader to see a part of it.

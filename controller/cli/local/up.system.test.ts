@@ -1,33 +1,28 @@
-import { type ChildProcess, execFileSync, spawn, spawnSync } from "node:child_process";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { type ChildProcess, execFileSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { temporaryFolder, useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { builtCommand } from "../../base/command.fixture.ts";
+import { runAdriftSync, startAdrift } from "../../base/adrift-process.fixture.ts";
 import { askBench } from "../../benches/local/control-client.ts";
 import { reservePort } from "../../benches/local/ports.ts";
 import { readUpFile, type UpFile, upFilePath, type WrittenUpFile } from "./up-file.ts";
 
-const command = await builtCommand();
 const patience = { timeout: 60_000, interval: 20 };
 
 // Every bench that starts removes dead benches from its temporary folder, also those of other tests.
-const temporary = realpathSync(mkdtempSync(join(tmpdir(), "adrift-up-")));
+const temporary = useTemporaryFolder();
 vi.stubEnv("TMPDIR", temporary);
-/** The boards of a killed controller end a moment later, and write until then. */
-const remove = (path: string): void => rmSync(path, { recursive: true, force: true, maxRetries: 20 });
-afterAll(() => remove(temporary));
 
 let folder: string;
 let running: ChildProcess | null = null;
 beforeEach(() => {
-  folder = realpathSync(mkdtempSync(join(temporary, "folder-")));
+  folder = temporaryFolder();
 });
 afterEach(() => {
   running?.kill("SIGKILL");
   running = null;
-  remove(folder);
 });
 
 type Up = {
@@ -38,26 +33,19 @@ type Up = {
 };
 
 async function up(...args: readonly string[]): Promise<Up> {
-  const child = spawn(process.execPath, [command, "up", "--port", String(await reservePort()), ...args], {
-    cwd: folder,
-  });
+  const { child, ended, output } = startAdrift(["up", "--port", String(await reservePort()), ...args], { cwd: folder });
   running = child;
-  let out = "";
-  for (const stream of [child.stdout, child.stderr]) {
-    stream.on("data", (piece: Buffer) => {
-      out += piece.toString();
-    });
-  }
-  const ended = new Promise<number | null>((resolve) => child.once("close", resolve));
   const file = await vi.waitUntil(() => {
-    if (child.exitCode !== null) throw new Error(`adrift up ended: ${out}`);
+    if (child.exitCode !== null) throw new Error(`adrift up ended: ${output()}`);
     return readUpFile(folder);
   }, patience);
-  return { file, child, ended, out: () => out };
+  return { file, child, ended: ended.then(({ status }) => status), out: output };
 }
 
 function adrift(...args: readonly string[]): string {
-  return execFileSync(process.execPath, [command, ...args], { cwd: folder, encoding: "utf8" });
+  const { status, stdout, stderr } = runAdriftSync(args, { cwd: folder });
+  expect(status, stderr).toBe(0);
+  return stdout;
 }
 
 /** Every process that the controller has started. */
@@ -183,14 +171,14 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     second.child.kill("SIGINT");
     expect(await second.ended).toBe(0);
     describe(3);
-    const third = spawnSync(process.execPath, [command, "up", "--data", "kept"], { cwd: folder, encoding: "utf8" });
+    const third = runAdriftSync(["up", "--data", "kept"], { cwd: folder });
     expect(third).toMatchObject({ status: 64, stdout: "" });
     expect(third.stderr).toContain("contains data of pi-4");
   });
 
   test("given that up.json cannot be written, then it fails with that error, and nothing is left", () => {
     writeFileSync(join(folder, ".adrift"), "a file");
-    const ended = spawnSync(process.execPath, [command, "up"], { cwd: folder, encoding: "utf8", timeout: 30_000 });
+    const ended = runAdriftSync(["up"], { cwd: folder, timeout: 30_000 });
     expect(ended).toMatchObject({ status: 64, stdout: "" });
     expect(ended.stderr).toMatch(/^Other commands find the bench by .*up\.json, which cannot be written/);
   });
@@ -210,7 +198,7 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     await vi.waitUntil(() => started.out().includes("its lease expired"), patience);
     expect(started.out()).toContain("the cable trunk is cut, for 30s");
     expect(started.out()).toContain("the cable pi-3 loses data from pi-3, for 200ms");
-    const second = spawnSync(process.execPath, [command, "up"], { cwd: folder, encoding: "utf8" });
+    const second = runAdriftSync(["up"], { cwd: folder });
     expect(second).toMatchObject({ status: 64, stdout: "" });
     expect(second.stderr).toContain("two-switches already runs in");
   });

@@ -1,14 +1,10 @@
-import { spawn } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { readdirSync, readFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { builtCommand } from "../../base/command.fixture.ts";
+import { startAdrift } from "../../base/adrift-process.fixture.ts";
 
-const command = [await builtCommand(), "bench"];
-const folder = mkdtempSync(join(tmpdir(), "adrift-speed-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 const small = ["--warm-up", "0.01", "--seconds", "0.2", "--rounds", "1", "--faults", "1"];
 
@@ -38,16 +34,12 @@ describe("adrift bench", () => {
   });
 
   it("given Ctrl-C, then no file or process is left", async () => {
-    const child = spawn(process.execPath, [...command, "--only", "writes", "--warm-up", "1"], {
+    const { child, ended } = startAdrift(["bench", "--only", "writes", "--warm-up", "1"], {
       cwd: folder,
-      env: { ...process.env, TMPDIR: folder },
-      stdio: ["ignore", "ignore", "pipe"],
+      env: { TMPDIR: folder },
     });
-    const status = await new Promise((resolve) => {
-      child.once("close", resolve);
-      child.stderr.on("data", (piece: Buffer) => piece.toString().includes("warming up") && child.kill("SIGINT"));
-    });
-    expect(status).toBe(2);
+    child.stderr.on("data", (text: string) => text.includes("warming up") && child.kill("SIGINT"));
+    expect((await ended).status).toBe(2);
     expect(readdirSync(folder).filter((name) => name.startsWith("adrift-"))).toEqual([]);
     expect(commandLines().filter((line) => line.includes(folder))).toEqual([]);
   });
@@ -122,14 +114,8 @@ describe.skipIf(lacks("kcat"))("with kcat", () => {
   });
 });
 
-async function measure(args: readonly string[]): Promise<{ readonly status: unknown; readonly out: string }> {
-  const child = spawn(process.execPath, [...command, ...args], { cwd: folder, stdio: ["ignore", "pipe", "ignore"] });
-  let out = "";
-  child.stdout.on("data", (piece: Buffer) => {
-    out += piece.toString();
-  });
-  const status = await new Promise((resolve) => child.once("close", resolve));
-  return { status, out };
+function measure(args: readonly string[]) {
+  return startAdrift(["bench", ...args], { cwd: folder }).ended;
 }
 
 /** The command lines of all processes; empty except on Linux. */

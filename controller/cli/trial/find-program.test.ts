@@ -1,20 +1,19 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { withPython3 } from "../../base/python-names.ts";
 import { checkedWords, findCommand } from "./find-program.ts";
 
 let folder = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-find-"));
+  folder = temporaryFolder();
   vi.stubEnv("PATH", folder);
   // cross-spawn reads this spelling, and in a thread even Windows distinguishes cases.
   vi.stubEnv("comspec", process.env["COMSPEC"] ?? process.env["ComSpec"]);
 });
 afterEach(() => {
   vi.unstubAllEnvs();
-  rmSync(folder, { recursive: true });
 });
 
 function write(name: string, text: string): string {

@@ -1,7 +1,7 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { openHost } from "./command-host.ts";
 
 /** Like SSH, it passes its input to the command but no signals, and its output ends with it. */
@@ -13,12 +13,11 @@ wait $!
 `;
 
 test("given a command that is held over SSH, when it is ended, then it has finished on the other machine", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "adrift-hold-"));
+  const folder = temporaryFolder();
   writeFileSync(join(folder, "ssh"), simulatedSsh, { mode: 0o755 });
   vi.stubEnv("PATH", `${folder}${delimiter}${process.env["PATH"]}`);
   onTestFinished(() => {
     vi.unstubAllEnvs();
-    rmSync(folder, { recursive: true });
   });
   const host = openHost("lines", { kind: "ssh", host: "localhost", user: null });
   const held = host.hold(["sh", "-c", 'touch "$0/held"; cat; touch "$0/released"', folder]);

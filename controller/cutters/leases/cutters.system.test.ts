@@ -1,12 +1,13 @@
-import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, utimesSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readdirSync, readFileSync, statSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { commandsIn, wordsOf } from "../../../test/advice/user.fixture.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { builtCommand, builtProgram } from "../../base/command.fixture.ts";
+import { runAdriftSync } from "../../base/adrift-process.fixture.ts";
+import { builtProgram } from "../../base/command.fixture.ts";
 import { firewallBench, firewallParts, Namespaces } from "../firewall/firewall-namespaces.fixture.ts";
 import { absentPerson } from "../person.ts";
 import { openCutters } from "./cutters.ts";
@@ -15,7 +16,6 @@ import { defaultLedgerFolder, Ledger } from "./ledger.ts";
 import { healLeftovers, leftoverCuts } from "./leftovers.ts";
 
 const controllerProgram = await builtProgram(new URL("./cutters-controller.fixture.ts", import.meta.url));
-const adrift = await builtCommand();
 /** Longer than any of these tests. */
 const longLeaseMs = 600_000;
 const healedMsMax = 10_000;
@@ -30,12 +30,11 @@ describe.skipIf(lacks(...firewallParts))("a controller that is killed or hangs",
     namespaces = await Namespaces.make();
   });
   beforeEach(() => {
-    stateHome = mkdtempSync(join(tmpdir(), "adrift-cuts-test-"));
+    stateHome = temporaryFolder();
     ledgerFolder = defaultLedgerFolder({ XDG_STATE_HOME: stateHome });
   });
   afterEach(async () => {
     for (const child of started.splice(0)) await kill(child.pid);
-    rmSync(stateHome, { recursive: true, force: true });
   });
   afterAll(() => namespaces.dispose());
 
@@ -118,12 +117,7 @@ describe.skipIf(lacks(...firewallParts))("a controller that is killed or hangs",
   test("given a killed controller and cut healer, when a user runs adrift heal, then the cable is whole [cutters/leases/leftovers.ts]", async () => {
     await killBoth();
     const advised = commandsIn((await leftoverCuts(ledgerFolder))[0]?.advice ?? "");
-    const heal = () =>
-      spawnSync(process.execPath, [adrift, ...advised.flatMap(wordsOf)], {
-        cwd: stateHome,
-        env: { ...process.env, XDG_STATE_HOME: stateHome },
-        encoding: "utf8",
-      });
+    const heal = () => runAdriftSync(advised.flatMap(wordsOf), { cwd: stateHome, env: { XDG_STATE_HOME: stateHome } });
     expect(heal()).toMatchObject({
       status: 0,
       stderr: "An earlier run left the cable uplink of the bench firewalls cut: healed.\n",

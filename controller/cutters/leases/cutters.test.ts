@@ -1,8 +1,7 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { readdirSync } from "node:fs";
+import { beforeEach, expect, test, vi } from "vitest";
 import { type Cable, parseBench } from "../../../hardware/bench.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { type CircuitState, CutterFailure, type OpenCutter } from "../cutter.ts";
 import { absentPerson } from "../person.ts";
 import { openCutters } from "./cutters.ts";
@@ -16,10 +15,9 @@ const bench = parseBench("name: table\nboards: 2\n", "table.yaml");
 let folder = "";
 let logged: string[] = [];
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-cutters-"));
+  folder = temporaryFolder();
   logged = [];
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 test("given a cable that was left cut, when the cutters are opened, then it is healed and logged", async () => {
   const device = new Device({ "pi-1": "both" });

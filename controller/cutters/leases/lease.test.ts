@@ -1,9 +1,9 @@
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { fastForward, usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { CutterFailure } from "../cutter.ts";
 import { type Circuit, LeaseKeeper } from "./lease.ts";
 import { Ledger } from "./ledger.ts";
@@ -19,14 +19,13 @@ let keeper: LeaseKeeper;
 let logged: string[] = [];
 
 beforeEach(async () => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-lease-"));
+  folder = temporaryFolder();
   logged = [];
   ledger = await Ledger.open(folder);
   keeper = new LeaseKeeper(ledger, leaseMs, (sentence) => logged.push(sentence));
 });
 afterEach(async () => {
   await keeper.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** When the lease of the only cut ends, as the cut healer reads it; 0 without a cut. */

@@ -1,20 +1,12 @@
-import {
-  chmodSync,
-  existsSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
-import { homedir, tmpdir } from "node:os";
+import { chmodSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { Folder } from "../../../device/board/disk/folder.ts";
 import { thisProcess } from "../../../device/board/disk/process-identity.ts";
 import { platform } from "../../../device/board/platform.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { CutterFailure } from "../cutter.ts";
 import { absentPerson } from "../person.ts";
 import { defaultLedgerFolder, findAbandoned, Ledger, type LedgerEntry, readLedger, renewEntry } from "./ledger.ts";
@@ -27,11 +19,10 @@ const deadPid = 2 ** 30;
 
 let folder = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-ledger-"));
+  folder = temporaryFolder();
 });
 afterEach(() => {
   vi.restoreAllMocks();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 describe("the ledger", () => {

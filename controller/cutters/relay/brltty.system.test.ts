@@ -1,13 +1,12 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { takenByBrltty } from "./brltty.ts";
 
 /** The files that Linux shows for one USB device and one process. */
 function machineWith(ids: string, driver: string | null, program: string): string {
-  const root = mkdtempSync(join(tmpdir(), "adrift-brltty-"));
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = temporaryFolder();
   const device = join(root, "sys/bus/usb/devices/1-2");
   for (const folder of [device, `${device}:1.0`, join(root, "proc/812")]) mkdirSync(folder, { recursive: true });
   writeFileSync(join(device, "idVendor"), `${ids.slice(0, 4)}\n`);

@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { fastForward, usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { callDevice, deviceMsMax } from "../deadline.ts";
 import { openCutter, openPowerSource } from "../open-cutter.ts";
 import { type AgentTable, TestAgent } from "./snmp-agent.fixture.ts";
@@ -11,9 +11,8 @@ import { cableTo, contextFor, switchNode } from "./switch-bench.fixture.ts";
 
 usePatientClock();
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-slow-switch-"));
+const folder = useTemporaryFolder();
 writeFileSync(join(folder, "community"), "slow\n", { mode: 0o600 });
-afterAll(() => rmSync(folder, { recursive: true }));
 afterEach(() => void vi.unstubAllEnvs());
 
 const cable = cableTo("gi1", "pi-1", "ports");

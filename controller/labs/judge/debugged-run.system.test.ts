@@ -1,12 +1,12 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
+import { appendFileSync } from "node:fs";
 import { createServer } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { WebSocket } from "ws";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { painter } from "../../report/paint.ts";
 import { findLab } from "../lab-folders.ts";
 import { runLoop } from "../loop.ts";
@@ -15,7 +15,7 @@ import { LabSession } from "../session.ts";
 import { Workspace } from "../workspace.ts";
 import { Judge } from "./judge.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-debugger-"));
+const folder = useTemporaryFolder();
 const judge = new Judge(false);
 const usualPort = createServer();
 beforeAll(async () => {
@@ -25,7 +25,6 @@ beforeAll(async () => {
 afterAll(() => {
   usualPort.close();
   judge.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Starts a lab's loop with the starting point, whose prediction is made. */

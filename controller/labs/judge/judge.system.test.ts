@@ -1,15 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { bundle } from "../bundle.ts";
 import { Judge } from "./judge.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-judge-"));
+const folder = useTemporaryFolder();
 const judge = new Judge(true);
 afterAll(() => {
   judge.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 /** Grades a handler of lab 14 with these lines. The first of them is line 4. */

@@ -1,11 +1,11 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { builtCommand } from "../../base/command.fixture.ts";
+import { runAdriftSync } from "../../base/adrift-process.fixture.ts";
 import { TableInTerminal } from "../../benches/netns/person.fixture.ts";
 import { type NetnsRack, netnsRackParts, startNetnsRack } from "../../benches/netns/rack.fixture.ts";
 
@@ -86,9 +86,8 @@ function sleepers(): number {
 }
 
 describe.skipIf(lacks(...netnsRackParts, "script", "python3", "pgrep"))("a learner's nodes on boards", () => {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), "boards-test-")));
+  const folder = useTemporaryFolder();
   beforeAll(() => writeFiles(folder));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it("given a person who pulls a cable on request and another without one, then Raft is valid, and both cuts are recorded", async () => {
     const table = new TableInTerminal(
@@ -108,21 +107,15 @@ describe.skipIf(lacks(...netnsRackParts, "script", "python3", "pgrep"))("a learn
     expect(verdict.figures.lostAtCuts).toBeGreaterThan(0);
   });
 
-  it("given the guide's command for a local bench, then Raft is valid", async () => {
+  it("given the guide's command for a local bench, then Raft is valid", () => {
     const line = "test -w lin-kv --bench local --node-count 3 --time-limit 5 --nemesis partition -- python3 raft.py";
-    const { status, stdout } = spawnSync(process.execPath, [await builtCommand(), ...line.split(" ")], {
-      cwd: folder,
-      encoding: "utf8",
-    });
+    const { status, stdout } = runAdriftSync(line.split(" "), { cwd: folder });
     expect([status, stdout]).toEqual([0, expect.stringContaining("lost at cuts")]);
   });
 
-  it("given a program that takes too much memory on a local bench, then it was confined, and the verdict is unknown", async () => {
+  it("given a program that takes too much memory on a local bench, then it was confined, and the verdict is unknown", () => {
     const words = ["test", "-w", "echo", "--bench", "local", "--node-count", "1", "--", "python3", "curious.py", "600"];
-    const { status, stdout } = spawnSync(process.execPath, [await builtCommand(), ...words], {
-      cwd: folder,
-      encoding: "utf8",
-    });
+    const { status, stdout } = runAdriftSync(words, { cwd: folder });
     expect([status, stdout]).toEqual([2, expect.stringMatching(/n0 uses \d+ MiB of memory/)]);
     expect(latest(folder).read("n0.log")).toBe("[True, [(1, 'lo')], [], False]\n");
     expect(sleepers()).toBe(0);

@@ -1,11 +1,12 @@
-import { execFile, spawn, spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, cpSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
+import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { netnsRackParts, startNetnsRack } from "../../benches/netns/rack.fixture.ts";
 import { missOfTrial, repeatAfterStall, stallIn } from "../../benches/stalls.fixture.ts";
@@ -84,10 +85,9 @@ function beacons(): number {
 }
 
 describe.skipIf(lacks(...netnsRackParts, "python3", "pgrep", "newuidmap"))("nodes with a network", () => {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), "network-test-")));
+  const folder = useTemporaryFolder();
   const onNetns = "test -w echo --bench netns --network --node-count 1 --time-limit 2";
   beforeAll(() => writeFiles(folder));
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   async function adrift(line: string, [program, ...prefix] = [process.execPath]) {
     const words = [...prefix, await builtCommand(), ...line.split(" ")];
@@ -149,8 +149,8 @@ describe.skipIf(lacks(...netnsRackParts, "python3", "pgrep", "newuidmap"))("node
   });
 
   it("given that Adrift is killed, then no server and no namespace is left", async () => {
-    const words = [await builtCommand(), ...`${onNetns} --time-limit 600 -- python3 probe.py`.split(" ")];
-    const child = spawn(process.execPath, words, { cwd: folder, stdio: "ignore" });
+    const words = `${onNetns} --time-limit 600 -- python3 probe.py`.split(" ");
+    const { child } = startAdrift(words, { cwd: folder });
     await expect.poll(beacons, { interval: 300 }).toBe(1);
     child.kill("SIGKILL");
     await once(child, "exit");

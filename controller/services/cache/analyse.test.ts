@@ -2,20 +2,18 @@ import { describe, expect, inject, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
-import { Chronicler } from "../../analysis/chronicler.ts";
-import { type ConcludedRun, concludeRun, lostAnswersOf } from "../../analysis/conclude.ts";
+import { type ConcludedRun, lostAnswersOf } from "../../analysis/conclude.ts";
+import { simulateAndConclude } from "../../analysis/whole-run.ts";
 import { readyExperiment } from "../../base/ready.ts";
 import { judgeAny } from "../../check/any-verdict.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { limitations, settingsProblem } from "../../experiment/feasibility/problems.ts";
 import { formatExperiment } from "../../experiment/file/format.ts";
-import { simulate } from "../../experiment/simulate.ts";
 import { summaryOf } from "../../page/film/summary.ts";
 import { painter } from "../../report/paint.ts";
 import { runText } from "../../report/text.ts";
 import { timelineSvg } from "../../report/timeline-svg.ts";
 import { verdictDocument } from "../../report/verdict-document.ts";
-import { services } from "../services.ts";
 
 /** A ready experiment with fewer clients and a shorter schedule. The leader's own client adds about 27 times a second. */
 function shortened(name: string): string {
@@ -33,10 +31,8 @@ const parse = (text: string) => parseExperiment(text, "mine.yaml");
 
 function run(text: string, mutant = ""): ConcludedRun {
   const [experiment, bench] = [parse(text), parseBench("boards: 3", "bench.yaml")];
-  const chronicler = new Chronicler(bench, services);
   const settings = { seed: 1, laws: mutantNamed(mutant)?.laws ?? lawful, showsDamage: mutant !== "" };
-  const result = simulate(experiment, bench, { ...settings, onEvent: (event) => chronicler.add(event) });
-  return concludeRun(experiment, bench, result, chronicler);
+  return simulateAndConclude(experiment, bench, settings);
 }
 
 function figureOf({ services }: ConcludedRun, name: string): number {

@@ -5,11 +5,11 @@ import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
 import type { LockChange } from "../../../sim/services/coordination/applications/lock-belief.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
-import { type ConcludedRun, concludeRun } from "../../analysis/conclude.ts";
+import type { ConcludedRun } from "../../analysis/conclude.ts";
+import { simulateAndConclude } from "../../analysis/whole-run.ts";
 import { readyBench, readyExperiment } from "../../base/ready.ts";
 import { checkHistory, historyOf } from "../../check/index.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { simulate } from "../../experiment/simulate.ts";
 import { sectionHtml } from "../../report/section-html.ts";
 import { storyOf } from "../../report/story.ts";
 import { services } from "../services.ts";
@@ -21,14 +21,7 @@ import type { CoordinationEvent } from "./state.ts";
 function run(text: string, seed: number, laws = lawful): ConcludedRun {
   const experiment = parseExperiment(text, "tried.yaml");
   const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
-  const chronicler = new Chronicler(bench, services);
-  const simulated = simulate(experiment, bench, {
-    seed,
-    laws,
-    showsDamage: laws !== lawful,
-    onEvent: (event) => chronicler.add(event),
-  });
-  return concludeRun(experiment, bench, simulated, chronicler);
+  return simulateAndConclude(experiment, bench, { seed, laws, showsDamage: laws !== lawful });
 }
 
 /** A ready experiment with only the first of its repeated faults. */

@@ -1,21 +1,20 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { readBoardConfiguration } from "../../../device/board/configuration/read-configuration.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { fillKeyFolder } from "../../keys/key-folder.ts";
 import { rosterOf } from "../../keys/roster.ts";
 import { boardCard } from "./board-card.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-card-"));
+const folder = useTemporaryFolder();
 const rack = "boards: [{ name: pi-1, address: 192.168.7.11 }]\nbrokers: [{ name: inbox, board: pi-1 }]\n";
 
 beforeAll(async () => {
   const subjects = rosterOf(parseBench(rack, "bench.yaml"), { clients: [], hosts: [] });
   await fillKeyFolder(join(folder, "keys"), { authorityName: "a test", subjects, days: 1, now: new Date() });
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 /** The configuration that the board reads from its card. */
 function configurationWith(line: string) {

@@ -1,14 +1,11 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { readyBench } from "../../base/ready.ts";
 import { decideFounding } from "./card-record.ts";
 
 test("given two commands that write cards at the same time, then neither card can get a vote again by accident", () => {
-  const folder = mkdtempSync(join(tmpdir(), "adrift-cards-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   const bench = parseBench(readyBench("three-boards")?.text ?? "", "bench.yaml");
   const decide = (board: string) => decideFounding(folder, bench, [board], null);
   const [first, second] = [decide("pi-1"), decide("pi-2")];

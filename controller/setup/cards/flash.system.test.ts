@@ -3,7 +3,7 @@
  * first boot in a folder.
  */
 
-import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import {
   chmodSync,
   cpSync,
@@ -22,6 +22,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
+import { runAdriftSync, startAdrift } from "../../base/adrift-process.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 
 const adrift = await builtCommand();
@@ -63,11 +64,7 @@ function sh(command: string): string {
 }
 
 function run(args: readonly string[]): { readonly status: number | null; readonly out: string; readonly err: string } {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [adrift, ...args], {
-    cwd: folder,
-    env,
-    encoding: "utf8",
-  });
+  const { status, stdout, stderr } = runAdriftSync(args, { cwd: folder, env });
   return { status, out: stdout, err: stderr };
 }
 
@@ -137,8 +134,7 @@ describe.skipIf(isMissing)("adrift flash --out, from an image packed by xz", () 
 
   it("leaves no card when it is killed, and succeeds the next time", async () => {
     const args = ["flash", "pi-2", "--image", "stock.img.xz", "--out", "killed.img"];
-    const child = spawn(process.execPath, [adrift, ...args], { cwd: folder, env, stdio: "ignore" });
-    const ended = new Promise((resolve) => child.on("close", resolve));
+    const { child, ended } = startAdrift(args, { cwd: folder, env });
     const unfinished = join(folder, "killed.img.unfinished");
     const deadline = Date.now() + 600_000;
     while (Date.now() < deadline && child.exitCode === null) {

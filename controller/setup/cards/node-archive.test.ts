@@ -1,12 +1,11 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { readNodeArchive } from "./node-archive.ts";
 import { nodeArchive } from "./stock-card.fixture.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-node-"));
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 function read(name: string, content: Uint8Array) {
   writeFileSync(join(folder, name), content);

@@ -1,8 +1,6 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { afterEach, describe, expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { type CircuitState, CutterFailure, type OpenCutter, type OpenPowerSource } from "../../cutters/cutter.ts";
 import { takeDevices } from "../../cutters/leases/ledger-devices.ts";
 import { checkCutter, checkPower, type DeviceAccess } from "./cutters.ts";
@@ -81,11 +79,8 @@ describe("a power source", () => {
 });
 
 describe("devices", () => {
-  let folder = "";
-  afterEach(() => rmSync(folder, { recursive: true, force: true }));
-
   it("given a device that is in use, then that is reported; a free one is locked and released", async () => {
-    folder = mkdtempSync(join(tmpdir(), "adrift-doctor-"));
+    const folder = temporaryFolder();
     const held = await takeDevices(folder, ["the relays"], 0);
     const devices = new Devices(folder);
     expect(await devices.take(["the relays"])).toMatch(/in use/);

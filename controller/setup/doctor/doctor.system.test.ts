@@ -1,11 +1,11 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { freePort } from "../../../device/mqtt/free-port.fixture.ts";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { takeDevices } from "../../cutters/leases/ledger-devices.ts";
@@ -107,7 +107,7 @@ describe.skipIf(lacks(...kernelSwitchParts))("a rack in the kernel", () => {
 });
 
 describe.skipIf(lacks("mosquitto"))("Mosquitto", () => {
-  const folder = mkdtempSync(join(tmpdir(), "adrift-doctor-"));
+  const folder = useTemporaryFolder();
   const children: ChildProcess[] = [];
   afterEach(async () => {
     for (const child of children.splice(0)) {
@@ -116,7 +116,6 @@ describe.skipIf(lacks("mosquitto"))("Mosquitto", () => {
       await ended;
     }
   });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
   it.each([
     { setting: "true", conditions: ["ok"] },

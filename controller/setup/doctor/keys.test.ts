@@ -1,10 +1,10 @@
-import { chmodSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { chmodSync, cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { platform } from "../../../device/board/platform.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { temporaryFolder, useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { certify, validityFrom } from "../../keys/certificates.ts";
 import { fillKeyFolder } from "../../keys/key-folder.ts";
 import { authorityFile, rosterOf } from "../../keys/roster.ts";
@@ -14,21 +14,18 @@ import { checkKeys } from "./keys.ts";
 const bench = parseBench("boards: 2\n", "bench.yaml");
 const dayMs = 86_400_000;
 /** Keys that are valid for long, made once. */
-let good = "";
+const good = useTemporaryFolder();
 let base = "";
 let folder = "";
 
 beforeAll(async () => {
-  good = mkdtempSync(join(tmpdir(), "adrift-doctor-"));
   await fill(good, 800);
 });
-afterAll(() => rmSync(good, { recursive: true, force: true }));
 
 beforeEach(() => {
-  base = mkdtempSync(join(tmpdir(), "adrift-doctor-"));
+  base = temporaryFolder();
   folder = join(base, "keys");
 });
-afterEach(() => rmSync(base, { recursive: true, force: true }));
 
 describe("the keys beside a bench", () => {
   it("given a folder made by adrift init, then all keys are ok, and their expiry is reported", () => {

@@ -1,11 +1,10 @@
-import { execFile } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { commandsIn, wordsOf } from "../../../test/advice/user.fixture.ts";
-import { builtCommand } from "../../base/command.fixture.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
+import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { openCutters } from "../../cutters/leases/cutters.ts";
 import { FakeRouter } from "../../cutters/switch/routeros.fixture.ts";
 import { type AgentTable, TestAgent } from "../../cutters/switch/snmp-agent.fixture.ts";
@@ -15,7 +14,6 @@ import { examine } from "./examine.ts";
 import { trialCuts } from "./switch-power.ts";
 import { probeSwitch } from "./switch-probe.ts";
 
-const command = await builtCommand();
 const [up, down] = [1, 2];
 const [searching, delivering] = [2, 3];
 
@@ -23,7 +21,7 @@ describe("a switch that powers a board over the port that it closes", () => {
   let folder: string;
   let agent: TestAgent;
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), "adrift-poe-"));
+    folder = temporaryFolder();
     writeFileSync(join(folder, "community"), "private\n", { mode: 0o600 });
     const integers = (...numbers: number[]) => numbers.map((number) => ({ number, type: "integer" }) as const);
     const tables: AgentTable[] = [
@@ -46,7 +44,6 @@ describe("a switch that powers a board over the port that it closes", () => {
   });
   afterEach(() => {
     agent.close();
-    rmSync(folder, { recursive: true, force: true });
   });
 
   function rack(power = "") {
@@ -120,12 +117,9 @@ cutter: ports
 
   it("given adrift doctor --try-cut, then it cuts the port, heals it, and prints the result [setup/doctor/switch-power.ts]", async () => {
     const advised = commandsIn((await findings("switches"))?.map(({ advice }) => advice).join("\n") ?? "", "doctor");
-    const options = { cwd: folder, env: { ...process.env, XDG_STATE_HOME: folder } };
-    const printed = new Promise((resolve) => {
-      execFile(process.execPath, [command, ...advised.flatMap(wordsOf)], options, (_error, out) => resolve(out));
-    });
+    const { ended } = startAdrift(advised.flatMap(wordsOf), { cwd: folder, env: { XDG_STATE_HOME: folder } });
     await expect.poll(portState).toBe(down);
-    expect(await printed).toContain("pi-1 kept its power during a cut");
+    expect((await ended).out).toContain("pi-1 kept its power during a cut");
     expect(portState()).toBe(up);
   });
 

@@ -1,15 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { type AgentTable, TestAgent } from "../../cutters/switch/snmp-agent.fixture.ts";
 import { probeSwitch } from "./switch-probe.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-doctor-"));
+const folder = useTemporaryFolder();
 let agent: TestAgent | null = null;
 afterEach(() => {
   agent?.close();
-  rmSync(folder, { recursive: true, force: true });
 });
 
 describe("a switch with SNMP", () => {

@@ -1,18 +1,14 @@
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import fc from "fast-check";
-import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
+import { describe, expect, inject, test } from "vitest";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { messageOf } from "../../errors.ts";
 import type { BoardConfiguration } from "./configuration.ts";
 import { formatBoardConfiguration } from "./format-configuration.ts";
 import { readBoardConfiguration } from "./read-configuration.ts";
 
-let folder = "";
-beforeAll(() => {
-  folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-configuration-")));
-});
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const folder = useTemporaryFolder();
 
 const smallest = `board: pi-1
 boards:

@@ -1,13 +1,14 @@
 import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, onTestFinished, test } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { crc32c } from "../../crc32c.ts";
 import { sealText } from "../../storage/sealed-text.ts";
 import { boot } from "../../storage/storage.fixture.ts";
 import { platform } from "../platform.ts";
 import { type DataFolder, isEmptyDataFolder, openDataFolder, provision } from "./data-folder.ts";
 import { openFileDisk } from "./file-disk.ts";
-import { openReadyLog, save, temporaryFolder } from "./folder.fixture.ts";
+import { openReadyLog, save } from "./folder.fixture.ts";
 import { takeFolderLock } from "./folder-lock.ts";
 import { thisProcess } from "./process-identity.ts";
 

@@ -12,11 +12,12 @@ import fs, {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { diskSuite } from "../../storage/disk.suite.ts";
 import type { DiskResult } from "../../storage/disk.ts";
 import { platform } from "../platform.ts";
 import { type FileDisk, type FileDiskOptions, openFileDisk } from "./file-disk.ts";
-import { appendAndFlush, bytes, resultOf, temporaryFolder } from "./folder.fixture.ts";
+import { appendAndFlush, bytes, resultOf } from "./folder.fixture.ts";
 
 const success = { ok: true, value: null };
 

@@ -1,20 +1,11 @@
 /** Helpers for tests of disks and of storage on them. */
 
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { onTestFinished } from "vitest";
 import type { Disk, DiskResult } from "../../storage/disk.ts";
 import { openStorage } from "../../storage/index.ts";
 import { batch, boot, ReadState } from "../../storage/storage.fixture.ts";
 import type { Opened, SaveBatch, Storage, StorageOptions } from "../../storage/storage.ts";
-
-/** Creates an empty folder, which is removed when the test ends. */
-export function temporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), "adrift-disk-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-}
 
 /** Runs an operation with a callback, and resolves to its result. */
 export function resultOf<Value>(start: (done: (value: Value) => void) => void): Promise<Value> {

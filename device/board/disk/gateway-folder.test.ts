@@ -1,7 +1,7 @@
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { temporaryFolder } from "./folder.fixture.ts";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { openGatewayFolder } from "./gateway-folder.ts";
 
 async function idOf(path: string, member: string): Promise<string> {

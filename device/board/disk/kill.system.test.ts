@@ -1,12 +1,11 @@
 /** Kills a process that writes a log, many times at random moments. No acknowledged write may be lost. */
 
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterEach, beforeAll, describe, expect, test } from "vitest";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { boot, snapshotAt } from "../../storage/storage.fixture.ts";
 import type { Recovered } from "../../storage/storage.ts";
 import { openDataFolder, provision } from "./data-folder.ts";
@@ -16,7 +15,7 @@ import { entryAt, segmentBytesMax, voteIn } from "./written.fixture.ts";
 
 const boards = ["one", "another"];
 const killsEach = 75;
-const folder = mkdtempSync(join(tmpdir(), "adrift-kill-"));
+const folder = useTemporaryFolder();
 const writer = join(folder, "writer.mjs");
 const children = new Set<ChildProcess>();
 let running: Promise<readonly PromiseSettledResult<void>[]> = Promise.resolve([]);
@@ -37,7 +36,6 @@ afterEach(async () => {
   for (const child of children) child.kill("SIGKILL");
   await running;
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("a process is killed while it writes its log", () => {
   test(`given two boards that are killed ${killsEach} times each, then no acknowledged entry or vote is lost`, async () => {

@@ -1,10 +1,10 @@
 /** Tests on small real file systems that are full or read-only. Mounting them needs root. */
 
 import { execFileSync } from "node:child_process";
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { boot, commands } from "../../storage/storage.fixture.ts";
 import { openDataFolder, provision } from "./data-folder.ts";
 import { openFileDisk } from "./file-disk.ts";
@@ -17,12 +17,11 @@ describe.skipIf(!isRoot)("a real disk of one MiB", () => {
   let folder = "";
 
   beforeEach(() => {
-    folder = mkdtempSync(join(tmpdir(), "adrift-mount-"));
+    folder = temporaryFolder();
     execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", folder]);
   });
   afterEach(() => {
     execFileSync("umount", ["--lazy", folder]);
-    rmSync(folder, { recursive: true });
   });
 
   test("given a log that fills the disk, then a save fails as full, and no acknowledged entry is lost", async () => {

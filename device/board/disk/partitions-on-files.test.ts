@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { batchesIn, writeBatch } from "../../partitions/batch/index.ts";
 import { defaultLogSettings, type Logs, openLogs, type Read } from "../../partitions/log/index.ts";
 import type { DiskResult } from "../../storage/index.ts";
 import { openFileDisk } from "./file-disk.ts";
-import { bytes, contentsOf, resultOf, temporaryFolder } from "./folder.fixture.ts";
+import { bytes, contentsOf, resultOf } from "./folder.fixture.ts";
 
 async function start(folder: string) {
   const disk = await openFileDisk(folder, { openFilesMax: 16 });

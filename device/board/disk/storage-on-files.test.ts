@@ -3,12 +3,13 @@
 import { cpSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, test } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { crc32c } from "../../crc32c.ts";
 import { boot, commands, snapshotAt, startCompaction, voted } from "../../storage/storage.fixture.ts";
 import type { Opened } from "../../storage/storage.ts";
 import { provision } from "./data-folder.ts";
 import { openFileDisk } from "./file-disk.ts";
-import { contentsOf, openLog, openReadyLog, resultOf, save, temporaryFolder } from "./folder.fixture.ts";
+import { contentsOf, openLog, openReadyLog, resultOf, save } from "./folder.fixture.ts";
 
 const firstSegment = "log-0000000000000001";
 

@@ -1,15 +1,14 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { nextMessage } from "../../../test/lua-threads.fixture.ts";
 import { Threads } from "./threads.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "adrift-threads-"));
+const folder = useTemporaryFolder();
 const threads = new Threads(folder);
 afterAll(async () => {
   await threads.close();
-  rmSync(folder, { recursive: true });
 });
 
 describe("given a board's threads", () => {

@@ -1,7 +1,7 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { patterns, signalOf } from "./led-patterns.ts";
 import { Lights } from "./lights.ts";
 
@@ -9,10 +9,9 @@ let root = "";
 let failures: string[] = [];
 
 beforeEach(() => {
-  root = mkdtempSync(join(tmpdir(), "adrift-lights-"));
+  root = temporaryFolder();
   failures = [];
 });
-afterEach(() => rmSync(root, { recursive: true, force: true }));
 
 describe("the signal of a board's state", () => {
   const connected = { carrier: true, brokersReached: 1 };

@@ -1,9 +1,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { SystemdNotifier } from "./systemd-notifier.ts";
 
@@ -28,7 +28,7 @@ describe.skipIf(lacks("systemd-notify", "python3"))("given a server that receive
   let notifier: SystemdNotifier | null = null;
 
   beforeEach(async () => {
-    folder = mkdtempSync(join(tmpdir(), "adrift-notifier-"));
+    folder = temporaryFolder();
     [received, failures] = [[], []];
     systemd = spawn("python3", ["-c", notificationServer, join(folder, "socket")], {
       stdio: ["ignore", "pipe", "ignore"],
@@ -42,7 +42,6 @@ describe.skipIf(lacks("systemd-notify", "python3"))("given a server that receive
       systemd.kill();
       await once(systemd, "exit");
     }
-    rmSync(folder, { recursive: true, force: true });
   });
 
   function start(describe: () => string | null, watchdog: Record<string, string> = {}): SystemdNotifier {

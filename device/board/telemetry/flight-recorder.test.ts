@@ -8,19 +8,18 @@ import {
   truncateSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import type { FlightRecord } from "../../transport/envelope.ts";
 import { type FlightRecorder, openFlightRecorder } from "./flight-recorder.ts";
 import type { Happening } from "./happening.ts";
 
 let folder = "";
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "adrift-flight-"));
+  folder = temporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("given a flight recorder", () => {
   test("when an event is recorded, then the record has the boot number and the time by both clocks", async () => {

@@ -1,12 +1,12 @@
 /** The event log on real files that are damaged, lost or out of room. */
 
 import { execFileSync } from "node:child_process";
-import { appendFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { batchOf } from "../../../device/gateway/kafka/cluster.fixture.ts";
 import { errors } from "../../../device/gateway/kafka/codec/index.ts";
+import { temporaryFolder } from "../../folders.fixture.ts";
 import { lacks } from "../../parts.fixture.ts";
 import { ask, Boards, patience, produce, store } from "./boards.fixture.ts";
 
@@ -74,11 +74,10 @@ test.skipIf(lacks("kcat"))("after all boards are killed, no harm to a leader's f
 });
 
 test.skipIf(lacks("kcat", "root"))("a full disk refuses writes, serves reads, and leaves room for Raft", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "adrift-mount-"));
+  const folder = temporaryFolder();
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=32m", "tmpfs", folder]);
   onTestFinished(() => {
     execFileSync("umount", ["--lazy", folder]);
-    rmSync(folder, { recursive: true });
   });
   const boards = await Boards.start(folder);
   const batch = batchOf(["x".repeat(200_000)], undefined, Date.now());

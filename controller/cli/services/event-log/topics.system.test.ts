@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { lacks } from "../../../../test/parts.fixture.ts";
-import { builtCommand } from "../../../base/command.fixture.ts";
+import { startAdrift } from "../../../base/adrift-process.fixture.ts";
 import { createTestShell } from "../../../base/shell.fixture.ts";
 import { reservePort } from "../../../benches/local/ports.ts";
 import { readPortAddresses, readUpFile } from "../../local/up-file.ts";
@@ -25,8 +25,8 @@ describe.skipIf(lacks("kcat"))("adrift topics on three boards with keys", () => 
 
   beforeAll(async () => {
     await adrift("init . --bench three-boards");
-    const up = [await builtCommand(), "up", "--keys", "keys", "--port", String(await reservePort())];
-    children.push(spawn(process.execPath, up, { cwd, stdio: "ignore" }));
+    const up = ["up", "--keys", "keys", "--port", String(await reservePort())];
+    children.push(startAdrift(up, { cwd }).child);
     await vi.waitUntil(() => readUpFile(cwd), { timeout: 120_000 });
   });
 
