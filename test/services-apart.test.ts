@@ -42,6 +42,7 @@ const listsAndSchemas = [
   "device/gateway/protocols.ts",
   "device/machine/machines.ts",
   "device/spelling/foreign-words.ts",
+  "device/spelling/protocol-settings.ts",
   "hardware/protocols.ts",
   "sim/services/services.ts",
 ];

@@ -83,7 +83,7 @@ export function parseDurationUs(text: string): number {
   return Math.round(signed.startsWith("-") ? -totalUs : totalUs);
 }
 
-/** The unit that the name of a setting implies, in our files or among Kafka's settings of a topic. */
+/** The unit that the name of a setting implies, in our files or among the settings of a topic. */
 export function unitOfKey(key: string): Unit | undefined {
   return unitsOfKeys.find(([pattern]) => pattern.test(key))?.[1];
 }
