@@ -63,10 +63,10 @@ export function createCommandLine(shell: Shell): CommandLine {
 
   program
     .command("demo")
-    .description("five simulated boards, the leader's cable cut, a timeline and a verdict")
+    .description("simulate five boards, cut the leader's cable, and print a timeline and a verdict")
     .option("--seed <number>", "the seed of the run, a whole number", seedOption, 1)
     .addOption(replicationOption("push"))
-    .option("--open", "on a terminal: then open the page with its stories and this run, until Ctrl-C")
+    .option("--open", "afterwards, serve the web page with this run until Ctrl-C (needs a terminal)")
     .action((options: DemoOptions) => exitWith(import("./demo.ts").then(({ demo }) => demo(shell, options))));
 
   program
@@ -74,12 +74,12 @@ export function createCommandLine(shell: Shell): CommandLine {
     .description("run an experiment on a bench, store the run, and judge it")
     .argument("[experiment]", "a file, or the name of a ready experiment")
     .option("--list", "list the ready experiments")
-    .option("--bench <bench>", `a bench.yaml or the name of a ready bench, simulated; or ${realBenches}`)
+    .option("--bench <bench>", `a bench.yaml or a ready bench to simulate. ${realBenches}`)
     .option("--seed <number>", "the seed of a simulated run, a whole number", seedOption)
     .option("--mutant <name>", "break this rule of Raft on purpose, until a client observes a wrong answer")
     .addOption(replicationOption("the experiment's or the bench's setting, or else push"))
-    .option("--open", "also show a run in real time on the web page, while it runs")
-    .option("--dry-run", "print what each fault would cut, and with which cutter; cut nothing")
+    .option("--open", "show a real-time run live on the web page")
+    .option("--dry-run", "print what each fault would cut, and with which cutter, without cutting")
     .option("--json", "print one JSON document and nothing else")
     .addOption(junitOption().conflicts(["list", "dryRun"]))
     .action((experiment: string | undefined, options: RunOptions) =>
@@ -88,10 +88,10 @@ export function createCommandLine(shell: Shell): CommandLine {
 
   program
     .command("replay")
-    .description("repeat a stored run from its seed, and compare")
+    .description("repeat a stored run from its seed, and check that the result is identical")
     .argument("<run>", "the run's folder, or latest")
     .argument("[program...]", "with --node, after --: another command that runs the node, such as a debugger")
-    .option("--node <name>", "of a run of your own nodes: repeat only this one, with the messages that it received")
+    .option("--node <name>", "for your own nodes: repeat only this node, with the messages that it received")
     .option("--json", "print one JSON document and nothing else")
     .action((run: string, program: readonly string[], options: ReplayOptions) =>
       exitWith(import("./replay.ts").then(({ replay }) => replay(shell, run, options, program))),
@@ -102,10 +102,10 @@ export function createCommandLine(shell: Shell): CommandLine {
     .description(
       "open the web page: a simulated bench, a bench that runs now, a stored run, or two of them side by side",
     )
-    .argument("[runs...]", "the folder of a run, or latest; two to compare them")
-    .option("--bench <bench>", `a bench.yaml or the name of a ready bench, simulated; or ${liveBenches}`)
-    .option("--port <port>", "the page's port on this machine, or the next free one", portOption, pagePort)
-    .option("--no-browser", "only print the address")
+    .argument("[runs...]", "a run's folder, or latest. Name two runs to compare them")
+    .option("--bench <bench>", `a bench.yaml or a ready bench to simulate. ${liveBenches}`)
+    .option("--port <port>", "the page's port. If it is taken, the next free one is used", portOption, pagePort)
+    .option("--no-browser", "print the address without opening a browser")
     .option("--export <dir>", "write the page into this folder, for any web server", folderOption)
     .action((runs: readonly string[], options: OpenOptions) =>
       exitWith(import("./open.ts").then(({ open }) => open(shell, runs, options))),
@@ -114,52 +114,58 @@ export function createCommandLine(shell: Shell): CommandLine {
   program
     .command("panel")
     .description("drive a bench with the buttons, LEDs, knob and servo of an Arduino, until Ctrl-C")
-    .argument("[serial-port]", "the Arduino's port (default: that in the bench's file, or the only free one)")
+    .argument("[serial-port]", "the Arduino's port (default: from the bench's file, or the only free USB port)")
     .option(
       "--bench <bench>",
-      `a bench.yaml or the name of a ready bench, simulated; or ${liveBenches} (default: the bench that runs in this folder, or else a simulated one)`,
+      `a bench.yaml or a ready bench to simulate. ${liveBenches} (default: the bench that runs in this folder, or else a simulated one)`,
     )
-    .option("--port <port>", "the page's port on this machine, or the next free one", portOption, pagePort)
-    .option("--no-browser", "only print the page's address")
+    .option("--port <port>", "the page's port. If it is taken, the next free one is used", portOption, pagePort)
+    .option("--no-browser", "print the page's address without opening a browser")
     .action((serialPort: string | undefined, options: PanelOptions) =>
       exitWith(import("./panel.ts").then(({ panel }) => panel(shell, serialPort, options))),
     );
 
   program
     .command("serve")
-    .description("Maelstrom's name for opening a stored run")
-    .argument("[runs...]", "the folder of a run; two to compare them", ["latest"])
-    .option("-p, --port <port>", "the page's port on this machine, or the next free one", portOption, servePort)
+    .description("show a stored run on the web page, like Maelstrom's serve")
+    .argument("[runs...]", "a run's folder. Name two runs to compare them", ["latest"])
+    .option("-p, --port <port>", "the page's port. If it is taken, the next free one is used", portOption, servePort)
     .option("-b, --host <host>", "localhost or 127.0.0.1: only this machine can connect", loopbackOption)
-    .option("--no-browser", "only print the address")
+    .option("--no-browser", "print the address without opening a browser")
     .action((runs: readonly string[], options: OpenOptions) =>
       exitWith(import("./open.ts").then(({ open }) => open(shell, runs, options))),
     );
 
   program
     .command("check")
-    .description("print the verdict on history files, of Adrift or of Jepsen")
+    .description("check histories that Adrift or Jepsen recorded, and print a verdict")
     .argument("<history...>", "files in JSON or EDN, Jepsen's history.txt or log, or - for standard input")
-    .option("--model <model>", "the meaning of Jepsen's operations (default: the only model that fits)", keywordOption)
-    .option("--consistency-models <names>", "what transactions must obey, with commas between", (names: string) =>
-      names.split(",").map(keywordOption),
+    .option(
+      "--model <model>",
+      "the model of a Jepsen history, such as cas-register (default: the only one that fits)",
+      keywordOption,
+    )
+    .option(
+      "--consistency-models <names>",
+      "the isolation levels to check, separated by commas (default: strict-serializable)",
+      (names: string) => names.split(",").map(keywordOption),
     )
     .option("--initial-value <value>", "what each register or key holds at first, in JSON or EDN (default: nil)")
     .option(
       "--total-amount <number>",
-      "for a bank: the sum of all balances (default: that of the first read)",
+      "for the model bank: the sum of all balances (default: the sum in the first read)",
       wholeOption,
     )
-    .option("--allow-negative-balances", "for a bank: accounts may be overdrawn")
+    .option("--allow-negative-balances", "for the model bank: accounts may be overdrawn")
     .addOption(
       new Option(
         "--equal-times <meaning>",
-        "whether events with the same time are ordered as in the file (the default)",
+        "whether events with the same time are ordered as in the file (the default) or concurrent",
       ).choices(["ordered", "concurrent"]),
     )
     .option(
       "--time-limit <seconds>",
-      "how long the search for an order may take, for each file",
+      "how long the checker may search in each file before the verdict is unknown",
       numberFrom(0.1, 10_000_000, "s"),
       60,
     )
@@ -171,7 +177,7 @@ export function createCommandLine(shell: Shell): CommandLine {
 
   program
     .command("fuzz")
-    .description("run many random simulations on all cores")
+    .description("search for bugs with many random simulations, on all cores")
     .option("--seeds <count>", "the number of seeds (default: 100; with --minutes, no limit)", countOption)
     .option("--from <seed>", "the first seed", seedOption, 1)
     .option("--minutes <minutes>", "stop after this time", minutesOption)
@@ -180,7 +186,7 @@ export function createCommandLine(shell: Shell): CommandLine {
       "break a rule on purpose and look for a seed that catches it: the name of a mutant, or all",
     )
     .addOption(replicationOption("both"))
-    .option("--no-strength", "after a clean campaign, do not measure which mutants its seeds catch")
+    .option("--no-strength", "if no seed fails, skip measuring how many mutants the same seeds catch")
     .addOption(
       new Option("--watch", "run again whenever a source in device/ changes (default: 40 seeds)").conflicts([
         "minutes",
@@ -194,7 +200,7 @@ export function createCommandLine(shell: Shell): CommandLine {
   program
     .command("lab")
     .description("learn by changing code: predict, save, and see the smallest failure within two seconds")
-    .argument("[lab]", "its number; without one, show the course and your progress")
+    .argument("[lab]", "the lab's number. Without it, show the course and your progress")
     .argument("[command...]", "for lab 19: the command that starts a node, after --, such as: python3 raft.py")
     .option("--once", "check the code once, and do not wait for changes")
     .option("--grade <folders...>", "grade the labs in these folders, zip archives or files of saved work")
@@ -232,12 +238,12 @@ function keywordOption(text: string): string {
 }
 
 /** The benches that the page can show as they run. */
-const liveBenches = "local, netns, qemu or rack:FILE, which runs now; each also as KIND:BENCH";
+const liveBenches = "For a live bench, write local, netns, qemu, rack:FILE or KIND:BENCH";
 
 /** The values of `--bench` for a run in real time. */
 const realBenches =
-  "in real time: local (processes of this machine), netns (network namespaces of Linux), qemu (emulated boards), " +
-  "rack (real boards); each also as KIND:BENCH, such as rack:bench.yaml";
+  "To run in real time, write local (processes), netns (Linux network namespaces), qemu (emulated boards) or " +
+  "rack (real boards). KIND:BENCH also names the bench, as in rack:bench.yaml";
 
 const commandGroups = [
   addTestCommand,

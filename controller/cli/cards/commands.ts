@@ -12,11 +12,11 @@ export function addCardCommands(program: Command, shell: Shell, exitWith: ExitWi
   const flashCommand = program
     .command("flash")
     .description("write the boards' cards: the system, and each board's configuration and keys")
-    .argument("<boards...>", "boards of the bench", namesOption)
+    .argument("<boards...>", "the boards whose cards to write", namesOption)
     .option("--image <file>", "Raspberry Pi OS Lite (.img or .img.xz); without it the card keeps the system it has")
     .option("--drive <drive...>", "the cards' drives, in the order of the boards: --drive /dev/sdb --drive /dev/sdc")
-    .option("--out <file...>", "image files instead of drives, in the order of the boards")
-    .option("--bench <bench>", "the bench's file, with keys/ of adrift init beside it", "bench.yaml")
+    .option("--out <file...>", "write image files instead of drives, in the order of the boards")
+    .option("--bench <bench>", "the bench's file, beside the keys/ that adrift init created", "bench.yaml")
     .option("--node <file>", "Node for the boards (node-v…-linux-arm64.tar.xz), so that they need no Internet")
     .option(
       "--ssh-key <file>",
@@ -24,7 +24,7 @@ export function addCardCommands(program: Command, shell: Shell, exitWith: ExitWi
     )
     .option("--join", "for cards that were written before: join the existing cluster")
     .option("--found", "for cards that were written before: start a new, empty cluster")
-    .option("--yes", "do not ask")
+    .option("--yes", "do not ask for confirmation")
     .option("--dry-run", "print what would be done, and change nothing")
     .action((boards: string[], options: FlashOptions) =>
       exitWith(import("./flash.ts").then(({ flash }) => flash(shell, boards, options))),
@@ -33,8 +33,8 @@ export function addCardCommands(program: Command, shell: Shell, exitWith: ExitWi
   flashCommand
     .command("relay")
     .description("write the relay firmware to a microcontroller")
-    .requiredOption("--port <port>", "its serial port, as in /dev/ttyACM0")
-    .option("--yes", "do not ask")
+    .requiredOption("--port <port>", "the microcontroller's serial port, such as /dev/ttyACM0")
+    .option("--yes", "do not ask for confirmation")
     .option("--dry-run", "print what would be done, and change nothing")
     .option("--json", "print one JSON document and nothing else")
     // Commander assigns options that "flash" has too to that command, so this reads the options of both.

@@ -80,9 +80,9 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
     .description("read, set, delete or watch the nodes that ZooKeeper's clients see")
     .addArgument(new Argument("<action>", "what to do").choices(["ls", "get", "set", "delete", "watch"]))
     .argument("[path]", "the node", "/")
-    .argument("[data]", "for set: its new data")
-    .option("--recursive", "for delete: also all nodes below it")
-    .option("--after <zxid>", "for watch: the last change that you have seen", wholeOption)
+    .argument("[data]", "for set: the node's new data")
+    .option("--recursive", "for delete: also delete all nodes below the path")
+    .option("--after <zxid>", "for watch: begin after the change with this number", wholeOption)
     .action((action: string, path: string, data: string | undefined, options: TreeOptions) =>
       exitWith(import("./tree.ts").then(({ tree }) => tree(shell, { action, path, data }, options))),
     );
@@ -98,32 +98,32 @@ function addConnectionOptions(command: Command): Command {
     .addOption(
       new Option("--broker <url>", "a broker, such as mqtt://127.0.0.1:1883; may be repeated")
         .argParser(repeatedOption)
-        .default([], "those of the cluster that runs in this folder"),
+        .default([], "the brokers of the cluster that runs in this folder"),
     )
     .option("--cluster <name>", "the cluster's name, with --broker")
-    .option("--bench <file>", "a rack's bench.yaml, for its brokers and the keys beside it")
+    .option("--bench <file>", "use the brokers in this rack's bench.yaml, and the keys beside it")
     .option("--keys <folder>", "the folder of keys that adrift init created")
     .option("--as <name>", "the name whose keys to use (default: client)")
     .addOption(
-      new Option("--timeout <duration>", "how long to wait, such as 500ms or 5s")
+      new Option("--timeout <duration>", "how long to wait for a connection or an answer, such as 500ms or 5s")
         .argParser(durationOption)
         .default(5_000, "5s"),
     );
 }
 
 function addWriteOptions(command: Command): Command {
-  const fence = new Option("--fence <fence>", 'have no effect unless this lock is still held: "$ADRIFT_FENCE"');
+  const fence = new Option("--fence <fence>", 'write only if this lock is still held. Pass "$ADRIFT_FENCE"');
   return addOptions(command).addOption(fence.argParser(fenceOption));
 }
 
 function addHoldOptions(command: Command): Command {
   const session = new Option("--session <duration>", "how long a silent client keeps the lock, at least 1s");
   return addConnectionOptions(command)
-    .argument("<name>", "a word, or a path that ZooKeeper's clients use for the same purpose")
+    .argument("<name>", "the name of the lock or election, or its path in ZooKeeper's tree")
     .argument("<command...>", "the command and its arguments, after --")
     .addOption(session.argParser(durationOption).default(10_000, "10s"));
 }
 
 function addTextOption(command: Command): Command {
-  return command.option("--text", "take values as text, even where they are JSON");
+  return command.option("--text", "treat values as text, even if they are valid JSON");
 }

@@ -24,7 +24,7 @@ const json = ["--json", "print one JSON document and nothing else"] as const;
 
 /** The option for the duration of a cut. */
 function leaseFor(): Option {
-  return new Option("--for <time>", "the duration").argParser(leaseOption).default(defaultLeaseMs, "60s");
+  return new Option("--for <time>", "how long the cut lasts").argParser(leaseOption).default(defaultLeaseMs, "60s");
 }
 
 /** Adds these commands to the program. */
@@ -35,11 +35,16 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .option(...benchHere)
     .option("--data <dir>", "store the boards' data and logs in this folder, and keep it", folderOption)
     .option("--rejoin <boards...>", "with --data: set these boards' data aside, and let them join again", namesOption)
-    .option("--port <port>", "the first broker's port, or the next free one", portOption, defaultPort)
+    .option(
+      "--port <port>",
+      "the first broker's port. If it is taken, the next free one is used",
+      portOption,
+      defaultPort,
+    )
     .option("--keys <dir>", "a folder of keys, for TLS with client certificates")
     .option(
       "--quota <megabytes>",
-      "the size beyond which the state may not grow (default: by the memory)",
+      "the maximum size of each board's state (default: the bench's setting, or about a sixth of the memory)",
       wholeNumber(1, 1_000_000, "MB"),
     )
     .addOption(replicationOption("the bench's setting, or else push"))
@@ -54,10 +59,10 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .description("cut cables of the bench that runs in this folder")
     .argument(
       "<cables...>",
-      "cables; or boards, brokers, switches or roles such as leader, for all cables plugged in there",
+      "the cables to cut. A board, broker, switch or role (such as leader) stands for all its cables",
     )
     .addOption(leaseFor())
-    .option("--from <end>", "lose only data from this end of the cable")
+    .option("--from <end>", "cut one direction only: this end can receive, but not send")
     .option(...json)
     .action((cables: string[], options: CutOptions) =>
       exitWith(import("./faults.ts").then(({ cut }) => cut(shell, cables, options))),
@@ -65,8 +70,8 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
 
   program
     .command("heal")
-    .description("heal cables, or all without arguments")
-    .argument("[cables...]", "cables; or boards, brokers or switches")
+    .description("heal the named cables, or all cables")
+    .argument("[cables...]", "the cables to heal. A board, broker or switch stands for all its cables")
     .option(...json)
     .action((cables: string[], options: { json?: true }) =>
       exitWith(import("./faults.ts").then(({ heal }) => heal(shell, cables, options))),
@@ -75,7 +80,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
   program
     .command("partition")
     .description("cut the cables between groups of boards")
-    .argument("<groups...>", "boards with commas between them, groups with a bar: 'pi-1,pi-2 | pi-3,pi-4,pi-5'")
+    .argument("<groups...>", "separate boards with commas and groups with a bar: 'pi-1,pi-2 | pi-3,pi-4,pi-5'")
     .addOption(leaseFor())
     .option(...json)
     .action((groups: string[], options: PartitionOptions) =>
@@ -87,11 +92,11 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .description("run one broker of a bench until Ctrl-C, or write the configuration for Mosquitto")
     .option(...benchHere)
     .option("--broker <name>", "the broker's name, if the bench has several", nameOption)
-    .option("--host <address>", "the address on which it listens; other than loopback only with keys", "127.0.0.1")
+    .option("--host <address>", "the address to listen on. Any but loopback needs --keys", "127.0.0.1")
     .option("--port <port>", "the port (default: 1883, with keys 8883)", portOption)
-    .option("--websocket-port <port>", "also MQTT over WebSocket on this port, for browsers", portOption)
+    .option("--websocket-port <port>", "also serve MQTT over WebSocket on this port, for browsers", portOption)
     .option("--keys <dir>", "a folder of keys, for TLS with client certificates")
-    .option("--mosquitto", "start nothing, and create Mosquitto's files")
+    .option("--mosquitto", "create Mosquitto's configuration instead of running a broker")
     .option("--print", "with --mosquitto: print the configuration (default)")
     .option(
       "--write <dir>",

@@ -11,8 +11,8 @@ import type { PlanOptions } from "./plan.ts";
 export function addPlanCommands(program: Command, shell: Shell, exitWith: ExitWith): void {
   program
     .command("plan")
-    .description("print which cables must be cut to separate boards, and with which cutters; cut nothing")
-    .argument("[groups...]", "boards with commas between them, groups with a bar: 'pi-1,pi-2 | pi-3,pi-4,pi-5'")
+    .description("print which cables must be cut to separate boards, and with which cutters, without cutting")
+    .argument("[groups...]", "separate boards with commas and groups with a bar: 'pi-1,pi-2 | pi-3,pi-4,pi-5'")
     .option(...benchHere)
     .option("--isolate <boards>", "separate these boards from all others")
     .option("--from <boards>", "with --to: lose only messages from these boards")

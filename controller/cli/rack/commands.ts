@@ -17,7 +17,9 @@ export function addRackCommands(program: Command, shell: Shell, exitWith: ExitWi
   addClientOptions(program.command("identify"))
     .description("blink a board's LED, so that you find it on the table")
     .argument("<board>", "a board of the rack", nameOption)
-    .addOption(new Option("--for <time>", "the duration").argParser(durationOption).default(defaultBlinkMs, "10s"))
+    .addOption(
+      new Option("--for <time>", "how long the LED blinks").argParser(durationOption).default(defaultBlinkMs, "10s"),
+    )
     .action((board: string, options: IdentifyOptions) =>
       exitWith(import("./identify.ts").then((module) => module.identify(shell, board, options))),
     );
@@ -27,9 +29,9 @@ export function addRackCommands(program: Command, shell: Shell, exitWith: ExitWi
     .description("update the boards' program, one board after the other, so that a majority keeps running")
     .argument("[boards...]", "the boards to update (default: all)", namesOption)
     .option("--bench <file>", "the rack's file, with its keys beside it", "bench.yaml")
-    .option("--bundle <file>", "the program (default: the one of this version of Adrift)")
+    .option("--bundle <file>", "the program to install (default: from this version of Adrift)")
     .option("--dry-run", "print what would be done, and change nothing")
-    .option("--yes", "do not ask")
+    .option("--yes", "do not ask for confirmation")
     .option("--json", "print one JSON document and nothing else")
     .action((boards: readonly string[], options: DeployOptions) =>
       exitWith(import("./deploy.ts").then(({ deployToRack }) => deployToRack(shell, boards, options))),

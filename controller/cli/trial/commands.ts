@@ -46,23 +46,31 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
   const command = program
     .command("test")
     .description("test your own nodes, in any language, with Maelstrom's protocol and options")
-    .argument("[program...]", "after --: the command that runs a node; or a file with a program, see the guide")
-    .option("-w, --workload <name>", "what clients do, see below", oneOf(workloadNames), "lin-kv")
+    .argument(
+      "[program...]",
+      "the command that starts a node, after --. Or a .ts or .js file whose default export is a function",
+    )
+    .option(
+      "-w, --workload <name>",
+      "the requests that clients send, from the list below",
+      oneOf(workloadNames),
+      "lin-kv",
+    )
     .option("--bin <file>", "the program that runs a node; arguments for it follow after --")
     .option(
       "--bench <bench>",
-      "a bench to simulate, whose boards are the nodes (default: a cable between every two); or local, netns, rack:FILE",
+      "a bench to simulate, or local, netns or rack:FILE for real time (default: a simulated cable between every two nodes)",
     )
-    .option("--node-count <number>", "how many nodes (default: 5)", wholeNumber(1, nodeCountMax))
-    .option("--nodes <names>", "their names instead, such as n1,n2,n3", nodeNamesOption)
+    .option("--node-count <number>", "the number of nodes (default: 5)", wholeNumber(1, nodeCountMax))
+    .option("--nodes <names>", "the names of the nodes, such as n1,n2,n3", nodeNamesOption)
     .option("-n, --node <name>", "the name of one node; repeat it for each", repeatedOption)
     .option("--nodes-file <file>", "a file with the name of a node on each line")
-    .option("--concurrency <number>", "how many clients, or for each node, as in 2n", "1n")
+    .option("--concurrency <number>", "the number of clients. 2n means two for each node", "1n")
     .option("--time-limit <seconds>", "how long clients send requests", numberFrom(0.1, day, "s"), 10)
-    .option("--rate <number>", "requests a second, of all clients together", numberFrom(0, 100_000, "/s"), 20)
+    .option("--rate <number>", "requests per second of all clients together", numberFrom(0, 100_000, "/s"), 20)
     .option(
       "--nemesis <faults>",
-      `${nodeFaultKinds.join(", ")}, or several with commas; or all, for 50 s of what a correct system with majorities must survive`,
+      `the faults to inject, separated by commas: ${nodeFaultKinds.join(", ")}. Or all, which runs 50 s of the faults that a correct majority-based system must survive`,
       faultsOption,
       [],
     )
@@ -73,11 +81,16 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     )
     .option("--spare-majority", "with --nemesis: always leave a majority running and connected")
     .option("--latency <ms>", "the mean travel time of messages between nodes", numberFrom(0, 100_000, "ms"), 0)
-    .option("--latency-dist <name>", distributions.join(", "), oneOf(distributions), "constant")
-    .option("--network", "let nodes use their boards' cables, to run real servers; on netns benches and racks")
+    .option(
+      "--latency-dist <name>",
+      `the distribution of travel times: ${distributions.join(", ")}`,
+      oneOf(distributions),
+      "constant",
+    )
+    .option("--network", "give the nodes a network, to run real servers (needs --bench netns or a rack)")
     .option(
       "--memory-limit <MiB>",
-      "with --network: the memory of a node and its server",
+      "with --network: the memory that a node and its server may use (default: 512, or a third of a rack's board)",
       wholeNumber(16, 1_000_000, "MiB"),
     )
     .option(
@@ -85,7 +98,12 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       "with --network: how long a node may take to answer init (default: 30)",
       numberFrom(1, day, "s"),
     )
-    .option("--topology <name>", "the neighbours that broadcast suggests", oneOf(topologyNames), "grid")
+    .option(
+      "--topology <name>",
+      `for broadcast: the neighbours suggested to each node: ${topologyNames.join(", ")}`,
+      oneOf(topologyNames),
+      "grid",
+    )
     .option(
       "--availability <fraction>",
       "the fraction of requests that must succeed, from 0 to 1, or total",
@@ -96,32 +114,36 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       "for transactions: read-committed, snapshot-isolation, serializable and others (default: strict-serializable)",
       consistencyOption,
     )
-    .option("--key-count <number>", "for transactions and kafka: keys in use at a time", countOption)
-    .option("--max-txn-length <number>", "the most steps of a transaction", countOption, 4)
+    .option(
+      "--key-count <number>",
+      "for transactions and kafka: how many keys are in use at a time (default: 10)",
+      countOption,
+    )
+    .option("--max-txn-length <number>", "the maximum number of steps in a transaction", countOption, 4)
     .option(
       "--max-writes-per-key <number>",
-      "for transactions: writes before another key replaces one",
+      "for transactions and kafka: how many writes a key gets before a new key replaces it",
       countOption,
       16,
     )
     .option(
       "--promise <name>",
-      "for broadcast: link, best-effort, reliable, uniform, fifo, causal, total",
+      "for broadcast: also check the promise of link, best-effort, reliable, uniform, fifo, causal or total",
       oneOf(Object.keys(broadcastPromises) as BroadcastPromise[]),
     )
     .addOption(
-      new Option("--stage <name>", `test your own Raft with aimed faults: ${stageNames.join(", ")}`)
+      new Option("--stage <name>", `test one part of your own Raft with targeted faults: ${stageNames.join(", ")}`)
         .argParser(oneOf(stageNames))
         .conflicts(notInStages),
     )
-    .option("--schedule <steps>", "with --stage: run only these steps, as a failure prints them", scheduleOption)
+    .option("--schedule <steps>", "with --stage: run only these steps, such as cut:A,write:A,elect:B", scheduleOption)
     .option("--log-stderr", "print what nodes write to standard error")
     .option("--log-net-send", "print each message when it is sent")
     .option("--log-net-recv", "print each message when it is received")
     .option("--seed <number>", "the seed of the first run (default: 1)", seedOption)
-    .option("--runs <number>", "run with this many seeds, until one fails", countOption, 1)
+    .option("--runs <number>", "try this many seeds, and stop at the first failure", countOption, 1)
     .addOption(new Option("--test-count <number>", "the same as --runs").argParser(countOption).conflicts("runs"))
-    .option("--real", "run in real time, also if the program could keep virtual time")
+    .option("--real", "run in real time, even if the program supports virtual time")
     .option("--json", "print one JSON document and nothing else")
     .addOption(junitOption())
     .addHelpText(

@@ -20,10 +20,18 @@ export function addTopicsCommand(program: Command, shell: Shell, exitWith: ExitW
     .description("list, create, describe or delete the topics that Kafka's clients see; show a group's lag")
     .addArgument(new Argument("[action]", "what to do").choices(actionNames).default("list"))
     .argument("[name]", "the topic; for lag, the group")
-    .option("--partitions <count>", "for create (default: the bench's, or 1)", amountOption)
+    .option(
+      "--partitions <count>",
+      "for create: the number of partitions (default: the bench's setting, or 1)",
+      amountOption,
+    )
     .option("--replicas <count>", "for create: the copies of each partition (default: the bench's, or 3)", amountOption)
-    .option("--config <setting>", "for create: NAME=VALUE, under Kafka's name; may be repeated", repeatedOption)
-    .option("--address <address>", "with --broker: a board's port for Kafka's clients; may be repeated", addressOption);
+    .option("--config <setting>", "for create: a Kafka topic setting as NAME=VALUE; may be repeated", repeatedOption)
+    .option(
+      "--address <address>",
+      "with --broker: a board's HOST:PORT for Kafka's clients; may be repeated",
+      addressOption,
+    );
   addOptions(command)
     .addHelpText("after", examples)
     .showHelpAfterError(examples)
