@@ -20,7 +20,7 @@ async function packagesOf(module: string): Promise<readonly string[]> {
     for (const { kind, path } of metafile.inputs[file]?.imports ?? [])
       if (kind === "import-statement") loaded.add(path);
   }
-  return [...loaded].filter((path) => !path.startsWith("node:") && !path.endsWith(".ts")).toSorted();
+  return [...loaded].filter((path) => !path.startsWith("node:") && !(path in metafile.inputs)).toSorted();
 }
 
 // Each of these packages adds 20 to 200 ms to the start of a command.
