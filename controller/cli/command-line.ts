@@ -26,6 +26,7 @@ import {
   replicationOption,
   seedOption,
   servePort,
+  shardOption,
   wholeOption,
 } from "./options.ts";
 import type { PanelOptions } from "./panel.ts";
@@ -187,6 +188,17 @@ export function createCommandLine(shell: Shell): CommandLine {
     )
     .addOption(replicationOption("both"))
     .option("--no-strength", "if no seed fails, skip measuring how many mutants the same seeds catch")
+    .addOption(
+      new Option("--shard <part>", "run only one part of the seeds: 2/4 is the second of four parts")
+        .argParser(shardOption)
+        .conflicts(["minutes", "mutant", "watch"]),
+    )
+    .addOption(
+      new Option(
+        "--merge <files...>",
+        "report on a whole campaign, from the --json output of all its shards",
+      ).conflicts(["seeds", "from", "minutes", "mutant", "replication", "shard", "watch"]),
+    )
     .addOption(
       new Option("--watch", "run again whenever a source in device/ changes (default: 40 seeds)").conflicts([
         "minutes",

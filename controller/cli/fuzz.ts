@@ -7,10 +7,12 @@ import { type ExitStatus, exitStatus, type Shell } from "../base/shell.ts";
 import { withFormerLosses } from "../report/former-fields.ts";
 import { painter } from "../report/paint.ts";
 import { type CampaignListener, runCampaign } from "./campaign/campaign.ts";
+import { codeHash, mergeShards, partOf, shardField } from "./campaign/shards.ts";
 import { testMutants } from "./campaign/test-mutants.ts";
 import { type Campaign, campaignText, earlyFailureText, earlyStepsText, strengthText } from "./campaign/text.ts";
 import { watchCampaigns } from "./campaign/watch.ts";
 import { findMutant, requireRule } from "./mutant.ts";
+import type { Shard } from "./options.ts";
 
 /** The options of `adrift fuzz`. */
 export type FuzzOptions = {
@@ -20,6 +22,8 @@ export type FuzzOptions = {
   readonly mutant?: string;
   readonly replication?: Replication;
   readonly strength: boolean;
+  readonly shard?: Shard;
+  readonly merge?: readonly string[];
   readonly watch?: true;
   readonly json?: true;
 };
@@ -36,7 +40,7 @@ export async function fuzz(shell: Shell, options: FuzzOptions): Promise<ExitStat
     if (replication !== undefined) requireRule(named, replication);
     return testMutants(shell, [named], options);
   }
-  const { from, seeds, minutes } = options;
+  const { from, seeds, minutes, shard, merge } = options;
   if (options.watch === true) {
     const kind = replication === undefined ? [] : ["--replication", replication];
     return watchCampaigns(shell, [
@@ -48,17 +52,23 @@ export async function fuzz(shell: Shell, options: FuzzOptions): Promise<ExitStat
       "--no-strength",
     ]);
   }
+  const seedsMax = seeds ?? (minutes === undefined ? defaultSeeds : Number.POSITIVE_INFINITY);
+  const whole =
+    merge === undefined
+      ? { from, seedsMax, replication, measuresStrength: options.strength }
+      : mergeShards(shell.folder, merge);
+  const part = shard === undefined ? whole : partOf(whole, shard);
+  const code = shard === undefined ? "" : codeHash();
   const settings = {
-    from,
-    seedsMax: seeds ?? (minutes === undefined ? defaultSeeds : Number.POSITIVE_INFINITY),
+    ...part,
     durationMs: minutes === undefined ? Number.POSITIVE_INFINITY : minutes * 60_000,
     mutant: null,
-    replication,
-    measuresStrength: options.strength,
+    measuresStrength: part.measuresStrength && options.strength,
   };
   const campaign = await runCampaign(shell, settings, options.json === true ? {} : printerFor(shell));
   const { strength, totals } = campaign;
-  if (options.json === true) shell.out.write(`${JSON.stringify(documentOf(campaign), null, 2)}\n`);
+  const document = { ...documentOf(campaign), shard: shard && shardField(shard, code, whole, campaign) };
+  if (options.json === true) shell.out.write(`${JSON.stringify(document, null, 2)}\n`);
   else if (strength !== null) shell.out.write(strengthText(strength, totals.seeds, shell.out.columns));
   if (campaign.failures.length > 0) return exitStatus.failed;
   return totals.undecided.length > 0 || campaign.interrupted ? exitStatus.unknown : exitStatus.done;

@@ -137,3 +137,13 @@ export type RunOptions = {
 export function junitOption(): Option {
   return new Option("--junit <file>", "also write the verdict to this file as JUnit XML, for a CI server");
 }
+
+/** One of `count` parts of a campaign. `index` counts from 1. */
+export type Shard = { readonly index: number; readonly count: number };
+
+/** Parses `2/4`. */
+export function shardOption(text: string): Shard {
+  const [, index = 0, count = 0] = /^(\d{1,4}) ?\/ ?(\d{1,4})$/.exec(text.trim())?.map(Number) ?? [];
+  if (index >= 1 && index <= count) return { index, count };
+  throw invalidValue("It must be I/N, such as 2/4, with I from 1 to N, and N at most 9999.", text);
+}

@@ -75,7 +75,7 @@ export class Tally {
     if (summary.network !== null) this.#addNetwork(summary.network);
     // A sum does not depend on the order.
     const hash = createHash("sha256").update(`${summary.seed} ${summary.fingerprint}`).digest("hex").slice(0, 16);
-    this.#fingerprint = BigInt.asUintN(64, this.#fingerprint + BigInt(`0x${hash}`));
+    this.#fingerprint += BigInt(`0x${hash}`);
   }
 
   #addHostile({ schedules, steps }: NonNullable<SeedSummary["hostile"]>, busyMs: number): void {
@@ -106,12 +106,48 @@ export class Tally {
       events: this.#events,
       operations: { ...this.#operations },
       elections: this.#elections,
-      faults: { ...this.#faults },
-      situations: { ...this.#situations },
+      faults: inOrder(this.#faults),
+      situations: inOrder(this.#situations),
       messages: { ...this.#messages, lost, lostBecause: { ...this.#lostBecause } },
-      fingerprint: this.#fingerprint.toString(16).padStart(16, "0"),
+      fingerprint: hexOf(this.#fingerprint),
     };
   }
+}
+
+/** The totals of two campaigns without a common seed, as one `Tally` would have summed them. */
+export function addTotals(one: Totals, other: Totals): Totals {
+  const { lostBecause, ...messages } = one.messages;
+  const { lostBecause: otherLosses, ...otherMessages } = other.messages;
+  return {
+    seeds: one.seeds + other.seeds,
+    undecided: [...one.undecided, ...other.undecided].toSorted((low, high) => low - high),
+    allowedLosses: addCounts(one.allowedLosses, other.allowedLosses),
+    virtualSeconds: Math.round((one.virtualSeconds + other.virtualSeconds) * 1_000_000) / 1_000_000,
+    busySeconds: one.busySeconds + other.busySeconds,
+    hostile: addCounts(one.hostile, other.hostile),
+    events: one.events + other.events,
+    operations: addCounts(one.operations, other.operations),
+    elections: one.elections + other.elections,
+    faults: inOrder(addCounts(one.faults, other.faults)),
+    situations: inOrder(addCounts(one.situations, other.situations)),
+    messages: { ...addCounts(messages, otherMessages), lostBecause: addCounts(lostBecause, otherLosses) },
+    fingerprint: hexOf(BigInt(`0x${one.fingerprint}`) + BigInt(`0x${other.fingerprint}`)),
+  };
+}
+
+type Counts = Readonly<Record<string, number>>;
+
+function addCounts<Kind extends Counts>(one: Kind, other: Kind): Kind {
+  return { ...one, ...Object.fromEntries(Object.entries(other).map(([key, times]) => [key, (one[key] ?? 0) + times])) };
+}
+
+/** Sorted by key, so that a report does not depend on the order in which seeds end. */
+function inOrder(counts: Counts): Counts {
+  return Object.fromEntries(Object.entries(counts).toSorted(([one], [other]) => (one < other ? -1 : 1)));
+}
+
+function hexOf(sum: bigint): string {
+  return BigInt.asUintN(64, sum).toString(16).padStart(16, "0");
 }
 
 /** `Object.entries` for records with known keys. */

@@ -11,6 +11,7 @@ import { openedRunOf } from "../../runs/opened-run.ts";
 import { readRunFolder } from "../../runs/run-folder.ts";
 import { runCampaign } from "./campaign.ts";
 import { keepSeed } from "./keep.ts";
+import { codeHash, mergeShards, partOf, shardField } from "./shards.ts";
 
 const test = createTestShell();
 afterAll(() => test.remove());
@@ -42,6 +43,19 @@ describe("a clean campaign", () => {
 });
 
 describe("a campaign that finds something", () => {
+  it("given the results of its shards, then it reports and shrinks the same failures as one machine", async () => {
+    const whole = { ...unlimited, from: 4, seedsMax: 5, mutant: "takes-half-for-a-majority" };
+    for (const index of [1, 2]) {
+      const part = await runCampaign(shell, { ...whole, ...partOf(whole, { index, count: 2 }) });
+      const shard = shardField({ index, count: 2 }, codeHash(), whole, part);
+      expect(part.failures).not.toEqual([]);
+      writeFileSync(join(test.folder, `${index}.json`), JSON.stringify({ shard }));
+    }
+    const merged = await runCampaign(shell, { ...mergeShards(test.folder, ["2.json", "1.json"]), ...whole });
+    const { failures } = await runCampaign(shell, whole);
+    expect(merged.failures).toEqual(failures.map((each) => ({ ...each, run: each.run && expect.any(String) })));
+  });
+
   it("tells the first failure while other seeds have not yet run", async () => {
     const interruption = { isRequested: false };
     const { totals, failures } = await runCampaign(

@@ -13,7 +13,7 @@ import type { Failure } from "../../fuzz/seed-run.ts";
 import { Tally } from "../../fuzz/totals.ts";
 import { keepSeed } from "./keep.ts";
 import { isWorthMeasuring, measureStrength } from "./strength.ts";
-import type { Campaign, FailureReport } from "./text.ts";
+import type { Campaign, FailedSeed, FailureReport, SeedResults } from "./text.ts";
 
 /** The seeds of a campaign. It ends after `seedsMax` seeds or after `durationMs`, whichever comes first. */
 export type CampaignSettings = {
@@ -26,6 +26,8 @@ export type CampaignSettings = {
   readonly replication?: Replication | undefined;
   /** Whether a clean campaign goes on to measure its strength. */
   readonly measuresStrength: boolean;
+  /** The results of all seeds, if shards have run them. Then only shrinking and the strength are left to do. */
+  readonly merged?: SeedResults;
 };
 
 /** Receives the results of a campaign as soon as each is known. */
@@ -54,7 +56,7 @@ export async function runCampaign(
   const bar = createProgressBar(shell.err, "fuzz");
   const pool = new WorkerPool(seedsMax);
   const tally = new Tally();
-  const failed: SeedSummary[] = [];
+  const failed: FailedSeed[] = [];
   const elapsedMs = (): number => performance.now() - startedMs;
   // A campaign that can end at any time must leave no gaps, or its range would not name the seeds that ran.
   const seeds = Number.isFinite(durationMs) ? seedsInOrder(from, seedsMax) : cheapSeedsFirst(from, seedsMax);
@@ -72,7 +74,7 @@ export async function runCampaign(
     ended += 1;
     tally.add(summary);
     const { seed, failure, crashed } = summary;
-    if (failure !== null) failed.push(summary);
+    if (failure !== null) failed.push({ seed, failure, crashed });
     if (failure !== null && failed.length === 1) {
       bar.clear();
       listener.firstFailure?.(reportOf(seed, failure, replicationOf(seed), mutant));
@@ -82,11 +84,7 @@ export async function runCampaign(
     const failures = failed.length === 0 ? "none failed" : `${failed.length} failed`;
     bar.show(Math.max(ended / seedsMax, elapsedMs() / durationMs), `${ended} seeds, ${failures}`);
   };
-  // After the seeds, this also ends the shrinking of a failure, and the measurement of the strength.
-  const watch = setInterval(() => {
-    if (interruption.isRequested) pool.stop();
-  }, 100);
-  try {
+  const runSeeds = async (): Promise<SeedResults> => {
     await pool.work<Extract<Job, { readonly seed: number }>>(
       () => {
         if (interruption.isRequested || elapsedMs() > durationMs) return null;
@@ -97,19 +95,25 @@ export async function runCampaign(
       (answer, { seed }) => (answer.kind === "seed" ? takeSeed(answer) : takeShrunk(answer, seed)),
     );
     const wallSeconds = elapsedMs() / 1_000;
-    const interrupted = interruption.isRequested;
-    const failures = await explainFailures(pool, failed, shrunk, mutant, replicationOf, shell);
-    const totals = tally.totals();
-    const figures = { totals, failures, strength: null, interrupted, wallSeconds, cores: pool.size };
-    const campaign: Campaign = { from, replication: replication ?? "both", ...figures };
+    return { totals: tally.totals(), failed, interrupted: interruption.isRequested, wallSeconds, cores: pool.size };
+  };
+  // After the seeds, this also ends the shrinking of a failure, and the measurement of the strength.
+  const watch = setInterval(() => {
+    if (interruption.isRequested) pool.stop();
+  }, 100);
+  try {
+    const results = settings.merged ?? (await runSeeds());
+    const failures = await explainFailures(pool, results.failed, shrunk, mutant, replicationOf, shell);
+    const campaign: Campaign = { from, replication: replication ?? "both", ...results, failures, strength: null };
     bar.clear();
     listener.verdict?.(campaign);
     const isClean = failures.length === 0 && mutant === null;
-    if (!measuresStrength || !isClean || !isWorthMeasuring(ended) || interruption.isRequested) return campaign;
+    if (!measuresStrength || !isClean || !isWorthMeasuring(results.totals.seeds) || interruption.isRequested)
+      return campaign;
     listener.startsStrength?.();
     const strength = await measureStrength(
       pool,
-      { from, seeds: ended, replication },
+      { from, seeds: results.totals.seeds, replication },
       () => interruption.isRequested,
       (share) => bar.show(share, "mutants"),
     );
@@ -133,7 +137,7 @@ function reportOf(seed: number, failure: Failure, replication: Replication, muta
 /** All failures by seed. Only the first is shrunk and stored: the others mostly have the same cause. */
 async function explainFailures(
   pool: WorkerPool,
-  summaries: readonly SeedSummary[],
+  summaries: readonly FailedSeed[],
   shrunkEarly: ReadonlyMap<number, ShrunkFailure>,
   mutant: string | null,
   replicationOf: (seed: number) => Replication,
@@ -150,22 +154,20 @@ async function explainFailures(
     first === undefined || shrunk === null
       ? null
       : await keepSeed(shell, first.seed, source, replicationOf(first.seed));
-  return failed.flatMap(({ seed, failure }): readonly FailureReport[] => {
-    if (failure === null) return [];
+  return failed.map(({ seed, failure }): FailureReport => {
     const report = reportOf(seed, failure, replicationOf(seed), mutant);
-    if (seed !== first?.seed || shrunk === null) return [report];
+    if (seed !== first?.seed || shrunk === null) return report;
     const run = folder === null ? null : relative(shell.folder, folder);
-    return [{ ...report, ...shrunk.failure, faults: shrunk.faults, run }];
+    return { ...report, ...shrunk.failure, faults: shrunk.faults, run };
   });
 }
 
 async function shrinkFirst(
   pool: WorkerPool,
-  { seed, failure }: SeedSummary,
+  { seed, failure }: FailedSeed,
   mutant: string | null,
   replication: Replication,
 ): Promise<ShrunkFailure | null> {
-  if (failure === null) return null;
   const jobs = [{ kind: "shrink", seed, failure, mutant, replication } as const];
   const answers: ShrunkFailure[] = [];
   await pool.work(

@@ -12,19 +12,27 @@ import type { Paint } from "../../report/paint.ts";
 import { outcomesText, wrapped } from "../../report/text.ts";
 import type { Strength } from "./strength.ts";
 
-/** The result of a campaign. */
-export type Campaign = {
-  readonly from: number;
-  readonly replication: Replication | "both";
+/** What running the seeds has given, on one machine or on several. */
+export type SeedResults = {
   readonly totals: Totals;
-  /** By seed; the first one shrunk. */
-  readonly failures: readonly FailureReport[];
-  /** The mutants that the same seeds catch; `null` if not measured. */
-  readonly strength: Strength | null;
+  readonly failed: readonly FailedSeed[];
   /** Whether Ctrl-C ended it. */
   readonly interrupted: boolean;
   readonly wallSeconds: number;
   readonly cores: number;
+};
+
+/** A seed as it has failed, before any shrinking. */
+export type FailedSeed = { readonly seed: number; readonly failure: Failure; readonly crashed: boolean };
+
+/** The result of a campaign. */
+export type Campaign = SeedResults & {
+  readonly from: number;
+  readonly replication: Replication | "both";
+  /** By seed; the first one shrunk. */
+  readonly failures: readonly FailureReport[];
+  /** The mutants that the same seeds catch; `null` if not measured. */
+  readonly strength: Strength | null;
 };
 
 /** A seed that failed, and how to reproduce it. */
