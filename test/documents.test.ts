@@ -117,12 +117,12 @@ describe("the reference of commands agrees with the command", () => {
     .slice(1)
     .map((text) => ({ names: text.slice(0, text.indexOf("\n")).split(", "), text }));
 
-  test("each command has a section, and a row in README.md", async () => {
+  test("each command has a section, and a row in the index", async () => {
     const { out } = await runCommand("npx adrift --help", folder);
     const [, list = ""] = out.split("Commands:");
     const names = Array.from(list.matchAll(/^ {2}(\w+) [[<]/gm), ([, name]) => name).filter((name) => name !== "help");
     expect(sections.flatMap((section) => section.names)).toEqual(names);
-    expect(firstCells(readDocument("README.md").text, "command")).toEqual(names.sort());
+    expect(firstCells(readDocument("docs/README.md").text, "command")).toEqual(names.sort());
   });
 
   test.each(sections.flatMap(({ names, text }) => names.map((name) => [name, text] as const)))(
