@@ -26,7 +26,13 @@ const gate: readonly Group[] = [
     name: "gate-computing",
     filesAtOnce: 2,
     minutesMax: 25,
-    files: system("controller/fuzz/campaign", "controller/fuzz/determinism", "test/package", "test/groups"),
+    files: system(
+      "controller/fuzz/campaign",
+      "controller/fuzz/determinism",
+      "test/package",
+      "test/site",
+      "test/groups",
+    ),
   },
   {
     // Their processes mostly wait.
@@ -107,7 +113,7 @@ const rest: readonly Group[] = [
     // Their processes need much processor time.
     name: "computing",
     filesAtOnce: 2,
-    files: system("test/documents", "controller/{cli,setup}/cards/{flash,write-card}"),
+    files: system("test/{documents,many-machines}", "controller/{cli,setup}/cards/{flash,write-card}"),
   },
   // All other files, and so each new one.
   { name: "waiting", filesAtOnce: 3, files: system(`{${folders.join(",")}}/**/*`) },

@@ -1,0 +1,33 @@
+import { readdirSync } from "node:fs";
+import { defineConfig } from "vitepress";
+import { published, root } from "../documents.ts";
+import { markdown } from "../markdown.ts";
+import { readSidebar } from "../sidebar.ts";
+
+export default defineConfig({
+  title: "Adrift",
+  description: "Learn, teach and test distributed consensus",
+  head: [["link", { rel: "icon", href: "data:," }]],
+  srcDir: "..",
+  srcExclude: readdirSync(root).flatMap((name) => (published.includes(name) ? [] : [name, `${name}/**`])),
+  rewrites: (path) => path.replace(/README\.md$/, "index.md"),
+  markdown,
+  metaChunk: true,
+  // The index of the search is large, but is loaded only for a search.
+  vite: { publicDir: false, build: { chunkSizeWarningLimit: 2_000 } },
+  themeConfig: {
+    nav: [
+      { text: "Course", link: "/page/", target: "_self" },
+      { text: "Play", link: "/page/#play", target: "_self" },
+      { text: "Labs", link: "/page/labs.html", target: "_self" },
+      { text: "Manual", link: "/docs/" },
+      { text: "Glossary", link: "/docs/glossary" },
+    ],
+    sidebar: readSidebar(),
+    outline: [2, 3],
+    search: {
+      provider: "local",
+      options: { detailedView: true, miniSearch: { searchOptions: { combineWith: "AND" } } },
+    },
+  },
+});

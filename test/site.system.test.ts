@@ -1,0 +1,118 @@
+/** Builds the manual's site for a sub-path, follows all its links, and uses it in a browser. */
+
+import { execFileSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Browser, BrowserContextOptions } from "playwright-core";
+import { afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { addressOf, documentsIn, root } from "../site/documents.ts";
+import { serveSite } from "../site/serve.ts";
+import { button, headline, lacksBrowser, launchBrowser, visit } from "./browser.fixture.ts";
+
+const folder = `${root}site/dist`;
+const base = "/courses/adrift/";
+const documents = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", ...["docs", "hardware", "sim"].flatMap(documentsIn)];
+let home = "";
+
+beforeAll(async () => {
+  const env = { ...process.env, NODE_ENV: undefined };
+  execFileSync("npm", ["run", "docs:build", "--", "--base", "courses/adrift"], { cwd: root, env, stdio: "pipe" });
+  const server = await serveSite(folder, base, 0);
+  home = `http://127.0.0.1:${server.port}${base}`;
+  return () => server.close();
+});
+
+/** Whether an address of this server lacks its file or its section. The page's fragments are no sections. */
+function isDead(address: string): boolean {
+  const { origin, pathname, hash } = new URL(address);
+  if (!home.startsWith(origin)) return false;
+  const file = join(folder, pathname.replace(/\/$/, "/index.html").slice(base.length));
+  if (!pathname.startsWith(base) || !existsSync(file)) return true;
+  if (hash === "" || pathname.startsWith(`${base}page/`)) return false;
+  return !readFileSync(file, "utf8").includes(` id="${decodeURIComponent(hash.slice(1))}"`);
+}
+
+test("every link and picture of every page has its target", () => {
+  const pages = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(".html"));
+  const addresses = pages.flatMap((path) => {
+    const links = readFileSync(join(folder, path), "utf8").matchAll(/<\w+[^<>]* (?:href|src)="([^"]+)"/g);
+    return Array.from(links, ([, link = ""]) => new URL(link, home + path).href);
+  });
+  expect(addresses).toContain(`${home}source/device/raft/rules.ts.html`);
+  expect([...new Set(addresses)].filter(isDead)).toEqual([]);
+});
+
+test("the navigation leads to every document", () => {
+  const html = readFileSync(join(folder, "index.html"), "utf8");
+  expect(documents.filter((path) => !html.includes(`href="${base}${addressOf(path)}"`))).toEqual([]);
+});
+
+describe.skipIf(lacksBrowser)("in a browser", () => {
+  const errors: string[] = [];
+  let browser: Browser;
+  beforeAll(async () => {
+    browser = await launchBrowser();
+    return () => browser.close();
+  });
+  afterEach(() => expect(errors.splice(0)).toEqual([]));
+
+  /** A visitor who has no network beyond the site. */
+  async function open(address: string, options: BrowserContextOptions = {}) {
+    const page = await visit(browser, "about:blank", errors, options);
+    // Leaving a page cancels its prefetches. A missing file is still an error in the console.
+    page.removeAllListeners("requestfailed");
+    await page.route(
+      ({ href }) => !href.startsWith(home),
+      (route) => route.abort(),
+    );
+    onTestFinished(() => page.close());
+    await page.goto(home + address, { waitUntil: "networkidle" });
+    return page;
+  }
+
+  test("a search leads to a term of the glossary", async () => {
+    const page = await open("");
+    await button(page, "Search").click();
+    await page.getByRole("searchbox").fill("ELR");
+    await page.getByRole("link", { name: /^Glossary > ELR/ }).click();
+    await page.waitForURL(/docs\/glossary\.html#elr/);
+  });
+
+  test("the course leads to the bench, and the page's course back to a guide and its source", async () => {
+    const page = await open("docs/guide/");
+    await page.getByRole("link", { name: "#play", exact: true }).first().click();
+    await button(page, "Cut cable pi-3").click();
+    await button(page, "Plug in cable pi-3").waitFor();
+    await page.goto(`${home}page/`);
+    const architecture = page.getByRole("link", { name: /^The architecture/ });
+    await architecture.waitFor();
+    expect((await page.locator("a").evaluateAll((links) => links.map(({ href }) => href))).filter(isDead)).toEqual([]);
+    await architecture.click();
+    await page.getByRole("link", { name: "rules.ts" }).first().click();
+    await headline(page, "device/raft/rules.ts").waitFor();
+  });
+
+  test("a lab's text leads to the lab, which checks the learner's code", async () => {
+    const page = await open("docs/labs/14-tell-everybody/");
+    await page.getByRole("link", { name: "Do this lab in your browser" }).click();
+    await button(page, "neither").click();
+    await button(page, "Change the code").click();
+    await page.locator(".cm-content").click();
+    await page.keyboard.press("ControlOrMeta+A");
+    await page.keyboard.insertText(readFileSync(`${root}docs/labs/14-tell-everybody/answer/tell.ts`, "utf8"));
+    await headline(page, "All 3 promises hold.").waitFor();
+  });
+
+  test("on a phone, the menu works, and no guide or reference is wider than the screen", async () => {
+    const viewport = { width: 390, height: 844 };
+    const page = await open("", { viewport });
+    await button(page, "Menu").click();
+    await page.getByRole("link", { name: "The tour", exact: true }).first().click();
+    await page.waitForURL(/tour\.html/);
+    const still = await open("", { viewport, javaScriptEnabled: false });
+    for (const path of documents.filter((each) => !/decisions|labs\/\d/.test(each))) {
+      await still.goto(home + addressOf(path));
+      expect(await still.evaluate("document.documentElement.scrollWidth"), path).toBeLessThanOrEqual(viewport.width);
+    }
+  });
+});
