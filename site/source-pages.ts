@@ -14,7 +14,7 @@ export function sourcePages(linked: Iterable<string>, base: string): ReadonlyMap
   for (const path of paths) {
     if (path.endsWith(".md")) continue;
     const isFolder = statSync(root + path).isDirectory();
-    const names = isFolder ? readdirSync(root + path).filter((name) => !unlisted.test(name)) : [];
+    const names = isFolder ? sourcesIn(path) : [];
     for (const name of names) paths.add(`${path}/${name}`);
     const links = names.map((name) => `<a href="${base}${addressOf(`${path}/${name}`)}">${escaped(name)}</a>`);
     pages.set(addressOf(path), pageOf(path, isFolder ? links.join("\n") : contentOf(path), base));
@@ -22,7 +22,15 @@ export function sourcePages(linked: Iterable<string>, base: string): ReadonlyMap
   return pages;
 }
 
-const unlisted = /\.(test|suite|fixture)\.|\.(png|br|woff2|wasm)$|^(\.|__pycache__|node_modules)/;
+/** Only by known endings: a folder of a checkout may also contain a user's keys. */
+function sourcesIn(folder: string): readonly string[] {
+  return readdirSync(root + folder, { withFileTypes: true })
+    .filter((entry) =>
+      (entry.isDirectory() ? /^[a-z\d-]+$/ : /^[\w-]+\.(tsx?|mjs|py|sh|c|css|svg|yaml|md)$/).test(entry.name),
+    )
+    .map(({ name }) => name);
+}
+
 const languages = { ".ts": typescriptLanguage, ".tsx": tsxLanguage, ".mjs": typescriptLanguage, ".yaml": yamlLanguage };
 
 function contentOf(path: string): string {
