@@ -19,8 +19,8 @@ import {
 import type { Bench, Cable } from "../../hardware/bench.ts";
 import { Topology } from "../../sim/kernel/topology.ts";
 import type { CutDirection } from "../../sim/network/network-types.ts";
+import { benchCommand } from "../base/advice.ts";
 import { inTime } from "../base/in-time.ts";
-import { adrift } from "../base/invocation.ts";
 import { patient, slowAdvice } from "../base/patience.ts";
 import type { RackAccess } from "../cluster/access.ts";
 import { type BoardPair, type CircuitState, CutterFailure, type CutterIdentity, type PairCutter } from "./cutter.ts";
@@ -247,7 +247,7 @@ class BrokerConnection {
   #timeoutFailure(): CutterFailure {
     return new CutterFailure(
       this.#connection.isUp
-        ? `The broker ${this.#broker} (${this.#url}) does not answer. Only Adrift's own brokers ("${adrift} broker") can withhold messages, and brokers with keys accept this only from the controller. ${slowAdvice()}`
+        ? `The broker ${this.#broker} (${this.#url}) does not answer. Only Adrift's own brokers can withhold messages, and brokers with keys accept this only from the controller. To replace another broker, stop it: "${benchCommand("doctor")}" then prints the command that starts Adrift's. ${slowAdvice()}`
         : `The broker ${this.#broker} (${this.#url}) cannot be reached. Is it running, and is the controller's cable plugged in? ${slowAdvice()}`,
     );
   }
