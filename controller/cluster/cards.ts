@@ -26,13 +26,13 @@ function foreignCard(board: string, statuses: BoardStatuses): readonly CardProbl
   if (2 * others.length < statuses.size) return [];
   const what = `its card belongs to another founding of the cluster than that of ${listed(others)}, so it is kept out, with its data untouched`;
   const cure =
-    `Put its own card back. Or let it join without that data: "${benchCommand("flash", board)} --image FILE --drive DRIVE --join" for a card. ` +
+    `Put its own card back. Or let it join without that data: "${benchCommand("flash", board)} --image FILE --node ARCHIVE --drive DRIVE --join" for a card. ` +
     `On this machine, stop the bench, and add "--rejoin ${board}" to its command.`;
   return [{ board, what, cure }];
 }
 
 function copiedCard(board: string, [kept, stopped]: readonly string[]): CardProblem {
   const what = `two copies of its card have run within the last minute: ${kept} takes part, and ${stopped} has stopped itself`;
-  const cure = `Switch off the second one, or write its card again under another name, with "${benchCommand("flash", "BOARD")} --image FILE --drive DRIVE --join".`;
+  const cure = `Switch off the second one, or write its card again under another name, with "${benchCommand("flash", "BOARD")} --image FILE --node ARCHIVE --drive DRIVE --join".`;
   return { board, what, cure };
 }

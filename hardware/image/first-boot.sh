@@ -17,6 +17,10 @@ card=$boot/adrift
 failed=$boot/adrift-failed.txt
 backups=$root/var/backups/adrift
 node_lowest=20.19
+# Cards that only join would never form a cluster.
+unless_new="If the cluster has never run, write all cards, with --found instead of --join."
+new_files="Write the card again: \"adrift flash BOARD --node ARCHIVE --drive DRIVE --join\". $unless_new"
+new_system="Write the card again, with the current Raspberry Pi OS Lite (64-bit): \"adrift flash BOARD --image FILE --node ARCHIVE --drive DRIVE --join\". $unless_new"
 
 main() {
   if [ -f "$root/etc/adrift/card" ] && cmp -s "$root/etc/adrift/card" "$card/card"; then
@@ -54,22 +58,21 @@ main() {
 
 # Names the same obstacles as adrift flash, which sees only the boot partition.
 check_system() {
-  cure="Write the card again, and give --image the current Raspberry Pi OS Lite (64-bit)."
   case $(os_release ID) in
     "" | debian | raspbian) ;;
-    *) fail "This system is $(os_release ID), not Raspberry Pi OS. $cure" ;;
+    *) fail "This system is $(os_release ID), not Raspberry Pi OS. $new_system" ;;
   esac
   # A 32-bit system may run a 64-bit kernel, so uname does not show it. Only the 32-bit edition is called raspbian.
   if [ "$(os_release ID)" = raspbian ] || [ "$(run getconf LONG_BIT || true)" = 32 ]; then
-    fail "This is a 32-bit system, on which Node for the boards does not run. $cure"
+    fail "This is a 32-bit system, on which Node for the boards does not run. $new_system"
   fi
   case $(os_release VERSION_ID) in
-    [0-9] | 10 | 11) fail "This is Raspberry Pi OS Bullseye or an older one, but a board needs Bookworm or a newer one. $cure" ;;
+    [0-9] | 10 | 11) fail "This is Raspberry Pi OS Bullseye or an older one, but a board needs Bookworm or a newer one. $new_system" ;;
   esac
   if [ "$(findmnt -no FSTYPE "$root/" 2>/dev/null || true)" = overlay ]; then
     fail "The root file system is an overlay, which loses the board's log at each start. Switch it off (raspi-config, Performance, Overlay File System)."
   fi
-  if [ ! -w "$root/etc" ]; then fail "The root file system is read-only. $cure"; fi
+  if [ ! -w "$root/etc" ]; then fail "The root file system is read-only. $new_system"; fi
 }
 
 os_release() {
@@ -78,7 +81,7 @@ os_release() {
 
 check_card() {
   (cd "$card" && sha256sum --check --quiet --strict SHA256SUMS) ||
-    fail "Files on the boot partition are missing or damaged. Write the card again with adrift flash."
+    fail "Files on the boot partition are missing or damaged. $new_files"
 }
 
 # Continues with the card's version of this script: a card that was written again without an image still has the old one installed.
@@ -151,7 +154,7 @@ install_node() {
     rm -rf "$root/opt/adrift/node.new"
     install -d "$root/opt/adrift/node.new"
     tar -xf "$card"/node.tar.?z -C "$root/opt/adrift/node.new" --strip-components=1 ||
-      fail "The copy of Node on the card cannot be unpacked. If the card is full, delete files on it. Otherwise write the card again with adrift flash."
+      fail "The copy of Node on the card cannot be unpacked. If the card is full, delete files on it. Otherwise the copy is damaged. $new_files"
     rm -rf "$root/opt/adrift/node"
     mv "$root/opt/adrift/node.new" "$root/opt/adrift/node"
     ln -sfn ../node/bin/node "$root/opt/adrift/bin/node"
@@ -159,14 +162,14 @@ install_node() {
     if ! run command -v node >/dev/null; then
       say "installing Node from the system's packages"
       { run apt-get update -q && run env DEBIAN_FRONTEND=noninteractive apt-get install -yq --no-install-recommends nodejs; } ||
-        fail "Node is not on this card and could not be installed. Connect the board to the Internet, or write the card again with adrift flash --node FILE."
+        fail "Node is not on this card and could not be installed. Connect the board to the Internet, or put Node on the card. $new_files"
     fi
     ln -sfn "$(run command -v node)" "$root/opt/adrift/bin/node"
   fi
   version=$("$root/opt/adrift/bin/node" --version) ||
-    fail "Node does not run here. Either this is a 32-bit system, or this Node is too new for it. Write the card again, and give --image the current Raspberry Pi OS Lite (64-bit)."
+    fail "Node does not run here. Either this is a 32-bit system, or this Node is too new for it. $new_system"
   if [ "$(printf '%s\n' "$node_lowest" "${version#v}" | sort -V | head -n 1)" != "$node_lowest" ]; then
-    fail "Node is $version here, and a board needs $node_lowest or later. Write the card again with adrift flash --node FILE."
+    fail "Node is $version here, and a board needs $node_lowest or later. $new_files"
   fi
 }
 

@@ -1,10 +1,12 @@
 /** A user who reads a message, and types the command that it names. */
 
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, resolve } from "node:path";
-import { expect } from "vitest";
+import { execSync } from "node:child_process";
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { delimiter, dirname, resolve } from "node:path";
+import { expect, onTestFinished, vi } from "vitest";
 import { createTestShell, runInShell } from "../../controller/base/shell.fixture.ts";
 import { createCommandLine } from "../../controller/cli/command-line.ts";
+import { messageOf } from "../../device/errors.ts";
 
 /** The commands in a text that begin with `start`, without the word `adrift`. None continues on the next line. */
 export function commandsIn(text: string, start = ""): readonly string[] {
@@ -17,6 +19,22 @@ export function commandsIn(text: string, start = ""): readonly string[] {
 /** Splits a command as a shell does. */
 export function wordsOf(command: string): string[] {
   return Array.from(command.matchAll(/'([^']*)'|"([^"]*)"|\S+/g), ([word, single, double]) => single ?? double ?? word);
+}
+
+/** The message with which an action fails; empty if it succeeds. */
+export async function failureOf(action: () => unknown): Promise<string> {
+  try {
+    await action();
+    return "";
+  } catch (error) {
+    return messageOf(error);
+  }
+}
+
+/** Sets an environment variable until the test ends. */
+export function setVariable(name: string, value: string): void {
+  vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
 }
 
 /** Works in a temporary folder, and answers "yes" to every question. */
@@ -50,11 +68,28 @@ export class User {
     return text;
   }
 
-  /** Starts a command that runs until Ctrl-C, and returns what it has printed when it is ready. */
-  start(command: string): Promise<string> {
+  /** Runs the quoted command of another program that a message names. */
+  followInShell(message: string, program: string): void {
+    const command = new RegExp(`(?<=["\`])${program} [^"\`]+`).exec(message)?.[0];
+    this.sh(command ?? expect.fail(`no ${program} in: ${message}`));
+  }
+
+  sh(script: string): string {
+    return execSync(`set -e; ${script}`, { cwd: this.shell.folder, encoding: "utf8", stdio: "pipe" });
+  }
+
+  /** Replaces a program by a shell script until the test ends. */
+  standIn(program: string, script: string): void {
+    this.write(`bin/${program}`, `#!/bin/sh\n${script}\n`);
+    chmodSync(this.path(`bin/${program}`), 0o755);
+    setVariable("PATH", `${this.path("bin")}${delimiter}${process.env["PATH"]}`);
+  }
+
+  /** Starts a command that runs until Ctrl-C, and returns its first output that contains `sign`. */
+  start(command: string, sign = "Ctrl-C"): Promise<string> {
     return new Promise((ready, fail) => {
       const interruption = { isRequested: false };
-      const write = (text: string): void => void (text.includes("Ctrl-C") && ready(text));
+      const write = (text: string): void => void (text.includes(sign) && ready(text));
       const ended = runInShell(
         (shell) =>
           createCommandLine({ ...shell, out: { ...shell.out, write }, noteInterruption: () => interruption }).execute(

@@ -175,5 +175,5 @@ function nextStep({ boards, brokers }: Bench, folder: string): string {
     return `${adrift} up ${commandText(["--bench", file, "--keys", join(folder, "keys")])}`;
   }
   const others = boards.length === 1 ? "" : ", and likewise for each board";
-  return `${adrift} flash ${first.name} --bench ${commandText([file])} --image FILE --drive DRIVE${others} (hardware/README.md, step 3).`;
+  return `${adrift} flash ${first.name} --bench ${commandText([file])} --image FILE --node ARCHIVE --drive DRIVE${others} (hardware/README.md, step 3).`;
 }

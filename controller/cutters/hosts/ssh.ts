@@ -46,21 +46,22 @@ export function explainSsh({ status, err }: CommandResult, place: SshPlace): str
   );
   const login = `"ssh ${commandText(destination(place))}"`;
   if (known === undefined) return `SSH failed (${lastLine}). Try ${login}.`;
-  return `${known[1](login, place.login?.identityFile ?? "")}${localNetworkAdvice(err)} (SSH: ${lastLine})`;
+  return `${known[1](login, place)}${localNetworkAdvice(err)} (SSH: ${lastLine})`;
 }
 
 /** The client's status if SSH itself fails. */
 const sshFailed = 255;
 
-type Reason = readonly [RegExp, (login: string, keyFile: string) => string];
+type Reason = readonly [RegExp, (login: string, place: SshPlace) => string];
 
 const newCard = (): string =>
-  `Write its card again: "${benchCommand("flash", "BOARD")} --image FILE --drive DRIVE --join".`;
+  `Write its card again, which keeps its data: "${benchCommand("flash", "BOARD")} --node ARCHIVE --drive DRIVE --join".`;
 
 const reasonsOnCards: readonly Reason[] = [
   [
     /UNPROTECTED PRIVATE KEY/,
-    (_, key) => `Others may read keys/ssh/controller.key, so SSH ignores it. ${privacyAdvice(key)}`,
+    (_, { login }) =>
+      `Others may read keys/ssh/controller.key, so SSH ignores it. ${privacyAdvice(login?.identityFile ?? "")}`,
   ],
   [/Host key verification failed/, () => `It does not run the latest card that was written for it. ${newCard()}`],
   [/Permission denied/, () => `Its card does not accept keys/ssh/controller.key. ${newCard()}`],
@@ -69,8 +70,8 @@ const reasonsOnCards: readonly Reason[] = [
 const reasons: readonly Reason[] = [
   [
     /REMOTE HOST IDENTIFICATION HAS CHANGED/,
-    (login) =>
-      `The host key has changed: the card was rewritten, or this is another machine. Remove the old key with ssh-keygen -R, then try ${login}.`,
+    (login, { host }) =>
+      `The host key has changed: the card was rewritten, or this is another machine. Remove the old key with "ssh-keygen -R ${commandText([host])}", then try ${login}.`,
   ],
   [
     /Host key verification failed/,

@@ -5,6 +5,7 @@ import { connect } from "node:tls";
 import { secureContextOf } from "../../../device/mqtt/connection.ts";
 import { hostIn, sharedLookup } from "../../../device/mqtt/host-names.ts";
 import type { Keys } from "../../../device/mqtt/keys.ts";
+import { benchCommand } from "../../base/advice.ts";
 import { abortedAfter } from "../../cutters/deadline.ts";
 import { type Finding, warning, wrong } from "./finding.ts";
 
@@ -23,7 +24,7 @@ export function judgeExpiry(
   const day = new Date(expiresAtMs).toISOString().slice(0, 10);
   const install =
     of === "board"
-      ? "write its card again, with --join and without --image"
+      ? `write its card again, which keeps its data: "${benchCommand("flash", where)} --node ARCHIVE --drive DRIVE --join"`
       : "copy it to the broker's machine, and restart the broker";
   const cure = `If a finding about the keys asks for it, renew the one in keys/ first. Then ${install}.`;
   if (expiresAtMs < Date.now()) return [wrong(where, `the certificate that it uses expired on ${day}`, cure)];

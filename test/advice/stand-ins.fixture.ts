@@ -1,0 +1,64 @@
+/** Provokes messages through their real functions, where the whole situation is expensive to reach. */
+
+import type { ExperimentBench } from "../../controller/base/bench.ts";
+import { awaitFirstLeader } from "../../controller/benches/first-leader.ts";
+import type { BoardReport } from "../../controller/setup/doctor/boards.ts";
+import { electLeaders } from "../../device/gateway/kafka/requests/replicas.ts";
+import { TopicsMachine } from "../../device/machine/topics/topics.ts";
+import type { BoardStatus } from "../../device/transport/envelope.ts";
+import { failureOf } from "./user.fixture.ts";
+
+/** The report of a follower that is online. */
+export function reportOf(board: string, changes: Partial<BoardStatus> = {}, aheadMs = 0): BoardReport {
+  const log = { term: 1, commitIndex: 1, appliedIndex: 1, lastIndex: 1 };
+  return {
+    board,
+    presence: "online",
+    status: {
+      ...log,
+      member: board,
+      role: "follower",
+      leader: null,
+      voters: [board],
+      learners: [],
+      version: "0.1.0",
+      carrier: true,
+      ...changes,
+    },
+    clock: { upMs: 3_600_000, aheadMs, uncertaintyMs: 1 },
+    linkDrops: 0,
+  };
+}
+
+/** Why a run does not begin on a bench whose boards are silent, in virtual time. */
+export function messageWithoutLeader(
+  bench: Pick<ExperimentBench, "kind" | "bench" | "brokerOutages">,
+): Promise<string> {
+  let nowUs = 0;
+  const sleep = (us: number) => {
+    nowUs += us;
+    return Promise.resolve();
+  };
+  const silent = { ...bench, statuses: async () => new Map() } as ExperimentBench;
+  return failureOf(() =>
+    awaitFirstLeader(silent, "push", { nowUs: () => nowUs, wallUs: () => nowUs, sleep }, () => false),
+  );
+}
+
+/** The answer to a Kafka client that requests an election while a member has an older format. */
+export function refusedElection(): string {
+  const topics = Object.assign(new TopicsMachine(), { election: () => ({ leader: 1 }) });
+  Object.defineProperty(topics, "boards", { value: [{ isFenced: false }] });
+  const progress = () => ({ committed: 0, applied: 0 });
+  const host = { machine: () => topics, progress, leader: () => "pi-2", membersFormat: () => 3 };
+  const waits = { until: (_holds: unknown, _untilUs: number, done: () => void) => done() };
+  let answer = "";
+  const respond = (response: object) => {
+    answer = JSON.stringify(response);
+  };
+  electLeaders(
+    { host, waits, nowUs: 0, usedUs: null },
+    { body: { kind: 0, topics: [{ name: "orders", partitions: [0] }] }, respond },
+  );
+  return answer;
+}
