@@ -1,9 +1,10 @@
 /** The commands that messages name on one machine, typed as they are printed. */
 
-import { execSync } from "node:child_process";
 import { chmodSync, renameSync } from "node:fs";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { noteCall } from "../../controller/base/advice.ts";
 import { hopeless } from "../../controller/check/hard-history.fixture.ts";
+import { readRunFolder } from "../../controller/runs/run-folder.ts";
 import { cloudInitFiles, makeStockImage, skipsCards } from "../../controller/setup/cards/stock-card.fixture.ts";
 import { checkKeys } from "../../controller/setup/doctor/keys.ts";
 import { parseBoardConfiguration } from "../../device/board/configuration/read-configuration.ts";
@@ -11,7 +12,8 @@ import { messageOf } from "../../device/errors.ts";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { keyFiles, readKeys } from "../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../hardware/bench.ts";
-import { commandsIn, User } from "./user.fixture.ts";
+import { messageWithoutLeader } from "./stand-ins.fixture.ts";
+import { commandsIn, failureOf, User } from "./user.fixture.ts";
 
 const python = `import json, sys
 for line in sys.stdin:
@@ -110,6 +112,39 @@ test("the advised check accepts a history [check/linearizability/keys.ts]", asyn
   await user.follow(await user.type("check hard.jsonl --time-limit 0.1", 2), "", { FILE: "runs/latest/history.jsonl" });
 });
 
+test("a run of own nodes is repeated as the reader of other runs advises [runs/run-folder.ts]", async () => {
+  await trial("echo.mjs")();
+  await user.follow(await failureOf(() => readRunFolder("latest", user.shell.folder)));
+});
+
+test("after a local run without a leader, the advised commands show its boards [benches/first-leader.ts: 2]", async () => {
+  user.write("lab.yaml", "boards: [solo]\n");
+  onTestFinished(noteCall(user.shell.folder, { bench: "local:lab.yaml" }));
+  const message = await messageWithoutLeader({ kind: "local", bench: parseBench(user.read("lab.yaml"), "lab.yaml") });
+  await user.follow(message, "up");
+  await user.start(commandsIn(message, "watch").join(), "solo");
+});
+
+test("from a board's log, advice leads to the card of another founding, and lets it join [device/board/board.ts]", async () => {
+  const up = "up --bench three-boards --data";
+  for (const data of ["foreign", "own"]) {
+    await user.start(`${up} ${data}`);
+    await user.type(`put x ${data} --timeout 1m`, 0);
+    await expect.poll(async () => (await user.type("status --json")).match(/"founding"/g)).toHaveLength(3);
+    await user.stop();
+  }
+  user.sh("rm -r own/pi-1; mv foreign/pi-1 own");
+  await user.start(`${up} own`);
+  const [line] = await vi.waitUntil(() => /.*different foundings.*/.exec(user.read("own/logs/pi-1.log")), 60_000);
+  const status = () => user.type(commandsIn(line.replaceAll("\\", "")).join());
+  const [option] = await vi.waitUntil(async () => /--rejoin\s+pi-1/.exec(await status()), 60_000);
+  await user.stop();
+  await user.start(`${up} own ${option}`);
+  await expect.poll(status).toMatch(/pi-1 .*(follower|leader)/);
+  expect(await status()).not.toContain("founding");
+  expect(await user.type("get x --timeout 1m", 0)).toContain("own");
+});
+
 test("the example grades a class [cli/lab/lab.ts]", async () => {
   await user.type("lab 14 --once");
   renameSync(user.path("my-labs"), user.path("class"));
@@ -160,7 +195,7 @@ test.skipIf(skipsCards)(
     user.write(file, "boards: 1\nbrokers: [{ name: hub, address: 192.0.2.0 }]\n");
     makeStockImage(user.path("stock.img"), cloudInitFiles);
     const next = commandsIn(await user.type("init 'my rack'", 0)).join();
-    const flash = next.replace("FILE --drive DRIVE", "stock.img --out card.img --yes");
+    const flash = next.replace("FILE --node ARCHIVE --drive DRIVE", "stock.img --out card.img --yes");
     const message = await user.type(flash, 64);
     user.edit(file, "0.2.0", "0.2.1");
     await user.follow(message);
@@ -215,6 +250,6 @@ test.each([
   user.write("echo.py", `#!/usr/bin/env python3\n${python}`);
   await user.type("init", 0);
   chmodSync(user.path(file), 0o644);
-  execSync(/chmod [^"`]+/.exec(await user.type(command))?.[0] ?? "false", { cwd: user.shell.folder });
+  user.followInShell(await user.type(command), "chmod");
   expect(await user.type(command)).not.toContain("chmod");
 });

@@ -1,6 +1,9 @@
 /**
  * Every command that a message names has a test that runs it. Such a test names the message's source in its title, in square
  * brackets and without `controller/`, with a count after a colon if it runs several commands of that file.
+ *
+ * Commands of other programs are not counted. No test runs those that install packages (apt, brew, npm), need a password
+ * (ssh-copy-id), or act on a real machine (systemctl, journalctl, ethtool, raspi-config, uhubctl, umount, chown).
  */
 
 import { readdirSync, readFileSync } from "node:fs";
@@ -10,22 +13,16 @@ import { commandsIn, User } from "./user.fixture.ts";
 
 /** The commands that no test runs from their message, by the reason. The command line must still accept them. */
 const onlyParsed = {
-  "needs a card in a drive, and a Pi that boots from it": "cluster/cards.ts: 2, cutters/hosts/ssh.ts",
-  "needs a microcontroller": "cutters/relay/relay-adrift.ts, cutters/relay/relay-firmata.ts",
-  "needs a board with a wrong clock or an old release; test/upgrades runs deploy there":
-    "setup/doctor/boards.ts, device/board/links/older-boards.ts, device/board/links/same-replication.ts, device/gateway/kafka/requests/replicas.ts",
-  "a board prints it, for the rack's folder on another machine":
-    "device/board/board.ts, device/board/gateways/threads.ts",
-  "needs a failure in the middle of an operation, or a minute without a leader; the command only diagnoses":
-    "benches/broker-outages.ts, benches/first-leader.ts: 4, cluster/observer.ts, programs/boards/board-trial.ts, cli/services/event-log/event-log.ts",
-  "needs a device that fails to heal and then recovers": "cutters/leases/cutters.ts: 2, setup/doctor/cutters.ts",
-  "names Adrift's broker as the replacement of another, whose machine and options are unknown":
-    "cutters/broker.ts, cutters/leases/cutters.ts, cutters/open-cutter.ts, planner/suggestions.ts, device/board/broker-main.ts",
+  "needs agents on boards that reach no broker for 30 s; the command only diagnoses": "programs/boards/board-trial.ts",
+  "guards a bench without a cutter of brokers, which no command opens":
+    "cutters/leases/cutters.ts, cutters/open-cutter.ts",
+  "names the broker's program in a proposal for a bench, whose machines and options are unknown":
+    "planner/suggestions.ts",
+  "listens on the fixed port 1883, which tests may not share": "device/board/broker-main.ts",
   "is an example or a next step, and no cure of a fault":
     "cli/command-line.ts: 4, cli/demo.ts: 6, cli/services/event-log/commands.ts: 4, cli/lab/lab.ts, labs/course/course-text.ts: 2, runs/real-time.ts",
-  "is shown in a browser":
+  "is a next step that a browser shows":
     "page/labs/lab-list.tsx, page/tab/compare/choices.tsx, page/tab/rules/rules.tsx, page/tab/start/chapters.tsx, page/tab/tools/editor.tsx",
-  "guards a reader of runs that the commands bypass for such a run": "runs/run-folder.ts",
 };
 
 /** Texts that name a command without advising it, as in "the keys that adrift init created". */

@@ -1,12 +1,19 @@
 /** The commands that messages name for a running rack, typed in another folder than the rack's. */
 
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { noteCall } from "../../controller/base/advice.ts";
 import { version } from "../../controller/base/version.ts";
+import { EventLog } from "../../controller/cli/services/event-log/event-log.ts";
 import { RackOfProcesses, rackParts } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
+import { judgeCluster } from "../../controller/setup/doctor/boards.ts";
+import { Threads } from "../../device/board/gateways/threads.ts";
+import { OlderBoards } from "../../device/board/links/older-boards.ts";
+import { SameReplication } from "../../device/board/links/same-replication.ts";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
-import { commandsIn, User } from "./user.fixture.ts";
+import { messageWithoutLeader, refusedElection, reportOf } from "./stand-ins.fixture.ts";
+import { commandsIn, failureOf, User } from "./user.fixture.ts";
 
 describe.skipIf(lacks(...rackParts))("given a rack", () => {
   const user = new User();
@@ -28,6 +35,23 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
   async function restart(board: string): Promise<void> {
     await rack.control(board, "stop");
     await rack.control(board, "start");
+  }
+
+  /** Boards do not know the bench's file, so their advice is for its folder. */
+  async function followAtRack(message: string): Promise<void> {
+    const there = new User();
+    onTestFinished(() => there.leave());
+    there.sh(`cp -a ${rack.benchFile} ${rack.folder}/keys .`);
+    await there.follow(message);
+  }
+
+  /** Lets functions that a test calls directly advise as they do within a command. */
+  const withinCommand = () => onTestFinished(noteCall(user.shell.folder, { bench: rack.benchFile, as: "anna" }));
+
+  async function makeOlder(): Promise<string> {
+    user.write(join(rack.folder, "pi-1/opt/adrift/board.mjs"), rack.program.replaceAll(version, "0.0.9"));
+    await restart("pi-1");
+    return await until(doctor, /Bring\s+all/);
   }
 
   beforeAll(async () => {
@@ -74,11 +98,51 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
     expect(await client("topics describe TOPIC")).toMatch(/retention\.ms +604800000/);
   });
 
-  test("when a board has another version, then the advised deploy updates it [setup/doctor/boards.ts: 2]", async () => {
-    user.write(join(rack.folder, "pi-1/opt/adrift/board.mjs"), rack.program.replaceAll(version, "0.0.9"));
-    await restart("pi-1");
-    await user.follow(await until(doctor, /Bring\s+all/), "deploy");
+  test("when a board has another version, then the advised deploy updates it [setup/doctor/boards.ts: 3]", async () => {
+    const message = await makeOlder();
+    withinCommand();
+    const clocks = judgeCluster([reportOf("pi-1", {}, 3_600_000)]).find(({ where }) => where === "clocks");
+    expect(commandsIn(clocks?.advice ?? "")).toEqual(commandsIn(message, "deploy"));
+    await user.follow(message, "deploy");
     expect(await doctor()).not.toContain("0.0.9");
+  });
+
+  test("when boards report an older one, then their advice updates it [device/board/links/older-boards.ts, device/board/links/same-replication.ts]", async () => {
+    await makeOlder();
+    const reasons: string[] = [];
+    const report = (_: string, reason: string) => void reasons.push(reason);
+    const older = new OlderBoards({ machines: ["cache"], abilitiesOf: () => ({ format: 1 }), report });
+    older.whyNotApplicable({ machine: "cache", command: {} }, { voters: ["pi-1"], votersOutgoing: [], learners: [] });
+    new SameReplication("pull", report).note({ from: "pi-1", status: reportOf("pi-1").status });
+    expect(reasons.flatMap((reason) => commandsIn(reason))).toHaveLength(2);
+    await followAtRack(reasons.join("\n"));
+    expect(await doctor()).not.toContain("0.0.9");
+  });
+
+  test("when an older board prevents a partition's election, then the advice updates it [device/gateway/kafka/requests/replicas.ts]", async () => {
+    await makeOlder();
+    await followAtRack(refusedElection());
+    expect(await doctor()).not.toContain("0.0.9");
+  });
+
+  test("when a board lacks its program for scripts, then its advice installs it [device/board/gateways/threads.ts]", async () => {
+    const programs = join(rack.folder, "pi-1/opt/adrift");
+    user.remove(join(programs, "lua.mjs"));
+    const threads = new Threads(programs);
+    onTestFinished(() => threads.close());
+    const start = () => threads.start("lua").receive()?.reason ?? "";
+    await followAtRack(start());
+    expect(start()).toBe("");
+  });
+
+  test("when the confirmation of a new topic is lost, then the advised command shows the topic [cli/services/event-log/event-log.ts]", async () => {
+    withinCommand();
+    const ports = {
+      directory: async () => ({ board: { host: "pi-1", port: 9092 } }),
+      ask: () => client("topics create unconfirmed", 0).then(() => ({ topics: [] })),
+    };
+    const message = await failureOf(() => new EventLog(null, ports, 1_000).create({ name: "unconfirmed" }));
+    expect(await user.follow(message)).toContain("unconfirmed");
   });
 
   test("when the boards have another replication, then the advised deploy changes it [cluster/replication.ts: 2]", async () => {
@@ -112,5 +176,12 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
       await until(() => client("topics", undefined, "5s"), /adrift status/),
     ];
     for (const message of messages) expect(await user.follow(message, "status", {}, 1)).toMatch(/pi-2 +offline/);
+  });
+
+  test("when a run then finds no leader, then the advised commands show why [benches/first-leader.ts: 2]", async () => {
+    withinCommand();
+    const message = await messageWithoutLeader({ kind: "rack", bench: rack.bench });
+    expect(await user.follow(message, "doctor", {}, 1)).toMatch(/pi-2.*offline/);
+    await user.start(commandsIn(message, "watch").join(), "offline");
   });
 });
