@@ -18,7 +18,8 @@ const results = {
   cores: 1,
 };
 const code = codeHash();
-const crash = { seed: 13, failure: { by: "crash", detail: "out of memory", atUs: null }, crashed: true };
+const seed = 13;
+const crash = { seed, failure: { by: "crash", detail: "out of memory", atUs: null }, crashed: true };
 const second = { index: 2, count: 2 };
 const shards = {
   first: shardField({ index: 1, count: 2 }, code, whole, results),
