@@ -16,9 +16,9 @@ import { SimavrBoard, simavrParts } from "../../controller/cutters/relay/avr-boa
 import { relayHex } from "../../controller/cutters/relay/relay-firmware.fixture.ts";
 import { FakeRouter } from "../../controller/cutters/switch/routeros.fixture.ts";
 import { contextFor } from "../../controller/cutters/switch/switch-bench.fixture.ts";
-import { temporaryFolder } from "../../device/board/disk/folder.fixture.ts";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { parseBench } from "../../hardware/bench.ts";
+import { temporaryFolder } from "../folders.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { messageWithoutLeader } from "./stand-ins.fixture.ts";
 import { commandsIn, failureOf, setVariable, User, wordsOf } from "./user.fixture.ts";
