@@ -80,7 +80,7 @@ function hasLists(user: Document): boolean {
 function editUserData(user: Document, hostname: string): readonly string[] {
   const isOwners =
     isMap(user.contents) && user.contents.items.length > 0 && !String(user).includes("install-first-boot.sh");
-  const formerName = user.get("hostname") ?? hostname;
+  const formerName = user.get("hostname") || hostname;
   user.set("hostname", nodeOf(hostname));
   // Without these, a new instance gets new host keys, and a default account with a locked password.
   if (!user.has("ssh_deletekeys")) user.set("ssh_deletekeys", nodeOf(false));
