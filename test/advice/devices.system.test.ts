@@ -84,8 +84,8 @@ describe("given a managed switch", () => {
     const bench = readBench();
     const context = { ...contextFor(user.shell.folder, []), bench };
     const ledger = await Ledger.open(defaultLedgerFolder());
-    // Without a guardian, which would heal before the user can.
-    const parts = { guardian: null, lock: { release: async () => undefined }, leaseMs: 60_000, log: () => undefined };
+    // Without a cut healer, which would heal before the user can.
+    const parts = { healer: null, lock: { release: async () => undefined }, leaseMs: 60_000, log: () => undefined };
     const cutters = new Cutters({ ...parts, bench, context, ledger, open: await openDevices(bench, context) });
     await cutters.cut("pi-1", "both");
     await cutters.switchOff("pi-2");

@@ -67,7 +67,7 @@ export const coordinationMutants: readonly Mutant[] = [
   {
     name: "watches-after-reading",
     section: "watches",
-    consequence: "A change between the two sends no event, and a contender waits indefinitely.",
+    consequence: "A change between a read and its watch sends no event, so a client waits for a lock indefinitely.",
     decision: "began to register each watch only after the next change",
     laws: gateway({ createWatches: () => new LateWatches() }),
   },
