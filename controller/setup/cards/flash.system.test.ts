@@ -296,6 +296,10 @@ describe.skipIf(isMissing)("the first boot", () => {
     expect(boot()).toMatchObject({ status: 1 });
     expect(existsSync(join(root, "etc", "adrift"))).toBe(false);
     const word = readFileSync(join(root, "boot", "firmware", "adrift-failed.txt"), "utf8");
-    expect(word).toContain("Files on the boot partition are missing or damaged. Write the card again");
+    expect(word).toBe(
+      "Files on the boot partition are missing or damaged. Write the card again: " +
+        '"adrift flash BOARD --node ARCHIVE --drive DRIVE --join". ' +
+        "If the cluster has never run, write all cards, with --found instead of --join.\n",
+    );
   });
 });
