@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import { decisiveFolders } from "../../controller/cli/campaign/shards.ts";
 import { importProblem, sourceFolders } from "../../lint/rooms.ts";
 import { temporaryFolder } from "../folders.fixture.ts";
 
@@ -58,4 +59,11 @@ test("the command fails with the line of each forbidden import, in any form", ()
     forbidden.map((_, place) => `hardware/any.ts:${place + 1}: imports sim/a.ts.`),
   );
   expect(status).toBe(1);
+});
+
+test("the shards of a campaign compare the code of all rooms that a campaign may import", () => {
+  const rooms = readdirSync("controller").map((name) => `controller/${name}`);
+  const imported = rooms.filter((room) => importProblem("controller/fuzz/hunt.ts", `${room}/any.ts`) === null);
+  expect(imported).toContain("controller/planner");
+  expect(decisiveFolders).toEqual(expect.arrayContaining(imported));
 });

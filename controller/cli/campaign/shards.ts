@@ -102,15 +102,17 @@ function readShard(folder: string, name: string, code: string): ShardRecord {
   return record;
 }
 
-/** The folders whose code decides a seed's result, or writes a shard's record. */
-const decisive = ["device", "hardware", "sim"].concat(
-  ["check", "cli/campaign", "experiment", "fuzz", "services"].map((room) => `controller/${room}`),
+/** The folders whose code writes a shard's record or decides a seed's result: `fuzz`, and all that it may import. */
+export const decisiveFolders: readonly string[] = ["device", "hardware", "sim"].concat(
+  ["cli/campaign", "fuzz", "experiment", "services", "workload", "planner", "check", "base"].map(
+    (room) => `controller/${room}`,
+  ),
 );
 
 /** Identifies the code of campaigns. A version would not: yesterday's clean shard says nothing about today's checkout. */
 export function codeHash(): string {
   const hash = createHash("sha256");
-  for (const folder of decisive.map((path) => new URL(`../../../${path}/`, import.meta.url))) {
+  for (const folder of decisiveFolders.map((path) => new URL(`../../../${path}/`, import.meta.url))) {
     const paths = readdirSync(folder, { recursive: true, encoding: "utf8" }).map((path) => path.replaceAll("\\", "/"));
     for (const path of paths.sort())
       if (/^[^.]+\.([jt]s|yaml)$/.test(path)) hash.update(readFileSync(new URL(path, folder)));
