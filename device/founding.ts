@@ -1,6 +1,6 @@
 /** What distinguishes a cluster from all others of the same name: see decision 0048. */
 
-import { isObject, isText } from "./json.ts";
+import { isText, objectOr } from "./json.ts";
 
 /** The identity of one founding of a cluster. */
 export type Founding = {
@@ -25,7 +25,7 @@ export function settledIdOf(founding: Founding | null): string | null {
 
 /** Parses an identity; `null` if `value` is not one. */
 export function parseFounding(value: unknown): Founding | null {
-  const { id, isTentative, isInherited } = isObject(value) ? value : {};
+  const { id, isTentative, isInherited } = objectOr(value);
   if (!isText(id) || !foundingIdPattern.test(id)) return null;
   if (isTentative === undefined && isInherited === undefined) return { id };
   if ((isTentative ?? true) !== true || (isInherited ?? true) !== true) return null;

@@ -36,6 +36,16 @@ export function isObject(value: unknown): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+/** The object itself, or an empty one if the value is something else. */
+export function objectOr(value: unknown): JsonObject {
+  return isObject(value) ? value : {};
+}
+
+/** The list itself, or an empty one if the value is something else. */
+export function listOr(value: unknown): readonly Json[] {
+  return isList(value) ? value : [];
+}
+
 /** Whether a value is a string. */
 export function isText(value: unknown): value is string {
   return typeof value === "string";

@@ -4,6 +4,7 @@ import { readdirSync, statSync } from "node:fs";
 import { tsxLanguage, typescriptLanguage } from "@codemirror/lang-javascript";
 import { yamlLanguage } from "@codemirror/lang-yaml";
 import { classHighlighter, highlightCode } from "@lezer/highlight";
+import { escaped } from "../controller/report/markup.ts";
 import { addressOf, read, root } from "./documents.ts";
 
 /** The pages by their addresses. A folder's page brings those of its files, except tests. */
@@ -67,8 +68,4 @@ function pageOf(path: string, content: string, base: string): string {
 <pre>${content}</pre>
 </html>
 `;
-}
-
-function escaped(text: string): string {
-  return text.replaceAll(/[&<"]/g, (character) => `&#${character.charCodeAt(0)};`);
 }

@@ -10,9 +10,7 @@ import type { Drawn } from "../../sim/services/service.ts";
 /** The order in which a bad card does the most harm. */
 const worstOrder = ["bad", "behind", "intact"] as const;
 
-/**
- * `null` for most seeds. Most harms fail a checksum, so two draws in three take one that does not.
- */
+/** `null` for most seeds. Most harms fail a checksum, so two draws in three take one that does not. */
 export function drawBadCard(random: Random, service: Drawn<unknown> | null): BadCard | null {
   const { files: own, leader = "leader", follower = "follower" } = service ?? {};
   if (own === undefined && (service?.follower !== undefined || !random.chance(1, service === null ? 4 : 12)))

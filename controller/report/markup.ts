@@ -35,7 +35,8 @@ function textOf(insertion: Insertion): string {
   return insertion.map(textOf).join("");
 }
 
-function escaped(text: string): string {
+/** A text as the content of an element or of a quoted attribute. */
+export function escaped(text: string): string {
   return text.replaceAll(/[&<>"']/g, (sign) => entities[sign] ?? sign);
 }
 

@@ -4,7 +4,7 @@
  * late the command arrives.
  */
 
-import { isCount, isObject, type Json } from "../json.ts";
+import { isCount, isObject, type Json, objectOr } from "../json.ts";
 import type { Machine, MachineResult } from "./machine.ts";
 
 /** The beginning of each refusal of a command whose client no longer holds its lock. */
@@ -14,7 +14,7 @@ export const lockIsLost = "The lock is lost";
 export function checkFence(command: Json): string | null {
   const fence = fenceOf(command);
   if (fence === undefined) return null;
-  const { path, czxid } = isObject(fence) ? fence : {};
+  const { path, czxid } = objectOr(fence);
   return typeof path === "string" && isCount(czxid) ? null : 'A fence needs "path" and "czxid", the token.';
 }
 

@@ -3,7 +3,7 @@
  * `{"index":12,"timeMs":1500,"sessions":[...],"machines":[["kv",[...]]]}`.
  */
 
-import { isList, isObject, type Json, toAsciiJson } from "../json.ts";
+import { isList, type Json, objectOr, toAsciiJson } from "../json.ts";
 
 /** Receives the lines of a snapshot in today's format, in order. */
 export type RestoreLines = (lines: Iterable<string>, isLast: boolean) => void;
@@ -26,11 +26,11 @@ export function acceptingFormat1(
 }
 
 function* linesOf(state: Json): Generator<string> {
-  const { index = null, timeMs = null, sessions, machines } = isObject(state) ? state : {};
+  const { index = null, timeMs = null, sessions, machines } = objectOr(state);
   const states = listOf(machines).map(listOf);
   yield toAsciiJson({ index, timeMs, machines: states.map(([name = null]) => name) });
   for (const item of listOf(sessions)) {
-    const { answers, ...session } = isObject(item) ? item : {};
+    const { answers, ...session } = objectOr(item);
     for (const each of [session, ...listOf(answers)]) yield toAsciiJson(["sessions", each]);
   }
   for (const [name = null, items] of states) for (const item of listOf(items)) yield toAsciiJson([name, item]);

@@ -8,7 +8,7 @@
  * each item of the session table and of each machine, such as `["kv",{"key":"x","version":12,"value":1}]`.
  */
 
-import { isCount, isList, isObject, type Json, type JsonObject, parseJson, toAsciiJson } from "../json.ts";
+import { isCount, isList, type Json, type JsonObject, listOr, objectOr, parseJson, toAsciiJson } from "../json.ts";
 import { checkFence, refusedByFence } from "./fence.ts";
 import { acceptingFormat1 } from "./format-1.ts";
 import { decodeCommand, type LogCommand, type SessionCommand } from "./log-command.ts";
@@ -336,7 +336,7 @@ function* inParts(head: string, views: readonly View[], partBytes: number): Gene
 
 function restoreHead(state: HostState, line: string, names: readonly string[]): void {
   const head = parseJson(line);
-  const { index, timeMs, machines } = isObject(head) ? head : {};
+  const { index, timeMs, machines } = objectOr(head);
   if (!isCount(index) || !isCount(timeMs) || !isList(machines)) {
     throw new Error(`This is not a snapshot of the machines: it starts with "${line.slice(0, 40)}".`);
   }
@@ -350,7 +350,7 @@ function restoreHead(state: HostState, line: string, names: readonly string[]): 
 
 function restoreItem(state: HostState, line: string): void {
   const parsed = parseJson(line);
-  const [name, item] = isList(parsed) ? parsed : [];
+  const [name, item] = listOr(parsed);
   const owner = name === sessionsName ? state.sessions : state.machines.get(String(name));
   if (owner === undefined || item === undefined) {
     throw new Error(`This is not a part of a snapshot: "${line.slice(0, 40)}".`);

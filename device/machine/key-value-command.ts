@@ -1,6 +1,6 @@
 /** The commands and queries of the machine `kv`, their limits and their validation. */
 
-import { isDeeperThan, isList, isObject, type Json, toAsciiJson } from "../json.ts";
+import { isDeeperThan, isObject, type Json, listOr, toAsciiJson } from "../json.ts";
 
 /** A command, which changes the state. */
 export type KeyValueCommand =
@@ -54,7 +54,7 @@ export function checkCommand(command: Json, limits: KeyValueLimits): string | nu
     case "write":
       return value === undefined ? "A write needs a value." : checkValue(value, limits);
     case "cas": {
-      const [expected, next, ...more] = isList(value) ? value : [];
+      const [expected, next, ...more] = listOr(value);
       if (expected === undefined || next === undefined || more.length > 0) return "A cas needs [expected, next].";
       return checkValue(expected, limits) ?? checkValue(next, limits);
     }

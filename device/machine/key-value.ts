@@ -5,7 +5,7 @@
  * `null` removes it. `append` and `add` treat an absent key as `""` and `0`.
  */
 
-import { isObject, type Json, toAsciiJson } from "../json.ts";
+import { type Json, objectOr, toAsciiJson } from "../json.ts";
 import { CopyOnWriteMap } from "./copy-on-write-map.ts";
 import { heapBytesOf } from "./heap-size.ts";
 import { isEqual } from "./json-equal.ts";
@@ -95,7 +95,7 @@ export function createKeyValue(limits: Partial<KeyValueLimits> = {}): Machine {
     },
 
     restore(item) {
-      const { key, version, value = null } = isObject(item) ? item : {};
+      const { key, version, value = null } = objectOr(item);
       if (typeof key !== "string" || typeof version !== "number" || value === null || cells.has(key)) {
         throw new Error(`This is not an item of kv's state: ${toAsciiJson(item)}.`);
       }

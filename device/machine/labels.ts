@@ -1,6 +1,6 @@
 /** The formats of machines' content, which are also the labels of a data folder: see `docs/reference/formats.md`. */
 
-import { isCount, isList, isObject, type Json, parseJson } from "../json.ts";
+import { isCount, isList, type Json, objectOr, parseJson } from "../json.ts";
 import { decodeCommand, machineOfCommand } from "./log-command.ts";
 import { createMachines } from "./machines.ts";
 
@@ -39,7 +39,7 @@ export function contentOfSnapshot(firstPart: string): {
   readonly format: number;
 } {
   const head = parseJson(firstPart.split("\n", 1)[0] ?? "");
-  const { machines: listed, format } = isObject(head) ? head : {};
+  const { machines: listed, format } = objectOr(head);
   const names = isList(listed) ? listed.map(String) : [];
   return { machines: names, format: Math.max(isCount(format) ? format : 1, ...names.map(firstFormatOf)) };
 }

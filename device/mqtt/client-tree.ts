@@ -3,8 +3,6 @@
 import { latestChange, nextChanges, type TreeChange } from "../client/coordination/changes.ts";
 import {
   errorOf,
-  listOr,
-  objectOr,
   parentSteps,
   stepResultsOf,
   treeCommand,
@@ -12,7 +10,7 @@ import {
   treeErrorText,
   treeQuery,
 } from "../client/coordination/tree-call.ts";
-import type { Json, JsonObject } from "../json.ts";
+import { type Json, type JsonObject, listOr, objectOr } from "../json.ts";
 import type { ReadMode } from "../transport/protocol.ts";
 import { DefiniteError, IndefiniteError, resultOf } from "./client-errors.ts";
 import type { RecipeDriver } from "./recipe-driver.ts";
@@ -170,7 +168,7 @@ export class ClientTree implements TreeNodes {
     const outcome = await this.#driver.submit(treeCommand(steps));
     const result = resultOf(outcome, `${what} ${path}`, `Read ${path} before you do it again.`);
     const last = stepResultsOf(result).at(-1) ?? {};
-    const results = [last, ...listOr(last["operations"] ?? []).map(objectOr)];
+    const results = [last, ...listOr(last["operations"]).map(objectOr)];
     return results.map(errorOf).find((error) => error !== 0) ?? 0;
   }
 }

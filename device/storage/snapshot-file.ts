@@ -9,7 +9,7 @@
  * In format 1, a snapshot is one file without a location. It is read as the only part of series 0.
  */
 
-import { isCount, isObject, isText, parseJson, toAsciiJson } from "../json.ts";
+import { isCount, isText, objectOr, parseJson, toAsciiJson } from "../json.ts";
 import type { LogIndex, Snapshot, Term } from "../raft/types.ts";
 import { parseConfiguration } from "./parse.ts";
 import { sealText, type Unreadable, unsealText } from "./sealed-text.ts";
@@ -93,9 +93,9 @@ export function decodeSnapshot(bytes: Uint8Array): ReadSnapshot {
   if (unsealed.kind !== "valid") return unsealed;
   const endOfLine = unsealed.text.indexOf("\n");
   const value = parseJson(unsealed.text.slice(0, endOfLine));
-  const { index, term, configuration: written, series = 0, otherParts = 0 } = isObject(value) ? value : {};
+  const { index, term, configuration: written, series = 0, otherParts = 0 } = objectOr(value);
   const configuration = parseConfiguration(written);
-  const { founding, digest } = isObject(value) ? value : {};
+  const { founding, digest } = objectOr(value);
   const origin = isText(founding) && isCount(digest) ? { founding, digest } : null;
   const isKnown = configuration !== null && (origin !== null || (founding === undefined && digest === undefined));
   if (!isCount(index) || !isCount(term) || !isCount(series) || !isCount(otherParts) || !isKnown) {

@@ -1,12 +1,10 @@
 /** Advice about cards and logins. The card is a file, its root partition a folder, and its board has a fixed address. */
 
 import { spawnSync } from "node:child_process";
-import { X509Certificate } from "node:crypto";
 import { chmodSync, existsSync, mkdirSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { cardProblems } from "../../controller/cluster/cards.ts";
 import { rackHosts } from "../../controller/cutters/hosts/command-host.ts";
-import { certify, validityFrom } from "../../controller/keys/certificates.ts";
 import {
   bootStartBytes,
   cloudInitFiles,
@@ -15,6 +13,7 @@ import {
 } from "../../controller/setup/cards/stock-card.fixture.ts";
 import { judgeExpiry } from "../../controller/setup/doctor/expiry.ts";
 import { checkKeys } from "../../controller/setup/doctor/keys.ts";
+import { expiryMsOf } from "../../device/mqtt/expiry.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { lacks } from "../parts.fixture.ts";
 import { reportOf } from "./stand-ins.fixture.ts";
@@ -118,17 +117,10 @@ describe.skipIf(lacks("mcopy"))("given a card that was written as init advises",
     boot();
     user.write(data, "kept");
     const installed = "root/etc/adrift/keys/pi-1.pem";
-    const authority = { certificate: user.read("keys/authority.pem"), privateKey: user.read("keys/authority.key.pem") };
-    const now = new Date();
-    const expired = await certify(
-      authority,
-      { name: "pi-1", servesAt: null },
-      user.read("keys/pi-1.key.pem"),
-      validityFrom(now, -2),
-    );
-    for (const file of [installed, "keys/pi-1.pem"]) user.write(file, expired);
-    const judge = () => judgeExpiry("pi-1", "board", Date.parse(new X509Certificate(user.read(installed)).validTo));
-    await user.follow(checkKeys(bench, user.path("keys"), { now, isOpenToOthers: true })[0]?.what ?? "");
+    await user.expireIn("keys", "pi-1", -2);
+    user.write(installed, user.read("keys/pi-1.pem"));
+    const judge = () => judgeExpiry("pi-1", "board", expiryMsOf(user.read(installed)));
+    await user.follow(checkKeys(bench, user.path("keys"), { now: new Date(), isOpenToOthers: true })[0]?.what ?? "");
     await flash(judge()[0]?.advice ?? "");
     expect([boot(), judge(), user.read(data)]).toEqual(["", [], "kept"]);
   });

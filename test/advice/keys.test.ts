@@ -2,7 +2,6 @@
 
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, inject, test } from "vitest";
-import { certify, validityFrom } from "../../controller/keys/certificates.ts";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { usePatientClock } from "../../device/mqtt/patient-clock.fixture.ts";
 import { User } from "./user.fixture.ts";
@@ -31,17 +30,7 @@ describe.each(["my rack/lab.yaml", "my rack/bench.yaml", ...(inject("isThorough"
       (...files: string[]) =>
       () =>
         user.remove(...files.map(key));
-    const endIn = (name: string, days: number) => async () => {
-      const authority = {
-        certificate: user.read(key("authority.pem")),
-        privateKey: user.read(key("authority.key.pem")),
-      };
-      const validity = validityFrom(new Date(), days);
-      user.write(
-        key(`${name}.pem`),
-        await certify(authority, { name, servesAt: null }, user.read(key(`${name}.key.pem`)), validity),
-      );
-    };
+    const endIn = (name: string, days: number) => () => user.expireIn(key(""), name, days);
     const status = "status --timeout 1ms";
 
     beforeEach(async () => {

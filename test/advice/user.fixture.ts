@@ -6,6 +6,7 @@ import { delimiter, dirname, resolve } from "node:path";
 import { expect, onTestFinished, vi } from "vitest";
 import { createTestShell, runInShell } from "../../controller/base/shell.fixture.ts";
 import { createCommandLine } from "../../controller/cli/command-line.ts";
+import { certify, validityFrom } from "../../controller/keys/certificates.ts";
 import { messageOf } from "../../device/errors.ts";
 
 /** The commands in a text that begin with `start`, without the word `adrift`. None continues on the next line. */
@@ -112,6 +113,17 @@ export class User {
   async leave(): Promise<void> {
     await this.stop();
     this.shell.remove();
+  }
+
+  /** Replaces a certificate in a folder of keys by one that expires in so many days, or has expired. */
+  async expireIn(keys: string, name: string, days: number): Promise<void> {
+    const read = (file: string): string => this.read(`${keys}/${file}.pem`);
+    const authority = { certificate: read("authority"), privateKey: read("authority.key") };
+    const validity = validityFrom(new Date(), days);
+    this.write(
+      `${keys}/${name}.pem`,
+      await certify(authority, { name, servesAt: null }, read(`${name}.key`), validity),
+    );
   }
 
   path(file: string): string {

@@ -20,7 +20,7 @@ BUGS = {
     "torn-record": "accepts a half-written record at the end of its log",
     "ignored-disk-error": "goes on when a write fails",
     "deposed-reads": "answers reads at a leader without asking the others",
-    "wall-clock-lease": "does so only within a lease, but by its wall clock",
+    "wall-clock-lease": "answers reads alone within a lease, by its wall clock",
     "half-quorum": "takes half of the nodes, rounded down, for a majority",
     "early-answer": "answers before a follower has the write",
     "repeated-write": "executes a forwarded write again if it arrives twice",

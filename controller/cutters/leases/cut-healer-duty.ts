@@ -21,7 +21,7 @@ const pauseMsMax = 5_000;
  *
  * @param identity the controller, as `parseIdentity` reads it
  */
-export async function guardController(folder: string, identity: string): Promise<void> {
+export async function healAfterController(folder: string, identity: string): Promise<void> {
   const owner = parseIdentity(identity);
   if (owner === null) throw new Error(`"${identity}" is not a process identity.`);
   process.stdin.resume();

@@ -1,6 +1,6 @@
 /** The file in which a browser saves a learner's work. It is a stored format: see `docs/reference/formats.md`. */
 
-import { isList, isObject, isText, type Json, parseJson } from "../../../device/json.ts";
+import { isList, isObject, isText, type Json, objectOr, parseJson } from "../../../device/json.ts";
 
 /** The work on one lab. A teacher's grading ignores `isPassed`. */
 export type SavedLab = { readonly source: string; readonly prediction: string | null; readonly isPassed: boolean };
@@ -30,7 +30,7 @@ export function formatSavedWork(work: SavedWork): string {
 /** Returns the work, or a sentence about what is wrong with the text. */
 export function parseSavedWork(text: string): SavedWork | string {
   const parsed = parseJson(text.trim());
-  const { [savedWorkMark]: label, name, labs, stories } = isObject(parsed) ? parsed : {};
+  const { [savedWorkMark]: label, name, labs, stories } = objectOr(parsed);
   if (typeof label === "number" && label > format) return "A later version of Adrift has saved it. Update Adrift.";
   if (label === format && isText(name) && areLabs(labs) && isList(stories) && stories.every(isText)) {
     return { name, labs, stories };
@@ -41,7 +41,7 @@ export function parseSavedWork(text: string): SavedWork | string {
 
 function areLabs(labs: Json | undefined): labs is SavedWork["labs"] {
   const isLab = (lab: Json): boolean => {
-    const { source, prediction, isPassed } = isObject(lab) ? lab : {};
+    const { source, prediction, isPassed } = objectOr(lab);
     return isText(source) && (prediction === null || isText(prediction)) && typeof isPassed === "boolean";
   };
   return isObject(labs) && Object.values(labs).every(isLab);

@@ -11,6 +11,7 @@ import { shownAddress } from "./frame/copy-link.tsx";
 import { pressKey } from "./frame/keys.ts";
 import { Player } from "./player.ts";
 import { type FoundRun, type OpenRun, type Ready, readOpened, readReady } from "./ready.ts";
+import { reducedMotion } from "./reduced-motion.ts";
 import { followAddress } from "./start/follow-address.ts";
 import { font } from "./strip/drawing.ts";
 import { keepNamesUnbroken } from "./unbroken-text.ts";
@@ -105,7 +106,6 @@ addEventListener("keydown", (event) => {
 addEventListener("mousedown", (event) => {
   if (event.target instanceof Element && event.target.closest("button, [role=button]") !== null) event.preventDefault();
 });
-const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 const noteMotion = (): void => {
   player.glideMs = reducedMotion.matches ? 0 : glideMs;
 };

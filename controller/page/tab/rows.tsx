@@ -3,6 +3,7 @@
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import { extras } from "./extras.ts";
 import type { RunProps } from "./props.ts";
+import { reducedMotion } from "./reduced-motion.ts";
 import { type Size, useSize } from "./size.ts";
 import { Canvas } from "./strip/canvas.tsx";
 import { handleStrip, type ShownStrip, zoomByWheel } from "./strip/drag.ts";
@@ -84,8 +85,6 @@ export function Rows({ player, branch, boards, slits, theme }: RowsProps) {
     </>
   );
 }
-
-const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** For reduced motion: the strip stands still while it fills up, then jumps by half its width. */
 function stillPaper<View extends Period>(view: View, { width, height }: Size): View & Size {

@@ -1,7 +1,6 @@
 /** Reads the cache's leader from the tree of real boards: the oldest ephemeral node of the election names it. */
 
-import { listOr, objectOr } from "../../../device/client/coordination/tree-call.ts";
-import type { Json } from "../../../device/json.ts";
+import { type Json, listOr, objectOr } from "../../../device/json.ts";
 import type { CacheEvent, CacheLeaderEvent } from "../../../sim/services/cache/events.ts";
 import { type Ask, askEach } from "../poller.ts";
 import type { Watching } from "../service.ts";

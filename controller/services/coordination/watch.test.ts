@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { objectOr } from "../../../device/client/coordination/tree-call.ts";
+import { objectOr } from "../../../device/json.ts";
 import { Tree } from "../../../device/machine/tree/index.ts";
 import { Watched } from "../watched.fixture.ts";
 import { type CoordinationEvent, stateAfter } from "./state.ts";

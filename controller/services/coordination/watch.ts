@@ -1,7 +1,6 @@
 /** Follows the tree of real boards with the query behind `client.tree.watch`. After a gap, it reads all nodes again. */
 
-import { listOr, objectOr } from "../../../device/client/coordination/tree-call.ts";
-import type { Json } from "../../../device/json.ts";
+import { type Json, listOr, objectOr } from "../../../device/json.ts";
 import { childOf, indexOfZxid } from "../../../device/machine/tree/index.ts";
 import type { ShownNode } from "../../../sim/services/coordination/events.ts";
 import { showNode } from "../../../sim/services/coordination/tree-recorder.ts";
@@ -61,7 +60,7 @@ class TreeWatcher {
 
   async #readChanges(after: number, ask: Ask): Promise<void> {
     const answer = objectOr(await ask("tree", { op: "changes", path: "/", after, sessions: true }));
-    const changes = listOr(answer["changes"] ?? []).map(objectOr);
+    const changes = listOr(answer["changes"]).map(objectOr);
     const lastKinds = new Map(
       changes.filter((each) => !("session" in each)).map(({ path, kind }) => [String(path), kind]),
     );

@@ -1,8 +1,7 @@
 /** Reads the event log's topics and groups from real boards. */
 
-import { listOr, objectOr } from "../../../device/client/coordination/tree-call.ts";
 import { messageOf } from "../../../device/errors.ts";
-import type { Json } from "../../../device/json.ts";
+import { type Json, listOr, objectOr } from "../../../device/json.ts";
 import {
   type BoardNumber,
   type Partition,

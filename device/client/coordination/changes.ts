@@ -1,8 +1,8 @@
 /** Watching the tree from a known change on. */
 
-import type { Json } from "../../json.ts";
+import { type Json, listOr, objectOr } from "../../json.ts";
 import { briefly, type Recipe } from "./recipe.ts";
-import { listOr, objectOr, treeQuery } from "./tree-call.ts";
+import { treeQuery } from "./tree-call.ts";
 
 /** A change of a node. */
 export type TreeChange = {

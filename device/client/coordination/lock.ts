@@ -4,15 +4,13 @@
  * the lock is free. kazoo recognizes contenders by `__lock__` in their names.
  */
 
-import type { Json } from "../../json.ts";
+import { type Json, listOr, objectOr } from "../../json.ts";
 import type { Fence } from "../key-value-call.ts";
 import { briefly, type Recipe } from "./recipe.ts";
 import type { Session } from "./session.ts";
 import {
   errorOf,
   isUnreadable,
-  listOr,
-  objectOr,
   parentSteps,
   stepResultsOf,
   treeCommand,

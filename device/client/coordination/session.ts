@@ -6,9 +6,10 @@
  * give them to others, also while it is cut off.
  */
 
+import { listOr } from "../../json.ts";
 import type { Random } from "../../random.ts";
 import type { Recipe } from "./recipe.ts";
-import { listOr, stepResultsOf, treeCommand, treeQuery } from "./tree-call.ts";
+import { stepResultsOf, treeCommand, treeQuery } from "./tree-call.ts";
 
 /**
  * - `safe`: no other client can have a lock of this session.

@@ -1,6 +1,6 @@
 /** Calls to the machine `tree`, and their results. */
 
-import { isList, isObject, type Json, type JsonObject } from "../../json.ts";
+import { type Json, type JsonObject, listOr, objectOr } from "../../json.ts";
 import type { ReadMode } from "../../transport/protocol.ts";
 import type { Call, CallOutcome } from "../client.ts";
 
@@ -61,14 +61,4 @@ const errorTexts: ReadonlyMap<number, string> = new Map([
 export function parentSteps(path: string): readonly JsonObject[] {
   const names = path.split("/").slice(1, -1);
   return names.map((_, at) => ({ op: "create", path: `/${names.slice(0, at + 1).join("/")}`, data: "" }));
-}
-
-/** The object itself, or an empty one if the value is something else. */
-export function objectOr(value: Json): JsonObject {
-  return isObject(value) ? value : {};
-}
-
-/** The list itself, or an empty one if the value is something else. */
-export function listOr(value: Json): readonly Json[] {
-  return isList(value) ? value : [];
 }

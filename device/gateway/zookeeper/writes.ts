@@ -6,7 +6,7 @@
  */
 
 import type { Client, FinishedCall } from "../../client/client.ts";
-import { isObject, type Json } from "../../json.ts";
+import { type Json, objectOr } from "../../json.ts";
 import type { Applied } from "../../machine/host.ts";
 import { type AppliedStep, type Step, stepsMax, type TreeCommand } from "../../machine/tree/index.ts";
 import type { Request } from "../../transport/protocol.ts";
@@ -161,6 +161,6 @@ function keyOf(session: number, request: number): string {
 }
 
 function firstZxidOf(result: Json): number | null {
-  const { zxid } = isObject(result) ? result : {};
+  const { zxid } = objectOr(result);
   return typeof zxid === "number" ? zxid : null;
 }

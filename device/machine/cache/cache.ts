@@ -3,7 +3,7 @@
  * machine only stores them. It never deletes a key by itself, however long ago that has expired.
  */
 
-import { isCount, isList, isObject, type Json, type JsonObject, toAsciiJson } from "../../json.ts";
+import { isCount, isList, type Json, type JsonObject, objectOr, toAsciiJson } from "../../json.ts";
 import { bucketCount } from "../copy-on-write-map.ts";
 import type { ApplyContext, Fitted, Footprint, Machine, MachineResult } from "../machine.ts";
 import { type Databases, Draft, growthBytesMaxOf } from "./draft.ts";
@@ -205,7 +205,7 @@ export class CacheMachine implements Machine, Contents {
   }
 
   restore(item: Json, timeMs?: number): void {
-    const { nowMs, behindMs, numbers, changes, more } = isObject(item) ? item : {};
+    const { nowMs, behindMs, numbers, changes, more } = objectOr(item);
     if (
       this.#token === 0 &&
       isCount(nowMs) &&

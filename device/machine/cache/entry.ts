@@ -1,6 +1,6 @@
 /** The commands of the machine `cache`. They are a stored format: see `docs/reference/data-folder.md`. */
 
-import { isCount, isList, isObject, type Json } from "../../json.ts";
+import { isCount, isList, isObject, type Json, listOr, objectOr } from "../../json.ts";
 import { type Bytes, isBytes } from "./bytes.ts";
 
 /** The results of commands that the cache's leader has executed. */
@@ -91,10 +91,10 @@ const formats: ReadonlyMap<Json | undefined, number> = new Map([
 
 /** The format of a command, which need not be valid. */
 export function formatOfEntry(command: Json): number {
-  const { changes, behindMs } = isObject(command) ? command : {};
+  const { changes, behindMs } = objectOr(command);
   if (behindMs !== undefined) return 6;
   let format = 3;
-  for (const change of isList(changes) ? changes : []) {
+  for (const change of listOr(changes)) {
     if (isList(change)) format = Math.max(format, namesScripts(change) ? 6 : (formats.get(change[0]) ?? 3));
   }
   return format;
@@ -108,7 +108,7 @@ function namesScripts(change: readonly Json[]): boolean {
 
 /** Returns what is wrong with a command, or `null`. */
 export function checkEntry(command: Json): string | null {
-  const { fence, token, number, nowMs, behindMs, changes, more = true, ...rest } = isObject(command) ? command : {};
+  const { fence, token, number, nowMs, behindMs, changes, more = true, ...rest } = objectOr(command);
   const hasHead = isObject(fence) && isCount(token) && token > 0 && isCount(number) && isBounded(nowMs);
   if (!hasHead || !isBehind(behindMs) || !isList(changes) || more !== true || Object.keys(rest).length > 0) {
     return 'An entry of the cache has "fence", "token", "number", "nowMs", "changes", and perhaps "behindMs" and "more": true. Only the cache\'s leader writes them: use its Redis port.';

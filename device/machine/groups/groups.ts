@@ -3,7 +3,7 @@
  * leader decides on rebalances. This machine stores their results, and fences whatever arrives too late.
  */
 
-import { isCount, isObject, isText, type Json, type JsonObject, toAsciiJson } from "../../json.ts";
+import { isCount, isObject, isText, type Json, type JsonObject, objectOr, toAsciiJson } from "../../json.ts";
 import type { ApplyContext, Fitted, Footprint, Machine, MachineResult, Upkeep } from "../machine.ts";
 import {
   type Commit,
@@ -122,7 +122,7 @@ export class GroupsMachine implements Machine {
 
   /** Answers `{"op":"position"}`, `{"op":"list"}` and `{"op":"describe","group":"…"}`. */
   query(question: Json): MachineResult {
-    const { op, group: id } = isObject(question) ? question : {};
+    const { op, group: id } = objectOr(question);
     if (op === "position") return { ok: true, value: this.#position([]) };
     if (op === "list") return { ok: true, value: [...this.#groups.keys()] };
     if (op !== "describe" || !isText(id))
@@ -249,7 +249,7 @@ export class GroupsMachine implements Machine {
   }
 
   #startHour(command: Json): void {
-    const { hour, timeMs } = isObject(command) ? command : {};
+    const { hour, timeMs } = objectOr(command);
     if (hour !== this.#hour + 1 || !isCount(timeMs)) return;
     this.#hour = hour;
     this.#hourStartMs = timeMs;

@@ -1,6 +1,6 @@
 /** The commands of the machine `topics`, its answers, and the checks that need no state. */
 
-import { isCount, isList, isObject, isText, type Json } from "../../json.ts";
+import { isCount, isList, isObject, isText, type Json, objectOr } from "../../json.ts";
 import { checkSettings, type TopicSettings } from "./settings.ts";
 import { type BoardNumber, declaredLimits, type TopicId, topicsLimits } from "./state.ts";
 
@@ -195,7 +195,7 @@ const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> 
 
 /** Returns why a value is not a `TopicsCommand`, or `null`. */
 export function checkCommand(command: Json): string | null {
-  const { op, ...given } = isObject(command) ? command : {};
+  const { op, ...given } = objectOr(command);
   const fields = fieldsByOp.get(op);
   if (fields === undefined) return `The "op" of a command must be one of: ${[...fieldsByOp.keys()].join(", ")}.`;
   const wrong = Object.entries(fields).find(([key, test]) => !test(given[key]));

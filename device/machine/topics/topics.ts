@@ -1,6 +1,6 @@
 /** The machine `topics`: boards, topics and the roles in each partition. With Raft's leader, it is Kafka's controller. */
 
-import { isCount, isList, isObject, type Json } from "../../json.ts";
+import { isCount, isList, isObject, type Json, objectOr } from "../../json.ts";
 import type { ApplyContext, Footprint, Machine, MachineResult, Upkeep } from "../machine.ts";
 import {
   type AdminCommand,
@@ -370,6 +370,6 @@ function declaredBytesOf({ declared }: { readonly declared?: DeclaredChanges } =
 }
 
 function epochOfHeartbeat(question: Json): number | null {
-  const { op, epoch } = isObject(question) ? question : {};
+  const { op, epoch } = objectOr(question);
   return op === "heartbeat" && isCount(epoch) ? epoch : null;
 }

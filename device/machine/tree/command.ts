@@ -5,7 +5,7 @@
  * requests of thousands of clients. Each step has a zxid of its own.
  */
 
-import { isCount, isList, isObject, isText, type Json } from "../../json.ts";
+import { isCount, isList, isObject, isText, type Json, objectOr } from "../../json.ts";
 import type { TreeError } from "./errors.ts";
 import type { Acl, AclEntry, Identity, NodeData } from "./node.ts";
 
@@ -93,7 +93,7 @@ const lockDelayMsMax = 60_000;
 
 /** Returns what is wrong with a command, or `null`. Paths are checked later, by each operation. */
 export function checkTreeCommand(command: Json): string | null {
-  const { steps } = isObject(command) ? command : {};
+  const { steps } = objectOr(command);
   if (!isList(steps) || steps.length === 0 || steps.length > stepsMax) {
     return `A command of the tree needs "steps", a list of 1 to ${stepsMax}.`;
   }
@@ -106,7 +106,7 @@ export const stepsMax = 16_384;
 
 /** Whether a value has the shape of `TreeUpkeep`. */
 export function isTreeUpkeep(command: Json): command is TreeUpkeep {
-  const { expire, remove, unchangedSince = 0 } = isObject(command) ? command : {};
+  const { expire, remove, unchangedSince = 0 } = objectOr(command);
   return isList(expire) && expire.every(isCount) && isList(remove) && remove.every(isText) && isCount(unchangedSince);
 }
 
@@ -132,7 +132,7 @@ function isStep(step: Json): boolean {
 }
 
 function isOperation(operation: Json): boolean {
-  const { op, path, data, acl, kind, sequential, ttlMs, version } = isObject(operation) ? operation : {};
+  const { op, path, data, acl, kind, sequential, ttlMs, version } = objectOr(operation);
   if (!isText(path)) return false;
   switch (op) {
     case "create":
@@ -166,7 +166,7 @@ function isVersion(value: Json | undefined): boolean {
 export function isData(value: Json | undefined): value is NodeData {
   // Text must be ASCII, so that its length equals its size in bytes.
   if (value === null || typeof value === "string") return value === null || !/[\u0080-\uffff]/.test(value);
-  const { base64, ...rest } = isObject(value) ? value : {};
+  const { base64, ...rest } = objectOr(value);
   return isText(base64) && base64.length % 4 === 0 && Object.keys(rest).length === 0;
 }
 

@@ -1,6 +1,6 @@
 /** The queries of the machine `tree`, for clients of our own protocol. A gateway reads the nodes directly. */
 
-import { isCount, isList, isObject, type Json } from "../../json.ts";
+import { isCount, isList, type Json, objectOr } from "../../json.ts";
 
 /** The length of the text in a preview of a node. */
 export const previewLength = 60;
@@ -32,7 +32,7 @@ export type TreeQuery =
 
 /** Parses a query. Returns what is wrong with it as a string. */
 export function readTreeQuery(query: Json): TreeQuery | string {
-  const { op, path, after, czxid, sessions, preview } = isObject(query) ? query : {};
+  const { op, path, after, czxid, sessions, preview } = objectOr(query);
   switch (op) {
     case "get":
     case "list":

@@ -3,7 +3,7 @@
  * with their default value are omitted, since most nodes have only defaults.
  */
 
-import { isCount, isObject, type Json, type JsonObject, toAsciiJson } from "../../json.ts";
+import { isCount, type Json, type JsonObject, objectOr, toAsciiJson } from "../../json.ts";
 import { isAcl, isData, isIdentities } from "./command.ts";
 import { type Lifetime, type NodeData, openAcl, type TreeNode } from "./node.ts";
 import type { TreeRules } from "./rules.ts";
@@ -43,7 +43,7 @@ export function* itemsOf(
 
 /** Reads an item. Throws if it is invalid. */
 export function readItem(item: Json): TreeItem {
-  const fields = isObject(item) ? item : {};
+  const fields = objectOr(item);
   const { last, more, session, path } = fields;
   if (isCount(last)) return { kind: "last", zxid: last };
   if (typeof more === "string") return { kind: "more", data: more };
@@ -111,7 +111,7 @@ const persistent: Lifetime = { kind: "persistent" };
 
 function lifetimeOf(value: Json | undefined): Lifetime | null {
   if (value === undefined) return persistent;
-  const { kind, session, untilMs, ttlMs } = isObject(value) ? value : {};
+  const { kind, session, untilMs, ttlMs } = objectOr(value);
   switch (kind) {
     case "ephemeral":
       return isCount(session) ? { kind, session } : null;

@@ -1,6 +1,6 @@
 /** How far the cards of the other members have come, in memory and in the file `peers`. Without that file, a board notices less. */
 
-import { isCount, isList, isObject, isText, parseJson, toAsciiJson } from "../../json.ts";
+import { isCount, isText, listOr, objectOr, parseJson, toAsciiJson } from "../../json.ts";
 import type { MemberId } from "../../raft/index.ts";
 import type { Disk } from "../../storage/index.ts";
 import { sealText, unsealText } from "../../storage/sealed-text.ts";
@@ -36,10 +36,10 @@ export class Witness {
     this.#disk.read(file, (read) => {
       const unsealed = read.ok ? unsealText(kind, read.value) : null;
       const content = unsealed?.kind === "valid" ? parseJson(unsealed.text) : null;
-      const { founding, members } = isObject(content) ? content : {};
+      const { founding, members } = objectOr(content);
       this.#founding = isText(founding) ? founding : null;
-      for (const row of isList(members) ? members : []) {
-        const [member, life, saved] = isList(row) ? row : [];
+      for (const row of listOr(members)) {
+        const [member, life, saved] = listOr(row);
         if (isText(member) && isCount(life) && isCount(saved)) this.#sightings.set(member, { life, saved });
       }
       done();

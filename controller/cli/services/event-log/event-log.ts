@@ -5,7 +5,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { errors, type RequestInput, type ResponseBody } from "../../../../device/gateway/kafka/codec/index.ts";
-import { isList, type Json } from "../../../../device/json.ts";
+import { type Json, listOr } from "../../../../device/json.ts";
 import {
   type BoardNumber,
   type Partition,
@@ -59,7 +59,7 @@ export class EventLog {
     const current = await this.#client.submit({ kind: "query", ...question, mode: "linearizable" });
     const items = current.type === "ok" ? current.result : await this.#askAnyBoard(current.error);
     const view = new TopicsMachine();
-    for (const item of isList(items) ? items : []) view.restore(item);
+    for (const item of listOr(items)) view.restore(item);
     return { view, isOutdated: current.type !== "ok" };
   }
 

@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import type { Film } from "../../film/film.ts";
+import { reducedMotion } from "../reduced-motion.ts";
 import { inTerm } from "../theme.ts";
 import { arrives, type Flight, progressOf } from "../travel/flight.ts";
 import { type Box, overlap, type Places } from "./places.ts";
@@ -15,8 +16,6 @@ type ParcelsProps = {
   /** The machines. They cover the messages' trails, but not the messages. */
   readonly children: ComponentChildren;
 };
-
-const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 /** A message has a label where that covers no machine and no other label. Otherwise it is a dot. */
 export function Parcels({ film, nowUs, places, flights, children }: ParcelsProps) {

@@ -10,6 +10,7 @@ import { ProjectorButton } from "../frame/help-buttons.tsx";
 import { coursePath } from "../page-course.ts";
 import { finishStory } from "../progress.ts";
 import type { Ready } from "../ready.ts";
+import { reducedMotion } from "../reduced-motion.ts";
 import type { StoriesProps } from "./loader.tsx";
 import { Picture } from "./picture.tsx";
 import type { Reading } from "./reading.ts";
@@ -19,8 +20,6 @@ type ListedStory = { readonly id: string; readonly title: string };
 
 /** `number` is the step that the address names, from 1. */
 type ViewProps = StoriesProps & { readonly listed: ListedStory; readonly reading: Reading; readonly number: number };
-
-const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 export function StoryView({ player: page, ready, listed, reading, number }: ViewProps) {
   reading.show(number - 1);

@@ -1,6 +1,7 @@
 /** The lane beside the boards in which messages travel, each with its kind and term. */
 
 import type { Film } from "../../film/film.ts";
+import { reducedMotion } from "../reduced-motion.ts";
 import { inTerm } from "../theme.ts";
 import { arrives, type Flight, isUnderWay, type Party, progressOf } from "./flight.ts";
 import { arrange, type LaneShape, listed, routeOf, straightY } from "./routes.ts";
@@ -28,8 +29,6 @@ const arcWidths = { wide: 110, narrow: 62 } as const;
 const labelHeights = { wide: 42, narrow: 34 } as const;
 /** A longer first line would cover the values beside the lane. */
 const titleLengthMax = 15;
-
-const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
 
 export function Lane({ film, nowUs, traffic, isOverStrip = false, ...places }: LaneProps) {
   const { width, rows, clientY } = places;

@@ -11,13 +11,12 @@ import { briefly, type Recipe, type RecipeStep } from "../../../client/coordinat
 import { openSession } from "../../../client/coordination/session.ts";
 import {
   errorOf,
-  listOr,
-  objectOr,
   stepResultsOf,
   treeCommand,
   treeErrorText,
   treeQuery,
 } from "../../../client/coordination/tree-call.ts";
+import { listOr, objectOr } from "../../../json.ts";
 import { Tree } from "../../../machine/tree/index.ts";
 import type { Candidate } from "../backend.ts";
 import { type Context, sessionUsOf } from "./context.ts";

@@ -1,6 +1,6 @@
 /** How far each standby has applied the cache's entries, for `INFO` and `ROLE`. Standbys report it once a second, as in Redis. */
 
-import { isCount, isObject } from "../../../json.ts";
+import { isCount, objectOr } from "../../../json.ts";
 import type { AddressedMessage, GatewayMessage } from "../../gateway.ts";
 import type { Candidate, Standby } from "../backend.ts";
 import { type Context, machineOf } from "./context.ts";
@@ -40,7 +40,7 @@ export class Offsets {
   }
 
   message(from: string, { header }: GatewayMessage, nowUs: number): void {
-    const { entries, token } = isObject(header) ? header : {};
+    const { entries, token } = objectOr(header);
     if (isCount(entries) && token === this.#leader?.token) this.#reports.set(from, { entries, atUs: nowUs });
   }
 

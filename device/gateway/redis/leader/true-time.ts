@@ -1,6 +1,6 @@
 /** Bounds the true time by the boards' trusted clocks. A minority of wrong clocks can widen the bounds, but not move them. */
 
-import { isCount, isObject } from "../../../json.ts";
+import { isCount, objectOr } from "../../../json.ts";
 import type { AddressedMessage, GatewayHost, GatewayMessage } from "../../gateway.ts";
 import { type Bounds, wallToleranceMs } from "./clock.ts";
 
@@ -19,7 +19,7 @@ const noBody = new Uint8Array(0);
 
 /** Answers another board's question for the time. Returns `null` for any other message. */
 export function answerTime(host: GatewayHost, from: string, { header }: GatewayMessage): AddressedMessage | null {
-  const { askTime: askedUs } = isObject(header) ? header : {};
+  const { askTime: askedUs } = objectOr(header);
   if (!isCount(askedUs)) return null;
   return { to: from, header: { time: host.trustedMs?.() ?? null, question: header }, body: noBody };
 }
@@ -70,8 +70,8 @@ export class TrueTime {
   }
 
   message(from: string, { header }: GatewayMessage, nowUs: number): void {
-    const { time, question } = isObject(header) ? header : {};
-    const { askTime: askedUs, asker } = isObject(question) ? question : {};
+    const { time, question } = objectOr(header);
+    const { askTime: askedUs, asker } = objectOr(question);
     if (asker !== this.#host.name || !isCount(askedUs) || askedUs < this.#sinceUs) return;
     this.#readings.set(from, { ms: isCount(time) ? time : null, askedUs, answeredUs: nowUs });
     this.#combine(nowUs);

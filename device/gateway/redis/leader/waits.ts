@@ -3,7 +3,7 @@
  * The commit shows that a majority has them. For more, the leader asks the standbys.
  */
 
-import { isCount, isObject } from "../../../json.ts";
+import { isCount, objectOr } from "../../../json.ts";
 import type { CacheMachine } from "../../../machine/cache/index.ts";
 import type { AddressedMessage, GatewayMessage } from "../../gateway.ts";
 import type { Candidate, Pending } from "../backend.ts";
@@ -23,7 +23,7 @@ const nothingToConfirm = error(
 
 /** A standby's answer to the leader's question whether it has an entry; `null` for any other message, or if it has not. */
 export function confirmEntry(machine: CacheMachine, to: string, { header }: GatewayMessage): AddressedMessage | null {
-  const { asks, token, batch } = isObject(header) ? header : {};
+  const { asks, token, batch } = objectOr(header);
   if (!isCount(asks) || !isCount(token) || !isCount(batch) || machine.numberOf(token) < asks) return null;
   return { to, header: { has: batch, token }, body: noBody };
 }
@@ -78,7 +78,7 @@ export class Waits {
   }
 
   message(from: string, { header }: GatewayMessage): void {
-    const { has, token } = isObject(header) ? header : {};
+    const { has, token } = objectOr(header);
     if (isCount(has) && token === this.#token) this.#confirmed.set(from, has);
   }
 

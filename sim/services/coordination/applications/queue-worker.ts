@@ -9,13 +9,13 @@ import type { CallOutcome } from "../../../../device/client/client.ts";
 import { briefly, type Recipe } from "../../../../device/client/coordination/recipe.ts";
 import {
   errorOf,
-  listOr,
   parentSteps,
   stepResultsOf,
   treeCommand,
   treeError,
   treeQuery,
 } from "../../../../device/client/coordination/tree-call.ts";
+import { listOr } from "../../../../device/json.ts";
 import type { ApplicationContext } from "./context.ts";
 import { applicationName, folderOf } from "./settings.ts";
 

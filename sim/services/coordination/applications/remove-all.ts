@@ -1,8 +1,9 @@
 /** Removes what an application leaves on boards that outlive its run. */
 
 import type { Recipe } from "../../../../device/client/coordination/recipe.ts";
-import { listOr, treeCommand, treeQuery } from "../../../../device/client/coordination/tree-call.ts";
+import { treeCommand, treeQuery } from "../../../../device/client/coordination/tree-call.ts";
 import { keyValueCall } from "../../../../device/client/key-value-call.ts";
+import { listOr } from "../../../../device/json.ts";
 import type { ApplicationContext } from "./context.ts";
 import { folderOf } from "./settings.ts";
 
