@@ -71,6 +71,20 @@ test("given a member that starts with less than a restarted board has seen, then
   expect(replica.status.term).toBe(2);
 });
 
+test.each([9, 12])(
+  "given a member that restarts with record %i, then its first progress is stored at once, and a copy from before gets a notice",
+  (started) => {
+    const board = startFollower();
+    for (const saved of [started, started + 1]) {
+      board.replica.receive(heartbeat(1), stampOf({ life: 2, started, saved }));
+      board.disk.settle();
+    }
+    const { replica, sent } = startBoard("pi-1", boards, board.disk);
+    replica.receive(heartbeat(1), stampOf({ life: 3, started, saved: started }));
+    expect(sent).toMatchObject([{ type: "wentBack" }]);
+  },
+);
+
 test("given notices, then only one from its own cluster for this process stops a board, for good", () => {
   const { replica, disk } = startFollower();
   const notice = { type: "wentBack", from: "pi-2", to: "pi-1", life: replica.cards.stamp.life } as const;

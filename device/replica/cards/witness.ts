@@ -54,19 +54,19 @@ export class Witness {
   }
 
   /** Notes a stamp that fits the sightings so far, and writes the file if that is due. */
-  note({ member, life, saved }: Stamp, nowUs: number): void {
+  note({ member, life, started, saved }: Stamp, nowUs: number): void {
     const before = this.#sightings.get(member);
     if (saved > (before?.saved ?? 0)) {
       if (life !== before?.life) this.#noteStart(member);
+      // Most copies are made while a board is stopped, so all up to its first progress after a start is written at once.
+      if ((before?.saved ?? 0) <= started) this.#nextWriteUs = 0;
       this.#sightings.set(member, { life, saved });
       this.#isUnsaved = true;
     }
     if (this.#isUnsaved && !this.#isWriting && nowUs >= this.#nextWriteUs) this.#write(nowUs);
   }
 
-  /** Most copies are made while a board is stopped, so its first progress after a start is written at once. */
   #noteStart(member: MemberId): void {
-    this.#nextWriteUs = 0;
     this.#sightings.delete(member);
     const [oldest] = this.#sightings.keys();
     if (oldest !== undefined && this.#sightings.size >= membersMax) this.#sightings.delete(oldest);
