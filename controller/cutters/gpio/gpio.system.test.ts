@@ -1,6 +1,6 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
-import { once } from "node:events";
-import { describe, expect, test } from "vitest";
+import { EventEmitter, once } from "node:events";
+import { describe, expect, test, vi } from "vitest";
 import type { Cable } from "../../../hardware/bench.ts";
 import { type CutterPeer, describeCutter } from "../cutter.suite.ts";
 import type { OpenCutter } from "../cutter.ts";
@@ -46,6 +46,37 @@ describe("errors of a GPIO chip", () => {
         /no GPIO chip with the label pinctrl-rp1. Its chips: another-chip, pinctrl-test/,
       );
     }));
+
+  test.each([
+    ["read", "whole"],
+    ["renewal", "both"],
+  ])("given an expired cut whose script is slow to end, then a %s waits for it, and the cable is %s", (call, state) =>
+    withChip("1.6.3", false, async (chip) => {
+      const steps = new EventEmitter();
+      const [expired, mayEnd, ended] = ["expired", "may end", "ended"].map((step) => once(steps, step));
+      const { hold } = chip.host;
+      vi.spyOn(chip.host, "hold").mockImplementationOnce((command) => {
+        const script = hold(command);
+        const end = async () => {
+          steps.emit("expired");
+          await mayEnd.then(script.end);
+          steps.emit("ended");
+        };
+        return { ...script, end };
+      });
+      const cutter = await open(chip, false);
+      const read = () => cutter.read(cables[0], signal);
+      await cutter.cut(cables[0], "both", 1, signal);
+      await expired;
+      const result =
+        call === "read" ? read() : Promise.all([cutter.cut(cables[0], "both", 60_000, signal), ended]).then(read);
+      // A call that did not wait would end during these.
+      for (const _ of [1, 2, 3]) await cutter.read(cables[1], signal);
+      steps.emit("may end");
+      expect(await result).toBe(state);
+      await cutter.close();
+    }),
+  );
 
   test("given a line that another program holds, then reading and cutting fail, and the error names the program", () =>
     withChip("2.2.1", true, async (chip) => {

@@ -29,6 +29,8 @@ export async function openGpioCutter(
   await tools.chipName(label, signal);
   /** The scripts that keep lines active, and the timers that end them when their leases expire. */
   const held = new Map<string, { readonly script: HeldCommand; lease?: NodeJS.Timeout }>();
+  /** The end of each line's last script. Until then the line looks held, also while that script makes it inactive. */
+  const endings = new Map<string, Promise<void>>();
 
   function lineOf(cable: Cable): string {
     const { channel } = cable.cutter;
@@ -41,6 +43,7 @@ export async function openGpioCutter(
 
   async function read(cable: Cable, signal: AbortSignal): Promise<CircuitState> {
     const chip = await tools.chipName(label, signal);
+    await endings.get(lineOf(cable));
     return (await tools.isActive(chip, lineOf(cable), signal)) ? "both" : "whole";
   }
 
@@ -49,7 +52,8 @@ export async function openGpioCutter(
     const holding = held.get(line);
     held.delete(line);
     clearTimeout(holding?.lease);
-    await holding?.script.end();
+    if (holding !== undefined) endings.set(line, holding.script.end());
+    await endings.get(line);
   }
 
   /** Makes a line active; resolves when the kernel reports it as held. */
@@ -75,7 +79,9 @@ export async function openGpioCutter(
     cutsOneWay: false,
     async cut(cable, _direction, leaseMs, signal) {
       const line = lineOf(cable);
-      if (!held.has(line) || (await read(cable, signal)) !== "both") {
+      // The lease may expire during the read.
+      const isCut = held.has(line) && (await read(cable, signal)) === "both" && held.has(line);
+      if (!isCut) {
         await release(line);
         await hold(line, signal).catch(async (error) => {
           await release(line);
@@ -104,6 +110,6 @@ export async function openGpioCutter(
           "state of the lines depends on the chip: add a resistor that pulls each line to its inactive level.",
       ],
     }),
-    close: async () => void (await Promise.all([...held.keys()].map(release))),
+    close: async () => void (await Promise.all([...held.keys(), ...endings.keys()].map(release))),
   };
 }
