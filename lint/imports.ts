@@ -1,22 +1,45 @@
-/** Checks all imports of the current folder's source against `rooms.ts`, and exits with status 1 if one is forbidden. */
+/**
+ * Checks the imports in the current folder, and exits with status 1 after a problem. They must follow `rooms.ts`, and the imported
+ * names must exist: tests are not type-checked, and the gate does not load all of them.
+ */
 
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { posix, sep } from "node:path";
 import { parse } from "@babel/parser";
-import { type Node, type StringLiteral, traverseFast } from "@babel/types";
+import { getOuterBindingIdentifiers, type Identifier, type Node, type StringLiteral, traverseFast } from "@babel/types";
 import { importProblem, sourceFolders } from "./rooms.ts";
 
-const problems = sourceFolders.flatMap(codeIn).flatMap(problemsIn);
-for (const problem of problems) console.error(problem);
-if (problems.length > 0) process.exitCode = 1;
+/** The import of another file of the checkout. */
+type Import = { readonly line: number | undefined; readonly target: string; readonly names: readonly string[] };
+/** `exports` contains `*` if the file passes on all exports of another. */
+type Module = { readonly imports: readonly Import[]; readonly exports: readonly string[] };
+
+const modules = new Map([...sourceFolders, "test"].flatMap(codeIn).map((file) => [file, readModule(file)]));
+for (const [file, { imports }] of modules) {
+  for (const each of imports) {
+    const problem = (file.startsWith("test/") ? null : importProblem(file, each.target)) ?? missingPart(each);
+    if (problem === null) continue;
+    console.error(`${file}:${each.line}: imports ${each.target}. ${problem}`);
+    process.exitCode = 1;
+  }
+}
+
+function missingPart({ target, names }: Import): string | null {
+  const exports = modules.get(target)?.exports;
+  if (exports === undefined) return existsSync(target) ? null : "That file does not exist.";
+  const missing = exports.includes("*") ? [] : names.filter((name) => !exports.includes(name));
+  return missing.length === 0 ? null : `It does not export ${missing.join(", ")}.`;
+}
 
 function codeIn(folder: string): string[] {
   const paths = readdirSync(folder, { recursive: true, encoding: "utf8" });
-  return paths.filter((path) => /\.(?:tsx?|mjs)$/.test(path)).map((path) => `${folder}/${path.replaceAll(sep, "/")}`);
+  return paths
+    .filter((path) => /\.(?:tsx?|mjs)$/.test(path) && !path.includes("node_modules"))
+    .map((path) => `${folder}/${path.replaceAll(sep, "/")}`);
 }
 
-function problemsIn(file: string): string[] {
-  const found: string[] = [];
+function readModule(file: string): Module {
+  const imports: Import[] = [];
   const tree = parse(readFileSync(file, "utf8"), {
     sourceType: "module",
     sourceFilename: file,
@@ -27,10 +50,24 @@ function problemsIn(file: string): string[] {
     const specifier = specifierOf(node);
     if (!specifier?.value.startsWith(".")) return;
     const target = posix.join(posix.dirname(file), specifier.value);
-    const problem = importProblem(file, target);
-    if (problem !== null) found.push(`${file}:${specifier.loc?.start.line}: imports ${target}. ${problem}`);
+    const parts = node.type === "ImportDeclaration" ? node.specifiers : [];
+    const names = parts.flatMap((part) => (part.type === "ImportSpecifier" ? nameOf(part.imported) : []));
+    imports.push({ line: specifier.loc?.start.line, target, names });
   });
-  return found;
+  return { imports, exports: tree.program.body.flatMap(exportsOf) };
+}
+
+function exportsOf(node: Node): readonly string[] {
+  if (node.type === "ExportAllDeclaration") return ["*"];
+  if (node.type !== "ExportNamedDeclaration") return [];
+  const { declaration, specifiers } = node;
+  if (!declaration) return specifiers.map(({ exported }) => nameOf(exported));
+  if ("id" in declaration && declaration.id?.type === "Identifier") return [declaration.id.name];
+  return Object.keys(getOuterBindingIdentifiers(declaration));
+}
+
+function nameOf(node: Identifier | StringLiteral): string {
+  return node.type === "Identifier" ? node.name : node.value;
 }
 
 /** The module that a node names: in `import`, `export ... from`, or `import()` as a value or a type. */

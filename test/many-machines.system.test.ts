@@ -5,8 +5,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { builtCommand } from "../controller/base/command.fixture.ts";
-import { temporaryFolder } from "../device/board/disk/folder.fixture.ts";
 import { readDocument, root } from "./documents.ts";
+import { temporaryFolder } from "./folders.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 
 const command = await builtCommand();

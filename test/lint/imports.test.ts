@@ -38,8 +38,6 @@ test.each([
 });
 
 test("the command fails with the line of each forbidden import, in any form", () => {
-  const cwd = temporaryFolder();
-  for (const folder of sourceFolders) mkdirSync(join(cwd, folder));
   const forbidden = [
     'import "../sim/a.ts";',
     'import type { A } from "../sim/a.ts";',
@@ -49,15 +47,22 @@ test("the command fails with the line of each forbidden import, in any form", ()
     'type B = import("../sim/a.ts").B;',
   ];
   const allowed = ['import "./b.ts";', 'import "zod";', '// import "../sim/a.ts";'];
-  writeFileSync(join(cwd, "hardware/any.ts"), [...forbidden, ...allowed].join("\n"));
-
-  const command = fileURLToPath(new URL("../../lint/imports.ts", import.meta.url));
-  const tsx = new URL("../../node_modules/tsx/dist/loader.mjs", import.meta.url).href;
-  const { status, stderr } = spawnSync(process.execPath, ["--import", tsx, command], { cwd, encoding: "utf8" });
-
+  const { status, stderr } = lint({ "hardware/any.ts": [...forbidden, ...allowed].join("\n"), "hardware/b.ts": "" });
   expect(stderr.match(/^.* imports \S+/gm)).toEqual(
     forbidden.map((_, place) => `hardware/any.ts:${place + 1}: imports sim/a.ts.`),
   );
+  expect(status).toBe(1);
+});
+
+test("the command fails if a test imports a file or a name that does not exist", () => {
+  const { status, stderr } = lint({
+    "sim/a.ts": "export type A = 1; export const [b] = [1]; const hidden = 1; export { hidden as c };",
+    "test/any.test.ts": 'import { type A, b, c as d, hidden } from "../sim/a.ts";\nimport "./gone.ts";',
+  });
+  expect(stderr.match(/^test.*/gm)).toEqual([
+    "test/any.test.ts:1: imports sim/a.ts. It does not export hidden.",
+    "test/any.test.ts:2: imports test/gone.ts. That file does not exist.",
+  ]);
   expect(status).toBe(1);
 });
 
@@ -67,3 +72,13 @@ test("the shards of a campaign compare the code of all rooms that a campaign may
   expect(imported).toContain("controller/planner");
   expect(decisiveFolders).toEqual(expect.arrayContaining(imported));
 });
+
+/** Runs the command in a checkout with these files. */
+function lint(files: Record<string, string>) {
+  const cwd = temporaryFolder();
+  for (const folder of [...sourceFolders, "test"]) mkdirSync(join(cwd, folder));
+  for (const [path, text] of Object.entries(files)) writeFileSync(join(cwd, path), text);
+  const command = fileURLToPath(new URL("../../lint/imports.ts", import.meta.url));
+  const tsx = new URL("../../node_modules/tsx/dist/loader.mjs", import.meta.url).href;
+  return spawnSync(process.execPath, ["--import", tsx, command], { cwd, encoding: "utf8" });
+}
