@@ -65,6 +65,8 @@ export async function doctor(shell: Shell, options: DoctorOptions): Promise<Exit
   }
   if (options.report !== undefined) {
     writeReportFile(shell, options.report, { groups, file: read, evidence: rack?.evidence ?? null });
+    const notices = options.json === true ? shell.err : shell.out;
+    notices.write(`The report is in ${options.report}. Read it before you share it.\n`);
   }
   return tally.wrong === 0 ? exitStatus.done : exitStatus.failed;
 }

@@ -20,7 +20,7 @@ export function checkReportFile({ folder }: Shell, name: string): void {
 }
 
 /** @throws {UserError} if the file cannot be written */
-export function writeReportFile({ folder, err }: Shell, name: string, problem: Omit<Problem, "localLogs">): void {
+export function writeReportFile({ folder }: Shell, name: string, problem: Omit<Problem, "localLogs">): void {
   const path = resolve(folder, name);
   const text = problemReport({ ...problem, localLogs: logsOfUp(folder) });
   try {
@@ -29,7 +29,6 @@ export function writeReportFile({ folder, err }: Shell, name: string, problem: O
   } catch (error) {
     throw new UserError(`${name} cannot be written (${messageOf(error)}). Give --report another name.`);
   }
-  err.write(`The report is in ${name}. Read it before you share it.\n`);
 }
 
 function logsOfUp(folder: string): ReadonlyMap<string, string> {
