@@ -6,6 +6,7 @@ import type { ListeningPlace } from "../../device/broker/loopback-server.ts";
 import { concludeFromEvents } from "../analysis/whole-run.ts";
 import type { ExperimentBench, RealKind } from "../base/bench.ts";
 import { adrift } from "../base/invocation.ts";
+import { patient } from "../base/patience.ts";
 import { createProgressBar, type ProgressBar } from "../base/progress.ts";
 import { type Shell, UserError } from "../base/shell.ts";
 import { capitalized, count, listed, seconds } from "../base/words.ts";
@@ -97,7 +98,7 @@ async function runWithProgress(
     },
   };
   const atTerminal = personAt(process.stdin, screen, () => interruption.isRequested);
-  const atPage = new PagePerson(personMsMax);
+  const atPage = new PagePerson(patient(personMsMax));
   const bench = await startBench(prepared, personAtAny([atTerminal, atPage]), shell);
   const leftovers: string[] = [];
   let page: WatchedRun | null = null;
@@ -173,7 +174,7 @@ function showProgress(bar: ProgressBar, progress: Progress, { durationUs }: Expe
 
 function waitingWords({ hardware, forUs }: Extract<Progress, { readonly kind: "waiting" }>): string {
   if (hardware !== null) return `${awaitedWords(hardware)} (${Math.floor(forUs / 1_000_000)} s)`;
-  return `you (${count(Math.ceil((personMsMax - forUs / 1_000) / 60_000), "minute")} left)`;
+  return `you (${count(Math.ceil((patient(personMsMax) - forUs / 1_000) / 60_000), "minute")} left)`;
 }
 
 function targetWords(waitedUs: number | null): string | null {
