@@ -143,7 +143,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--seed <number>", "the seed of the first run (default: 1)", seedOption)
     .option("--runs <number>", "try this many seeds, and stop at the first failure", countOption, 1)
     .addOption(new Option("--test-count <number>", "the same as --runs").argParser(countOption).conflicts("runs"))
-    .option("--real", "run in real time, even if the program supports virtual time")
+    .option("--real", "run a process in real time, even if it supports virtual time")
     .option("--json", "print one JSON document and nothing else")
     .addOption(junitOption())
     .addHelpText(

@@ -90,7 +90,7 @@ function checkFaults({ settings }: TrialPlan, { kind, bench: wired }: BoardBench
   const supported = [...faultsOnBoards, ...(settings.network === undefined ? [] : faultsOfServers)];
   const refused = [...settings.faults, ...scheduled.map(({ kind }) => kind)].find((each) => !supported.includes(each));
   if (refused !== undefined) {
-    const place = faultsOfServers.includes(refused) ? "a simulated bench, or --network" : "a simulated bench";
+    const place = faultsOfServers.includes(refused) ? "--network" : "a simulated bench";
     throw new UserError(
       `For your own nodes, the fault "${refused}" needs ${place}. Boards support ${listed(supported)}.`,
     );

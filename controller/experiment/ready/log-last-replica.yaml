@@ -2,7 +2,7 @@
 # `acks: all` and a minimum ISR of 2, but replicas acknowledge from memory, as Kafka's do by default. Both followers are cut off, so
 # the leader is the last in-sync replica. It loses power, and with it the end of its log. Only it may lead again, so the followers
 # truncate records that they still had. Which setting saves them: `eligibleLeaders: true`, or `flushFirst: true`?
-# On local and netns benches a power cut only kills the process, and the machine's memory keeps the records.
+# On a local bench, and on netns without root, a power cut only kills the process, and the machine's memory keeps the records.
 name: log-last-replica
 question: Can confirmed records vanish when one board loses its power?
 description: The last in-sync replica loses power before a flush, and records that acks=all has acknowledged are lost.
