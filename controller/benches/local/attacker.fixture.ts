@@ -76,6 +76,12 @@ const attacks = {
   /** Unused sessions. */
   sessions: () => flood([toLeader], () => requests(100, (request) => ({ type: "register", request }))),
 
+  /** Small commands, each of which becomes an entry although its session does not exist. */
+  writes: () => {
+    const call = { type: "command", session: 1, firstPending: 1, machine: "kv", command: { op: "delete", key: "y" } };
+    return flood([toLeader], () => requests(100, (request) => ({ ...call, request })));
+  },
+
   /** Continuous linearizable reads of a large value. */
   reads: () => flood([toLeader], () => requests(1_000, (request) => read(request, "linearizable"))),
 

@@ -49,6 +49,7 @@ const attacks: readonly AttackName[] = [
   "churn",
   "silentSockets",
   "sessions",
+  "writes",
   "reads",
   "staleReads",
   "deepValues",

@@ -91,6 +91,20 @@ describe("clients' requests", () => {
     expect([served.length, late()]).toEqual([1, 1]);
   });
 
+  test.each([
+    [50, false],
+    [1_000, true],
+  ])(
+    "given %i payloads of 100 requests, then their client has pauses: %s, and another one has none",
+    (count, pauses) => {
+      const { queue, served, now } = open();
+      for (let sent = 0; sent < count; sent += 1) queue.add(payload("eve", 100));
+      queue.add(payload("alice", 20));
+      expect(queue.serve(now() + 50) > 0).toBe(pauses);
+      expect(served.filter((client) => client === "alice")).toHaveLength(20);
+    },
+  );
+
   test("given a client that sends requests to this board by name without pause, then they take only a small part of its time", () => {
     const { queue, served, now, pass } = open();
     for (let sent = 0; sent < 100; sent += 1) queue.add(payload("eve", 100, true));

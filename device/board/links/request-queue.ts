@@ -48,7 +48,13 @@ const quantumBytes = 16 * 1024;
  * Requests to a board by name are meant for operators and occasional reads. A client that sends more before the last ones
  * are answered has to wait for this multiple of the time that they took, so that it does not slow down Raft.
  */
-const boardPauseFactor = 20;
+const pauseFactor = 20;
+
+/**
+ * A client with more requests in the queue does not wait for answers, and has the same pauses. The board needs that time to read
+ * the flood: otherwise it fills the kernel's buffers, where other clients and boards wait behind it for seconds.
+ */
+const floodRequests = 32_768;
 
 /** The pause before a client that was not ready is checked again. */
 const notReadyMs = 1;
@@ -145,6 +151,8 @@ export class RequestQueue {
         this.#decodedBytes += payload.payload.length;
         waiting.credit -= sizeOf(payload);
       }
+      // The other payloads are not decoded yet, so this one stands for them.
+      const isFlood = (waiting.requests.length * waiting.bytes) / sizeOf(payload) > floodRequests;
       const request = waiting.requests[waiting.served];
       if (request === undefined) {
         this.#removeFirst(waiting, payload);
@@ -152,9 +160,9 @@ export class RequestQueue {
         waiting.served += 1;
         waiting.credit -= serve(request, payload);
       }
-      if (!payload.isForBoard) continue;
+      if (!payload.isForBoard && !isFlood) continue;
       const endMs = nowMs();
-      waiting.pausedUntilMs = endMs + boardPauseFactor * (endMs - startMs);
+      waiting.pausedUntilMs = endMs + pauseFactor * (endMs - startMs);
     }
   }
 
