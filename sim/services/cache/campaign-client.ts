@@ -149,7 +149,14 @@ export class CampaignClient {
       else this.#exchanges.succeeded();
       this.#record(open, replies);
       this.#continue([...earlier, ...replies.slice(0, -1)]);
+      if (repeats > 0) this.#checkFirstReply(open[0]?.request, replies[0]);
     });
+  }
+
+  /** On a new connection, a yes to `WAIT` is a guess, even if the write has survived. */
+  #checkFirstReply(request: Request | undefined, reply: Reply | undefined): void {
+    if (request?.[0] !== "WAIT" || typeof reply !== "number" || reply === 0) return;
+    this.#user.report("WAIT confirms nothing on a new connection", `WAIT was the first request, and returned ${reply}`);
   }
 
   /** Ends the operations of one attempt. A repeated command is a further operation, since both may take effect. */
