@@ -6,7 +6,7 @@ export CI=true
 
 # A name that `run_part` does not list is a group of system tests in test/groups.ts.
 gate=(static quick demo gate-computing gate-waiting gate-alone)
-rest=(alone clusters waiting computing thorough newest-node every-experiment campaign tester)
+rest=(alone clusters waiting computing thorough newest-node campaign tester)
 
 # Tests whose result can depend on the version of Node: those of rooms that use its processes, sockets and files, and the test
 # that each version runs a seed in the same way. Campaigns and labs run on the newest Node in the part `thorough`.
@@ -45,7 +45,7 @@ run_part() {
     thorough) tests with_node "$newest_node" npm run test:system -- --project thorough ;;
     campaign) check with_node "$newest_node" npx adrift fuzz --seeds 1000 --from "$ADRIFT_TEST_SEED" --no-strength ;;
     tester) check npm run servers:measure ;;
-    every-experiment) tests env ADRIFT_HANDS=all ADRIFT_RACK=all npm run test:system -- benches/netns/{hands,rack} ;;
+    clusters) tests env ADRIFT_HANDS=all ADRIFT_RACK=all npm run test:system -- --project clusters ;;
     *) tests npm run test:system -- --project "$1" ;;
   esac
 }

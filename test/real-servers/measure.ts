@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { runWithServers } from "./servers.fixture.ts";
 
-const options = { "at-once": { type: "string", default: "2" }, runs: { type: "string" } } as const;
+const options = { "at-once": { type: "string", default: "4" }, runs: { type: "string" } } as const;
 const { values, positionals: names } = parseArgs({ options, allowPositionals: true });
 const firstSeed = Number(process.env["ADRIFT_TEST_SEED"] ?? 1);
 const source = readFileSync(new URL("./flawed.py", import.meta.url), "utf8");
