@@ -80,13 +80,24 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     expect([same, status]).toEqual(fingerprints.kept === fingerprints.now ? [true, 0] : [false, 1]);
   });
 
+  const isDrawnToday = release !== "22ce4df" && release !== "6f41f11";
+
+  test.runIf(isDrawnToday)(
+    "then a run of a campaign is repeated from its seed, which still gives its scenario",
+    async () => {
+      const { out, err } = await adrift(["replay", "fuzz"]);
+      expect([out, err]).toEqual([expect.stringMatching(/^THE SAME|The run was kept by Adrift/), ""]);
+    },
+  );
+
   test("then a run of a campaign is repeated from its files, if its seed now gives another scenario", async () => {
-    const { mutant } = JSON.parse(read("fuzz", "run.json")).source;
+    const record = JSON.parse(read("fuzz", "run.json"));
+    const seed = record.seed + (isDrawnToday ? 4 : 0);
+    cpSync(join(folder, "fuzz"), join(folder, "redrawn"), { recursive: true });
+    writeFileSync(join(folder, "redrawn", "run.json"), JSON.stringify({ ...record, seed }));
     const files = ["fuzz/experiment.yaml", "--bench", "fuzz/bench.yaml"];
-    await adrift(["run", ...files, "--mutant", mutant, "--seed", String(JSON.parse(read("fuzz", "run.json")).seed)]);
-    const { out } = await adrift(["replay", "fuzz"]);
-    // Campaigns may still draw the scenarios of the latest release.
-    if (release === releases.at(-1) && out.startsWith("THE SAME")) return;
+    await adrift(["run", ...files, "--mutant", record.source.mutant, "--seed", String(seed)]);
+    const { out } = await adrift(["replay", "redrawn"]);
     expect(out).toContain(`now ${JSON.parse(read("runs/latest", "run.json")).fingerprint}`);
     expect(out).toContain("it ran the stored experiment.yaml instead");
   });

@@ -221,7 +221,7 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
     spawnSync("mkdir", [programs]);
     for (const name of ["ip", "nsenter"]) symlinkSync(output(["which", name]).trim(), join(programs, name));
     const run = watch(["quiet.yaml", "--bench", "netns"], { PATH: programs });
-    expect(await run.ended).toEqual({ status: 1, out: "", err: expect.stringContaining("apt install snmpd") });
+    expect(await run.ended).toEqual({ status: 64, out: "", err: expect.stringContaining("apt install snmpd") });
     expect(run.namespaces.size).toBe(0);
   });
 
@@ -231,7 +231,7 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
     for (const name of ["nsenter", "snmpd"]) symlinkSync(output(["which", name]).trim(), join(programs, name));
     writeFileSync(join(programs, "ip"), "#!/bin/sh\necho Operation not permitted >&2\nexit 1\n", { mode: 0o700 });
     const run = watch(["quiet.yaml", "--bench", "netns", "--open"], { PATH: programs });
-    expect(await run.ended).toEqual({ status: 1, out: "", err: expect.stringContaining("--privileged") });
+    expect(await run.ended).toEqual({ status: 64, out: "", err: expect.stringContaining("--privileged") });
   });
 });
 

@@ -13,7 +13,7 @@ import type { Document } from "./run.fixture.ts";
 
 /**
  * A day with a rack: ready experiments one after the other on the same running boards, with the delays of real hardware.
- * `ADRIFT_RACK=all` runs every one that a rack accepts, which takes about ten minutes.
+ * `ADRIFT_RACK=all` runs every one that a rack accepts, which takes about twenty minutes.
  */
 const isAll = process.env["ADRIFT_RACK"] === "all";
 const accepted = [
@@ -155,4 +155,10 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
 });
 
 /** How often the experiments start a board. */
-const restarts: Record<string, number> = { "power-cut-all": 10, "rolling-restart": 5, "double-fault-election": 2 };
+const restarts: Record<string, number> = {
+  "power-cut-all": 10,
+  "rolling-restart": 5,
+  "double-fault-election": 2,
+  "log-last-replica": 1,
+  "coordination-rolling-restart": 5,
+};

@@ -4,6 +4,7 @@ import { Readable } from "node:stream";
 import { afterAll, describe, expect, it } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
 import type { Shell, Stream } from "../../base/shell.ts";
+import { drawScenario } from "../../fuzz/scenario.ts";
 import type { FromWorker } from "../../page/worker/protocol.ts";
 import { Runs } from "../../page/worker/runs.ts";
 import { wholeParts } from "../../page/worker/whole-parts.ts";
@@ -82,7 +83,7 @@ describe("a campaign that finds something", () => {
   it("given a mutant, then the first failing seed is shrunk and stored, and the others are listed", async () => {
     // Its damage shows only when a board restarts, so the failure needs at least one fault.
     const mutant = "forgets-its-term";
-    const campaign = await runCampaign(shell, { ...unlimited, from: 2, seedsMax: 2, mutant });
+    const campaign = await runCampaign(shell, { ...unlimited, from: 9, seedsMax: 2, mutant });
     const [first, second] = campaign.failures;
     expect(first).toMatchObject({
       by: expect.any(String),
@@ -96,6 +97,17 @@ describe("a campaign that finds something", () => {
       isSame: true,
       isLast: true,
       failure: { atUs: first?.atUs, text: expect.stringContaining(first?.detail ?? "nothing") },
+    });
+  });
+
+  it("given a seed with slow links, which the page cannot simulate, then it shows the failure from the run's records", async () => {
+    expect(drawScenario(2).slowLinks).not.toBeNull();
+    const { failures } = await runCampaign(shell, { ...unlimited, from: 2, seedsMax: 1, mutant: "forgets-its-term" });
+    const [{ run, atUs, detail }] = failures;
+    expect((await test.adrift(["replay", run])).status).toBe(0);
+    expect(openedRunOf(readRunFolder(run, test.folder))).toMatchObject({
+      kind: "recorded",
+      film: { summary: { failure: { atUs, text: expect.stringContaining(detail) } } },
     });
   });
 
