@@ -90,7 +90,7 @@ function checkFaults({ settings }: TrialPlan, { kind, bench: wired }: BoardBench
   const supported = [...faultsOnBoards, ...(settings.network === undefined ? [] : faultsOfServers)];
   const refused = [...settings.faults, ...scheduled.map(({ kind }) => kind)].find((each) => !supported.includes(each));
   if (refused !== undefined) {
-    const place = faultsOfServers.includes(refused) ? "--network" : "a simulated bench";
+    const place = placeFor(refused, scheduled.length > 0);
     throw new UserError(
       `For your own nodes, the fault "${refused}" needs ${place}. Boards support ${listed(supported)}.`,
     );
@@ -115,4 +115,11 @@ function possibleFaults(kind: NodeFaultKind, bench: Bench): readonly Fault[] {
   return boards.flatMap((board) =>
     (["incoming", "outgoing"] as const).map((loses) => ({ kind, target: named(board), loses })),
   );
+}
+
+/** Where a fault works that the boards refuse. The simulator fills a disk only in an experiment. */
+function placeFor(fault: string, isInExperiment: boolean): string {
+  if (!faultsOfServers.includes(fault)) return "a simulated bench";
+  if (isInExperiment) return 'a simulated bench, or "network: true"';
+  return fault === "clock-jump" || fault === "clock-drift" ? "a simulated bench, or --network" : "--network";
 }

@@ -34,6 +34,17 @@ test.each([
   expect(await refusal(`test ${options} -- node echo.js`)).toContain(reason);
 });
 
+test.each([
+  ["test --nemesis clock-drift idle.mjs", '"clock-drift" needs a simulated bench, or --network.'],
+  ["test --nemesis disk-full idle.mjs", '"disk-full" needs --network.'],
+  ["run full.yaml", '"disk-full" needs a simulated bench, or "network: true".'],
+])("%s is refused on boards, with the places where its fault works", async (line, advice) => {
+  writeFileSync(join(folder, "idle.mjs"), "export default () => ({});");
+  const faults = "faults: [{ fault: disk-full, target: n0, at: 1s, for: 1s }]";
+  writeFileSync(join(folder, "full.yaml"), `program: idle.mjs\nduration: 8s\nworkload: { kind: g-set }\n${faults}`);
+  expect(await refusal(`${line} --bench local`)).toContain(advice);
+});
+
 test("serve opens the latest run, and only to this machine", async () => {
   expect(await refusal("serve -b localhost -p 8081")).toContain("There is no run in");
   expect(await refusal("serve --host 0.0.0.0")).toContain("--export");
