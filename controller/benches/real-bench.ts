@@ -3,6 +3,7 @@
  * two, and a function that starts them.
  */
 
+import { ConnectError } from "../../device/mqtt/client.ts";
 import { type Bench, type Cable, cablesPulledByHand, controllerNode, type NodeName } from "../../hardware/bench.ts";
 import type { CutDirection } from "../../sim/network/network-types.ts";
 import { BenchFailure, type BoardAddress, type Death, type ExperimentBench, type RealKind } from "../base/bench.ts";
@@ -92,6 +93,7 @@ export type BenchParts = {
  * Connects to the cluster on a bench.
  *
  * @param nowUs the time line of the run, if the boards do not share this computer's clock
+ * @throws {BenchFailure} if no broker answers in time
  */
 export async function connectCluster(
   bench: Bench,
@@ -99,7 +101,10 @@ export async function connectCluster(
   atEnd: AtEnd,
   nowUs?: () => number,
 ): Promise<ClusterObserver> {
-  const cluster = await ClusterObserver.connect({ bench, ...access, ...(nowUs === undefined ? {} : { nowUs }) });
+  const settings = { bench, ...access, ...(nowUs === undefined ? {} : { nowUs }) };
+  const cluster = await ClusterObserver.connect(settings).catch((error: unknown) => {
+    throw error instanceof ConnectError ? new BenchFailure(error.message, { cause: error }) : error;
+  });
   atEnd(() => cluster.close());
   return cluster;
 }

@@ -5,7 +5,6 @@ import { DataFolderError } from "../../device/board/disk/data-folder-error.ts";
 import { FileTooLargeError } from "../../device/board/text-file.ts";
 import { BrokerError } from "../../device/broker/broker.ts";
 import { stackOf } from "../../device/errors.ts";
-import { ConnectError } from "../../device/mqtt/client-errors.ts";
 import { KeysError } from "../../device/mqtt/read-keys.ts";
 import { printable } from "../../device/printable.ts";
 import { YamlFileError } from "../../hardware/yaml-file-error.ts";
@@ -23,10 +22,6 @@ export function explain(error: unknown, shell: Shell): ExitStatus {
   if (error instanceof UserError || isLibraryError(error)) {
     shell.err.write(`${error.message}\n`);
     return exitStatus[error instanceof UserError ? error.kind : "usage"];
-  }
-  if (error instanceof ConnectError && error.reason === "unreachable") {
-    shell.err.write(`${error.message}\n`);
-    return exitStatus.failed;
   }
   const fileProblem = explainFileError(error);
   if (fileProblem !== null) {

@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
 
 const { folder, adrift, remove } = createTestShell();
@@ -111,4 +111,19 @@ test("given an unknown node or options for Raft's boards, then the message says 
   expect((await adrift(["run", "nowhere.yaml"])).err).toContain('there is no board "n7" (known: n0, n1, n2, n3, n4)');
   expect((await adrift(["run", "many.yaml", "--bench", "local"])).err).toContain("needs a simulated bench");
   expect((await adrift(["run", "many.yaml", "--mutant", "x"])).err).toContain("--mutant breaks a rule of Raft");
+});
+
+test("given a broker that starts but does not answer, then there is advice, and no verdict", async () => {
+  const preload = join(folder, "wrong-port.cjs");
+  writeFileSync(
+    preload,
+    `const { prototype } = require("node:net").Server;
+    const { listen } = prototype;
+    if (process.argv[1]?.endsWith("broker.mjs"))
+      prototype.listen = function (options, done) { return listen.call(this, { ...options, port: 0 }, done); };`,
+  );
+  vi.stubEnv("NODE_OPTIONS", `--require=${JSON.stringify(preload)}`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { status, err } = await adrift(["test", "-w", "g-set", "--bench", "local", "saving-set.mjs"]);
+  expect([status, err]).toEqual([2, expect.stringMatching(/^No broker .* ADRIFT_PATIENCE/)]);
 });
