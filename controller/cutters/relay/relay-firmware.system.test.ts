@@ -255,9 +255,18 @@ describe("given a noisy line", () => {
         expect(relay.cut).toBe("");
         expect(relay.ask("read 1")).toBe("ok 1 whole");
       }),
-      { numRuns: 60 },
+      // All cases share the chip, so after a cut every shrunk input would fail too.
+      { numRuns: 60, endOnFailure: true },
     );
     expect(relay.damaged).toBe(0);
+  });
+
+  test("when a request has carriage returns, then they are ignored", () => {
+    const relay = new RelayFirmware();
+    relay.chip.receive(Buffer.from(encodeLine("7 set 1 cut 5000").replace("set", "se\rt").replace("\n", "\r\n")));
+    relay.chip.runFor(20);
+    expect(relay.cut).toBe("1");
+    expect(relay.ask("identify")).toBe("ok adrift-relay channels=6 reset=power damaged=0");
   });
 
   test("when a line is longer than any request, then all of it is dropped, even if its end is a valid request", () => {
@@ -284,7 +293,7 @@ describe("given a noisy line", () => {
     expect(relay.ask("read 1")).toBe("ok 1 whole");
   });
 
-  /** A cut request with one byte changed, removed or added. */
+  /** A cut request with one byte changed, removed or added. An added carriage return is no damage. */
   function damagedRequests(): fc.Arbitrary<Uint8Array> {
     const line = encodeLine("7 set 1 cut 5000");
     return fc
@@ -295,7 +304,9 @@ describe("given a noisy line", () => {
         bytes.splice(at, kind === 2 ? 0 : 1, ...(kind === 1 ? [] : [damaged]));
         return Uint8Array.from(bytes);
       })
-      .filter((bytes) => !Buffer.from(bytes).toString("latin1").split("\n").includes(line.trimEnd()));
+      .filter(
+        (bytes) => !Buffer.from(bytes).toString("latin1").replaceAll("\r", "").split("\n").includes(line.trimEnd()),
+      );
   }
 });
 
