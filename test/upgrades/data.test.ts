@@ -7,14 +7,24 @@ import { encodeCommand } from "../../device/machine/log-command.ts";
 import { createMachines } from "../../device/machine/machines.ts";
 import type { Snapshot } from "../../device/raft/index.ts";
 import { createRandom } from "../../device/random.ts";
+import { Witness } from "../../device/replica/cards/witness.ts";
 import { open } from "../../device/replica/opening.ts";
 import { decodeBootRecord } from "../../device/storage/boot-record.ts";
 import type { Recovered, Storage } from "../../device/storage/index.ts";
 import { goodDiskTiming, SimDisk } from "../../sim/kernel/disk.ts";
 import { EventQueue } from "../../sim/kernel/queue.ts";
-import { ballast, type ReleaseName, readStored, releases } from "./stored.fixture.ts";
+import { ballast, isSince, type ReleaseName, readStored, releases } from "./stored.fixture.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
+
+const patched = Buffer.from(`${"patched".padEnd(2_000, "\0")}end`).toString("base64");
+
+/** What `useServices` stores with each release and all later ones, as it appears in a snapshot. */
+const servicesContent: readonly (readonly [since: ReleaseName, texts: readonly string[]])[] = [
+  ["d469036", ["/node", '"greeting","hello"', '"orders"', '"shop"']],
+  ["82f5a524", [`"twin",{"base64":"${patched}"}`, '["splice",1,0,"two"]', '["member","new",""]', '"anna","1.5"']],
+  ["877193d6", ['"return 42"']],
+];
 
 type Opened = { readonly storage: Storage; readonly recovered: Recovered; readonly machines: MachineHost };
 
@@ -96,21 +106,42 @@ function snapshotOf(opened: Opened): Snapshot {
 }
 
 describe.each(releases)("given the data folders of %s", (release) => {
+  const hasFormat6 = isSince(release, "877193d6");
+
   test.each(boards)("then %s has its snapshot, its changes of members and all values", (board) => {
     const card = new Card(release, board);
     const opened = card.open();
-    expect(card.label(), "it can go back").toBe(1);
+    expect(card.label(), "the release's label is kept").toBe(hasFormat6 ? 6 : 1);
     const read = (key: string) => opened.machines.query("kv", { op: "read", key });
     expect(opened.recovered).toMatchObject({
       snapshot: { configuration: { pinned: [] } },
       tornTail: null,
-      foreignFiles: [],
+      // `Witness` reads this file, not the storage.
+      foreignFiles: hasFormat6 ? ["peers"] : [],
     });
     expect(configurationsIn(opened).map(({ learners }) => learners)).toContainEqual(["pi-2"]);
     expect(configurationsIn(opened).at(-1)).toMatchObject({ voters: boards, votersOutgoing: [], pinned: [] });
     const count = Number(readStored(release, "data").get("count") ?? 250);
     const values = new Map<string, unknown>([...ballast, ["once", 7], ["count", count], ["last", "in the log"]]);
     for (const [key, value] of values) expect(read(key), key).toEqual({ ok: true, value });
+  });
+
+  test.runIf(isSince(release, "d469036")).each(["pi-1", "pi-3"])("then %s has the data of all services", (board) => {
+    const opened = new Card(release, board, 0, "services").open();
+    expect(opened.recovered.snapshot === null ? "log" : "snapshot").toBe(board === "pi-1" ? "log" : "snapshot");
+    const state = stateOf(opened);
+    for (const text of servicesContent.flatMap(([since, texts]) => (isSince(release, since) ? texts : [])))
+      expect(state).toContain(text);
+  });
+
+  test.runIf(hasFormat6)("then pi-1 still has the progress of the other cards", () => {
+    const card = new Card(release, "pi-1");
+    const witness = new Witness(card.disk.mount());
+    witness.load(() => {});
+    while (card.queue.step());
+    const [, founding = ""] =
+      /"founding":"(\w+)"/.exec(String(readStored(release, "data/pi-1/log").get("peers"))) ?? [];
+    expect([...witness.sightingsIn(founding).keys()].sort()).toEqual(["pi-2", "pi-3"]);
   });
 
   test("when a client repeats a command from before the snapshot, then its session has the first answer", () => {
@@ -154,7 +185,6 @@ test.each(["pi-1", "pi-3"])(
   "given the folder of %s from d469036 with all services, then its label is raised, and a power cut at any moment loses nothing",
   (board) => {
     const whole = stateOf(new Card("d469036", board, 0, "services").open());
-    for (const text of ["/node", '"greeting","hello"', '"orders"', '"shop"']) expect(whole).toContain(text);
     const labelsSeen = new Set();
     for (let steps = 0, isComplete = false; !isComplete; steps += 1) {
       const card = new Card("d469036", board, steps, "services");

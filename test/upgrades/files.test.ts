@@ -9,7 +9,7 @@ import { enabledPorts } from "../../device/board/configuration/enabled-ports.ts"
 import { readBoardConfiguration } from "../../device/board/configuration/read-configuration.ts";
 import { openDataFolder } from "../../device/board/disk/data-folder.ts";
 import { parseBench } from "../../hardware/bench.ts";
-import { readStored, releases, unpack } from "./stored.fixture.ts";
+import { isSince, readStored, releases, unpack } from "./stored.fixture.ts";
 
 // The oldest release differs most from this one.
 describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the files of %s", (release) => {
@@ -80,7 +80,7 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     expect([same, status]).toEqual(fingerprints.kept === fingerprints.now ? [true, 0] : [false, 1]);
   });
 
-  const isDrawnToday = release !== "22ce4df" && release !== "6f41f11";
+  const isDrawnToday = isSince(release, "d469036");
 
   test.runIf(isDrawnToday)(
     "then a run of a campaign is repeated from its seed, which still gives its scenario",

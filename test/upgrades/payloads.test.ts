@@ -7,6 +7,7 @@ import { refusalOf } from "../../device/machine/refusal.ts";
 import { simpleConfiguration } from "../../device/raft/index.ts";
 import { startBoard } from "../../device/replica/board.fixture.ts";
 import type { Decoded } from "../../device/transport/decoded.ts";
+import { isSignal, SignalReader } from "../../device/transport/lanes/signals.ts";
 import { decodePeer, encodePeer } from "../../device/transport/peer-codec.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 import { decodeStatus } from "../../device/transport/status-codec.ts";
@@ -15,9 +16,11 @@ import { ballast, type ReleaseName, readStored, releases } from "./stored.fixtur
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 
+type Payload = { readonly topic: string; readonly text: string };
+
 function payloadsOf(release: ReleaseName) {
   const text = String(readStored(release, "wire").get("payloads.json"));
-  const payloads: readonly { readonly topic: string; readonly text: string }[] = JSON.parse(text);
+  const payloads: readonly Payload[] = joinPieces(JSON.parse(text));
   const all = payloads.map(({ topic, text }) => ({ about: parseTopic("rack", topic), text }));
   return {
     texts: payloads.map(({ text }) => text),
@@ -26,6 +29,18 @@ function payloadsOf(release: ReleaseName) {
       about?.kind === "raft" ? decoded(decodePeer(text, about)).messages : [],
     ),
   };
+}
+
+function joinPieces(payloads: readonly Payload[]): readonly Payload[] {
+  const readers = new Map<string, SignalReader>();
+  return payloads.flatMap(({ topic, text }) => {
+    const bytes = Buffer.from(text);
+    if (!isSignal(bytes)) return { topic, text };
+    const reader = readers.get(topic) ?? new SignalReader();
+    readers.set(topic, reader);
+    const { whole } = decoded(reader.read(bytes));
+    return whole === null ? [] : { topic, text: Buffer.from(whole).toString() };
+  });
 }
 
 function decoded<Value>(result: Decoded<Value>): Value {

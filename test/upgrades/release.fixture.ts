@@ -1,7 +1,7 @@
 /** The releases of Adrift, built from the history of this checkout with its installed packages. */
 
 import { execFile, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -10,7 +10,7 @@ import { build } from "esbuild";
 import type { RackOrigin } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
 import type { BoardConfiguration } from "../../device/board/configuration/configuration.ts";
 import type { connect } from "../../device/mqtt/client.ts";
-import { type ReleaseName, releases } from "./stored.fixture.ts";
+import { isSince, type ReleaseName, releases } from "./stored.fixture.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const run = promisify(execFile);
@@ -40,6 +40,8 @@ export class Release implements RackOrigin {
     await run("sh", ["-c", 'git archive "$0" | tar -x -C "$1"', name, folder], { cwd: root });
     linkPackages(folder);
     await run(process.execPath, ["bundle.mjs"], { cwd: folder });
+    // The latest release can have today's program, and `adrift deploy` skips a board that already runs it.
+    appendFileSync(join(folder, "dist/board.mjs"), `// release ${name}\n`);
     const configuration = name === "22ce4df" ? "device/board" : "device/board/configuration";
     const contents = `export * from "./device/mqtt/client.ts"; export * from "./${configuration}/format-configuration.ts";`;
     const outfile = join(folder, "dist/library.mjs");
@@ -62,6 +64,10 @@ export class Release implements RackOrigin {
 
   get program(): string {
     return join(this.folder, "dist/board.mjs");
+  }
+
+  get lua(): string | null {
+    return isSince(this.name, "82f5a524") ? join(this.folder, "dist/lua.mjs") : null;
   }
 
   /** Runs the release's command. Rejects unless it ends with the status 0. */

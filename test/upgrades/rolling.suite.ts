@@ -15,7 +15,7 @@ import { lacks } from "../parts.fixture.ts";
 import { lacksHistory, Release } from "./release.fixture.ts";
 import { boards, ReleaseRack, until } from "./release-rack.fixture.ts";
 import { useServices } from "./services.fixture.ts";
-import { ballast, type ReleaseName } from "./stored.fixture.ts";
+import { ballast, isSince, type ReleaseName } from "./stored.fixture.ts";
 
 /** Declares the tests of an update from each of these releases. */
 export function describeRollingUpdates(releases: readonly ReleaseName[]): void {
@@ -33,13 +33,14 @@ function declareSteps(name: ReleaseName): void {
   let today: string;
   /** The sum that the key `count` must have. */
   let count = 0;
-  const lacksServices = name === "22ce4df" || name === "6f41f11";
+  const lacksServices = !isSince(name, "d469036");
+  const readsTodaysFormat = isSince(name, "877193d6");
   let services: Awaited<ReturnType<typeof useServices>>;
 
   beforeAll(async () => {
     [release, { board: today }] = await Promise.all([Release.build(name), findPrograms()]);
     running = await ReleaseRack.start(release);
-    if (!lacksServices) services = await useServices(running);
+    if (!lacksServices) services = await useServices(running, name);
     client = await running.connect("observer");
     for (const [key, value] of ballast) await client.write(key, value);
     clients = new WorkingClients([await running.connect("anna", release.library), await running.connect("ben")]);
@@ -90,7 +91,7 @@ function declareSteps(name: ReleaseName): void {
     await expectSnapshotAt("pi-3");
   });
 
-  it.runIf(name === "6f41f11" || name === "82f5a524")(
+  it.runIf(name === "6f41f11" || isSince(name, "82f5a524"))(
     "when that board has a snapshot of this version, then it can go back to the release, and be updated again",
     async () => {
       await leaveBehind("pi-2", "pi-3");
@@ -171,10 +172,17 @@ function declareSteps(name: ReleaseName): void {
     expect(await client.tree.list("/")).toContain("late");
   });
 
-  it("then the cluster has an identity, and no board goes back to the release", async () => {
+  it("then the cluster has an identity", async () => {
     const foundings = async () => [...(await running.cluster.statuses()).values()].map(({ founding }) => founding);
     await expect.poll(foundings).toEqual(boards.map(() => expect.any(String)));
     expect(new Set(await foundings()).size).toBe(1);
+  });
+
+  it.runIf(readsTodaysFormat)("then a board can still go back to the release, and be updated again", async () => {
+    for (const program of [release.program, today]) expect(await deploy(program, "pi-3")).toEqual(["pi-3"]);
+  });
+
+  it.skipIf(readsTodaysFormat)("then no board goes back to the release", async () => {
     const words = ["deploy", "--bench", running.rack.benchFile, "--bundle", release.program];
     for (const option of ["--dry-run", "--yes"]) {
       const refused = { status: 1, out: expect.stringContaining("Its data folder has format 6") };
@@ -196,7 +204,7 @@ function declareSteps(name: ReleaseName): void {
 
   if (!lacksServices) {
     it("then all services have their data", async () => {
-      expect(await services.read()).toEqual({ node: true, key: "$5\r\nhello", record: true, offset: 1 });
+      expect(await services.read()).toEqual(services.stored);
       // Sets are refused until the cache's leader has seen the last update. An attempt without a reply may add the member.
       await expect.poll(() => running.ask("pi-1", services.redisPort, "SADD colours red")).toMatch(/^:[01]$/);
       expect(await running.ask("pi-1", services.redisPort, "SCARD colours")).toBe(":1");

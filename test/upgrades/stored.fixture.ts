@@ -5,10 +5,15 @@ import { dirname, join } from "node:path";
 import { brotliCompressSync, brotliDecompressSync } from "node:zlib";
 
 /** The commits of all releases, oldest first. */
-export const releases = ["22ce4df", "6f41f11", "d469036", "82f5a524"] as const;
+export const releases = ["22ce4df", "6f41f11", "d469036", "82f5a524", "877193d6"] as const;
 
 /** One of `releases`. */
 export type ReleaseName = (typeof releases)[number];
+
+/** Whether a release is `first` or a later one. */
+export function isSince(release: ReleaseName, first: ReleaseName): boolean {
+  return releases.indexOf(release) >= releases.indexOf(first);
+}
 
 /** The content of files by their paths. */
 export type Files = ReadonlyMap<string, Buffer>;

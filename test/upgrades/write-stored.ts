@@ -8,10 +8,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { leaderOf } from "../../controller/cluster/agreement.ts";
 import { Connection } from "../../device/mqtt/connection.ts";
+import { isSignal } from "../../device/transport/lanes/signals.ts";
 import { Release } from "./release.fixture.ts";
 import { boards, ReleaseRack, until } from "./release-rack.fixture.ts";
 import { useServices } from "./services.fixture.ts";
-import { ballast, releases, writeStored } from "./stored.fixture.ts";
+import { ballast, isSince, releases, writeStored } from "./stored.fixture.ts";
 
 const experiment = `name: short
 bench: three-boards
@@ -31,7 +32,7 @@ const files = new Map<string, Buffer>();
 const release = await Release.build(name);
 try {
   await recordRack();
-  if (releases.indexOf(name) >= releases.indexOf("d469036")) await recordServices();
+  if (isSince(name, "d469036")) await recordServices();
   await recordRuns();
   add("benches", join(release.folder, "hardware/benches"));
   add("experiments", join(release.folder, "controller/experiment/ready"));
@@ -70,7 +71,10 @@ async function recordRack(): Promise<void> {
     for (const board of boards) add(`data/${board}`, join(rack.folder, board, "var/lib/adrift"));
     const configuration = readFileSync(join(rack.folder, "pi-1/etc/adrift/board.yaml"), "utf8");
     files.set("board/board.yaml", Buffer.from(configuration.replaceAll(rack.folder, "/rack")));
-    const wanted = payloads.filter(({ text }) => /"online"|"snapshot|"configuration"/.test(text));
+    // Signals carry the pieces of large payloads.
+    const wanted = payloads.filter(
+      ({ text }) => /"online"|"snapshot|"configuration"/.test(text) || isSignal(Buffer.from(text)),
+    );
     files.set("wire/payloads.json", Buffer.from(JSON.stringify(wanted)));
   } finally {
     await Promise.all(listeners.map((connection) => connection.close()));
@@ -88,9 +92,11 @@ async function recordServices(): Promise<void> {
     await running.rack.control(board, "start");
   };
   try {
-    await useServices(running);
+    await useServices(running, release.name);
     await addStopped("services/pi-1", "pi-1");
     await running.leaveBehind("pi-3", "pi-2", await running.connect("anna"));
+    // A board applies a snapshot before it has stored it, but can lead only afterwards.
+    await running.lead("pi-3");
     await addStopped("services/pi-3", "pi-3");
   } finally {
     await running.stop();

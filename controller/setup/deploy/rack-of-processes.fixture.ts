@@ -72,6 +72,8 @@ exec "$@"
 export type RackOrigin = {
   /** The path of the boards' program. */
   readonly program: string;
+  /** The path of its `lua.mjs`; `null` for a version without scripts. */
+  readonly lua: string | null;
   /** Adds the folder `keys` to a folder with a `bench.yaml`. */
   writeKeys(folder: string, clients: readonly string[]): Promise<void>;
   formatConfiguration(configuration: BoardConfiguration): string;
@@ -142,7 +144,7 @@ export class RackOfProcesses {
   }
 
   async #start(origin: RackOrigin | null): Promise<void> {
-    // For the programs of `bundle`. The boards begin without it, as those of an older version do.
+    // For the programs of `bundle`. Without an origin, the boards begin without it, as those of an older version do.
     copyFileSync((await findPrograms()).lua, join(this.folder, "lua.mjs"));
     this.program = readFileSync(origin?.program ?? (await findPrograms()).board, "utf8");
     if (origin === null) {
@@ -155,8 +157,7 @@ export class RackOfProcesses {
       this.#writeBench(brokers);
       await origin.writeKeys(this.folder, clients);
     }
-    const format = origin?.formatConfiguration.bind(origin) ?? formatBoardConfiguration;
-    await Promise.all(Object.keys(addresses).map((name) => this.#startBoard(name, format)));
+    await Promise.all(Object.keys(addresses).map((name) => this.#startBoard(name, origin)));
     await this.#startSsh();
   }
 
@@ -181,16 +182,18 @@ export class RackOfProcesses {
     });
   }
 
-  async #startBoard(name: string, format: RackOrigin["formatConfiguration"]): Promise<void> {
+  async #startBoard(name: string, origin: RackOrigin | null): Promise<void> {
     const root = join(this.folder, name);
     for (const path of ["etc/adrift", "opt/adrift", "run", "bin"]) mkdirSync(join(root, path), { recursive: true });
     writeFileSync(join(root, "opt/adrift/board.mjs"), this.program);
+    if (origin?.lua) copyFileSync(origin.lua, join(root, "opt/adrift/lua.mjs"));
     const scripts = { systemctl, sudo, id: "#!/bin/sh\necho 1000\n" };
     for (const [script, text] of Object.entries(scripts)) {
       writeFileSync(join(root, "bin", script), text, { mode: 0o755 });
     }
     const { cluster, timing, boards } = this.bench;
     const own = this.access.brokers.find((broker) => broker.name === `on-${name}`);
+    const format = origin?.formatConfiguration.bind(origin) ?? formatBoardConfiguration;
     const configuration = format({
       board: name,
       cluster,
