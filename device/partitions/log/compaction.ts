@@ -105,7 +105,7 @@ export class Compactor {
   *#findKeys(pass: Pass, boundOffset: number): Task<boolean> {
     const segment = this.#stored.segmentAt(pass.endOffset);
     if (this.isCancelled || segment === this.#stored.open || segment.endOffset > boundOffset) return false;
-    const reader = new FrameReader(this.#stored.disk, segment.file, segment.positionOf(pass.endOffset));
+    const reader = yield* this.#readerOf(segment, segment.positionOf(pass.endOffset));
     while (reader.position < segment.sizeBytes) {
       const batch = yield* next(reader, segment);
       if (batch.header.lastOffset < pass.endOffset) continue;
@@ -152,7 +152,7 @@ export class Compactor {
     let isChanged = sources.length > 1;
     let flushedBytes = 0;
     for (const source of sources) {
-      const reader = new FrameReader(disk, source.file);
+      const reader = yield* this.#readerOf(source, 0);
       while (reader.position < source.sizeBytes) {
         if (this.isCancelled) return false;
         const batch = yield* next(reader, source);
@@ -178,6 +178,11 @@ export class Compactor {
     }
     if (isChanged) yield* wait((done) => disk.flush(target.file, done));
     return isChanged;
+  }
+
+  *#readerOf(segment: Segment, position: number): Task<FrameReader> {
+    if (yield* this.#stored.isOwnFile(segment)) return new FrameReader(this.#stored.disk, segment.file, position);
+    throw new DiskFailure({ kind: "failed", message: damageMessage(segment, 0) });
   }
 
   /** Returns a batch without its obsolete records, or its own bytes if it has none or cannot be rewritten. */

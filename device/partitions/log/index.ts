@@ -28,6 +28,9 @@
  * An index exists only while its segment and the next one do. A missing index is rebuilt. Compaction writes the next
  * generation of one or more segments, then replaces the index of the first. The generation that an index names counts,
  * or else the lowest. A segment whose base lies inside another is a leftover.
+ *
+ * A segment's first batch starts at BASE + GENERATION at the latest. So recovery can distinguish a gap that a follower has copied
+ * from a file with the frames of a later segment. Releases up to 0.3.0 began each segment as generation 0, so it keeps such a file.
  */
 
 export {

@@ -159,4 +159,10 @@ export type TimedOffset = { readonly offset: number; readonly timestampMs: numbe
  * What recovery cut off, from `offset` on. `torn`: the end of the last write, as a power cut leaves it before the flush
  * completes. `lost`: batches that had been durable, so the replica may lack records that it has acknowledged.
  */
-export type LogDamage = { readonly kind: "torn" | "lost"; readonly offset: number; readonly message: string };
+export type LogDamage = {
+  readonly kind: "torn" | "lost";
+  readonly offset: number;
+  readonly message: string;
+  /** Present if the log still has later batches. They stay until another replica can replace them. */
+  readonly isGap?: true;
+};

@@ -48,7 +48,7 @@ export function* recover(
   limitOffset = Infinity,
 ): Task<Recovered> {
   const found = findSegments(files);
-  const { closed, open, producers, kind } = yield* readPrefix(disk, log, found, limitOffset);
+  const { closed, open, producers, kind, late } = yield* readPrefix(disk, log, found, limitOffset);
   const isLost = kind === "lost" || files.includes(lostFile(log));
   // The repair removes the evidence, so the report must survive another power cut. A full disk cannot store it.
   if (kind === "lost") yield* attempt(wait((done) => disk.replace(lostFile(log), new Uint8Array(0), done)));
@@ -74,10 +74,10 @@ export function* recover(
   const recordedStartOffset = rules.recordedStart(stored ?? 0, baseOffset);
   const startOffset = Math.max(recordedStartOffset, baseOffset);
   const endOffset = Math.min(open.endOffset, limitOffset);
-  const damage =
-    recordedStartOffset < startOffset && !isLost
-      ? describeMissingStart(log, recordedStartOffset, startOffset)
-      : describeDamage(log, isLost ? "lost" : kind, open.endOffset);
+  let damage = describeDamage(log, isLost ? "lost" : kind, open.endOffset);
+  if (late !== null) damage = describeGap(log, late);
+  else if (recordedStartOffset < startOffset && !isLost)
+    damage = describeMissingStart(log, recordedStartOffset, startOffset);
   if (startOffset <= endOffset) return { closed, open, producers, startOffset, recordedStartOffset, damage };
   const offset = Math.min(endOffset, recordedStartOffset);
   yield* erase(disk, log, offset);
@@ -108,28 +108,35 @@ export function* removeAll(disk: LogDisk, files: readonly string[]): Task<void> 
   for (const file of files) yield* wait((done) => disk.remove(file, done));
 }
 
-type Prefix = Pick<Recovered, "closed" | "open" | "producers"> & { readonly kind: LogDamage["kind"] | null };
+type Prefix = Pick<Recovered, "closed" | "open" | "producers"> & {
+  readonly kind: LogDamage["kind"] | null;
+  /** The first segment that starts late, among those that were scanned. */
+  readonly late: Segment | null;
+};
 
 function* readPrefix(disk: LogDisk, log: string, found: readonly FoundSegment[], limit: number): Task<Prefix> {
   const byOffset = new Map(found.map((segment) => [segment.baseOffset, segment]));
   const closed: Segment[] = [];
   let producers: readonly ProducerBatch[] = [];
   let files: FoundSegment | undefined = found[0];
-  if (files === undefined) return { ...emptyLog(log, 0), kind: null };
+  let late: Segment | null = null;
+  if (files === undefined) return { ...emptyLog(log, 0), kind: null, late };
   for (;;) {
     const { baseOffset, generations, hasIndex }: FoundSegment = files;
     let index: Index | null = hasIndex ? yield* readIndex(disk, log, baseOffset) : null;
     const generation: number = index?.segment.generation ?? generations[0] ?? 0;
     if (index === null || index.segment.endOffset > limit || !(yield* isComplete(disk, index.segment))) {
       index = yield* scan(disk, new Segment(log, baseOffset, generation), producers, limit);
-      yield* restoreIndex(disk, log, index, byOffset);
+      // An index would hide the gap from the next recovery.
+      if (index.segment.startsLate) late ??= index.segment;
+      else yield* restoreIndex(disk, log, index, byOffset);
     }
     const { segment }: Index = index;
     producers = index.producers;
     files = segment.sizeBytes > 0 ? byOffset.get(segment.endOffset) : undefined;
     if (files === undefined) {
       const wasClosed = hasIndex || found.some((each) => each.baseOffset > segment.endOffset);
-      return { closed, open: segment, producers, kind: yield* damageAfter(disk, segment, wasClosed, limit) };
+      return { closed, open: segment, producers, late, kind: yield* damageAfter(disk, segment, wasClosed, limit) };
     }
     closed.push(segment);
   }
@@ -180,6 +187,17 @@ function describeMissingStart(log: string, offset: number, startOffset: number):
   const problem = `starts at offset ${startOffset}, but no deletion of the records from ${offset} on is recorded`;
   const advice = "Releases before format 6 recorded none. Unless you have just updated one, check the card or disk.";
   return { kind: "lost", offset, message: `The log of partition ${log} ${problem}. ${advice}` };
+}
+
+function describeGap(log: string, { baseOffset, firstOffset }: Segment): LogDamage {
+  const problem = `lacks the offsets ${baseOffset} to ${firstOffset - 1}`;
+  const advice = "Check the card or disk, unless the topic is compacted and you have just updated this board.";
+  return {
+    kind: "lost",
+    offset: baseOffset,
+    isGap: true,
+    message: `The log of partition ${log} ${problem}. ${advice}`,
+  };
 }
 
 /** Whether the file of a closed segment has its full length. Its content is verified when it is read. */

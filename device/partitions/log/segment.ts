@@ -24,7 +24,7 @@ type Points = { readonly positions: number[]; readonly offsets: number[]; readon
 export class Segment {
   /** The end offset of the previous segment. The first batch may start later. */
   readonly baseOffset: number;
-  /** How often compaction has rewritten it. */
+  /** It starts as the distance from `baseOffset` to the first batch, and each rewrite by compaction adds 1. */
   readonly generation: number;
   readonly file: string;
   endOffset: number;
@@ -40,6 +40,16 @@ export class Segment {
     this.endOffset = baseOffset;
     this.generation = generation;
     this.file = batchesFile(log, baseOffset, generation);
+  }
+
+  /** The base offset of the first batch. */
+  get firstOffset(): number {
+    return this.epochs[0]?.offset ?? this.baseOffset;
+  }
+
+  /** Whether the first batch starts later than the file's name allows, as when the file has another segment's content. */
+  get startsLate(): boolean {
+    return this.firstOffset > this.baseOffset + this.generation;
   }
 
   /** Records the batch that follows in the file. */

@@ -5,7 +5,7 @@ import type { BatchHeader } from "../batch/index.ts";
 import { FrameReader, sealFrame } from "./frames.ts";
 import type { LogDamage, Read } from "./log.ts";
 import { type LogDisk, saltOf } from "./log-disk.ts";
-import { indexFile, lostFile } from "./names.ts";
+import { batchesFile, findSegments, indexFile, lostFile } from "./names.ts";
 import { Producers } from "./producers.ts";
 import { emptyLog, erase, filesOf, type Recovered, recover, removeAll, writeStart } from "./recovery.ts";
 import type { LogRules } from "./rules.ts";
@@ -76,6 +76,7 @@ export class StoredLog {
     const salt = saltOf(this.disk, this.name);
     for (const { header, frame } of entries) {
       if (this.open.sizeBytes + this.#unflushedBytes >= segmentBytes) yield* this.roll();
+      if (this.open.sizeBytes + this.#unflushedBytes === 0) yield* this.#beginAt(header.baseOffset);
       sealFrame(frame, this.open.sizeBytes + this.#unflushedBytes, this.open.sizeBytes, salt);
       this.disk.append(this.open.file, frame);
       this.#unflushed.push(header);
@@ -124,6 +125,8 @@ export class StoredLog {
     let batch = yield* reader.next();
     while (batch !== null && batch.header.lastOffset < offset) batch = yield* reader.next();
     if (batch === null) return { kind: "damaged", message: damageMessage(segment, reader.position) };
+    if (batch.header.baseOffset > offset && !(yield* this.isOwnFile(segment)))
+      return { kind: "damaged", message: damageMessage(segment, 0) };
     const batches: Uint8Array[] = [];
     let leftBytes = bytesMax;
     while (batch !== null && batch.header.lastOffset < Math.min(boundOffset, segment.endOffset)) {
@@ -133,6 +136,11 @@ export class StoredLog {
       batch = reader.nextInMemory();
     }
     return { kind: "batches", batches };
+  }
+
+  /** Whether a segment's file begins with its first batch. Another segment's frames would be valid too, and look like compaction. */
+  *isOwnFile({ file, firstOffset }: Segment): Task<boolean> {
+    return (yield* new FrameReader(this.disk, file, 0, 0).next())?.header.baseOffset === firstOffset;
   }
 
   /** Drops the closed segments below `offset`, on purpose. Their files become garbage. */
@@ -183,6 +191,21 @@ export class StoredLog {
     yield* this.sweep();
     yield* erase(this.disk, this.name, offset);
     this.#adopt(emptyLog(this.name, offset, this.damage));
+  }
+
+  /** Renames the empty open segment for a first batch that follows a gap, as in the copy of a compacted log. */
+  *#beginAt(offset: number): Task<void> {
+    const { disk, name } = this;
+    const { baseOffset, generation } = this.open;
+    if (offset <= baseOffset + generation) return;
+    const renamed = new Segment(name, baseOffset, offset - baseOffset);
+    yield* wait((done) => disk.replace(renamed.file, new Uint8Array(0), done));
+    // Recovery takes the lowest generation, and a failed attempt may have left another one.
+    const found = findSegments(yield* filesOf(disk, name)).find((each) => each.baseOffset === baseOffset);
+    const files = found?.generations.map((each) => batchesFile(name, baseOffset, each)) ?? [];
+    const others = files.filter((file) => file !== renamed.file);
+    yield* removeAll(disk, others);
+    this.open = renamed;
   }
 
   *#repair(): Task<void> {

@@ -18,8 +18,8 @@ export class Replica {
   partition: Partition;
   /** Never above the end of the log. Only an unclean election and a restart lower it. */
   highWatermark: number;
-  /** The offset of a batch that could not be read, until a truncation has removed it. */
-  damagedOffset: number | null = null;
+  /** The offset of a gap or of an unreadable batch, until a truncation has removed it or this replica has to lead. */
+  damagedOffset: number | null;
   /** Whether another replica has shown that this log is complete. False after a start: a card can lose records unnoticed. */
   isCompared = false;
   /** The leader epoch and this board's epoch in which the log was last empty, as a follower; `null` after a start. */
@@ -34,6 +34,7 @@ export class Replica {
     this.settings = topic.settings;
     this.partition = partition;
     this.highWatermark = Math.max(log.startOffset, log.recoveredHighWatermark);
+    this.damagedOffset = log.damage?.isGap ? log.damage.offset : null;
     this.#onChanged = onChanged;
   }
 
@@ -93,6 +94,8 @@ export class Replica {
   /** Does the log's periodic work. */
   maintain(maintenance: Omit<Maintenance, "highWatermark">): void {
     if (this.#change === "failed" && this.log.refusal === null) this.#endChange();
+    // Closing or compacting a segment would hide its gap.
+    if (this.damagedOffset !== null && !this.isChanging) return;
     this.log.maintain({ ...maintenance, highWatermark: this.highWatermark });
   }
 

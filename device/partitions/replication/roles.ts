@@ -65,8 +65,11 @@ export class Roles {
       if (leader !== this.board.number) {
         replica.isCompared ||= isr.includes(this.board.number);
         this.#followBoard(leader, replica);
-      } else if (!this.leaders.has(name) && !replica.isChanging)
+      } else if (!this.leaders.has(name) && !replica.isChanging) {
+        // No replica is better. A later truncation would remove what this leader acknowledges.
+        replica.damagedOffset = null;
         this.leaders.set(name, new Leader(replica, this.#leaderHost, nowUs));
+      }
     }
   }
 
@@ -139,7 +142,7 @@ export class Roles {
     const fetcher = this.fetchers.get(leader) ?? new Fetcher(rules);
     this.fetchers.set(leader, fetcher);
     fetcher.replicas.set(log.name, replica);
-    if (replica.isChanging || this.#followed.get(replica) === partition.leaderEpoch) return;
+    if (replica.isChanging || (damagedOffset === null && this.#followed.get(replica) === partition.leaderEpoch)) return;
     this.#followed.set(replica, partition.leaderEpoch);
     const kept = damagedOffset ?? rules.offsetKeptByFollower(log.endOffset, highWatermark);
     if (kept < log.endOffset) replica.truncate(kept);
@@ -165,6 +168,8 @@ export class Roles {
   #report(name: string, damage: LogDamage | null): void {
     if (damage?.kind !== "lost" || this.#reported.has(damage)) return;
     this.#reported.add(damage);
+    const replica = this.replicas.get(name);
+    if (replica !== undefined && damage.isGap) replica.damagedOffset = damage.offset;
     this.#host.warn("A partition's log has lost records. The board fetches them again if another replica has them.", {
       log: name,
       reason: damage.message,
