@@ -16,3 +16,8 @@ test("given some seeds of a campaign, then no check fails", { timeout: 120_000 }
 test("given a SET that is repeated after its key has expired, then the earlier null reply is not blamed", () => {
   expect(runSeed(831_552_467, { replication: "push" }).failure).toBeNull();
 });
+
+test("given recipes that write without a pause, then boards that keep up count as recovered from a bad card", () => {
+  const { scenario, failure } = runSeed(151_281_075);
+  expect([scenario.service?.name, scenario.badCard?.harm, failure]).toEqual(["coordination", "from an older copy", null]);
+});

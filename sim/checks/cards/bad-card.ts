@@ -4,7 +4,7 @@
  * turn. The invariants and the history show whether anything was lost.
  */
 
-import { isVoter } from "../../../device/raft/index.ts";
+import { isVoter, type LogIndex } from "../../../device/raft/index.ts";
 import { type Random, shuffled } from "../../../device/random.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
 import type { World } from "../../cluster/world.ts";
@@ -32,6 +32,8 @@ const cannotLead = { demand: "each board can lead" };
 const second = 1_000_000;
 /** Within this time, boards store how far the others have come. */
 const witnessUs = 5.2 * second;
+/** More entries than an election and the return of a board add by themselves. */
+const newEntriesMin = 50;
 
 /** Checks a healed cluster. Demands nothing of one in which a board has no vote, or that does not settle. */
 export function demandSurvivalOfBadCard(world: World, card: BadCard): LivenessFailure | null {
@@ -46,6 +48,8 @@ class Trial {
   readonly #world: World;
   readonly #card: BadCard;
   readonly #random: Random;
+  /** The end of the leader's log when the present wait first compared the boards; `null` before that. */
+  #awaitedIndex: LogIndex | null = null;
 
   constructor(world: World, card: BadCard) {
     this.#world = world;
@@ -167,7 +171,7 @@ class Trial {
     const world = this.#world;
     return this.#until(() => {
       if (world.leader !== board) world.operator.transferLeadership(board.name);
-      return world.leader === board && agree(world, world.boards);
+      return world.leader === board && this.#haveCaughtUp();
     });
   }
 
@@ -176,7 +180,17 @@ class Trial {
     const configuration = world.leader?.replica?.raft?.committedConfiguration;
     const votes = (board: SimBoard) => configuration && isVoter(configuration, world.invariants.memberOf(board));
     const areInSync = world.services.parts.every((part) => part.isInSync?.() ?? true);
-    return world.boards.every(votes) && areInSync && agree(world, world.boards);
+    return world.boards.every(votes) && areInSync && this.#haveCaughtUp();
+  }
+
+  /** A service's clients keep writing, so the logs may never be equal. It then suffices that all boards apply new entries. */
+  #haveCaughtUp(): boolean {
+    const world = this.#world;
+    const raft = world.leader?.replica?.raft;
+    if (!raft || raft.configuration.votersOutgoing.length > 0) return false;
+    this.#awaitedIndex ??= raft.lastIndex;
+    const appliedIndex = Math.min(...world.boards.map(({ status }) => status?.appliedIndex ?? 0));
+    return agree(world, world.boards) || appliedIndex >= this.#awaitedIndex + newEntriesMin;
   }
 
   /** Enough for an election, for the fencing of a silent board, and for some writes. */
@@ -193,6 +207,7 @@ class Trial {
   }
 
   #until(condition: () => boolean): boolean {
+    this.#awaitedIndex = null;
     return runUntil(this.#world, condition, agreementWithinUs);
   }
 }
