@@ -76,6 +76,7 @@ export async function startAdrift(settings: AdriftSettings): Promise<Contestant>
     return {
       name: `adrift ${settings.version}, ${layout}${replication === "pull" ? ", pull" : ""}`,
       load,
+      target,
       folder: local.folder,
       members: () => pidsOf(local),
       restart: () => restart(local, boards),

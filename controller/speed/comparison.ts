@@ -2,7 +2,6 @@
 
 import type { Layout, PartName } from "./choices.ts";
 import type { MeasureSettings, OnStep } from "./measure.ts";
-import type { Row } from "./row.ts";
 
 /** What to measure. */
 export type ComparisonSettings = MeasureSettings & {
@@ -23,5 +22,5 @@ export type OwnComparison = {
   readonly load?: (seconds: number) => string;
   /** The parts that it measures. */
   readonly parts: readonly PartName[];
-  measure(settings: ComparisonSettings, onStep: OnStep): Promise<readonly Row[]>;
+  measure(settings: ComparisonSettings, onStep: OnStep): Promise<void>;
 };

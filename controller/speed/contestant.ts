@@ -1,13 +1,19 @@
 /** A cluster that is measured: Adrift, or a peer for comparison. */
 
 import { BenchFailure } from "../base/bench.ts";
+import type { LoadTarget } from "./load/load-client.ts";
 import type { LoadProcess } from "./load/load-process.ts";
+import type { LoadGenerator } from "./load/load-program.ts";
 
 /** A running cluster of three members, with its load process. */
 export type Contestant = {
   /** The name with the version, such as `adrift 0.2.0`. */
   readonly name: string;
   readonly load: LoadProcess;
+  /** Runs the closed loops in place of `load`. */
+  readonly generator?: LoadGenerator;
+  /** The addresses that `load` is connected to. */
+  readonly target: LoadTarget;
   /** The folder of the members' data. */
   readonly folder: string;
   /** The process ids of the members, by name. */
@@ -24,6 +30,9 @@ export type Contestant = {
 
 /** The protocol between the load process and boards: Adrift's own over MQTT, or ZooKeeper's. */
 export type Protocol = "mqtt" | "zookeeper";
+
+/** What a cluster is started to measure. */
+export type Purpose = "rates" | "elections";
 
 /** A fault of the leader: its process is killed, or its cable is cut. */
 export type FaultName = "kill" | "cut";

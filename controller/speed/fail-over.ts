@@ -5,6 +5,7 @@
 
 import { BenchFailure } from "../base/bench.ts";
 import type { Contestant, FaultName } from "./contestant.ts";
+import { type Metered, metered } from "./load/load-share.ts";
 import { type Acknowledgement, monotonicUs } from "./load/orders.ts";
 
 const valueBytes = 256;
@@ -12,8 +13,8 @@ const calmMs = 300;
 const watchMsMax = 30_000;
 const pollMs = 50;
 
-/** Causes a fault of the leader, and repairs it. Returns the wait in microseconds. */
-export async function measureFailOver(contestant: Contestant, name: FaultName): Promise<number> {
+/** Causes a fault of the leader, and repairs it. Returns the wait in milliseconds. */
+export async function measureFailOver(contestant: Contestant, name: FaultName): Promise<Metered> {
   const { load, faults } = contestant;
   const causeFault = faults[name];
   if (causeFault === undefined) throw new Error(`${contestant.name} does not support the fault "${name}".`);
@@ -21,9 +22,10 @@ export async function measureFailOver(contestant: Contestant, name: FaultName): 
   try {
     await pause(calmMs);
     const fault = await causeFault();
-    const tookUs = (await nextLeaderUs(contestant, { ...fault, completeUs: monotonicUs() })) - fault.atUs;
+    const times = { ...fault, completeUs: monotonicUs() };
+    const { value: endUs, loadShare } = await metered(load.pid, () => nextLeaderUs(contestant, times));
     await fault.repair();
-    return tookUs;
+    return { value: (endUs - fault.atUs) / 1_000, loadShare };
   } finally {
     await load.endWriting();
   }

@@ -9,11 +9,11 @@ import { figureOf } from "./figure.ts";
 import { runLoop } from "./load/closed-loop.ts";
 import { Latencies } from "./load/latencies.ts";
 import type { LoadClient } from "./load/load-client.ts";
+import { metered } from "./load/load-share.ts";
 import { HistoryRecorder } from "./load/recorder.ts";
 import { MemoryWatch, residentBytes } from "./memory.ts";
 import { rowOf } from "./row.ts";
-import type { SpeedReport } from "./speed.ts";
-import { tableText } from "./table.ts";
+import { headText, rowText, type TableShape } from "./table.ts";
 
 const folder = useTemporaryFolder();
 
@@ -134,47 +134,66 @@ describe("memory", () => {
   });
 });
 
+describe("the load generator's share", () => {
+  it.runIf(process.platform === "linux")("given a process that computes, then its share is above 0", async () => {
+    const { loadShare } = await metered(process.pid, () => {
+      const before = process.cpuUsage();
+      while (process.cpuUsage(before).user < 20_000);
+      return Promise.resolve();
+    });
+    expect(loadShare).toBeGreaterThan(0);
+  });
+
+  it("given a process that the system does not report, then its share is unknown", async () => {
+    expect(await metered(2 ** 30, () => Promise.resolve(7))).toEqual({ value: 7, loadShare: null });
+  });
+});
+
 describe("the table", () => {
   const layout = "one-broker";
   const rows = [
     rowOf({ what: "writes a second", layout, inFlight: 1_000, unit: "operations a second" }, [
-      [24_000, 26_000, 25_000],
+      [
+        { value: 24_000, loadShare: 0.1 },
+        { value: 26_000, loadShare: 0.2 },
+        { value: 25_000, loadShare: 0.6 },
+      ],
       [5_900, 6_100, 6_000],
     ]),
     rowOf({ what: "write latency, p50", layout, inFlight: 1, unit: "milliseconds" }, [[0.61], [1.27]]),
     rowOf({ what: "fail-over, leader cut off", layout, inFlight: 1, unit: "milliseconds" }, [[431, 520], []]),
     rowOf({ what: "memory of a member, most", layout, inFlight: 1_000, unit: "megabytes" }, [[null], [91.4]]),
   ];
-  const report: SpeedReport = { adrift: "adrift 1.2.3", peer: "etcd 3.4.23", rows, verdicts: [] };
-  const plain = (_colour: string, text: string) => text;
+  const shape: TableShape = { adrift: "adrift 1.2.3", peer: "etcd 3.4.23", layouts: [layout], isWide: false };
+  const linesOf = (of: TableShape, all = rows) =>
+    [headText(of, (_, text) => text), ...all.map((row) => rowText(of, row))].join("").split("\n");
 
-  it("given a peer, then it shows both, and the ratio", () => {
-    expect(tableText(report, plain)).toBe(
-      [
-        "One broker for all boards",
-        "                           in flight  adrift 1.2.3         spread  etcd 3.4.23       spread  ratio",
-        "writes a second                1,000      25,000/s  24,000-26,000      6,000/s  5,900-6,100   4.17",
-        "write latency, p50                 1       0.61 ms      0.61-0.61      1.27 ms    1.27-1.27   0.48",
-        "fail-over, leader cut off          1        476 ms        431-520            -",
-        "memory of a member, most       1,000             -                       91 MB        91-91",
-        "",
-      ].join("\n"),
-    );
-  });
-
-  it("given two layouts, then each has a table", () => {
-    const perBoard = rows.map((row) => ({ ...row, layout: "inbox-per-board" as const }));
-    const both = tableText({ ...report, rows: [...rows, ...perBoard] }, plain);
-    expect(both.split("\n").filter((line) => line.includes("roker"))).toEqual([
+  it("given a peer, then it shows both, their load generators' shares, and the ratio", () => {
+    expect(linesOf(shape)).toEqual([
       "One broker for all boards",
-      "A broker on each board",
+      "                            in flight  adrift 1.2.3          spread  load  etcd 3.4.23          spread  load  ratio",
+      "writes a second                 1,000      25,000/s   24,000-26,000  20 %      6,000/s     5,900-6,100     -   4.17",
+      "write latency, p50                  1       0.61 ms       0.61-0.61     -      1.27 ms       1.27-1.27     -   0.48",
+      "fail-over, leader cut off           1        476 ms         431-520     -            -",
+      "memory of a member, most        1,000             -                              91 MB           91-91     -",
+      "",
     ]);
   });
 
-  it("given no peer, then it shows only Adrift's figures", () => {
-    expect(tableText({ ...report, peer: null }, plain).split("\n")[2]).toBe(
-      "writes a second                1,000      25,000/s  24,000-26,000",
+  it("given two layouts and two peers, then each row names its own", () => {
+    const named = rows.map((row) => ({ ...row, peerName: "another" }));
+    expect(linesOf({ ...shape, layouts: [layout, "inbox-per-board"] }, named)[2]).toMatch(
+      /4.17 {2}one-broker {2}another$/,
     );
+  });
+
+  it("given a long name, then the figures stay in their columns", () => {
+    const long = rows.map((row) => ({ ...row, what: "x".repeat(40), inFlight: null }));
+    expect(linesOf(shape, long)[2]?.slice(40)).toBe(linesOf(shape)[2]?.slice(40));
+  });
+
+  it("given no peer, then it shows only Adrift's figures", () => {
+    expect(linesOf({ ...shape, peer: null })[2]).toMatch(/24,000-26,000 {2}20 %$/);
   });
 });
 

@@ -8,13 +8,14 @@ import type { Layout } from "./choices.ts";
 import type { Contestant, FaultName } from "./contestant.ts";
 import { measureFailOver } from "./fail-over.ts";
 import type { LoopResult } from "./load/closed-loop.ts";
+import { type Metered, metered } from "./load/load-share.ts";
 import { MemoryWatch } from "./memory.ts";
-import { type Row, rowOf, type Unit } from "./row.ts";
+import { type Row, rowOf, type Sample, type Unit } from "./row.ts";
 
 /** The measured clusters: one of Adrift for each layout, and the peer, if any. */
 export type Contest = { readonly adrift: ReadonlyMap<Layout, Contestant>; readonly peer: Contestant | null };
 
-/** The length and number of rounds. */
+/** The length and number of rounds, and the receiver of their results. */
 export type MeasureSettings = {
   readonly seconds: number;
   readonly rounds: number;
@@ -23,6 +24,8 @@ export type MeasureSettings = {
    * load has its own hot functions: with one operation in flight, that takes about ten seconds.
    */
   readonly warmUpSeconds: number;
+  /** Called with rows as soon as they are measured. */
+  readonly onRows: (rows: readonly Row[]) => void;
 };
 
 /** Called with a description of each step. @throws to end the measurements early */
@@ -37,14 +40,23 @@ export const valueBytes = 256;
 /** The peer's wait after a fault varies little, and each measurement takes a second or more. */
 export const peerFaultsMax = 5;
 
+/** Writes at the highest level, so that reads find values, and a JIT compiler has seen enough calls before the first row. */
+export async function prime(contest: Contest, times: number, settings: MeasureSettings, onStep: OnStep): Promise<void> {
+  for (let time = 1; time <= times; time += 1) {
+    for (const contestant of contestantsOf(contest)) {
+      onStep(`first writes, ${time} of ${times}, warming up ${contestant.name}`);
+      await runRound(contestant, "write", Math.max(...inFlightLevels), settings.warmUpSeconds);
+    }
+  }
+}
+
 /** Measures throughput and latencies at each level, and the members' memory under the heaviest load. */
 export async function measureThroughput(
   contest: Contest,
   operation: "write" | "read",
   settings: MeasureSettings,
   onStep: OnStep,
-): Promise<readonly Row[]> {
-  const rows: Row[] = [];
+): Promise<void> {
   const verb = operation === "write" ? "writes" : "reads";
   for (const inFlight of inFlightLevels) {
     for (const contestant of contestantsOf(contest)) {
@@ -59,7 +71,8 @@ export async function measureThroughput(
       }
     }
     const add = (what: string, unit: Unit, value: (round: Round) => number | null): void => {
-      rows.push(...rowsOf(contest, { what, inFlight, unit }, (contestant) => rounds.of(contestant).map(value)));
+      const sampleOf = (round: Round): Sample => ({ value: value(round), loadShare: round.loadShare });
+      settings.onRows(rowsOf(contest, { what, inFlight, unit }, (contestant) => rounds.of(contestant).map(sampleOf)));
     };
     add(`${verb} a second`, "operations a second", ({ perSecond }) => perSecond);
     add(`${operation} latency, p50`, "milliseconds", ({ p50Us }) => inMs(p50Us));
@@ -67,25 +80,25 @@ export async function measureThroughput(
     if (operation === "write" && inFlight === Math.max(...inFlightLevels))
       add("memory of a member, most", "megabytes", ({ memoryMb }) => memoryMb);
   }
-  return rows;
 }
 
-type Round = LoopResult & { readonly perSecond: number; readonly memoryMb: number | null };
+type Round = LoopResult & Pick<Metered, "loadShare"> & { readonly perSecond: number; readonly memoryMb: number | null };
 
 async function runRound(
-  { name, load, members }: Contestant,
+  { name, load, generator = load, members }: Contestant,
   operation: "write" | "read",
   inFlight: number,
   seconds: number,
 ): Promise<Round> {
   const memory = new MemoryWatch(members);
   try {
-    const result = await load.run({ operation, inFlight, durationMs: 1_000 * seconds, keys, valueBytes });
+    const loop = { operation, inFlight, durationMs: 1_000 * seconds, keys, valueBytes };
+    const { value: result, loadShare } = await metered(generator.pid, () => generator.run(loop));
     if (result.failed > 0)
       throw new BenchFailure(`${result.failed} operations failed at ${name}, so the measurement is invalid.`);
     const bytes = memory.stop();
     const perSecond = (1_000 * result.operations) / result.durationMs;
-    return { ...result, perSecond, memoryMb: bytes === null ? null : bytes / 1_000_000 };
+    return { ...result, loadShare, perSecond, memoryMb: bytes === null ? null : bytes / 1_000_000 };
   } finally {
     memory.stop();
   }
@@ -98,13 +111,13 @@ export async function measureFailOvers(
   times: { readonly adrift: number; readonly peer: number },
   onStep: OnStep,
 ): Promise<readonly Row[]> {
-  const waits = new Results<number>();
+  const waits = new Results<Metered>();
   for (let time = 1; time <= Math.max(times.adrift, times.peer); time += 1) {
     for (const contestant of contestantsOf(contest)) {
       const timesHere = contestant === contest.peer ? times.peer : times.adrift;
       if (time > timesHere) continue;
       onStep(`fail-over after a ${fault}, ${time} of ${timesHere}: ${contestant.name}`);
-      waits.add(contestant, (await measureFailOver(contestant, fault)) / 1_000);
+      waits.add(contestant, await measureFailOver(contestant, fault));
     }
   }
   const what = `fail-over, leader ${fault === "kill" ? "killed" : "cut off"}`;
@@ -158,7 +171,7 @@ function contestantsOf({ adrift, peer }: Contest): readonly Contestant[] {
 function rowsOf(
   { adrift, peer }: Contest,
   row: Pick<Row, "what" | "inFlight" | "unit">,
-  valuesOf: (contestant: Contestant) => readonly (number | null)[],
+  valuesOf: (contestant: Contestant) => readonly Sample[],
 ): readonly Row[] {
   const theirs = peer === null ? [] : valuesOf(peer);
   return Array.from(adrift, ([layout, contestant]) => rowOf({ ...row, layout }, [valuesOf(contestant), theirs]));

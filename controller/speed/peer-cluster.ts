@@ -60,12 +60,14 @@ export async function startPeer<Member extends { readonly process: MemberProcess
     }
 
     for (const { process } of members) process.start();
-    const first = await findLeader();
+    await awaitElection();
     for (const member of members) await awaitMember(member);
-    load = await LoadProcess.start(system.targetOf(members, first), null);
+    const target = system.targetOf(members, await findLeader());
+    load = await LoadProcess.start(target, null);
     return {
       name: title,
       load,
+      target,
       folder,
       members: () => new Map(members.flatMap(({ process: { name, pid } }) => (pid === null ? [] : [[name, pid]]))),
       async restart() {

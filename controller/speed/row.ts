@@ -2,6 +2,7 @@
 
 import type { Layout } from "./choices.ts";
 import { type Figure, figureOf } from "./figure.ts";
+import type { Metered } from "./load/load-share.ts";
 
 /** The unit of a row. */
 export type Unit = "operations a second" | "milliseconds" | "megabytes";
@@ -17,16 +18,29 @@ export type Row = {
   readonly adrift: Figure | null;
   readonly peer: Figure | null;
   readonly ratio: number | null;
+  /** The median share of all cores' time that each load generator took; `null` without a load, or if it is unknown. */
+  readonly loadShare: { readonly adrift: number | null; readonly peer: number | null };
   /** The system that `peer` is of, in a comparison that takes the better of several. */
   readonly peerName?: string;
 };
 
-/** The values of each contestant's rounds. */
-export type Values = readonly [adrift: readonly (number | null)[], peer: readonly (number | null)[]];
+/** The result of a round: a plain value if no load ran. */
+export type Sample = Metered<number | null> | number | null;
+
+/** The results of each contestant's rounds. */
+export type Values = readonly [adrift: readonly Sample[], peer: readonly Sample[]];
 
 /** Computes a row from the values of its rounds. */
 export function rowOf(row: Pick<Row, "what" | "layout" | "inFlight" | "unit">, [ours, theirs]: Values): Row {
-  const [adrift, peer] = [figureOf(ours), figureOf(theirs)];
+  const [adrift, peer] = [figureOf(ours.map(valueIn)), figureOf(theirs.map(valueIn))];
   const ratio = adrift === null || peer === null || peer.median === 0 ? null : adrift.median / peer.median;
-  return { ...row, adrift, peer, ratio };
+  return { ...row, adrift, peer, ratio, loadShare: { adrift: loadShareOf(ours), peer: loadShareOf(theirs) } };
+}
+
+function valueIn(sample: Sample): number | null {
+  return typeof sample === "number" ? sample : (sample?.value ?? null);
+}
+
+function loadShareOf(samples: readonly Sample[]): number | null {
+  return figureOf(samples.map((each) => (typeof each === "number" ? null : (each?.loadShare ?? null))))?.median ?? null;
 }

@@ -2,11 +2,13 @@
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import { checkHistoryFile, type Verdict } from "../check/index.ts";
 import { startAdrift } from "./adrift-cluster.ts";
 import type { Layout, PartName } from "./choices.ts";
 import type { ComparisonSettings, OwnComparison } from "./comparison.ts";
 import type { Contestant, FaultName } from "./contestant.ts";
+import { type CommandLine, startLoadProgram } from "./load/load-program.ts";
 import {
   type Contest,
   inFlightLevels,
@@ -16,9 +18,9 @@ import {
   measureThroughput,
   type OnStep,
   peerFaultsMax,
+  prime,
 } from "./measure.ts";
 import type { Peer } from "./peers.ts";
-import type { Row } from "./row.ts";
 
 /** The settings of the benchmark. */
 export type SpeedSettings = ComparisonSettings & {
@@ -26,59 +28,66 @@ export type SpeedSettings = ComparisonSettings & {
   readonly version: string;
   /** The system to compare with; `null` for none. */
   readonly peer: Peer | OwnComparison | null;
+  /** The compiled program of the peer's own client; `null` for none. */
+  readonly loadProgram: CommandLine | null;
   /** The folder for the clients' histories, which are judged at the end; `null` for none. */
   readonly historyFolder: string | null;
 };
 
-/** The results. */
-export type SpeedReport = {
-  readonly adrift: string;
-  readonly peer: string | null;
-  readonly rows: readonly Row[];
-  /** One for each recorded history. */
-  readonly verdicts: readonly { readonly file: string; readonly verdict: Verdict }[];
-};
+/** The verdict on a recorded history. */
+export type HistoryVerdict = { readonly file: string; readonly verdict: Verdict };
+
+/** Each stage gets new clusters: after an election, a client would no longer be connected to the intended member. */
+const stages: readonly (readonly PartName[])[] = [["start"], ["writes", "reads"], ["kill"], ["cut"]];
 
 const startsMax = 5;
 
 /** Runs the benchmark. Always ends all clusters. @throws errors of `onStep`, and of clusters that fail */
-export async function measureSpeed(settings: SpeedSettings, onStep: OnStep): Promise<SpeedReport> {
+export async function measureSpeed(settings: SpeedSettings, onStep: OnStep): Promise<readonly HistoryVerdict[]> {
   const { parts, peer, historyFolder } = settings;
   if (historyFolder !== null) mkdirSync(historyFolder, { recursive: true });
-  const rows: Row[] = [];
   const files: string[] = [];
-  const names = { adrift: `adrift ${settings.version}`, peer: peer?.title ?? null };
-  if (peer !== null && "measure" in peer) return { ...names, rows: await peer.measure(settings, onStep), verdicts: [] };
+  if (peer !== null && "measure" in peer) {
+    await peer.measure(settings, onStep);
+    return [];
+  }
 
   // Adrift as a peer has a layout too, so each layout is a contest of its own.
   const against = peer?.against;
   const groups = against === undefined ? [settings.layouts] : settings.layouts.map((layout) => [layout]);
-  for (const [at, cables] of [false, true].entries()) {
-    const here = parts.filter((part) => (part === "cut") === cables);
-    if (here.length === 0) continue;
+  const chosen = stages.map((stage) => stage.filter((part) => parts.includes(part))).filter(({ length }) => length > 0);
+  for (const [at, here] of chosen.entries()) {
+    const cables = here.includes("cut");
     const historyFileOf = (layout: Layout): string | null => {
-      if (historyFolder === null) return null;
+      if (historyFolder === null || here.includes("start")) return null;
       const file = join(historyFolder, `history-${at + 1}-${layout}.jsonl`);
       files.push(file);
       return file;
     };
     for (const layouts of groups) {
       await withContest(
-        { settings: { ...settings, layouts }, peer, cables, historyFileOf, onStep },
+        { settings: { ...settings, layouts, parts: here }, peer, cables, historyFileOf, onStep },
         async (contest) => {
-          if (against !== undefined && !cables) rows.push(...(await measureIdle(contest, settings, onStep)));
-          rows.push(...(await measureParts(contest, here, settings, onStep)));
+          if (against !== undefined && !cables && at === 0)
+            settings.onRows(await measureIdle(contest, settings, onStep));
+          if (hasRates(here)) await prime(contest, peer?.firstWarmUps ?? 1, settings, onStep);
+          await measureParts(contest, here, settings, onStep);
         },
       );
     }
   }
 
-  const verdicts: { file: string; verdict: Verdict }[] = [];
+  const verdicts: HistoryVerdict[] = [];
   for (const file of files) {
     onStep(`judging ${file}`);
     verdicts.push({ file, verdict: await checkHistoryFile(file) });
   }
-  return { ...names, ...(against === undefined ? {} : { adrift: against }), rows, verdicts };
+  return verdicts;
+}
+
+/** Whether any of these parts runs closed loops. */
+export function hasRates(parts: readonly PartName[]): boolean {
+  return parts.includes("writes") || parts.includes("reads");
 }
 
 type ContestSettings = {
@@ -95,6 +104,19 @@ async function withContest(
   measure: (contest: Contest) => Promise<void>,
 ): Promise<void> {
   const running: Contestant[] = [];
+  const cleanup = new CleanupProcess();
+  const isForRates = hasRates(settings.parts);
+
+  /** Boards that speak the peer's protocol get the peer's client too. */
+  function withGenerator(contestant: Contestant): Contestant {
+    const { target } = contestant;
+    if (!isForRates || settings.loadProgram === null || target.kind === "adrift") return contestant;
+    return {
+      ...contestant,
+      generator: startLoadProgram([...settings.loadProgram, target.endpoints[0] ?? ""], cleanup),
+    };
+  }
+
   try {
     const common = {
       version: settings.version,
@@ -108,18 +130,19 @@ async function withContest(
       onStep(`starting three boards, ${layout}`);
       const cluster = await startAdrift({ ...common, layout, historyFile: historyFileOf(layout) });
       running.push(cluster);
-      adrift.set(layout, cluster);
+      adrift.set(layout, withGenerator(cluster));
     }
     let peer: Contestant | null = null;
     if (system !== null && (!cables || system.against !== undefined)) {
       const [layout = "one-broker"] = settings.layouts;
       onStep(`starting three members of ${system.title}`);
-      peer = await system.start({ ...common, layout, historyFile: null });
+      peer = await system.start({ ...common, layout, historyFile: null }, isForRates ? "rates" : "elections");
       running.push(peer);
     }
-    await measure({ adrift, peer });
+    await measure({ adrift, peer: peer && withGenerator(peer) });
     for (const { load } of adrift.values()) await load.close();
   } finally {
+    await cleanup.release();
     await Promise.all(running.map((contestant) => contestant.close()));
   }
 }
@@ -129,12 +152,11 @@ async function measureParts(
   parts: readonly PartName[],
   settings: SpeedSettings,
   onStep: OnStep,
-): Promise<readonly Row[]> {
-  const rows: Row[] = [];
+): Promise<void> {
   if (parts.includes("start"))
-    rows.push(...(await measureStarts(contest, Math.min(startsMax, settings.faults), onStep)));
-  if (parts.includes("writes")) rows.push(...(await measureThroughput(contest, "write", settings, onStep)));
-  if (parts.includes("reads")) rows.push(...(await measureThroughput(contest, "read", settings, onStep)));
+    settings.onRows(await measureStarts(contest, Math.min(startsMax, settings.faults), onStep));
+  if (parts.includes("writes")) await measureThroughput(contest, "write", settings, onStep);
+  if (parts.includes("reads")) await measureThroughput(contest, "read", settings, onStep);
   for (const fault of ["kill", "cut"] satisfies FaultName[]) {
     if (!parts.includes(fault)) continue;
     const isAdrift = settings.peer !== null && "against" in settings.peer;
@@ -142,7 +164,6 @@ async function measureParts(
       adrift: settings.faults,
       peer: isAdrift ? settings.faults : Math.min(settings.faults, peerFaultsMax),
     };
-    rows.push(...(await measureFailOvers(contest, fault, times, onStep)));
+    settings.onRows(await measureFailOvers(contest, fault, times, onStep));
   }
-  return rows;
 }

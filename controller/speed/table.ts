@@ -1,46 +1,71 @@
-/** Formats the results as a table. */
+/** Formats the results as a table. Its columns have fixed widths, so that each row can be printed when it is measured. */
 
-import { alignedRows, grouped } from "../base/words.ts";
+import { grouped } from "../base/words.ts";
 import type { Paint } from "../report/paint.ts";
 import type { Layout } from "./choices.ts";
-import { layouts } from "./choices.ts";
 import type { Figure } from "./figure.ts";
 import type { Row, Unit } from "./row.ts";
-import type { SpeedReport } from "./speed.ts";
 
-/** A table for each layout that was measured, its lines ended by line feeds. */
-export function tableText(report: SpeedReport, paint: Paint): string {
-  return layouts
-    .map((layout) => ({ layout, rows: report.rows.filter((row) => row.layout === layout) }))
-    .filter(({ rows }) => rows.length > 0)
-    .map(({ layout, rows }) => `${paint("bold", titles[layout])}\n${tableOf({ ...report, rows }, paint)}`)
-    .join("\n");
-}
+/** What is known of a table before its first row. */
+export type TableShape = {
+  readonly adrift: string;
+  readonly peer: string | null;
+  readonly layouts: readonly Layout[];
+  /** Whether to leave room for rates of a million a second. */
+  readonly isWide: boolean;
+};
 
 const titles: { readonly [Each in Layout]: string } = {
   "one-broker": "One broker for all boards",
   "inbox-per-board": "A broker on each board",
 };
 
-function tableOf({ adrift, peer, rows }: SpeedReport, paint: Paint): string {
-  const hasSeveral = rows.some(({ peerName = peer }) => peerName !== peer);
-  const theirs = peer === null ? [] : [hasSeveral ? "peer" : peer, "spread", "ratio"];
-  const lines = [
-    ["", "in flight", adrift, "spread", ...theirs],
-    ...rows.map((row) => [...cellsOf(row, peer !== null), ...(hasSeveral ? [row.peerName ?? ""] : [])]),
-  ];
-  const [first = "", ...rest] = alignedRows(lines).map((line) => line.trimEnd());
-  return `${[paint("bold", first), ...rest].join("\n")}\n`;
+const whatWidth = 26;
+
+/** The title and the names of the columns, each ended by a line feed. */
+export function headText(shape: TableShape, paint: Paint): string {
+  const title = shape.layouts.map((each) => (shape.layouts.length > 1 ? `${each}: ` : "") + titles[each]).join(". ");
+  const names = columnsOf(shape).map(([name]) => name);
+  return `${paint("bold", title)}\n${paint("bold", lineOf(shape, "", names))}\n`;
 }
 
-function cellsOf({ what, inFlight, unit, adrift, peer, ratio }: Row, hasPeer: boolean): readonly string[] {
-  return [
-    what,
-    inFlight === null ? "" : grouped(inFlight),
-    median(adrift, unit),
-    spread(adrift, unit),
-    ...(hasPeer ? [median(peer, unit), spread(peer, unit), ratio === null ? "" : ratio.toFixed(2)] : []),
+/** One line. It ends with the row's layout and peer if the table has several. */
+export function rowText(shape: TableShape, row: Row): string {
+  const { what, layout, inFlight, unit, ratio, loadShare, peerName = shape.peer } = row;
+  const figures = (["adrift", "peer"] as const).flatMap((side) => [
+    median(row[side], unit),
+    spread(row[side], unit),
+    row[side] === null ? "" : percent(loadShare[side]),
+  ]);
+  const line = lineOf(shape, what, [inFlight === null ? "" : grouped(inFlight), ...figures, ratio?.toFixed(2) ?? ""]);
+  const labels = [...(shape.layouts.length > 1 ? [layout] : []), ...(peerName === shape.peer ? [] : [peerName])];
+  return `${[line, ...labels].join("  ").trimEnd()}\n`;
+}
+
+type Column = readonly [name: string, widthMin: number];
+
+function columnsOf({ adrift, peer, isWide }: TableShape): readonly Column[] {
+  const side = (name: string): Column[] => [
+    [name, isWide ? 11 : 9],
+    ["spread", isWide ? 19 : 14],
+    ["load", 0],
   ];
+  return [["in flight", 0], ...side(adrift), ...(peer === null ? [] : [...side(peer), ["ratio", 0] as const])];
+}
+
+/** Aligns each cell with the right edge of its column. A cell that is too long uses the padding of its neighbours. */
+function lineOf(shape: TableShape, what: string, cells: readonly string[]): string {
+  let [line, edge] = [what, whatWidth];
+  for (const [at, [name, widthMin]] of columnsOf(shape).entries()) {
+    edge += 2 + Math.max(name.length, widthMin);
+    line = line.trimEnd();
+    line += ` ${cells[at] ?? ""}`.padStart(edge - line.length);
+  }
+  return line;
+}
+
+function percent(share: number | null): string {
+  return share === null ? "-" : `${Math.round(100 * share)} %`;
 }
 
 function median(figure: Figure | null, unit: Unit): string {

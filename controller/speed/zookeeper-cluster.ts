@@ -2,9 +2,11 @@
 
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import type { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import { reservePort } from "../benches/local/ports.ts";
 import type { Contestant } from "./contestant.ts";
+import { compile, type NativeClient } from "./load/load-program.ts";
 import { MemberProcess } from "./member-process.ts";
 import { startPeer } from "./peer-cluster.ts";
 import { askWord } from "./zookeeper-words.ts";
@@ -17,6 +19,18 @@ export const jars = "/usr/share/java";
 const serverCount = 3;
 const archive = `${jars}/zookeeper.jar`;
 const mainClass = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
+
+/** Part of the servers' archive, so only the compiler may be missing. */
+export const zookeeperClient: NativeClient = {
+  name: "ZooKeeper's own Java client",
+  fallback: "node-zookeeper-client",
+  packages: "default-jdk-headless",
+  async build(folder) {
+    const source = fileURLToPath(new URL("./load/ZooKeeperLoad.java", import.meta.url));
+    await compile(["javac", "-cp", archive, "-d", folder, source], folder);
+    return ["java", "-cp", `${archive}:${folder}`, "ZooKeeperLoad"];
+  },
+};
 
 /** The version of Debian's package `zookeeper`; `null` if it is not installed. */
 export function zookeeperVersion(): string | null {

@@ -1,8 +1,11 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
+import { platform } from "../../../device/board/platform.ts";
+import { temporaryFolder, useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { startAdrift } from "../../base/adrift-process.fixture.ts";
+import type { Row } from "../../speed/row.ts";
 
 const folder = useTemporaryFolder();
 
@@ -29,8 +32,23 @@ describe("adrift bench", () => {
   it("given --vs push, then it compares pull with push when idle and after a cut", async () => {
     const { status, out } = await measure([...small, "--vs", "push", "--only", "kill", "cut"]);
     expect(status).toBe(0);
-    expect(out).toMatch(/in flight +pull +spread +push/);
+    expect(out).toMatch(/in flight +pull +spread +load +push/);
     expect(out.match(/^(?:messages when idle|fail-over, leader) .* \d+\.\d\d$/gm)).toHaveLength(3);
+  });
+
+  it("given Ctrl-C after the first row, then that row has been printed, and --json prints it in one document", async () => {
+    const args = ["bench", ...small, "--only", "start", "writes", "--rounds", "1000"];
+    const text = startAdrift(args, { cwd: folder });
+    text.child.stdout.on("data", (lines: string) => lines.includes("first votes") && text.child.kill("SIGINT"));
+    expect((await text.ended).status).toBe(2);
+
+    const { child, ended } = startAdrift([...args, "--json"], { cwd: folder });
+    child.stderr.on("data", (lines: string) => lines.includes("first votes") && child.kill("SIGINT"));
+    const { status, out } = await ended;
+    expect([status, JSON.parse(out)]).toMatchObject([
+      2,
+      { interrupted: true, rows: [{ what: "start to first votes" }] },
+    ]);
   });
 
   it("given Ctrl-C, then no file or process is left", async () => {
@@ -46,10 +64,27 @@ describe("adrift bench", () => {
 });
 
 describe.skipIf(lacks("etcd"))("with etcd", () => {
-  it("then each row has the ratio of both", async () => {
+  it("given no Go, then it measures with the JavaScript client, and names the limit and the packages", async () => {
+    const programs = temporaryFolder();
+    symlinkSync(platform.findProgram("etcd") ?? "", join(programs, "etcd"));
+    const args = ["bench", ...small, "--vs", "etcd", "--only", "reads"];
+    const { status, out } = await startAdrift(args, { cwd: folder, env: { PATH: programs } }).ended;
+    expect(status).toBe(0);
+    expect(out.replaceAll("\n", " ")).toMatch(
+      /grpc-js limits .*go is not installed.*apt install golang-go golang-etcd-server-dev/,
+    );
+    expect(out).toMatch(/^reads a second +1,000 .* \d+\.\d\d$/m);
+  });
+});
+
+describe.skipIf(lacks("etcd", "go", "/usr/share/gocode/src/go.etcd.io/etcd"))("with etcd and its client", () => {
+  it("then each row has the ratio of both, and the share of their load generators", async () => {
     const { status, out } = await measure([...small, "--vs", "etcd", "--json"]);
     expect(status).toBe(0);
-    const { adrift: ours, peer, rows } = JSON.parse(out);
+    const { adrift: ours, peer, rows, notes } = JSON.parse(out);
+    expect(notes).toContain("Rates and latencies are measured with etcd's own Go client.");
+    const shares = rows.slice(1, -1).flatMap(({ loadShare }: Row) => Object.values(loadShare));
+    expect(shares).toEqual(Array(40).fill(expect.any(Number)));
     expect([ours, peer]).toEqual([expect.stringMatching(/^adrift /), expect.stringMatching(/^etcd /)]);
     const names = rows.map(({ what, inFlight }: { what: string; inFlight: number | null }) => `${what} ${inFlight}`);
     expect(names).toEqual([
@@ -70,12 +105,13 @@ describe.skipIf(lacks("etcd"))("with etcd", () => {
   });
 });
 
-describe.skipIf(lacks("/usr/share/zookeeper/bin/zkServer.sh"))("with ZooKeeper", () => {
+describe.skipIf(lacks("/usr/share/zookeeper/bin/zkServer.sh", "javac"))("with ZooKeeper", () => {
   it("then clients of ZooKeeper use both, before and after the leader is killed", async () => {
     const parts = ["--only", "writes", "reads", "kill", "--layout", "one-broker"];
     const { status, out } = await measure([...small, ...parts, "--vs", "zookeeper", "--json"]);
     expect(status).toBe(0);
-    const { peer, rows } = JSON.parse(out);
+    const { peer, rows, notes } = JSON.parse(out);
+    expect(notes).toContain("Rates and latencies are measured with ZooKeeper's own Java client.");
     expect(peer).toMatch(/^ZooKeeper \d/);
     expect(rows.map(({ what }: { what: string }) => what)).toContain("fail-over, leader killed");
     expect(rows.every(({ ratio }: { ratio: number | null }) => ratio !== null && ratio > 0)).toBe(true);
@@ -93,6 +129,7 @@ describe.skipIf(lacks("redis-server", "redis-benchmark"))("with Redis", () => {
     const rows = out.split("\n").filter((line) => /^(?:best-effort [GS]ET|majority [GS]ET|fail-over, )/.test(line));
     const withoutRatio = rows.filter((line) => !/ \d+\.\d\d(?: +\w+ [\d.]+)?$/.test(line));
     expect(rows).toHaveLength(15);
+    if (process.platform === "linux") expect(rows.filter((line) => !/ \d+ %/.test(line))).toEqual([]);
     expect(rows.at(-1)).toMatch(/^fail-over, leader cut off/);
     for (const line of withoutRatio)
       expect([line, out]).toEqual([expect.stringContaining("WAITAOF"), expect.stringMatching(/lacks\sWAITAOF/)]);
@@ -110,6 +147,7 @@ describe.skipIf(lacks("kcat"))("with kcat", () => {
     expect(status).toBe(0);
     expect(out.match(/^(?:produce|consume), .* \d+\.\d\d$/gm)).toHaveLength(3);
     expect(out.match(/^(?:memory of|restart with|fail-over,) .*\d (?:MB|ms) /gm)).toHaveLength(3);
+    if (process.platform === "linux") expect(out.match(/^(?:produce|consume), .*\d %.*\d %/gm)).toHaveLength(3);
     expect(out).toMatch(/only\sin\smemory/);
   });
 });

@@ -1,18 +1,22 @@
 /** `adrift bench`: measures three boards on this machine, alone or beside another system. */
 
-import { statfsSync } from "node:fs";
+import { mkdtempSync, statfsSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, relative } from "node:path";
+import { messageOf } from "../../../device/errors.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { terminal } from "../../base/terminal.ts";
 import { version } from "../../base/version.ts";
+import { CleanupProcess } from "../../benches/local/cleanup-process.ts";
 import { painter } from "../../report/paint.ts";
 import { verdictWord, wrapped } from "../../report/text.ts";
 import { type Layout, layouts, type PartName, type PeerName, partNames } from "../../speed/choices.ts";
 import type { OwnComparison } from "../../speed/comparison.ts";
+import type { NativeClient } from "../../speed/load/load-program.ts";
 import { findPeer, type Peer } from "../../speed/peers.ts";
-import { measureSpeed, type SpeedReport } from "../../speed/speed.ts";
-import { tableText } from "../../speed/table.ts";
+import type { Row } from "../../speed/row.ts";
+import { type HistoryVerdict, hasRates, measureSpeed } from "../../speed/speed.ts";
+import { headText, rowText, type TableShape } from "../../speed/table.ts";
 import { statusOf } from "../status.ts";
 
 /** The options of `adrift bench`. */
@@ -31,6 +35,14 @@ export type BenchOptions = {
 
 type SpeedOptions = BenchOptions & { readonly warmUp: number };
 
+/** The results so far. */
+type SpeedReport = Pick<TableShape, "adrift" | "peer"> & {
+  readonly rows: Row[];
+  readonly notes: string[];
+  verdicts: readonly HistoryVerdict[];
+  interrupted: boolean;
+};
+
 const warmUpSecondsMax = 10;
 
 /** The type of a tmpfs, as reported by `statfs`. */
@@ -39,38 +51,89 @@ const tmpfsType = 0x01021994;
 /** Ctrl-C was pressed. */
 class Interrupted extends Error {}
 
-/** Measures, and prints a table. */
+/** Measures, and prints each row at once. With `--json`, the table goes to standard error. */
 export async function bench(shell: Shell, given: BenchOptions): Promise<ExitStatus> {
   const options = { warmUp: Math.min(2 * given.seconds, warmUpSecondsMax), ...given };
   const peer = options.vs === undefined ? null : findPeer(options.vs);
   if (peer !== null) checkOptions(options, peer);
   const interruption = shell.noteInterruption();
   const folder = options.check === true ? join(shell.folder, "runs", `${timestamp(new Date())}-bench`) : null;
-  try {
-    const report = await measureSpeed(
-      {
-        parts: options.only ?? partNames,
-        layouts: [...new Set<Layout>(options.layout ?? (options.allLayouts === true ? layouts : ["one-broker"]))],
-        seconds: options.seconds,
-        rounds: options.rounds,
-        warmUpSeconds: options.warmUp,
-        faults: options.faults,
-        version,
-        peer,
-        historyFolder: folder,
-      },
-      (step) => {
-        if (interruption.isRequested) throw new Interrupted();
-        shell.err.write(shell.err.isTerminal ? terminal.clearLine + step : `${step}\n`);
-      },
-    );
+  const { seconds, rounds, warmUp: warmUpSeconds, faults, only: parts = partNames } = options;
+  const shape = shapeOf(options, peer);
+  const report: SpeedReport = {
+    adrift: shape.adrift,
+    peer: shape.peer,
+    rows: [],
+    notes: notes(options, peer),
+    verdicts: [],
+    interrupted: false,
+  };
+  const out = options.json === true ? shell.err : shell.out;
+  const paint = painter(out.isColoured);
+
+  function print(text: string): void {
     if (shell.err.isTerminal) shell.err.write(terminal.clearLine);
-    if (options.json === true) shell.out.write(`${JSON.stringify(documentOf(report, options), null, 2)}\n`);
-    else print(shell, report, options, peer);
-    return statusOf(worstOf(report));
+    out.write(text);
+  }
+
+  function onStep(step: string): void {
+    if (interruption.isRequested) throw new Interrupted();
+    shell.err.write(shell.err.isTerminal ? terminal.clearLine + step : `${step}\n`);
+  }
+
+  function onRows(rows: readonly Row[]): void {
+    report.rows.push(...rows);
+    print(rows.map((row) => rowText(shape, row)).join(""));
+  }
+
+  const cleanup = new CleanupProcess();
+  try {
+    const client = peer !== null && "client" in peer && hasRates(parts) ? peer.client : undefined;
+    const built = client === undefined ? null : await buildClient(client, cleanup, onStep);
+    if (interruption.isRequested) throw new Interrupted();
+    if (built !== null) report.notes.push(built.note);
+    for (const note of report.notes) print(`${wrapped(note, Math.min(out.columns, 100)).join("\n")}\n\n`);
+    print(headText(shape, paint));
+    const settings = { parts, layouts: shape.layouts, seconds, rounds, warmUpSeconds, faults, version, peer, onRows };
+    const loadProgram = built?.command ?? null;
+    report.verdicts = await measureSpeed({ ...settings, loadProgram, historyFolder: folder }, onStep);
   } catch (error) {
-    if (error instanceof Interrupted) return exitStatus.unknown;
-    throw error;
+    // Ctrl-C also ends a stock load generator, which fails its round.
+    if (!interruption.isRequested) throw error;
+    report.interrupted = true;
+  } finally {
+    print("");
+    await cleanup.release();
+  }
+  for (const { file, verdict } of report.verdicts)
+    print(`\n${verdictWord(verdict.verdict, paint)}  ${relative(shell.folder, file)}: ${verdict.reason}\n`);
+  if (options.json === true) shell.out.write(`${JSON.stringify(documentOf(report, options), null, 2)}\n`);
+  return report.interrupted ? exitStatus.unknown : statusOf(worstOf(report));
+}
+
+function shapeOf({ layout, allLayouts }: BenchOptions, peer: Peer | OwnComparison | null): TableShape {
+  return {
+    adrift: (peer !== null && "against" in peer ? peer.against : null) ?? `adrift ${version}`,
+    peer: peer?.title ?? null,
+    layouts: [...new Set<Layout>(layout ?? (allLayouts === true ? layouts : ["one-broker"]))],
+    isWide: peer !== null && "measure" in peer,
+  };
+}
+
+/** Compiles the load generator. If that fails, the command is `null`, and the note states the consequence. */
+async function buildClient(client: NativeClient, cleanup: CleanupProcess, onStep: (step: string) => void) {
+  onStep(`compiling a load generator with ${client.name}`);
+  const folder = mkdtempSync(join(tmpdir(), "adrift-load-"));
+  cleanup.remove(folder);
+  try {
+    return { command: await client.build(folder), note: `Rates and latencies are measured with ${client.name}.` };
+  } catch (error) {
+    const sentences = [
+      `The JavaScript client ${client.fallback} limits the peer's rates and adds to its latencies, so these ratios are not fair.`,
+      `The load generator with ${client.name} could not be compiled (${messageOf(error)}).`,
+      `On Debian and Raspberry Pi OS, install what it needs with "apt install ${client.packages}".`,
+    ];
+    return { command: null, note: sentences.join(" ") };
   }
 }
 
@@ -87,21 +150,8 @@ function checkOptions({ check, only = [], vs }: BenchOptions, peer: Peer | OwnCo
   }
 }
 
-function print(
-  { out, folder }: Shell,
-  report: SpeedReport,
-  options: SpeedOptions,
-  peer: Peer | OwnComparison | null,
-): void {
-  const paint = painter(out.isColoured);
-  out.write(`${tableText(report, paint)}\n`);
-  for (const line of wrapped(notes(options, peer).join(" "), Math.min(out.columns, 100))) out.write(`${line}\n`);
-  for (const { file, verdict } of report.verdicts) {
-    out.write(`\n${verdictWord(verdict.verdict, paint)}  ${relative(folder, file)}: ${verdict.reason}\n`);
-  }
-}
-
-function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | OwnComparison | null): readonly string[] {
+/** The method, in paragraphs. */
+function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | OwnComparison | null): string[] {
   const count = `${rounds} ${rounds === 1 ? "round" : "rounds"}`;
   const ownLoad = peer !== null && "measure" in peer ? peer.load?.(seconds) : undefined;
   const all = [
@@ -110,6 +160,9 @@ function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | OwnCompar
       ? `256-byte values on 1,000 keys, clients in a separate process; ${count} of ${seconds} s after a warm-up of ${warmUp} s.`
       : `${count} of ${ownLoad}`,
     "Each figure is the median of its rounds; spread: the lowest and the highest.",
+    process.platform === "linux"
+      ? `Load: the share of the machine's processor time that the load generator took; one core is ${Math.round(100 / availableParallelism())} %.`
+      : "Load: the load generator's share of processor time is measured only on Linux.",
   ];
   if (peer === null || !("measure" in peer)) {
     all.push(
@@ -117,15 +170,15 @@ function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | OwnCompar
       ...(peer?.protocol === "zookeeper" ? [] : ["Reads are linearizable."]),
       "Fail-over: from the fault to the next acknowledged write of a client that has one write in flight and retries it.",
       "Start: from the start of all three processes until one leads, which takes two votes.",
+      "Memory: a broker in a process of its own is not counted.",
     );
   }
-  if (peer !== null) all.push("Ratio: ours divided by theirs.", peer.note);
   if (isInMemory(tmpdir())) {
     all.push(
       `${tmpdir()} is in memory, so flushes do not reach a disk: set TMPDIR to a folder on the disk to measure.`,
     );
   }
-  return all;
+  return [all.join(" "), ...(peer === null ? [] : [`Ratio: ours divided by theirs. ${peer.note}`])];
 }
 
 function documentOf(report: SpeedReport, { seconds, rounds, warmUp, faults }: SpeedOptions) {

@@ -15,9 +15,10 @@ import { pidsOf, startBoards } from "../adrift-cluster.ts";
 import type { Layout } from "../choices.ts";
 import type { ComparisonSettings, OwnComparison } from "../comparison.ts";
 import { until } from "../contestant.ts";
+import { type Metered, metered } from "../load/load-share.ts";
 import type { OnStep } from "../measure.ts";
 import { MemoryWatch } from "../memory.ts";
-import { type Row, rowOf, type Unit, type Values } from "../row.ts";
+import { rowOf, type Unit, type Values } from "../row.ts";
 import { consume, libraryVersion, produce, rolesOf, startMock, type TopicAt } from "./kcat.ts";
 
 /** The measurements of one layout. `records` is the number in each round. */
@@ -53,6 +54,7 @@ export function findKafka(): OwnComparison {
     "nothing, and drops all but the last 5 MB of a partition. Boards flush each record before they acknowledge it.",
     `The times are those of whole kcat processes. Producing uses one partition; consuming reads ${readTopics} topics of`,
     `${partitions} partitions in turn, so that the mock has all records.`,
+    "kcat and its start limit the mock's rates, so the ratios favour the boards, and do not predict those with Kafka.",
     "Fail-over: from the cut until another leader has acknowledged a record with acks=all.",
     "Restart: from the start of a killed board until it is in sync again.",
   ];
@@ -62,13 +64,11 @@ export function findKafka(): OwnComparison {
     load: (seconds) => `${grouped(recordsIn(seconds))} records of ${recordBytes} bytes after one to warm up.`,
     parts: ["writes", "reads", "cut", "start"],
     async measure(settings, onStep) {
-      const rows: Row[] = [];
       for (const layout of settings.layouts) {
         const run = { ...settings, layout, onStep, records: recordsIn(settings.seconds) };
         for (const measure of [measureOneReplica, measureThreeReplicas, measureCuts])
-          rows.push(...(await withCleanup((atEnd) => measure(run, atEnd))));
+          await withCleanup((atEnd) => measure(run, atEnd));
       }
-      return rows;
     },
   };
 }
@@ -79,13 +79,12 @@ function recordsIn(seconds: number): number {
   return parts * Math.ceil(Math.min(1_000_000, 200_000 * seconds) / parts);
 }
 
-async function measureOneReplica(run: Run, atEnd: AtEnd): Promise<readonly Row[]> {
-  if (!run.parts.includes("writes") && !run.parts.includes("reads")) return [];
+async function measureOneReplica(run: Run, atEnd: AtEnd): Promise<void> {
+  if (!run.parts.includes("writes") && !run.parts.includes("reads")) return;
   const boards = await start(run, { replicas: 1, partitions }, false, atEnd);
   const both = [boards.servers, await startMock(atEnd)];
-  const rows: Row[] = [];
-  if (run.parts.includes("writes")) rows.push(await measureProducing(run, "one replica", "1", boards, both));
-  if (!run.parts.includes("reads")) return rows;
+  if (run.parts.includes("writes")) await measureProducing(run, "one replica", "1", boards, both);
+  if (!run.parts.includes("reads")) return;
   const topics = Array.from({ length: readTopics }, (_, at) => `read-${at}`);
   const file = boards.write(run.records / readTopics / partitions);
   for (const at of both.flatMap((servers) => topics.map((topic) => ({ servers, topic })))) {
@@ -95,57 +94,53 @@ async function measureOneReplica(run: Run, atEnd: AtEnd): Promise<readonly Row[]
   const consumeAll = async (servers: string): Promise<void> => {
     for (const topic of topics) await consume({ servers, topic }, run.records / readTopics);
   };
-  return [...rows, await alternate(run, "consume, one replica", both, consumeAll)];
+  await alternate(run, "consume, one replica", both, consumeAll);
 }
 
-async function measureThreeReplicas(run: Run, atEnd: AtEnd): Promise<readonly Row[]> {
-  if (!run.parts.includes("writes") && !run.parts.includes("start")) return [];
+async function measureThreeReplicas(run: Run, atEnd: AtEnd): Promise<void> {
+  if (!run.parts.includes("writes") && !run.parts.includes("start")) return;
   const boards = await start(run, {}, false, atEnd);
-  const rows: Row[] = [];
   if (run.parts.includes("writes"))
-    rows.push(await measureProducing(run, "three replicas", "all", boards, [boards.servers, await startMock(atEnd)]));
-  if (run.parts.includes("start")) rows.push(...(await measureLargeLog(run, boards)));
-  return rows;
+    await measureProducing(run, "three replicas", "all", boards, [boards.servers, await startMock(atEnd)]);
+  if (run.parts.includes("start")) await measureLargeLog(run, boards);
 }
 
 async function measureProducing(run: Run, what: string, acks: "1" | "all", boards: Boards, both: readonly string[]) {
   const file = boards.write(run.records);
   const topic = "written";
   for (const servers of both) await awaitInSync({ servers, topic }, acks === "all" ? 3 : 1);
-  return await alternate(run, `produce, ${what}, acks=${acks}`, both, (servers) =>
-    produce({ servers, topic }, file, acks),
-  );
+  await alternate(run, `produce, ${what}, acks=${acks}`, both, (servers) => produce({ servers, topic }, file, acks));
 }
 
 /** Runs a load on the boards and on the mock in turns. The first round only warms up. */
 async function alternate(run: Run, what: string, both: readonly string[], load: (servers: string) => Promise<void>) {
-  const rates: [number[], number[]] = [[], []];
+  const rates: [Metered[], Metered[]] = [[], []];
   for (let round = 0; round <= run.rounds; round += 1) {
     run.onStep(`${what}, ${round === 0 ? "warming up" : `round ${round} of ${run.rounds}`}`);
     for (const [at, servers] of both.entries()) {
-      const tookMs = await timed(() => load(servers));
-      if (round > 0) rates[at]?.push((1_000 * run.records) / tookMs);
+      const { value: tookMs, loadShare } = await metered(process.pid, () => timed(() => load(servers)));
+      if (round > 0) rates[at]?.push({ value: (1_000 * run.records) / tookMs, loadShare });
     }
   }
-  return row(run, what, "operations a second", rates);
+  report(run, what, "operations a second", rates);
 }
 
-async function measureLargeLog(run: Run, { local, names, servers, write }: Boards): Promise<readonly Row[]> {
+async function measureLargeLog(run: Run, { local, names, servers, write }: Boards): Promise<void> {
   const at = { servers, topic: "large" };
   const what = `with ${grouped((largeLogRounds * run.records * recordBytes) / 1e6)} MB of log`;
   const file = write(run.records);
   await awaitInSync(at, 3);
   const memory = new MemoryWatch(() => pidsOf(local));
-  let mostBytes: number | null = null;
-  try {
+  const most = await metered(process.pid, async () => {
     for (let round = 1; round <= largeLogRounds; round += 1) {
       run.onStep(`filling the log, ${round} of ${largeLogRounds}`);
       await produce(at, file, "all");
     }
     await consume(at, run.records);
-  } finally {
-    mostBytes = memory.stop();
-  }
+    const bytes = memory.stop();
+    return bytes === null ? null : bytes / 1e6;
+  }).finally(() => memory.stop());
+  report(run, `memory of a board ${what}, most`, "megabytes", [[most], []]);
   const restartsMs: number[] = [];
   for (let round = 1; round <= run.rounds; round += 1) {
     run.onStep(`restart ${what}, ${round} of ${run.rounds}`);
@@ -154,32 +149,30 @@ async function measureLargeLog(run: Run, { local, names, servers, write }: Board
     await until("the killed board is out of sync", async () => (await rolesOf(others)).inSync < 3);
     restartsMs.push(await timed(() => local.machines.start(board).then(() => awaitInSync(others, 3))));
   }
-  return [
-    row(run, `memory of a board ${what}, most`, "megabytes", [[mostBytes === null ? null : mostBytes / 1e6], []]),
-    row(run, `restart ${what}`, "milliseconds", [restartsMs, []]),
-  ];
+  report(run, `restart ${what}`, "milliseconds", [restartsMs, []]);
 }
 
 /** Each cut has a new topic. Their leaders rotate, so some cuts also hit Raft's leader. */
-async function measureCuts(run: Run, atEnd: AtEnd): Promise<readonly Row[]> {
-  if (!run.parts.includes("cut")) return [];
+async function measureCuts(run: Run, atEnd: AtEnd): Promise<void> {
+  if (!run.parts.includes("cut")) return;
   const { local, names, servers, write } = await start(run, {}, true, atEnd);
   const file = write(1);
-  const valuesMs: number[] = [];
+  const valuesMs: Metered[] = [];
   for (let time = 1; time <= run.faults; time += 1) {
     run.onStep(`fail-over after a cut, ${time} of ${run.faults}`);
     const { board, address, others } = await findLeader(names, { servers, topic: `cut-${time}` });
     // The cut must come at any point between two heartbeats.
     await pause(200 * Math.random());
     local.cabling.cut(board, "both", null);
-    const cutMs = performance.now();
-    await until("another leader", async () => ![address, null].includes((await rolesOf(others)).leader));
-    await produce(others, file, "all");
-    valuesMs.push(performance.now() - cutMs);
+    const failOver = async (): Promise<void> => {
+      await until("another leader", async () => ![address, null].includes((await rolesOf(others)).leader));
+      await produce(others, file, "all");
+    };
+    valuesMs.push(await metered(process.pid, () => timed(failOver)));
     local.cabling.heal(board);
     await awaitInSync(others, 3);
   }
-  return [row(run, "fail-over, partition's leader cut off", "milliseconds", [valuesMs, []])];
+  report(run, "fail-over, partition's leader cut off", "milliseconds", [valuesMs, []]);
 }
 
 async function start(run: Run, settings: Partial<KafkaSettings>, cables: boolean, atEnd: AtEnd): Promise<Boards> {
@@ -215,6 +208,6 @@ async function timed(work: () => Promise<void>): Promise<number> {
   return performance.now() - beganMs;
 }
 
-function row({ layout }: Run, what: string, unit: Unit, values: Values): Row {
-  return rowOf({ what, layout, unit, inFlight: null }, values);
+function report({ layout, onRows }: Run, what: string, unit: Unit, values: Values): void {
+  onRows([rowOf({ what, layout, unit, inFlight: null }, values)]);
 }

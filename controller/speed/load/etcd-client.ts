@@ -27,23 +27,18 @@ const api: Parameters<typeof fromJSON>[0] = {
   },
 };
 
-/** A member that has lost its quorum does not answer for a long time, so the client soon tries another one. */
-const attemptTimeoutMs = 250;
-const attemptTimeoutMsUnderLoad = 5_000;
 const retryDelayMs = 10;
 const deadlineMs = 15_000;
 
 type Method = MethodDefinition<object, object>;
 
 /** Connects to the first endpoint. When a call fails, it continues with the next. */
-export function connectToEtcd({ endpoints }: Extract<LoadTarget, { kind: "etcd" }>): LoadClient {
+export function connectToEtcd({ endpoints, attemptMs }: Extract<LoadTarget, { kind: "etcd" }>): LoadClient {
   const { put, range } = methods();
   const clients = endpoints.map((endpoint) => new Client(endpoint, credentials.createInsecure(), channelOptions));
   let at = 0;
-  let inFlight = 0;
 
-  function attempt(client: Client, method: Method, request: object): Promise<object> {
-    const timeoutMs = inFlight === 1 ? attemptTimeoutMs : attemptTimeoutMsUnderLoad;
+  function attempt(client: Client, method: Method, request: object, timeoutMs: number): Promise<object> {
     return new Promise((resolve, reject) => {
       client.makeUnaryRequest(
         method.path,
@@ -60,23 +55,19 @@ export function connectToEtcd({ endpoints }: Extract<LoadTarget, { kind: "etcd" 
   }
 
   async function call(method: Method, request: object): Promise<object> {
-    const endMs = performance.now() + deadlineMs;
-    inFlight += 1;
-    try {
-      for (;;) {
-        const chosen = at;
-        const client = clients[chosen % clients.length];
-        if (client === undefined) throw new Error("etcd has no endpoints.");
-        try {
-          return await attempt(client, method, request);
-        } catch (error) {
-          if (performance.now() > endMs) throw error;
-          if (at === chosen) at += 1;
-          await wait(retryDelayMs);
-        }
+    const beganMs = performance.now();
+    for (;;) {
+      const chosen = at;
+      const client = clients[chosen % clients.length];
+      if (client === undefined) throw new Error("etcd has no endpoints.");
+      try {
+        // The timeout grows, so that a slow disk cannot fail every attempt.
+        return await attempt(client, method, request, Math.max(attemptMs, (performance.now() - beganMs) / 10));
+      } catch (error) {
+        if (performance.now() > beganMs + deadlineMs) throw error;
+        if (at === chosen) at += 1;
+        await wait(retryDelayMs);
       }
-    } finally {
-      inFlight -= 1;
     }
   }
 

@@ -17,7 +17,7 @@ export type LoadTarget =
       readonly brokers: readonly string[];
       readonly inFlightMax: number;
     }
-  /** The client begins with the first endpoint, which should be the leader's. */
-  | { readonly kind: "etcd"; readonly endpoints: readonly string[] }
+  /** The client begins with the first endpoint, which should be the leader's, and tries the next after `attemptMs`. */
+  | { readonly kind: "etcd"; readonly endpoints: readonly string[]; readonly attemptMs: number }
   /** Servers or boards that speak ZooKeeper's protocol. The client begins with the first, which should be a follower. */
   | { readonly kind: "zookeeper"; readonly endpoints: readonly string[] };

@@ -29,6 +29,10 @@ export class LoadProcess {
     return load;
   }
 
+  get pid(): number | null {
+    return this.#child.pid ?? null;
+  }
+
   /** Runs a closed loop to its end. */
   async run(settings: LoopSettings): Promise<LoopResult> {
     const answer = await this.#ask({ type: "loop", settings });

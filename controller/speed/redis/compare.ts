@@ -11,6 +11,7 @@ import { startBoards } from "../adrift-cluster.ts";
 import type { Layout, PartName } from "../choices.ts";
 import type { ComparisonSettings, OwnComparison } from "../comparison.ts";
 import { until } from "../contestant.ts";
+import { type Metered, metered } from "../load/load-share.ts";
 import { type OnStep, peerFaultsMax } from "../measure.ts";
 import { type Row, rowOf } from "../row.ts";
 import { ask, askInfo } from "./client.ts";
@@ -39,7 +40,7 @@ type Case = {
 type Group = Setup & { readonly mode: CacheSettings["mode"]; readonly cases: readonly Case[] };
 
 /** The values of one system's rounds. `name` is a layout, or the title of a product. */
-type Series = { readonly name: string; readonly values: number[] };
+type Series = { readonly name: string; readonly values: Metered[] };
 
 const clients = 50;
 const pipeline = 16;
@@ -86,21 +87,21 @@ export function findRedis(): OwnComparison {
   }
   const notes = [
     `The load is redis-benchmark with 1 or ${clients} clients; pipelined: ${pipeline} commands of each in flight.`,
+    "It has one thread: where its load is near one core, it limits the rate, and the ratio favours the slower system.",
     "Clients ask the cache's leader, or where stated a standby; at the peer always the master.",
     "The peer of best-effort is a master with two replicas and no persistence; of majority, one server with appendfsync always.",
-    "WAITAOF: a master and two replicas with appendfsync always; our own clients send WAITAOF 1 1 0 with each SET.",
+    "WAITAOF: a master and two replicas with appendfsync always; JavaScript clients send WAITAOF 1 1 0 with each SET.",
     ...products.flatMap(({ title, hasWaitAof }) => (hasWaitAof ? [] : [`${title} lacks WAITAOF, which needs 7.2.`])),
     `Fail-over: from the cut until Sentinel's query names another leader, and that has taken a write; both time out after ${timeoutMs / 1_000} s.`,
+    "Sentinel is designed for longer timeouts (default: 30 s), and its steps after the timeout do not shrink with it.",
   ];
   return {
     title: products.map(({ title }) => title).join(" or "),
     note: notes.join(" "),
     parts: ["writes", "reads", "cut"],
     async measure(settings, onStep) {
-      const rows: Row[] = [];
-      for (const group of groups) rows.push(...(await measureGroup(group, products, settings, onStep)));
-      if (settings.parts.includes("cut")) rows.push(...(await measureCuts(products, settings, onStep)));
-      return rows;
+      for (const group of groups) await measureGroup(group, products, settings, onStep);
+      if (settings.parts.includes("cut")) settings.onRows(await measureCuts(products, settings, onStep));
     },
   };
 }
@@ -119,8 +120,8 @@ function casesOf(mode: string, command: "SET" | "GET"): readonly Case[] {
 async function measureGroup(group: Group, products: readonly Product[], settings: ComparisonSettings, onStep: OnStep) {
   const { parts, layouts, seconds, warmUpSeconds } = settings;
   const cases = group.cases.filter(({ part }) => parts.includes(part));
-  if (cases.length === 0) return [];
-  return await withCleanup(async (atEnd) => {
+  if (cases.length === 0) return;
+  await withCleanup(async (atEnd) => {
     const systems: { name: string; isOurs: boolean; leader: number; standby: number }[] = [];
     for (const layout of layouts) {
       onStep(`starting three boards, ${group.mode}, ${layout}`);
@@ -135,7 +136,6 @@ async function measureGroup(group: Group, products: readonly Product[], settings
     // Reads must find values.
     for (const { leader } of systems) await benchmark("SET", clients, pipeline)(leader, 10_000);
 
-    const rows: Row[] = [];
     for (const { what, inFlight, load, theirs = load, viaStandby = false } of cases) {
       const series: (Series & { readonly run: () => Promise<number> })[] = [];
       for (const { name, isOurs, leader, standby } of systems) {
@@ -147,12 +147,11 @@ async function measureGroup(group: Group, products: readonly Product[], settings
       for (let round = 1; round <= settings.rounds; round += 1) {
         for (const { name, values, run } of series) {
           onStep(`${what}, ${inFlight} in flight, round ${round} of ${settings.rounds}: ${name}`);
-          values.push(await run());
+          values.push(await metered(process.pid, run));
         }
       }
-      rows.push(...rowsOf({ what, inFlight, unit: "operations a second" }, layouts, series));
+      settings.onRows(rowsOf({ what, inFlight, unit: "operations a second" }, layouts, series));
     }
-    return rows;
   });
 }
 
@@ -167,8 +166,8 @@ async function warmUp(run: (count: number) => Promise<number>, inFlight: number,
 async function measureCuts(products: readonly Product[], { layouts, faults }: ComparisonSettings, onStep: OnStep) {
   const series: Series[] = [];
 
-  async function measure(name: string, times: number, measureOnce: () => Promise<number>): Promise<void> {
-    const values: number[] = [];
+  async function measure(name: string, times: number, measureOnce: () => Promise<Metered>): Promise<void> {
+    const values: Metered[] = [];
     for (let time = 1; time <= times; time += 1) {
       onStep(`fail-over after a cut, ${time} of ${times}: ${name}`);
       values.push(await measureOnce());
@@ -192,7 +191,7 @@ async function measureCuts(products: readonly Product[], { layouts, faults }: Co
 }
 
 /** Cuts off the leader. Returns the milliseconds until a client that asks all Sentinels has written to its successor. */
-async function measureCut({ leader, sentinels, cut }: Watched): Promise<number> {
+async function measureCut({ leader, sentinels, cut }: Watched): Promise<Metered> {
   // Both systems send periodic reports, so the cut must come at any point between two.
   await pause(timeoutMs * Math.random());
   cut();
@@ -206,8 +205,10 @@ async function measureCut({ leader, sentinels, cut }: Watched): Promise<number> 
     return tookMs !== null;
   }
 
-  await Promise.all(sentinels.map((port) => until("another leader", () => hasSuccessor(port), 60_000)));
-  return tookMs ?? Number.NaN;
+  return await metered(process.pid, async () => {
+    await Promise.all(sentinels.map((port) => until("another leader", () => hasSuccessor(port), 60_000)));
+    return tookMs ?? Number.NaN;
+  });
 }
 
 /** Starts three boards. `find` heals the last cut, and waits until the cache has a leader and two standbys. */
