@@ -19,4 +19,11 @@ export const cardMutants: readonly Mutant[] = [
     decision: "trusted a board whose card ends at record {0}, although it had seen that card at record {1}",
     laws: { ...lawful, memberRules: { ...memberRules, hasGoneBack: () => false } },
   },
+  {
+    name: "settles-its-identity-alone",
+    section: "§3.8",
+    consequence: "The next leader of a new cluster draws another identity, and the first one is kept out for ever.",
+    decision: "made the cluster's identity final before entry {0} was committed",
+    laws: { ...lawful, memberRules: { ...memberRules, maySettleIdentity: () => true } },
+  },
 ];

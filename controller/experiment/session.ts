@@ -58,7 +58,7 @@ export type Conditions = WorldConditions & {
   readonly badCard?: BadCard;
 };
 
-type Observers = Pick<WorldSettings, "checkDisk" | "watchLimits" | "watch" | "onTurn">;
+type Observers = Pick<WorldSettings, "checkDisk" | "checkDurable" | "watchLimits" | "watch" | "onTurn">;
 
 /** Settings of the simulation that experiments do not have. */
 export type SimulationSettings = Conditions &

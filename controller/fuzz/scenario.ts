@@ -31,7 +31,7 @@ import {
 } from "./sequences/sequence.ts";
 import { drawSettings, type Focus, type Settings } from "./settings.ts";
 import { withSlowMember } from "./slow-member.ts";
-import { drawTriggeredFault } from "./triggered-fault.ts";
+import { drawFoundingFaults, drawTriggeredFault } from "./triggered-fault.ts";
 
 /** Everything that a seed determines. */
 export type Scenario = Omit<Settings, "workload" | "written"> & {
@@ -65,7 +65,9 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
   const draw: FaultDraw = { bench, driftPpmMax: written.clockDriftPpmMax, hasLeases: written.leaseReads };
   // A service with its own election hardly works among all other faults, since each change of its leader takes seconds.
   const isCalm = service?.leader !== undefined && random.fork("calm").chance(1, 2);
+  const drawsIdentity = random.fork("identity").chance(1, 4);
   const common = [
+    ...(drawsIdentity ? drawFoundingFaults(random.fork("founding"), draw) : []),
     ...drawFaults(random.fork("faults"), draw, durationUs, focus),
     ...drawTriggeredFaults(random.fork("triggers"), draw, durationUs),
     ...drawRejoining(random.fork("rejoining"), draw, durationUs),
@@ -93,7 +95,7 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
   const differences = drawDifferences(random.fork("differences"), bench, replica.quotaBytes, durationUs);
   const isPlain = !endsUnderLoad && !isPaper;
   const hardware = {
-    drawsIdentity: random.fork("identity").chance(1, 4),
+    drawsIdentity,
     badCard: isPlain ? drawBadCard(random.fork("card"), service) : null,
     slowLinks: isPlain ? drawSlowLinks(random.fork("links"), bench, conditions.network) : null,
   };

@@ -19,5 +19,9 @@ test("given a SET that is repeated after its key has expired, then the earlier n
 
 test("given recipes that write without a pause, then boards that keep up count as recovered from a bad card", () => {
   const { scenario, failure } = runSeed(151_281_075);
-  expect([scenario.service?.name, scenario.badCard?.harm, failure]).toEqual(["coordination", "from an older copy", null]);
+  expect([scenario.service?.name, scenario.badCard?.harm, failure]).toEqual([
+    "coordination",
+    "from an older copy",
+    null,
+  ]);
 });

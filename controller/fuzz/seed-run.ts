@@ -3,9 +3,11 @@
 import { defaultRaftOptions } from "../../device/raft/index.ts";
 import type { Replication } from "../../hardware/model.ts";
 import { createDiskTrials } from "../../sim/checks/disks/disk-trials.ts";
+import { checkOpens, createDurableChecks } from "../../sim/checks/disks/durable-checks.ts";
 import { watchLimits } from "../../sim/checks/limit-watch.ts";
 import { demandLargeEntry, slowLinksOf } from "../../sim/checks/slow-links.ts";
 import { demandRepairOfLoss } from "../../sim/cluster/unnoticed-loss.ts";
+import type { DiskCheck } from "../../sim/cluster/world-settings.ts";
 import { type History, historyOf } from "../check/history/operations.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
 import type { Conditions, SimulationSettings } from "../experiment/session.ts";
@@ -49,8 +51,10 @@ export function runSeed(seed: number, { onlyFaults, replication, ...settings }: 
 
 /** The settings of one run of a seed. They have state, so each run needs its own. */
 export function settingsOfSeed(seed: number, scenario: Scenario): SimulationSettings {
-  const checkDisk = createDiskTrials(seed, scenario.bench.cluster);
-  const settings = { seed, ...conditionsOf(scenario), checkDisk, watchLimits, demandMore: demandRepairOfLoss };
+  const tryChanges = createDiskTrials(seed, scenario.bench.cluster);
+  const checkDisk: DiskCheck = (board, world) => checkOpens(board, world) ?? tryChanges(board);
+  const checks = { checkDisk, checkDurable: createDurableChecks(seed, scenario.drawsIdentity), watchLimits };
+  const settings = { seed, ...conditionsOf(scenario), ...checks, demandMore: demandRepairOfLoss };
   if (scenario.slowLinks === null) return settings;
   const { entryBytesMax = defaultRaftOptions.entryBytesMax } = scenario.raft;
   const createLinks = slowLinksOf(scenario.slowLinks);

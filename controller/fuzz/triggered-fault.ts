@@ -9,7 +9,12 @@ import { drawWithEnds } from "./ranges.ts";
 const weightedTriggers: readonly Trigger[] = [...triggers, "wins an election", "wins an election", "votes"];
 
 /** Draws a random trigger and the fault that it begins, for a few times from `firstUs` on. */
-export function drawTriggeredFault(random: Random, draw: FaultDraw, firstUs: number): readonly ScheduledFault[] {
+export function drawTriggeredFault(
+  random: Random,
+  draw: FaultDraw,
+  firstUs: number,
+  among = weightedTriggers,
+): readonly ScheduledFault[] {
   const kind = random.chance(2, 3)
     ? random.pick(["crash", "power-cut", "crash", "power-cut", "isolate", "pause", "disk-stall"] as const)
     : random.pick(faultKinds);
@@ -17,7 +22,13 @@ export function drawTriggeredFault(random: Random, draw: FaultDraw, firstUs: num
   if (first === undefined) return [];
   const lastsUs = first.lastsUs === null ? null : drawWithEnds(random, 200, 2_000_000);
   const hitsThatBoard = kind !== "switch-off" && kind !== "broker-down" && random.chance(3, 4);
-  return [whenBoard(random, random.pick(weightedTriggers), { ...first, lastsUs }, firstUs, hitsThatBoard), ...later];
+  return [whenBoard(random, random.pick(among), { ...first, lastsUs }, firstUs, hitsThatBoard), ...later];
+}
+
+/** Draws faults for the first election and the first entry, while the cluster's identity can still change. */
+export function drawFoundingFaults(random: Random, draw: FaultDraw): readonly ScheduledFault[] {
+  const steps: readonly Trigger[] = ["wins an election", "wins an election", "acknowledges entries", "commits"];
+  return Array.from({ length: random.between(0, 4) }, () => drawTriggeredFault(random, draw, 0, steps)).flat();
 }
 
 /** Lets `on` begin the fault, at once or a little later, for a few times from `firstUs` on. */

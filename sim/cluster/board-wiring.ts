@@ -1,5 +1,6 @@
 /** Builds a board of a world, and connects it with the network, the invariants, the services and a supervisor. */
 
+import { foundingFormat } from "../../device/founding.ts";
 import type { Random } from "../../device/random.ts";
 import type { Observer, ReplicaEvent, Status, Wire } from "../../device/replica/host.ts";
 import { type Done, formatStorage } from "../../device/storage/index.ts";
@@ -16,7 +17,7 @@ import type { BoardLinks } from "./board-links.ts";
 import type { Operator } from "./operator.ts";
 import type { RunningServices } from "./running-services.ts";
 import { SimBoard } from "./sim-board.ts";
-import { foreignFounding, type WorldSettings } from "./world-settings.ts";
+import { type AllDisks, foreignFounding, type WorldSettings } from "./world-settings.ts";
 
 /** What travels over the network of a world. */
 export type WorldPayloads = {
@@ -27,7 +28,7 @@ export type WorldPayloads = {
 };
 
 /** The parts of the world that a board uses. The network and the services are created after the boards. */
-type Host = {
+type Host = AllDisks & {
   readonly queue: EventQueue;
   readonly nowUs: number;
   readonly invariants: Invariants;
@@ -48,6 +49,8 @@ export const besideVia = viaBase - 1;
 /** The wall clock at the start of every run: a day in 2026. */
 const epochUs = 1_780_000_000_000_000;
 const supervisorRestartUs = 1_000_000;
+/** A new cluster stores its identity before any command, and no command needs a higher label. */
+const labels = { max: foundingFormat, ofCommand: (): number => 1, ofSnapshot: (): number => 1 };
 
 /** One board and its connections. */
 export class BoardWiring {
@@ -62,6 +65,7 @@ export class BoardWiring {
     const { bench, replica, laws = lawful, differences } = settings;
     const names = bench.boards.map(({ name }) => name);
     const name = names[index] ?? "";
+    const storage = settings.founding === null ? { ...replica.storage, labels } : replica.storage;
     this.#world = world;
     this.#settings = settings;
     this.#fingerprint = fingerprint;
@@ -81,7 +85,7 @@ export class BoardWiring {
       }),
       wire: this.#createWire(index),
       random: random.fork("replica"),
-      options: { ...replica, quotaBytes: differences?.quotaBytes[name] ?? replica.quotaBytes },
+      options: { ...replica, storage, quotaBytes: differences?.quotaBytes[name] ?? replica.quotaBytes },
       observer: this.#createObserver(),
       laws,
       createServiceMachines: (board) => world.services.parts.flatMap((part) => part.createMachine?.(board) ?? []),
@@ -123,6 +127,8 @@ export class BoardWiring {
       board.whenAwake(() => {
         completion();
         board.arm();
+        const broken = this.#settings.checkDurable?.(board, this.#world);
+        if (broken) this.#world.invariants.report(broken.invariant, board.name, broken.detail);
       });
     });
   }

@@ -1,6 +1,7 @@
 /** The disks that were lost or damaged, so that faults can leave each configuration a quorum. */
 
 import type { Configuration, MemberId } from "../../device/raft/index.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import { isQuorum } from "../checks/quorum.ts";
 
 /** The members whose disk was lost or damaged. */
@@ -14,6 +15,12 @@ export class LostDisks {
 
   add(member: MemberId): void {
     this.#members.add(member);
+  }
+
+  /** Whether any member on this board has ever lost its disk. */
+  hasAnyOf(board: string): boolean {
+    for (const member of this.#members) if (boardOf(member) === board) return true;
+    return false;
   }
 
   /** Whether a quorum of each configuration in force still has its disk, without these members. */

@@ -13,6 +13,7 @@ import type { ServiceEvent, ServiceSettings } from "../services/services.ts";
 import type { BoardLinks, LinksHost } from "./board-links.ts";
 import type { Differences } from "./differences.ts";
 import type { HistoryEvent } from "./history.ts";
+import type { LostDisks } from "./lost-disks.ts";
 import type { SimBoard } from "./sim-board.ts";
 import type { Watch } from "./watch.ts";
 import type { Workload } from "./workload.ts";
@@ -54,7 +55,9 @@ export type WorldSettings = {
   /** Sends the boards' messages as payloads. Default: they travel as objects, which is several times faster. */
   readonly createLinks?: (host: LinksHost) => BoardLinks;
   /** An additional check of a board's disk before each start. It must not change the disk. */
-  readonly checkDisk?: (board: SimBoard) => BrokenInvariant | null;
+  readonly checkDisk?: DiskCheck;
+  /** The same after each completed operation of a disk. */
+  readonly checkDurable?: DiskCheck;
   /** Recognizes the situations in which a board reaches a limit. Default: they are not counted. */
   readonly watchLimits?: WatchLimits;
   /** Called with each event of the history. */
@@ -66,6 +69,12 @@ export type WorldSettings = {
   /** Called whenever a board has started or has handled an input. */
   readonly onTurn?: (board: string) => void;
 };
+
+/** The disks of a world, and which of them faults have harmed. */
+export type AllDisks = { readonly bench: Bench; readonly boards: readonly SimBoard[]; readonly lostDisks: LostDisks };
+
+/** Inspects a board's disk. */
+export type DiskCheck = (board: SimBoard, world: AllDisks) => BrokenInvariant | null;
 
 /** The founding of cards that a fault brings in from another world. The invariants ignore a board with such a card. */
 export const foreignFounding = "f";

@@ -223,7 +223,7 @@ export class World {
   start(name: string): void {
     const board = this.board(name);
     if (board.state === "running" || board.state === "paused") return;
-    const broken = this.#settings.checkDisk?.(board);
+    const broken = this.#settings.checkDisk?.(board, this);
     if (broken) this.invariants.report(broken.invariant, name, broken.detail);
     this.#inbound.boardStarted(board);
     this.network.boardStarted(board.index, board.boots + 1);

@@ -4,9 +4,7 @@ import { program } from "commander";
 import { unreachedOf } from "./branches.ts";
 import { firstSeeds, print, wholeNumber } from "./options.ts";
 import { measureReach } from "./reach.ts";
-import { sourcesOf } from "./source.ts";
-
-const folders = ["device/raft", "device/replica", "device/storage"];
+import { measuredFolders, sourcesOf } from "./source.ts";
 
 const { seeds } = program
   .name("npm run fuzz:coverage --")
@@ -14,7 +12,7 @@ const { seeds } = program
   .parse()
   .opts<{ seeds: number }>();
 
-const { files, failures } = await measureReach(sourcesOf(folders), firstSeeds(seeds));
+const { files, failures } = await measureReach(sourcesOf(measuredFolders), firstSeeds(seeds));
 const unreached = files.flatMap(unreachedOf);
 
 print("Failure paths of assertions:");
@@ -22,7 +20,7 @@ for (const { place, code, isAssertion } of unreached) if (isAssertion) print(`  
 print("\nNot reached:");
 for (const { place, code, isAssertion } of unreached) if (!isAssertion) print(`  ${place}  ${code}`);
 print(`\nAfter ${seeds} seeds:`);
-for (const folder of folders) {
+for (const folder of measuredFolders) {
   const sites = files.filter(({ path }) => path.startsWith(folder)).flatMap((file) => file.sites);
   const reached = sites.filter((site) => site.seeds.length > 0).length;
   const places = unreached.filter(({ place, isAssertion }) => place.startsWith(folder) && !isAssertion).length;

@@ -1,7 +1,7 @@
-/** `npm run fuzz:mutation`: changes the core mechanically, and lists the changes that a campaign does not catch. */
+/** `npm run fuzz:mutation`: changes consensus, replica and storage mechanically, and lists the changes that a campaign does not catch. */
 
 import { availableParallelism } from "node:os";
-import { program } from "commander";
+import { Option, program } from "commander";
 import { WorkerPool } from "../../controller/fuzz/pool.ts";
 import { isHostileSeed, replicationOfSeed } from "../../controller/fuzz/seed.ts";
 import { messageOf } from "../../device/errors.ts";
@@ -10,19 +10,21 @@ import { withBundle } from "./bundle.ts";
 import { applied, type Change, changesOf, sampleOf } from "./changes.ts";
 import { firstSeeds, print, wholeNumber } from "./options.ts";
 import { measureReach } from "./reach.ts";
-import { excerpt, sourcesOf } from "./source.ts";
+import { excerpt, measuredFolders, sourcesOf } from "./source.ts";
 
+const rooms = ["raft", "replica", "storage"];
 const options = program
   .name("npm run fuzz:mutation --")
   .option("--sample <count>", "the number of changes", wholeNumber, 150)
   .option("--sample-seed <seed>", "selects the sample", wholeNumber, 1)
+  .addOption(new Option("--rooms <names...>", "the rooms of device/ to change").choices(rooms).default(rooms))
   .option("--only <names...>", "instead of a sample: the changes with these names, or at these places (FILE:LINE)")
   .option("--seeds <count>", "the number of seeds for each change", wholeNumber, 300)
   .option("--cores <count>", "the number of changes that run at a time", wholeNumber, availableParallelism())
   .parse()
-  .opts<{ sample: number; sampleSeed: number; only?: string[]; seeds: number; cores: number }>();
+  .opts<{ rooms: string[]; sample: number; sampleSeed: number; only?: string[]; seeds: number; cores: number }>();
 
-const sources = sourcesOf(["device/raft"]);
+const sources = sourcesOf(measuredFolders.filter((folder) => options.rooms.includes(folder.split("/")[1] ?? "")));
 const changes = (await Promise.all(sources.map(changesOf))).flat();
 const chosen = options.only?.flatMap(changesNamed) ?? sampleOf(changes, options.sample, options.sampleSeed);
 // Hostile seeds are the cheapest.
@@ -30,10 +32,10 @@ const seeds = firstSeeds(options.seeds).toSorted(
   (one, other) => Number(isHostileSeed(other)) - Number(isHostileSeed(one)),
 );
 
-print(`${chosen.length} of ${changes.length} changes. First, ${seeds.length} seeds run on the unchanged core.`);
+print(`${chosen.length} of ${changes.length} changes. First, ${seeds.length} seeds run on the unchanged code.`);
 const { files, failures, seedMsMax } = await measureReach(sources, seeds);
 if (failures.length > 0)
-  program.error(`The unchanged core fails, so a catch would prove nothing:\n${failures.join("\n")}`);
+  program.error(`The unchanged code fails, so a catch would prove nothing:\n${failures.join("\n")}`);
 /** A changed core may be slower without being wrong, and a new process must compile its code first. */
 const runMsMax = 1_000 * Math.ceil(5 + (3 * seedMsMax) / 1_000);
 
@@ -52,7 +54,7 @@ function changesNamed(wanted: string): readonly Change[] {
   const named = changes.filter(({ name, place }) => name === wanted || place === wanted);
   if (named.length > 0) return named;
   return program.error(
-    `There is no change ${wanted}. Its line may have been edited: name it as device/raft/FILE:LINE.`,
+    `There is no change ${wanted}. Its line may have been edited: name it as device/ROOM/FILE:LINE.`,
   );
 }
 

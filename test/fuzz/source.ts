@@ -14,6 +14,9 @@ export type Source = { readonly path: string; readonly text: string };
 /** A part of a text: the offset of its first character, and the offset after its last. */
 export type Span = { readonly start: number; readonly end: number };
 
+/** The folders on which campaigns are measured. */
+export const measuredFolders = ["device/raft", "device/replica", "device/replica/cards", "device/storage"];
+
 /** The product code directly in these folders, without the texts of transcripts. */
 export function sourcesOf(folders: readonly string[]): readonly Source[] {
   return folders

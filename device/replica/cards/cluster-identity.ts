@@ -48,7 +48,8 @@ export class ClusterIdentity {
     }
     const { isTentative: _, ...settled } = this.#founding ?? this.#draw(isJustElected && raft.termAt(1) === raft.term);
     this.#settlingIndex ??= isJustElected ? raft.lastIndex : this.#proposeAnything();
-    if (this.#settlingIndex !== null && raft.commitIndex >= this.#settlingIndex) this.#set(settled);
+    if (this.#settlingIndex === null) return;
+    if (this.#settings.memberRules.maySettleIdentity(this.#settlingIndex, raft.commitIndex)) this.#set(settled);
   }
 
   /** The identity, once after each change. The caller saves it with the effects of the same drain. */

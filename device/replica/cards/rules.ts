@@ -1,6 +1,7 @@
 /** The rules by which a board trusts the card of another, each a pure function, so that a mutant can replace one. */
 
 import { settledIdOf } from "../../founding.ts";
+import type { LogIndex } from "../../raft/index.ts";
 import type { Stamp } from "../../transport/stamp.ts";
 
 /** Whether two cards may belong to the same founding. Both boards come to the same result. */
@@ -21,5 +22,10 @@ function hasGoneBack(startedWith: number, savedBefore: number): boolean {
   return startedWith < savedBefore;
 }
 
+/** Every later leader has a committed entry, and so the identity that was sent with it. */
+function maySettleIdentity(sentWithIndex: LogIndex, commitIndex: LogIndex): boolean {
+  return commitIndex >= sentWithIndex;
+}
+
 /** The rules by name. They are part of `memberRules`. */
-export const cardRules = { isSameCluster, hasGoneBack } as const;
+export const cardRules = { isSameCluster, hasGoneBack, maySettleIdentity } as const;

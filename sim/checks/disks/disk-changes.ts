@@ -44,6 +44,9 @@ export const diskChanges: readonly DiskChange[] = [
   { allows: ["damaged", "opens"], apply: removeFiles },
 ];
 
+/** The end of a sealed file's first line. */
+const label = / \d\n/;
+
 function changeOwner({ files }: DiskCopy, random: Random): string {
   const { file, text, replace } = pickJson(files, random, ["boot", "segm"]);
   const field = random.pick(["cluster", "board", "member"]);
@@ -54,7 +57,7 @@ function changeOwner({ files }: DiskCopy, random: Random): string {
 function labelAsUnknown({ files }: DiskCopy, random: Random): string {
   const file = random.pick(sealedFilesOf(files));
   const text = textOf(files, file);
-  const later = text.replace(" 1\n", ` ${Math.max(...bootLabels) + random.between(1, 19)}\n`);
+  const later = text.replace(label, ` ${Math.max(...bootLabels) + random.between(1, 19)}\n`);
   // A later format may have another kind of checksum.
   const withOtherChecksum = asciiBytes(`checksum${later.slice(8)}`);
   files.set(file, random.pick([sealAgain(later), withOtherChecksum, sealAgain(text.replace("adrift-", "$&next-"))]));
@@ -125,7 +128,7 @@ function damageSealedFile({ files }: DiskCopy, random: Random): string {
   const file = random.pick(sealedFilesOf(files));
   const text = textOf(files, file);
   if (file === "boot" || random.chance(1, 2)) {
-    files.set(file, asciiBytes(text.replace(" 1\n", " 3\n")));
+    files.set(file, asciiBytes(text.replace(label, " 3\n")));
     return `a bit flips in the label of ${file}`;
   }
   files.set(file, sealAgain(text.replace(random.pick(['"index":', '"term":']), "$&1")));

@@ -3,15 +3,16 @@
 import { messageOf } from "../../../device/errors.ts";
 import { createRandom } from "../../../device/random.ts";
 import { open } from "../../../device/replica/opening.ts";
-import type { BootRecord, Disk, Recovered, StorageIdentity } from "../../../device/storage/index.ts";
+import type { BootRecord, Disk, Recovered, Storage, StorageIdentity } from "../../../device/storage/index.ts";
 import { goodDiskTiming, SimDisk } from "../../kernel/disk.ts";
 import type { Files } from "./stored-files.ts";
 
 /** What a board finds on a disk that opens. `state` is that of the snapshot. */
-export type Contents = Pick<Recovered, "hardState" | "snapshot" | "entries"> & {
-  readonly boot: BootRecord;
-  readonly state: string;
-};
+export type Contents = Pick<Recovered, "hardState" | "snapshot" | "entries"> &
+  Pick<Storage, "founding" | "progress"> & {
+    readonly boot: BootRecord;
+    readonly state: string;
+  };
 
 /** The result of starting a board. A `damaged` disk has contents only if the board has formatted it again. */
 export type Start = {
@@ -56,9 +57,17 @@ export class DiskCopy {
             reborn() {
               verdict ??= "empty";
             },
-            ready(_storage, boot, { hardState, snapshot, entries }) {
+            ready({ founding, progress }, boot, { hardState, snapshot, entries }) {
               verdict ??= "opens";
-              contents = { boot, hardState, snapshot, entries, state: snapshot === null ? "" : state };
+              contents = {
+                boot,
+                founding,
+                progress,
+                hardState,
+                snapshot,
+                entries,
+                state: snapshot === null ? "" : state,
+              };
             },
             failed(message) {
               verdict ??= "refused";

@@ -64,8 +64,9 @@ function checkStart(
 function differenceOf(found: Contents, expected: Contents): string | undefined {
   const hasWholeLog = found.snapshot === null && found.entries[0]?.index === 1;
   const coveredThrough = found.snapshot?.index ?? 0;
-  const essentials = ({ boot, hardState, snapshot, state, entries }: Contents): Record<string, unknown> => ({
+  const essentials = ({ boot, founding, hardState, snapshot, state, entries }: Contents): Record<string, unknown> => ({
     "boot record": boot,
+    identity: founding,
     "term or vote": hardState,
     snapshot: hasWholeLog ? null : [snapshot, state],
     entries: entries.filter(({ index }) => index > coveredThrough),
@@ -75,7 +76,8 @@ function differenceOf(found: Contents, expected: Contents): string | undefined {
 }
 
 function emptyFor({ boot }: Contents): Contents {
-  return { boot: { ...boot, member: newMember }, hardState: initialHardState, snapshot: null, entries: [], state: "" };
+  const log = { hardState: initialHardState, snapshot: null, entries: [], founding: null, progress: 0 };
+  return { boot: { ...boot, member: newMember }, ...log, state: "" };
 }
 
 function isSame(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
