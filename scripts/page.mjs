@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { minifySync } from "oxc-minify";
 import subsetFont from "subset-font";
+import { licenceComment } from "./licences.mjs";
 import { replace } from "./programs.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -84,12 +85,13 @@ export async function bundlePage(folder) {
  * @param {import("esbuild").Plugin[]} plugins
  */
 async function bundle(folder, entryPoints, plugins = []) {
-  const { outputFiles } = await build({
+  const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints,
     plugins,
     outdir: folder,
     bundle: true,
+    metafile: true,
     external: ["font.woff2"],
     minify: true,
     charset: "utf8",
@@ -101,8 +103,11 @@ async function bundle(folder, entryPoints, plugins = []) {
     write: false,
     logLevel: "warning",
   });
-  return outputFiles.map(({ path, text, contents }) => {
-    return { path, contents: firstScripts.includes(basename(path)) ? minifyAgain(path, text) : contents };
+  const inputs = new Map(Object.entries(metafile.outputs).map(([path, each]) => [basename(path), each.inputs]));
+  return outputFiles.map(({ path, text }) => {
+    const name = basename(path);
+    const code = firstScripts.includes(name) ? minifyAgain(path, text) : text;
+    return { path, contents: Buffer.from(code + licenceComment(Object.keys(inputs.get(name) ?? {}))) };
   });
 }
 
@@ -115,7 +120,7 @@ async function bundle(folder, entryPoints, plugins = []) {
 function minifyAgain(path, text) {
   const { code, errors } = minifySync(path, text, { compress: { target: "es2022" } });
   if (errors.length > 0) throw new Error(`${path} cannot be minified: ${errors[0]?.message}`);
-  return Buffer.from(code);
+  return code;
 }
 
 /**

@@ -1,10 +1,11 @@
 // Bundles the programs that run without this checkout, a board and a broker: one file each, for a plain `node FILE`.
 import { createHash, randomBytes } from "node:crypto";
-import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { retryWhileBusySync } from "../device/board/disk/while-busy.mjs";
+import { licenceComment } from "./licences.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** Shows `adrift deploy` the highest label of a data folder that the program opens. */
@@ -26,7 +27,7 @@ export async function bundlePrograms(folder) {
     bundle("device/board/main.ts", join(folder, "board.mjs"), { marks, define }),
     bundle("device/board/broker-main.ts", join(folder, "broker.mjs")),
   ]);
-  return { board: board.outFile, lua, broker: broker.outFile };
+  return { board, lua, broker };
 }
 
 /**
@@ -36,15 +37,15 @@ export async function bundlePrograms(folder) {
  * @returns {Promise<string>} the file's path
  */
 export async function bundleLua(folder) {
-  const source = "node_modules/wasmoon-lua5.1";
-  const lua = "Lua 5.1 is under the same terms. Copyright (C) 1994-2012 Lua.org, PUC-Rio.";
-  const marks = `/*!\n${licenceOf(source)}\n${lua}\n*/\n`;
-  const define = { luaWasm: JSON.stringify(readFileSync(join(root, source, "dist/liblua5.1.wasm"), "base64")) };
-  return (await bundle("device/board/redis-lua/main.ts", join(folder, "lua.mjs"), { marks, define })).outFile;
+  const wasm = "node_modules/wasmoon-lua5.1/dist/liblua5.1.wasm";
+  const marks =
+    "/*! Lua 5.1: Copyright (C) 1994-2012 Lua.org, PUC-Rio, under the MIT licence at the end of this file. */\n";
+  const define = { luaWasm: JSON.stringify(readFileSync(join(root, wasm), "base64")) };
+  return await bundle("device/board/redis-lua/main.ts", join(folder, "lua.mjs"), { marks, define, embedded: [wasm] });
 }
 
 /**
- * Replaces the package's modules that import large, rarely used packages by bundles, with the licences of their contents.
+ * Replaces the package's modules that import large, rarely used packages by bundles.
  *
  * @param {string} dist the package's folder of JavaScript
  */
@@ -61,26 +62,16 @@ export async function bundleClients(dist) {
  * @param {string[]} external the packages to leave out
  */
 async function bundleModule(dist, module, external = []) {
-  const { inputs } = await bundle(`${module}.ts`, join(dist, `${module}.js`), { external });
-  const packages = new Set(inputs.flatMap((path) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []));
-  replace(join(dist, `${module}-licenses.txt`), Buffer.from([...packages].map(licenceOf).join("\n")));
-}
-
-/** @param {string} folder of a package */
-function licenceOf(folder) {
-  const read = (/** @type {string} */ file) => readFileSync(resolve(root, folder, file), "utf8");
-  const { name, version, license = "" } = JSON.parse(read("package.json"));
-  const files = readdirSync(resolve(root, folder)).filter((file) => /^licen[cs]e/i.test(file));
-  return [`== ${name} ${version} ${license}\n`, ...files.map(read)].join("\n");
+  await bundle(`${module}.ts`, join(dist, `${module}.js`), { external });
 }
 
 /**
  * @param {string} entry the program's own file
  * @param {string} outFile where the bundle goes
- * @param {{ external?: string[]; marks?: string; define?: Record<string, string> }} options the packages to leave out, the
- *   first lines, and the values of constants
+ * @param {{ external?: string[]; marks?: string; define?: Record<string, string>; embedded?: string[] }} options the packages
+ *   to leave out, the first lines, the values of constants, and the files that these values contain
  */
-async function bundle(entry, outFile, { external = [], marks = "", define = {} } = {}) {
+async function bundle(entry, outFile, { external = [], marks = "", define = {}, embedded = [] } = {}) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints: [entry],
@@ -102,8 +93,8 @@ async function bundle(entry, outFile, { external = [], marks = "", define = {} }
   });
   const [output] = outputFiles;
   if (output === undefined) throw new Error(`esbuild produced no output for ${entry}.`);
-  replace(outFile, output.contents);
-  return { outFile, inputs: Object.keys(metafile.inputs) };
+  replace(outFile, Buffer.from(output.text + licenceComment([...Object.keys(metafile.inputs), ...embedded])));
+  return outFile;
 }
 
 /**

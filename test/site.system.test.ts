@@ -42,6 +42,13 @@ test("every link and picture of every page has its target", () => {
   expect([...new Set(addresses)].filter(isDead)).toEqual([]);
 });
 
+test("the scripts contain the licences of their packages, and of the font", () => {
+  const scripts = readdirSync(folder, { recursive: true, encoding: "utf8" }).filter((path) => path.endsWith(".js"));
+  const named = scripts.flatMap((path) => readFileSync(join(folder, path), "utf8").match(/(?<=^== )\S+/gm) ?? []);
+  const font = "@fontsource-variable/atkinson-hyperlegible-next";
+  expect(named).toEqual(expect.arrayContaining(["vitepress", "@vue/runtime-core", "minisearch", "preact", font]));
+});
+
 test("the navigation leads to every document", () => {
   const html = readFileSync(join(folder, "index.html"), "utf8");
   expect(documents.filter((path) => !html.includes(`href="${base}${addressOf(path)}"`))).toEqual([]);

@@ -8,7 +8,8 @@ export async function readSingleFile(opened: OpenedRun): Promise<string> {
   const site = await readPage(opened);
   const text = (name: string): string => String(site.get(name)?.content ?? "");
   const font = `data:font/woff2;base64,${base64Of(site.get("font.woff2"))}`;
-  const style = `<style>${text("page.css").replace(/font\.woff2/, font)}${text("extras.css")}</style>`;
+  const fontLicence = `/* ${text("font-license.txt")} */`;
+  const style = `<style>${fontLicence}${text("page.css").replace(/font\.woff2/, font)}${text("extras.css")}</style>`;
   const programs = [
     // The worker's script is embedded as plain text, until the page starts it.
     `<script type="text/plain" id="worker">${asScript(text("whole-worker.js"))}</script>`,

@@ -13,7 +13,7 @@ import type { BrokerOrder } from "./broker-orders.ts";
 import { provision } from "./disk/data-folder.ts";
 
 /** Catches a dependency that is bundled by mistake. A card's boot partition and a board's memory hold far more. */
-const bytesMax = 1_450_000;
+const bytesMax = 1_530_000;
 
 // Outside of this checkout, so that the programs cannot import its packages.
 const folder = useTemporaryFolder();
@@ -32,11 +32,22 @@ describe("given the bundled programs in a separate folder", () => {
     expect(readFileSync(programs.board, "utf8").split("\n", 1)).toEqual([`// adrift-label-max ${bootLabels.at(-1)}`]);
   });
 
-  test("then the board names the hash of lua.mjs, which begins with its licences", () => {
+  test("then the board names the hash of lua.mjs", () => {
     const lua = readFileSync(programs.lua, "utf8");
     const [, line] = readFileSync(programs.board, "utf8").split("\n", 2);
     expect(line).toBe(`// adrift-needs ${createHash("sha256").update(lua).digest("hex")}  lua.mjs`);
-    expect(lua.slice(0, lua.indexOf("*/"))).toMatch(/wasmoon-lua5\.1.*Permission is hereby granted.*PUC-Rio/s);
+  });
+
+  test.each([
+    ["board", ["mqtt", "aedes", "zod", "yaml"]],
+    ["broker", ["aedes", "ws"]],
+    ["lua", ["wasmoon-lua5.1"]],
+  ] as const)("then %s.mjs contains the licences of its packages", (program, packages) => {
+    const text = readFileSync(programs[program], "utf8");
+    const licences = new Map(text.split("\n== ").map((part) => [part.split(" ", 1)[0], part]));
+    for (const name of packages) expect(licences.get(name), name).toMatch(/Copyright.*Permission/s);
+    expect(text.includes("has no licence text")).toBe(false);
+    expect(text.includes("PUC-Rio")).toBe(program === "lua");
   });
 
   test("then each is one JavaScript file of limited size, without native modules", () => {

@@ -1,8 +1,16 @@
 import { readdirSync } from "node:fs";
-import { defineConfig } from "vitepress";
+import { defineConfig, type Plugin } from "vitepress";
+import { licenceComment } from "../../scripts/licences.mjs";
 import { published, root } from "../documents.ts";
 import { markdown } from "../markdown.ts";
 import { readSidebar } from "../sidebar.ts";
+
+const licences: Plugin = {
+  name: "licences",
+  generateBundle(_options, files) {
+    for (const file of Object.values(files)) if (file.type === "chunk") file.code += licenceComment(file.moduleIds);
+  },
+};
 
 export default defineConfig({
   title: "Adrift",
@@ -14,7 +22,7 @@ export default defineConfig({
   markdown,
   metaChunk: true,
   // The index of the search is large, but is loaded only for a search.
-  vite: { publicDir: false, build: { chunkSizeWarningLimit: 2_000 } },
+  vite: { publicDir: false, plugins: [licences], build: { chunkSizeWarningLimit: 2_000 } },
   themeConfig: {
     nav: [
       { text: "Course", link: "/page/", target: "_self" },
