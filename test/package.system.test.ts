@@ -1,6 +1,6 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { delimiter, join } from "node:path";
@@ -118,6 +118,18 @@ describe("given the package, packed and installed in an empty folder", () => {
     expect(files.filter((file) => /release|page\/tab\/|\.fixture\.|tsconfig/.test(file))).toEqual([]);
   });
 
+  test("then it contains the documents that its messages name", () => {
+    const named = run(
+      "grep",
+      ["-rhoE", "--include=*.js", "--include=*.mjs", "(docs|hardware)/[A-Za-z/-]+\\.md", "dist"],
+      installed,
+    )
+      .trim()
+      .split("\n");
+    expect(named).toContain("docs/reference/cache.md");
+    expect(named.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
+  });
+
   test("then it declares every package that its modules import", async () => {
     const { dependencies, optionalDependencies } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
     const { metafile } = await build({
@@ -136,8 +148,8 @@ describe("given the package, packed and installed in an empty folder", () => {
 
   test.skipIf(lacks(...simavrParts))("then the panel lights the leader's LED, with a bundled johnny-five", async () => {
     expect(readdirSync(join(folder, "node_modules"))).not.toContain("johnny-five");
-    const licences = readFileSync(join(installed, "dist/controller/panel/johnny-five-licenses.txt"), "utf8");
-    expect(licences).toMatch(/^== johnny-five .*Permission is hereby granted/ms);
+    const licences = readFileSync(join(installed, "dist/controller/panel/johnny-five.js"), "utf8");
+    expect(licences).toMatch(/^== johnny-five .*\n\nCopyright/m);
     const uno = await plugInPanel(fetchFirmata() ?? "");
     const args = [join(installed, "bin/adrift.mjs"), "panel", uno.chip.path];
     const panel = spawn(process.execPath, args, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] });

@@ -174,7 +174,7 @@ describe("long commands", () => {
 
 describe("the table", () => {
   test("a command that the cache lacks names the guide, and a misspelt one gets Redis's error", () => {
-    play(`XLEN l -> ERR unknown command 'XLEN': Redis has it, but Adrift's cache has no streams. See docs/reference/cache.md for its commands.
+    play(`XLEN l -> ERR unknown command 'XLEN': Redis has it, but Adrift's cache has no streams. See docs/reference/cache.md in the package adrift-raft for its commands.
       GTE a b -> ERR unknown command 'GTE', with args beginning with: 'a' 'b'${" "}
       GET -> ERR wrong number of arguments for 'get' command`);
   });

@@ -36,7 +36,7 @@ export function unknownCommand(request: Request): ErrorReply {
   const name = quotable(request[0] ?? "", quotedMax);
   const feature = features.get(name.toLowerCase());
   if (feature !== undefined) {
-    const advice = "See docs/reference/cache.md for its commands.";
+    const advice = "See docs/reference/cache.md in the package adrift-raft for its commands.";
     return error(`ERR unknown command '${name}': Redis has it, but Adrift's cache has no ${feature}. ${advice}`);
   }
   let quoted = "";
