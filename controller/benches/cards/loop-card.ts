@@ -10,6 +10,22 @@ import { type FileEnd, readEnds, tearEnds } from "./files.ts";
 import { type MountSpace, systemEnvironment } from "./mount-space.ts";
 
 /**
+ * A container's `/dev` lacks the loop devices that the kernel adds after the container's start, so this creates their files. Another
+ * card may take the new device first.
+ */
+const defineMountLoop = `
+mount_loop() {
+  for try in $(seq 50); do
+    [ -w /dev/loop-control ] || break
+    mount -n -o "loop,$1" "$2" "$3" && return
+    for name in $(ls /sys/block | grep ^loop); do
+      [ -e /dev/$name ] || mknod -m 600 /dev/$name b $(tr : " " </sys/block/$name/dev) || true
+    done
+  done 2>/dev/null
+  mount -n -o "loop,$1" "$2" "$3"
+}`;
+
+/**
  * The card is ext4 in a file on a second ext4, which can be frozen. That stops the card's flushes, but not its writes. Both files are
  * sparse. Small blocks leave little room at the ends of files when the card is full.
  */
@@ -18,14 +34,14 @@ rm -rf "$1"; mkdir -p "$1/device" "$1/card"; cd "$1"
 perl -e 1
 truncate -s $(($2 + 256))M device.img
 mkfs.ext4 -q -N 16 -O ^has_journal,^resize_inode -E nodiscard device.img
-mount -n -o loop,nobarrier,noinit_itable device.img device
+mount_loop nobarrier,noinit_itable device.img device
 truncate -s $2M device/card.img
 mkfs.ext4 -q -m 0 -b 1024 -N 32768 -O ^resize_inode -J size=8 -E nodiscard,lazy_journal_init device/card.img`;
 
-const mountDevice = 'cd "$1"; mount -n -o loop,nobarrier,noinit_itable device.img device';
+const mountDevice = 'cd "$1"; mount_loop nobarrier,noinit_itable device.img device';
 
 /** By default, ext4 flushes a file that replaces another, which other file systems do not promise. */
-const mountCard = 'cd "$1"; mount -n -o loop,noatime,noinit_itable,noauto_da_alloc device/card.img card';
+const mountCard = 'cd "$1"; mount_loop noatime,noinit_itable,noauto_da_alloc device/card.img card';
 
 /** The namespace of a killed process outlasts it for a moment. A new mount would meanwhile get the old file system. */
 const unmountCard = `
@@ -80,7 +96,11 @@ export class LoopCard {
     this.path = join(folder, "card");
     this.#space = space;
     this.#folder = folder;
-    space.runSync(`${sizeMib === null ? mountDevice : create}\n${mountCard}`, folder, String(sizeMib));
+    space.runSync(
+      `${defineMountLoop}\n${sizeMib === null ? mountDevice : create}\n${mountCard}`,
+      folder,
+      String(sizeMib),
+    );
   }
 
   /** Stops all flushes, awaits `kill`, which must end all users of the card, and then loses what they have not flushed. */
@@ -101,7 +121,7 @@ export class LoopCard {
     const [errors, [status]] = await ended;
     if (status !== 0) throw new Error(errors.trim());
     await this.#space.run(unmountCard, this.#folder);
-    await this.#space.run(mountCard, this.#folder);
+    await this.#space.run(`${defineMountLoop}\n${mountCard}`, this.#folder);
     tearEnds(files, ends, random);
     await this.flush();
   }
