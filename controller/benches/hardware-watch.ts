@@ -21,7 +21,7 @@ export type Command = {
 };
 
 /** How long a link or a board may take to return. A switch with STP needs 35 s, a Raspberry Pi 25 s. */
-export const returnWithinUs = 120_000_000;
+export const returnWithinUs = (): number => patient(120_000_000);
 /** The longest negotiation of a link, which is assumed where nothing shows the link. */
 const negotiationUs = 5_000_000;
 /** After this time a fault must show: brokers detect a silent board within 1.5 s, and a board's power is gone at once. */
@@ -170,7 +170,7 @@ export class HardwareWatch {
 
   /** The failure of a part that has not returned in time. */
   notBack({ kind, name, commandedUs }: Return): HardwareFailure {
-    const within = `within ${patient(returnWithinUs) / 1_000_000} s`;
+    const within = `within ${returnWithinUs() / 1_000_000} s`;
     const { cables, boards } = this.#bench.bench;
     if (kind === "link") {
       const device = cables.find((cable) => cable.name === name)?.cutter.name ?? name;

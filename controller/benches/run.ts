@@ -13,7 +13,6 @@ import { type ObservedWait, type Return, recordedBackUs } from "../analysis/date
 import { flightEvents, mergeEvents } from "../analysis/flight-events.ts";
 import { BenchFailure, type ClusterView, type ExperimentBench } from "../base/bench.ts";
 import type { BenchAction } from "../base/bench-action.ts";
-import { patient } from "../base/patience.ts";
 import type { BoardStatuses } from "../cluster/agreement.ts";
 import { Agenda } from "../experiment/agenda.ts";
 import { createFaultInjector, type FaultInjector } from "../experiment/fault-injector.ts";
@@ -295,7 +294,7 @@ class RealTimeRun {
       await this.#hardware.look();
       return missing().length === 0;
     };
-    if (await waitUntil(isOver, patient(returnWithinUs), time)) return;
+    if (await waitUntil(isOver, returnWithinUs(), time)) return;
     const records = mergeEvents(this.#events, await this.#flight(this.#nowUs));
     const lost = missing().find(
       (each) => each.kind !== "process" && recordedBackUs(each, records, this.#bench.bench) === null,

@@ -7,6 +7,7 @@ import { platform } from "../../../device/board/platform.ts";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { BenchFailure, type Sites } from "../../base/bench.ts";
 import { inTime } from "../../base/in-time.ts";
+import { patient } from "../../base/patience.ts";
 import { UserError } from "../../base/shell.ts";
 import { capitalized } from "../../base/words.ts";
 import { Channel } from "./channel.ts";
@@ -85,7 +86,7 @@ export class RemoteAgent {
     const greeted = new Promise<string>((resolve) =>
       lines.on("line", (line) => line.startsWith('{"problem"') && resolve(line)),
     );
-    const line = await inTime(Promise.race([greeted, ended]), greetingMsMax);
+    const line = await inTime(Promise.race([greeted, ended]), patient(greetingMsMax));
     const lastWords = () => errors.trim().replaceAll(/\s+/g, " ") || "no reason is known";
     if (typeof line !== "string") {
       await this.close();

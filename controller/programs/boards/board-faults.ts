@@ -5,6 +5,7 @@ import { createRandom } from "../../../device/random.ts";
 import { type Cable, controllerNode, reachability } from "../../../hardware/bench.ts";
 import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
 import type { BenchAction } from "../../base/bench-action.ts";
+import { patient } from "../../base/patience.ts";
 import { ActionQueue } from "../../benches/action-queue.ts";
 import { AgentRefusal } from "../../benches/agents/remote-agent.ts";
 import { HardwareWatch, returnWithinUs } from "../../benches/hardware-watch.ts";
@@ -188,7 +189,7 @@ export class BoardFaults {
     await this.#parts.until(async () => {
       await hardware.look();
       return hardware.awaited().length === 0;
-    }, returnWithinUs);
+    }, returnWithinUs());
     const [missing] = hardware.awaited();
     if (missing !== undefined) throw new BenchFailure(hardware.notBack(missing).detail);
   }
@@ -248,7 +249,7 @@ export class BoardFaults {
   async #handOver(node: RemoteNode): Promise<void> {
     if (node.hasAgent) this.#order(node, { kind: "powerOff", board: node.name });
     node.order({ kind: "leave", keepsFiles: true });
-    if (!(await this.#parts.until(() => !node.hasAgent, handOverUsMax))) {
+    if (!(await this.#parts.until(() => !node.hasAgent, patient(handOverUsMax)))) {
       throw new BenchFailure(
         `${node.name} is cut off, so its records would be lost with its power. Heal its cable first.`,
       );
@@ -260,7 +261,7 @@ export class BoardFaults {
   async #switchOn(node: RemoteNode): Promise<void> {
     const { until, nowUs } = this.#parts;
     await this.#command({ kind: "start", board: node.name });
-    const untilUs = nowUs() + returnWithinUs;
+    const untilUs = nowUs() + returnWithinUs();
     while (!node.hasAgent) {
       await node.launch().catch(async (error: unknown) => {
         if (error instanceof AgentRefusal || nowUs() > untilUs) throw error;

@@ -9,6 +9,7 @@ import { endOfWait } from "../../analysis/machine-stalls.ts";
 import { benchCommand } from "../../base/advice.ts";
 import type { Sites } from "../../base/bench.ts";
 import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
+import { patient, slowAdvice } from "../../base/patience.ts";
 import { UserError } from "../../base/shell.ts";
 import { listed, shortened } from "../../base/words.ts";
 import { tickMs } from "../../benches/agents/channel.ts";
@@ -188,7 +189,7 @@ class BoardTrial {
       if (launch.status === "rejected") throw launch.reason;
       if (launch.value !== null) this.#boards.warn(unconfinedWarning(launch.value));
     }
-    if (!(await until(() => this.#disconnected.length === 0, connectUsMax))) {
+    if (!(await until(() => this.#disconnected.length === 0, patient(connectUsMax)))) {
       throw new BenchFailure(
         `The brokers pass no messages for your own nodes on ${listed(this.#disconnected)}. Is every cable in? "${benchCommand("doctor")}" ` +
           "checks that. Brokers of an earlier release refuse these messages: update them, or write Mosquitto's rules again.",
@@ -249,9 +250,9 @@ class BoardTrial {
       if (!(await until(isConnected, connectUsMax / 3))) {
         this.#boards.warn(`Waiting for the records of ${listed(this.#disconnected)}. Plug in all cables.`);
       }
-      if (!(await until(isConnected, returnWithinUs))) {
+      if (!(await until(isConnected, returnWithinUs()))) {
         throw new BenchFailure(
-          `${listed(this.#disconnected)} did not connect again after the faults. Is every cable in?`,
+          `${listed(this.#disconnected)} did not connect again after the faults. Is every cable in? ${slowAdvice()}`,
         );
       }
       await until(() => condition() || !isConnected());
@@ -265,7 +266,7 @@ class BoardTrial {
     for (const node of this.#nodes) node.order({ kind: "leave", keepsFiles: false });
     const isComplete = () => this.#nodes.every(({ hasAgent }) => !hasAgent);
     await this.#faults.reconnect();
-    if (await waitUntil(isComplete, collectUsMax, realTime)) return;
+    if (await waitUntil(isComplete, patient(collectUsMax), realTime)) return;
     const missing = this.#nodes.filter(({ hasAgent }) => hasAgent).map(({ name }) => name);
     this.#fail(new BenchFailure(`The last records of ${listed(missing)} did not arrive.`));
   }
