@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Installs what the checks need, on Debian or Ubuntu.
+# Installs what the checks need, on Debian 12.
 
 # What the checks need from the operating system beside Node and npm.
 packages=(
@@ -17,6 +17,8 @@ packages=(
 # The ends of the range that package.json allows.
 oldest_node=20.19.0
 newest_node=26
+# The version that the guides recommend.
+recommended_node=24
 
 install_all() {
   install_packages </dev/null >"$scratch/packages.log" 2>&1 &

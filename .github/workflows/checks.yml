@@ -13,24 +13,43 @@ permissions:
 jobs:
   checks:
     runs-on: ubuntu-latest
-    timeout-minutes: 360
-    container:
-      # The scripts install Debian 12's packages, as root.
-      image: node:20-bookworm
-      # System tests create network namespaces, and wait for orphaned processes to disappear.
-      options: --privileged --init
+    timeout-minutes: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && 60 || 360 }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The tests of upgrades build earlier releases from the history.
           fetch-depth: 0
           persist-credentials: false
-      # The checkout belongs to the runner's user, not to root.
-      - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - name: The gate, for each change
-        if: github.event_name == 'push' || github.event_name == 'pull_request'
-        run: .ci/run
-        timeout-minutes: 60
-      - name: All checks, each night and on request
-        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: .ci/full
+      # The runner's AppArmor also applies in a privileged container. A job with `container:` could not run this step on the runner.
+      - name: Allow user namespaces, and an rsyslogd with a temporary configuration
+        run: |
+          sudo sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
+          if sudo grep -q '^rsyslogd ' /sys/kernel/security/apparmor/profiles; then
+            sudo apparmor_parser --remove /etc/apparmor.d/usr.sbin.rsyslogd
+          fi
+      # The scripts install Debian 12's packages, as root, who does not own the checkout. System tests create network namespaces and
+      # loop devices, and wait for orphaned processes to disappear. Node 20 is the version in Adrift's own card image.
+      - name: The gate for each change, and all checks each night and on request
+        env:
+          SCRIPT: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && '.ci/run' || '.ci/full' }}
+        run: >-
+          docker run --rm --privileged --init --volume /dev:/dev --volume "$PWD:/adrift" --workdir /adrift node:20-bookworm
+          sh -c "git config --system --add safe.directory '*' && $SCRIPT"
+
+  audit:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - name: The packages that users install
+        run: npm audit --omit=dev
+      # Some development packages reach users in bundles.
+      - name: All packages
+        if: ${{ !cancelled() }}
+        run: npm audit --audit-level=high
