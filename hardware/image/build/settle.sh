@@ -20,6 +20,8 @@ cp "$tree/usr/share/base-passwd/group.master" "$tree/etc/group"
 for folder in dev proc sys run tmp boot/firmware etc/adrift etc/systemd/system-generators; do mkdir -p "$tree/$folder"; done
 chmod 1777 "$tree/tmp"
 [ -e "$tree/usr/bin/sh" ] || ln -s dash "$tree/usr/bin/sh"
+# For reading the board's metrics.
+ln -s busybox "$tree/usr/bin/wget"
 
 # Ours.
 cp -r "$here/files/." "$tree/"

@@ -24,7 +24,7 @@ export class WallClock {
     this.#root = root;
     const folders = ["/usr/lib64", "/usr/lib", ...readdirSync("/usr/lib").map((name) => join("/usr/lib", name))];
     const found = folders.map((folder) => join(folder, "faketime/libfaketimeMT.so.1")).find((path) => existsSync(path));
-    if (found === undefined) this.#obstacle = 'it needs libfaketime, which "apt install faketime" installs';
+    if (found === undefined) this.#obstacle = missingLibrary(existsSync);
     else this.#write(library, withoutSleep(readFileSync(found)));
     this.jump(0);
   }
@@ -82,6 +82,13 @@ export class WallClock {
     chmodSync(`${path}~`, 0o755);
     renameSync(`${path}~`, path);
   }
+}
+
+/** The obstacle on a machine without the library, with the advice that works there. */
+export function missingLibrary(exists: (path: string) => boolean): string {
+  if (exists("/usr/bin/apt")) return 'it needs libfaketime, which "apt install faketime" installs';
+  const source = exists("/boot/firmware/adrift.image") ? "a new build of Adrift's image" : "the system's packages";
+  return `it needs libfaketime, from ${source}`;
 }
 
 /** Version 0.9.10 breaks sleeps until a monotonic time, such as Python's. Under another name, its function is not called. */
