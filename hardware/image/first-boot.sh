@@ -16,11 +16,17 @@ done
 card=$boot/adrift
 failed=$boot/adrift-failed.txt
 backups=$root/var/backups/adrift
+unpacked=$root/opt/adrift/node.new
 node_lowest=20.19
 # Cards that only join would never form a cluster.
 unless_new="If the cluster has never run, write all cards, with --found instead of --join."
 new_files="Write the card again: \"adrift flash BOARD --node ARCHIVE --drive DRIVE --join\". $unless_new"
 new_system="Write the card again, with the current Raspberry Pi OS Lite (64-bit): \"adrift flash BOARD --image FILE --node ARCHIVE --drive DRIVE --join\". $unless_new"
+other_node="Take Node 24 as the ARCHIVE. $new_system"
+if [ -f "$boot/adrift.image" ]; then
+  new_files="This image has its own Node, so write the card again without an archive: \"adrift flash BOARD --drive DRIVE --join\". $unless_new"
+  other_node=$new_files
+fi
 
 main() {
   if [ -f "$root/etc/adrift/card" ] && cmp -s "$root/etc/adrift/card" "$card/card"; then
@@ -31,12 +37,13 @@ main() {
   check_card
   go_on_with_newest
   check_system
+  set_clock
+  prepare_node
   # No board may run during the installation: a founding member gets a new log below.
   run systemctl disable adrift.service 2>/dev/null || true
   run systemctl stop --no-block adrift.service 2>/dev/null || true
 
   keep_copies /etc/hostname /etc/hosts /etc/fstab /etc/adrift/board.yaml
-  set_clock
   install_system_files
   install_node
   install_board
@@ -147,30 +154,39 @@ install_system_files() {
   fi
 }
 
-# Uses the copy on the card, or the installed one, or the one from the system's packages.
-install_node() {
-  install -d "$root/opt/adrift/bin"
+# Sets $node to the copy on the card, or the installed one, or the one from the system's packages. It replaces nothing, so after
+# a failure a used card still runs its board.
+prepare_node() {
+  rm -rf "$unpacked"
   if [ -f "$card/node.tar.xz" ] || [ -f "$card/node.tar.gz" ]; then
-    rm -rf "$root/opt/adrift/node.new"
-    install -d "$root/opt/adrift/node.new"
-    tar -xf "$card"/node.tar.?z -C "$root/opt/adrift/node.new" --strip-components=1 ||
-      fail "The copy of Node on the card cannot be unpacked. If the card is full, delete files on it. Otherwise the copy is damaged. $new_files"
-    rm -rf "$root/opt/adrift/node"
-    mv "$root/opt/adrift/node.new" "$root/opt/adrift/node"
-    ln -sfn ../node/bin/node "$root/opt/adrift/bin/node"
+    install -d "$unpacked"
+    # The C headers are a third of Node. On Adrift's own image, the event log needs that space.
+    errors=$(tar -xf "$card"/node.tar.?z -C "$unpacked" --strip-components=1 --exclude=include/node 2>&1) ||
+      fail "The copy of Node on the card cannot be unpacked ($(echo "$errors" | grep -m 1 .)). If the card is full, deleting files on it is enough. $other_node"
+    node=$unpacked/bin/node
   else
     if ! run command -v node >/dev/null; then
       say "installing Node from the system's packages"
       { run apt-get update -q && run env DEBIAN_FRONTEND=noninteractive apt-get install -yq --no-install-recommends nodejs; } ||
         fail "Node is not on this card and could not be installed. Connect the board to the Internet, or put Node on the card. $new_files"
     fi
-    ln -sfn "$(run command -v node)" "$root/opt/adrift/bin/node"
+    node=$(run command -v node)
   fi
-  version=$("$root/opt/adrift/bin/node" --version) ||
-    fail "Node does not run here. Either this is a 32-bit system, or this Node is too new for it. $new_system"
+  version=$("$node" --version) ||
+    fail "Node does not run here. Either this is a 32-bit system, or this Node is too new for it. $other_node"
   if [ "$(printf '%s\n' "$node_lowest" "${version#v}" | sort -V | head -n 1)" != "$node_lowest" ]; then
     fail "Node is $version here, and a board needs $node_lowest or later. $new_files"
   fi
+}
+
+install_node() {
+  install -d "$root/opt/adrift/bin"
+  if [ -d "$unpacked" ]; then
+    rm -rf "$root/opt/adrift/node"
+    mv "$unpacked" "$root/opt/adrift/node"
+    node=../node/bin/node
+  fi
+  ln -sfn "$node" "$root/opt/adrift/bin/node"
 }
 
 # Installs the board's program, configuration and keys. Only the board's group can read the keys.
@@ -316,6 +332,7 @@ say() {
 fail() {
   say "$*"
   echo "$*" >"$failed" || true
+  rm -rf "$unpacked" || true
   sync
   if [ -z "$root" ]; then sos; fi
   exit 1

@@ -91,6 +91,27 @@ describe.skipIf(lacks("mcopy"))("given a card that was written as init advises",
     expect(boot()).toBe("");
   });
 
+  test("when a used card with Adrift's image cannot unpack Node, then its board stays, and the advice needs no archive", async () => {
+    expect(boot()).toBe("");
+    user.sh(
+      `touch root/boot/firmware/adrift.image; mcopy -i card@@${bootStartBytes} root/boot/firmware/adrift.image ::`,
+    );
+    user.write(data, "entries");
+    await flash(judgeExpiry("pi-1", "board", 0)[0]?.advice ?? "");
+    otherNode((archive) => user.write(archive, "garbage"))();
+    user.standIn(
+      "on-board",
+      `echo "$*" >>${user.path("acts")}; if [ "$1" = command ]; then echo ${process.execPath}; fi`,
+    );
+    const message = boot();
+    expect(message).toContain("cannot be unpacked");
+    expect(user.read("acts")).not.toContain("systemctl");
+    user.sh("root/opt/adrift/bin/node && test ! -e root/opt/adrift/node.new");
+    await flash(message);
+    expect(existsSync(user.path(`${files}/node.tar.gz`))).toBe(false);
+    expect([boot(), user.read(data)]).toEqual(["", "entries"]);
+  });
+
   test("when its first boot fails before the cluster has run, then the advised option makes it a founder", async () => {
     user.remove(`${files}/board.mjs`);
     const message = boot();
