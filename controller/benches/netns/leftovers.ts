@@ -3,6 +3,7 @@
  * process, so no further record is needed.
  */
 
+import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { isAlive, thisProcess } from "../../../device/board/disk/process-identity.ts";
 import { BenchFailure } from "../../base/bench.ts";
@@ -16,9 +17,9 @@ export async function thisRun(): Promise<RunId> {
   return { pid, startTicks: start.ticks };
 }
 
-/** The names of namespaces whose run has died. */
+/** The names of namespaces whose run has died. @throws {Error} if they cannot be listed */
 export async function netnsLeftovers(): Promise<readonly string[]> {
-  const names = await readdir(namespaceFolder).catch(() => []);
+  const names = existsSync(namespaceFolder) ? await readdir(namespaceFolder) : [];
   const { start } = await thisProcess();
   const left: string[] = [];
   for (const name of names) {
@@ -31,7 +32,7 @@ export async function netnsLeftovers(): Promise<readonly string[]> {
 
 /** Removes these namespaces, and kills the processes in them. */
 export async function sweepNetnsLeftovers(): Promise<void> {
-  const runs = (await netnsLeftovers()).flatMap((name) => parseNamespace(name)?.run ?? []);
+  const runs = (await netnsLeftovers().catch(() => [])).flatMap((name) => parseNamespace(name)?.run ?? []);
   if (runs.length === 0) return;
   const cleanup = new CleanupProcess();
   for (const prefix of new Set(runs.map(namespacePrefix))) cleanup.removeNamespacesOf(prefix);

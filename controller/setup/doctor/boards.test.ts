@@ -45,6 +45,7 @@ describe("a board", () => {
     ["without carrier", { ...well, status: { ...status, carrier: false } }, "warning", /no carrier/],
     ["with an expired certificate", { ...well, status: { ...status, keysExpireAtMs: 0 } }, "wrong", /expired on 1970/],
     ["that has recorded under-voltage", { ...well, underVoltage: "earlier" }, "warning", /under-voltage/],
+    ["that sends no flight records", { ...well, records: [] }, "unchecked", /flapping link/],
     ["whose link flaps", { ...well, linkDrops: 4 }, "warning", /link flaps/],
     ["that has only started", { ...well, clock: { ...clock, upMs: 400 } }, "warning", /less than 30 s ago/],
   ])("given one %s, then that is reported", (_words, report, condition, what) => {

@@ -79,6 +79,9 @@ export function judgeBoard(report: BoardReport, ours: string, place: BoardPlace)
     ...judgeExpiry(board, "board", status?.keysExpireAtMs),
     ...(place === "service" ? judgeLink(board, report.linkDrops) : []),
   ];
+  if (place === "service" && report.records?.length === 0) {
+    findings.push(unchecked(board, "it sent no flight records, which would show a flapping link", "Try again."));
+  }
   if (status?.carrier === false) {
     const cure = "Check the plug. The board is reached by another interface.";
     findings.push(warning(board, "its network interface has no carrier", cure));
@@ -116,7 +119,7 @@ export function cardsUnchecked(): Finding {
   return unchecked(
     "cards",
     "their flush times are published only on the boards themselves",
-    'Set "metricsPort: 9464" in a board\'s board.yaml; then there: curl -s 127.0.0.1:9464/metrics | grep adrift_flush_seconds',
+    'Set "metricsPort: 9464" in a board\'s board.yaml; then there: wget -qO- 127.0.0.1:9464/metrics | grep adrift_flush_seconds',
   );
 }
 

@@ -31,6 +31,6 @@ export function judgeLink(board: string, drops: number): readonly Finding[] {
   const what = `its link flaps: it was down for a few seconds ${drops} times in the last hour`;
   const cure =
     'Unless these were cuts: switch energy-efficient Ethernet (EEE, "green Ethernet") off at its port of the switch, and on ' +
-    "the board (over SSH: sudo ethtool --set-eee eth0 eee off). Then try another cable.";
+    "the board (over SSH, as root: ethtool --set-eee eth0 eee off). Then try another cable.";
   return [warning(board, what, cure)];
 }

@@ -10,9 +10,7 @@ const nodeFloor = "20.19.0";
 /** Checks the version of Node. @param version `v20.19.2` */
 export function checkNode(version: string): readonly Finding[] {
   if (version.localeCompare(`v${nodeFloor}`, "en", { numeric: true }) >= 0) return [ok("Node", version)];
-  return [
-    wrong("Node", `this is ${version}, and Adrift needs ${nodeFloor} or later`, "Install a newer one (nodejs.org)."),
-  ];
+  return [wrong("Node", `this is ${version}, and Adrift needs ${nodeFloor} or later`, "Install Node 24 (nodejs.org).")];
 }
 
 /** Reports serial adapters that brltty has taken. A bench may need none of them. */

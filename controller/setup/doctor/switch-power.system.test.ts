@@ -105,6 +105,11 @@ cutter: ports
     expect(portState()).toBe(up);
   });
 
+  it("given no outlet whose state is reported, then the trial cut is unchecked", async () => {
+    for (const outlet of [49, 50]) agent.write("outlets", 3, [1, outlet], down);
+    expect(await examine(trialCuts(rack(), 0), 60_000)).toMatchObject([{ findings: [{ condition: "unchecked" }] }]);
+  });
+
   it("given a trial cut that takes the power, then that is wrong, and the cable is whole again", async () => {
     const examined = examine(trialCuts(rack(), 2_000), 60_000);
     await expect.poll(portState).toBe(down);

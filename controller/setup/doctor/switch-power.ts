@@ -35,7 +35,9 @@ export function trialCuts(rack: Rack & { readonly ledgerFolder: string }, cutMs 
   return rack.bench.cutters.flatMap((cutter): readonly Check[] => {
     if (cutter.driver !== "switch") return [];
     const run = async (): Promise<readonly Finding[]> => {
-      const { cables } = await poweredCables(cutter, rack);
+      const { cables, isReported } = await poweredCables(cutter, rack);
+      const cure = "If it powers the boards, watch their LEDs during a cut.";
+      if (!isReported) return [unchecked(cutter.switch, "it reports no PoE outlet, so no cut was tried", cure)];
       const cable = cables.find((each) => endsAtBoard(each, rack.bench)) ?? cables[0];
       if (cable === undefined) return [ok(cutter.switch, "it reports no power on the cables that it cuts")];
       return await tryCut(cutter, cable, rack, cutMs);
@@ -76,14 +78,16 @@ async function poweredCables(cutter: SwitchCutterSettings, { bench, folder }: Ra
     managed.connect(signal, async (session) => {
       const { device, labels } = await session.identify();
       const cables: Cable[] = [];
+      let isReported = false;
       for (const cable of own) {
         const label = cable.ends.find(({ node }) => node === cutter.switch)?.port ?? "";
         const port = labels.includes(label) ? await session.find(label) : null;
         if (port === null || !port.isOpen) continue;
         const feeds = await session.feeds(port, outletAt(cable, cutter, bench));
+        isReported ||= feeds.size > 0;
         if ([...feeds.values()].includes(true)) cables.push(cable);
       }
-      return { device, cables };
+      return { device, cables, isReported };
     }),
   );
   return await reading.finally(() => managed.close());

@@ -50,9 +50,16 @@ cables:
   });
 
   it("given a switch that does not report its spanning tree, then it is unchecked", () => {
-    const silent = { speedMbps: null, spanningTree: "unknown" } as const;
+    const silent = { speedMbps: 100, spanningTree: "unknown" } as const;
     expect(judge({ gi1: silent, gi2: silent, gi4: silent })).toMatchObject([{ condition: "unchecked" }]);
   });
+
+  it.each<Partial<PortState>>([{ spanningTree: "unknown" }, { spanningTree: "down" }, { speedMbps: null }])(
+    "given one port with %j, then it is unchecked, and the switch is not ok",
+    (state) => {
+      expect(judge({ gi1: { ...port, ...state } })).toMatchObject([{ condition: "unchecked", where: "one, port gi1" }]);
+    },
+  );
 
   it("given a speed in the bench's file that is too high for the relays, then that is wrong", () => {
     expect(conditionsOf(checkCables(bench))).toEqual(["ok"]);

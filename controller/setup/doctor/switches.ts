@@ -21,6 +21,8 @@ export function judgeSwitch(name: string, ports: ReadonlyMap<string, PortState>,
   const cables = bench.cables.flatMap((cable) =>
     cable.ends.flatMap(({ node, port }) => (node === name ? [{ cable, port }] : [])),
   );
+  const known = cables.flatMap(({ port }) => ports.get(port) ?? []);
+  const hasNoTree = known.length > 0 && known.every(({ spanningTree }) => spanningTree === "unknown");
   const findings = cables.flatMap(({ cable, port }) => {
     const state = ports.get(port);
     const where = `${name}, port ${port}`;
@@ -30,17 +32,20 @@ export function judgeSwitch(name: string, ports: ReadonlyMap<string, PortState>,
         wrong(where, `the switch has no such port, which the bench's file gives to the cable ${cable.name}`, cure),
       ];
     }
-    return [...speedFindings(where, cable, state, bench), ...treeFindings(where, cable, state, bench)];
+    return [
+      ...speedFindings(where, cable, state, bench),
+      ...(hasNoTree ? [] : treeFindings(where, cable, state, bench)),
+    ];
   });
-  const known = cables.flatMap(({ port }) => ports.get(port) ?? []);
-  if (known.length > 0 && known.every(({ spanningTree }) => spanningTree === "unknown"))
-    findings.push(treeUnknown(name));
+  if (hasNoTree) findings.push(treeUnknown(name));
   if (findings.length > 0) return findings;
   return [ok(name, "its ports forward immediately")];
 }
 
 function speedFindings(where: string, cable: Cable, { speedMbps }: PortState, bench: Bench): readonly Finding[] {
-  if (speedMbps === null || speedMbps <= relaySpeedMbpsMax || !isOpenedByRelays(bench, cable)) return [];
+  if (!isOpenedByRelays(bench, cable)) return [];
+  if (speedMbps === null) return [unchecked(where, "its cable has relays, and its speed is unknown", relayAdvice)];
+  if (speedMbps <= relaySpeedMbpsMax) return [];
   const what = `it runs at ${speedMbps} Mb/s, and the relays in the cable ${cable.name} open only two of its four pairs`;
   return [wrong(where, what, relayAdvice)];
 }
@@ -63,9 +68,11 @@ function treeFindings(where: string, cable: Cable, { spanningTree }: PortState, 
     }
     case "off":
     case "edge":
-    case "down":
-    case "unknown":
       return [];
+    case "down":
+      return [unchecked(where, "it has no link, so its spanning tree cannot be read", "Connect it, and check again.")];
+    case "unknown":
+      return [unchecked(where, "the switch does not report its spanning tree", "Make sure that it is an edge port.")];
     default:
       return spanningTree satisfies never;
   }

@@ -4,6 +4,9 @@ import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 
+/** The fact `kernel` if `dmesg` fails. An empty one means that the log has no errors. */
+export const unreadableLog = "dmesg has failed";
+
 /** Each command only reads, and may be missing. */
 const commands = {
   model: "tr -d '\\0' </proc/device-tree/model",
@@ -11,6 +14,7 @@ const commands = {
   throttled: "timeout 3 vcgencmd get_throttled || cat /sys/devices/platform/soc*/*firmware/get_throttled",
   alarm: "for each in /sys/class/hwmon/*; do grep -qx rpi_volt $each/name && cat $each/in0_lcrit_alarm; done",
   kernel:
+    `dmesg >/dev/null || echo ${unreadableLog}; ` +
     "dmesg | grep -iE 'under-?voltage|mmc.*(error|timeout)|I/O error|EXT4-fs error|read-only|out of memory' | tail -n 40",
   space: "df -Pk / /var/lib/adrift",
   mounts: "grep -E '^[^ ]+ /(var/lib/adrift)? ' /proc/mounts",

@@ -1,7 +1,7 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { createTestAuthority } from "../../../device/mqtt/certificates.fixture.ts";
 import { expiryMsOf } from "../../../device/mqtt/expiry.ts";
-import type { SystemFacts } from "./system-probe.ts";
+import { type SystemFacts, unreadableLog } from "./system-probe.ts";
 import { judgeSystem } from "./systems.ts";
 
 const space = (freeKibibytes: number) =>
@@ -24,7 +24,11 @@ afterEach(() => vi.useRealTimers());
 
 test.each<[Partial<SystemFacts>, string, string]>([
   [{}, "ok", "supply and card"],
-  [{ throttled: "VCHI initialization failed", space: "", mounts: "" }, "ok", "card"],
+  [{ throttled: "VCHI initialization failed" }, "ok", "supply and card"],
+  [{ alarm: "" }, "ok", "supply and card"],
+  [{ space: "" }, "unchecked", "card"],
+  [{ mounts: "" }, "unchecked", "card"],
+  [{ kernel: unreadableLog }, "unchecked", "card"],
   [{ throttled: "throttled=0x50005" }, "wrong", "under-voltage now"],
   [{ throttled: "", alarm: "1" }, "wrong", "under-voltage now"],
   [{ throttled: "50000" }, "warning", "under-voltage since"],
@@ -45,6 +49,16 @@ test.each<[Partial<SystemFacts>, string, string]>([
     { condition, what: expect.stringContaining(words) },
   ]);
 });
+
+test.each(["", "VCHI initialization failed"])(
+  "given no alarm and the firmware's answer %j, then the supply is unchecked",
+  (throttled) => {
+    expect(judgeSystem("pi-1", { ...well, throttled, alarm: "" })).toMatchObject([
+      { condition: "ok", what: "card is in order" },
+      { condition: "unchecked", what: expect.stringContaining("supply") },
+    ]);
+  },
+);
 
 test.each([
   [31, "ok"],

@@ -2,8 +2,8 @@
 
 import { expiryMsOf } from "../../../device/mqtt/expiry.ts";
 import { judgeExpiry } from "./expiry.ts";
-import { type Finding, ok, warning, wrong } from "./finding.ts";
-import type { SystemFacts } from "./system-probe.ts";
+import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
+import { type SystemFacts, unreadableLog } from "./system-probe.ts";
 
 /** The bits of `vcgencmd get_throttled` for now. Those 16 places higher mean "since the boot". */
 const bits = { underVoltage: 0b0001, slowed: 0b1110 };
@@ -21,8 +21,11 @@ export function judgeSystem(board: string, facts: SystemFacts): readonly Finding
     const cure = "Switch it off there: sudo nmcli radio wifi off";
     findings.push(warning(board, "its Wi-Fi is connected, so a cut cable may not isolate it", cure));
   }
-  const hasSensor = facts.throttled !== "" || facts.alarm !== "";
-  return findings.length > 0 ? findings : [ok(board, hasSensor ? "supply and card are in order" : "card is in order")];
+  const hasSensor = flagsIn(facts.throttled) !== null || /^[01]$/.test(facts.alarm);
+  if (findings.length === 0) findings.push(ok(board, hasSensor ? "supply and card are in order" : "card is in order"));
+  const cure = "Raspberry Pi OS has one, but Adrift's own image does not. Try this supply with Raspberry Pi OS.";
+  if (!hasSensor) findings.push(unchecked(board, "its system has no sensor for the supply or for throttling", cure));
+  return findings;
 }
 
 /** The finding for under-voltage, if there was any. */
@@ -36,7 +39,7 @@ export function judgeSupply(board: string, when: UnderVoltageTime): readonly Fin
 }
 
 function judgeFirmware(board: string, { throttled, alarm, kernel }: SystemFacts): readonly Finding[] {
-  const flags = Number.parseInt(/^(?:throttled=0x)?([\da-f]+)$/im.exec(throttled)?.[1] ?? "0", 16);
+  const flags = flagsIn(throttled) ?? 0;
   if (flags & bits.underVoltage || alarm === "1") return judgeSupply(board, "now");
   // The kernel's driver may have cleared the firmware's bit, so its log counts too.
   const wasLow = ((flags >> 16) & bits.underVoltage) !== 0 || /under-?voltage detected/i.test(kernel);
@@ -46,6 +49,12 @@ function judgeFirmware(board: string, { throttled, alarm, kernel }: SystemFacts)
   // Under-voltage throttles the processor too.
   if (wasLow || ((flags >> 16) & bits.slowed) === 0) return supply;
   return [warning(board, "its processor has been throttled since its boot", cure)];
+}
+
+/** `null` if the firmware has not answered. */
+function flagsIn(throttled: string): number | null {
+  const [, digits] = /^(?:throttled=0x)?([\da-f]+)$/im.exec(throttled) ?? [];
+  return digits === undefined ? null : Number.parseInt(digits, 16);
 }
 
 function judgeCard(board: string, { mounts, space, kernel }: SystemFacts): readonly Finding[] {
@@ -60,6 +69,9 @@ function judgeCard(board: string, { mounts, space, kernel }: SystemFacts): reado
   const cure = "Delete files there, such as /var/backups/adrift, or topics of the event log. Or take a larger card.";
   if (freeBytes < fullBytes.entirely) findings.push(wrong(board, `its card is full: ${free}`, cure));
   else if (freeBytes < fullBytes.nearly) findings.push(warning(board, `its card is nearly full: ${free}`, cure));
+  if (options === "" || Number.isNaN(freeBytes) || kernel === unreadableLog) {
+    findings.push(unchecked(board, "the state of its card cannot be read", "Try df, mount and dmesg there, as root."));
+  }
   return findings;
 }
 
