@@ -240,3 +240,25 @@ runcmd:
     for (const name of Object.keys(texts)) expect(second.get(name)).toBe(first.get(name));
   });
 });
+
+describe("a card with Imager's rpi-preseed.toml", () => {
+  const withPreseed = (text: string) => systemOf("firstrun", { "cmdline.txt": "rootwait\n", "rpi-preseed.toml": text });
+  const noticesFor = (text: string) => changeSystem(withPreseed(text), card, settings.id).notices.join(" ");
+
+  it.each([
+    ['[wlan]\nssid = "school"\n', true],
+    ['[wlan]\nssid_hex = "ff01"\n', true],
+    ["\ufeff [ wlan ]\r\n\t\"ssid\"='#1' # upstairs", true],
+    ['wlan.ssid = "school"\n', true],
+    ['[wlan]\ncountry = "GB"\n# ssid = "school"\n', false],
+    ['[wlan]\nssid = ""\n', false],
+  ])("given %j, then a warning about Wi-Fi is %s", (text, isWarned) => {
+    expect(noticesFor(text).includes("Wi-Fi stays")).toBe(isWarned);
+  });
+
+  it("names what is replaced, and neither changes nor copies the file with its passwords", () => {
+    const text = '[system]\nhostname = "classroom"\n[ethernet]\nmethod = "static"\n';
+    expect(noticesFor(text)).toMatch(/classroom is replaced by pi-1.*Ethernet are replaced/);
+    expect([...textsOf(withPreseed(text)).keys()].join()).not.toContain("preseed");
+  });
+});

@@ -5,6 +5,7 @@ import { withBoardSettings } from "./boot-settings.ts";
 import { changeCloudInit } from "./cloud-init.ts";
 import { changeFirstRun } from "./first-run.ts";
 import { networkdFile, networkManagerFile } from "./network-files.ts";
+import { readPreseed } from "./preseed.ts";
 import { type StockSystem, textOf } from "./system.ts";
 import type { SystemChange } from "./system-change.ts";
 
@@ -27,11 +28,13 @@ export function changeSystem(system: StockSystem, board: BoardCard, card: string
   }
   const change = system.kind === "cloud-init" ? changeCloudInit : changeFirstRun;
   const { texts, notices } = change(system, { hostname, address, card, commandLine });
-  const hasWifi = Object.values(texts).some((text) => /^ *wifis:|set_wlan /m.test(text));
+  const preseed = readPreseed(system, hostname);
+  const hasWifi = preseed.hasWifi || Object.values(texts).some((text) => /^ *wifis:|set_wlan /m.test(text));
   return {
     texts: { ...common, "adrift/adrift.nmconnection": networkManagerFile(address, card), ...texts },
     notices: [
       ...notices,
+      ...preseed.notices,
       ...(commandLine === textOf(system, "cmdline.txt") ? [] : ["The board's events replace the serial console."]),
       ...(hasWifi
         ? ["Wi-Fi stays. If the board reaches a broker over it, a cut cable does not isolate the board."]

@@ -12,7 +12,7 @@ export type StockSystem = {
   readonly roomBytes: number;
 };
 
-/** The files of a system that `adrift flash` may change. */
+/** The files of a system that `adrift flash` reads or changes. */
 export const settingFiles = [
   "config.txt",
   "cmdline.txt",
@@ -20,6 +20,7 @@ export const settingFiles = [
   "user-data",
   "meta-data",
   "network-config",
+  "rpi-preseed.toml",
 ] as const;
 
 type SettingFile = (typeof settingFiles)[number];
