@@ -113,11 +113,13 @@ export class Classroom {
 
   /** The laptop is also the switch and the broker's machine. Its folder `/downloads` has the system and Node. */
   #setUpLaptop(command: string): void {
-    const node = "node-v20.19.5-linux-arm64";
+    const node = "node-v24.1.0-linux-arm64";
     mkdirSync(join(this.#folder, node, "bin"), { recursive: true });
     writeFileSync(join(this.#folder, node, "bin/node"), nodeOnBoards, { mode: 0o755 });
     makeStockImage(join(this.#folder, "raspios-lite.img"), cloudInitFiles);
-    execFileSync("sh", ["-ec", `xz -0 raspios-lite.img; tar -cJf ${node}.tar.xz ${node}`], { cwd: this.#folder });
+    execFileSync("sh", ["-ec", `xz -0 raspios-lite.img; tar -cJf node-v24-linux-arm64.tar.xz ${node}`], {
+      cwd: this.#folder,
+    });
     const reader = { path: "/dev/sdb", type: "disk", size: imageBytes, model: "Reader", vendor: null, label: null };
     const drives = { blockdevices: [{ ...reader, rm: true, hotplug: true, ro: false, tran: "usb", mountpoints: [] }] };
     writeFileSync(join(this.#folder, "lsblk"), `#!/bin/sh\necho '${JSON.stringify(drives)}'\n`);

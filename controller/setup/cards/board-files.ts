@@ -97,7 +97,7 @@ function copiesOf(
 export function refuseWithoutNode({ kind }: StockSystem, { board, address }: BoardCard, hasNode: boolean): void {
   if (hasNode || kind === "adrift image") return;
   const download =
-    "download Node 20.19 or later for Linux arm64 (node-v….tar.xz) from https://nodejs.org/dist/, and add --node FILE.";
+    "download Node 24 for Linux arm64 (node-v24.….tar.xz) from https://nodejs.org/dist/latest-v24.x/, and add --node FILE.";
   if (address !== null) {
     throw new UserError(
       `${board} has the fixed address ${address}, so it cannot download Node from the Internet. Add it to the card: ${download}`,

@@ -11,7 +11,7 @@ export type NodeArchive = { readonly packing: "xz" | "gz"; readonly content: Uin
 /** The oldest Node that a board's program runs on. */
 const oldest = { major: 20, minor: 19 };
 const archiveMebibytesMax = 128;
-const whatToTake = "Take node-v….-linux-arm64.tar.xz, 20.19 or later, from https://nodejs.org/dist/.";
+const whatToTake = "Take node-v24.…-linux-arm64.tar.xz from https://nodejs.org/dist/latest-v24.x/.";
 
 /** Reads the archive. @throws {UserError} if it is missing, cut off, or something else. `name` is for messages. */
 export async function readNodeArchive(path: string, name: string): Promise<NodeArchive> {
@@ -31,7 +31,7 @@ export async function readNodeArchive(path: string, name: string): Promise<NodeA
     throw new UserError(`${name} is Node ${version} for ${platform}, but boards need linux-arm64. ${whatToTake}`);
   }
   if (Number(major) < oldest.major || (Number(major) === oldest.major && Number(minor) < oldest.minor)) {
-    throw new UserError(`${name} is Node ${version}: too old for a board. ${whatToTake}`);
+    throw new UserError(`${name} is Node ${version}: too old for a board, which needs 20.19. ${whatToTake}`);
   }
   return { packing, content };
 }
