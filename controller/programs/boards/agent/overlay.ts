@@ -26,9 +26,15 @@ export class Overlay {
     // A relay needs packets as they are on a cable, not the large ones that the kernel splits later.
     const whole = hasRelay ? " gso_max_segs 1" : "";
     // The tunnel's socket stays in the namespace from which it is created. Its headers take 50 bytes.
-    const tunnel = `link add eth0 netns ${this.path} address ${macOf(own)} mtu 1450${whole} type vxlan id ${id} dstport ${tunnelPort} nolearning`;
+    const tunnel = `link add adrift-node netns ${this.path} address ${macOf(own)} mtu 1450${whole} type vxlan id ${id} dstport ${tunnelPort} nolearning`;
     runSystemCommand(["ip", "-batch", "-"], [tunnel]);
-    this.#inside("ip", ["link set lo up", `address add ${own}/24 dev eth0`, "link set eth0 up"]);
+    // Linux 6.12 refuses to create it under the name of an interface of the board, even in another namespace.
+    this.#inside("ip", [
+      "link set adrift-node name eth0",
+      "link set lo up",
+      `address add ${own}/24 dev eth0`,
+      "link set eth0 up",
+    ]);
     this.sendToPort(tunnelPort);
     this.dropPacketsTo([]);
   }
