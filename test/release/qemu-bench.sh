@@ -1,5 +1,6 @@
 #!/bin/sh
-# The release test of the card image: experiments on three emulated boards. Every verdict must be "valid".
+# The release test of the card image: experiments on three emulated boards. Every verdict must be "valid". Without arguments,
+# own-node.ts follows.
 #
 #   sh test/release/qemu-bench.sh [EXPERIMENT...]
 set -eu
@@ -17,3 +18,5 @@ for up in false true; do
   grep -q "\"kind\":\"carrier\"[^}]*\"up\":$up" runs/latest/events.jsonl ||
     { echo "No board recorded a carrier with \"up\": $up." >&2; exit 1; }
 done
+
+npx tsx test/release/own-node.ts

@@ -10,12 +10,13 @@ import type { EmulatedCard } from "../../benches/qemu/open.ts";
 import { boardCard } from "./board-card.ts";
 import { boardFiles } from "./board-files.ts";
 import { writeFiles } from "./boot-partition.ts";
+import type { NodeArchive } from "./node-archive.ts";
 import { findBootPartition } from "./partition-table.ts";
 import { readSystem } from "./system.ts";
 import { runTool, ToolError } from "./tools.ts";
 
 /** Writes the card and the files that QEMU boots from, over older ones. @throws {UserError} */
-export async function writeEmulatedCard(settings: EmulatedCard): Promise<void> {
+export async function writeEmulatedCard(settings: EmulatedCard, node: NodeArchive | null = null): Promise<void> {
   const { bench, board, raft, founds, image, benchFolder, boardFolder } = settings;
   const path = join(boardFolder, machineFiles.card);
   const { startBytes } = findBootPartition(await buffer(createReadStream(image, { end: 511 })), image);
@@ -34,7 +35,7 @@ export async function writeEmulatedCard(settings: EmulatedCard): Promise<void> {
     card: boardCard(bench, benchFolder, board, founders, { ...settings.ports, raft, rejoinAfterDamage: true }),
     program: readFileSync(settings.program),
     lua: readFileSync(settings.lua),
-    node: null,
+    node,
     founds,
     ssh: null,
     id: randomBytes(16).toString("hex"),
