@@ -228,7 +228,8 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
   test("given a container that may not create namespaces, when a run is started with --open, then the command ends with the reason", async () => {
     const programs = join(folder, "forbidden");
     mkdirSync(programs);
-    for (const name of ["nsenter", "snmpd"]) symlinkSync(output(["which", name]).trim(), join(programs, name));
+    for (const name of ["nsenter", "unshare", "snmpd"])
+      symlinkSync(output(["which", name]).trim(), join(programs, name));
     writeFileSync(join(programs, "ip"), "#!/bin/sh\necho Operation not permitted >&2\nexit 1\n", { mode: 0o700 });
     const run = watch(["quiet.yaml", "--bench", "netns", "--open"], { PATH: programs });
     expect(await run.ended).toEqual({ status: 64, out: "", err: expect.stringContaining("--privileged") });

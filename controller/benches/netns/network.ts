@@ -46,7 +46,9 @@ export class Network {
     const { machines, switches, cables, uplinks, hasRing } = this.#plan;
     await this.#commands.ip(this.namespaces.map((name) => `netns add ${name}`));
     const side = ({ node, interface: name }: PlannedEnd) => `${name} netns ${this.namespaceOf(node)}`;
-    await this.#commands.ip(
+    // From an empty namespace: Linux 6.12 refuses a name that the caller's own namespace has, such as the controller's eth0.
+    await this.#commands.run(
+      ["unshare", "--net", "ip", "-batch", "-"],
       [...cables.values(), ...uplinks].map(
         ([one, other]) => `link add ${side(one)} type veth peer name ${side(other)}`,
       ),

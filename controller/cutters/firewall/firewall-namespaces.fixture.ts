@@ -124,7 +124,7 @@ export class Namespaces {
   async #make(): Promise<void> {
     for (const namespace of [this.board, this.peer]) execFileSync("ip", ["netns", "add", namespace]);
     for (const link of [0, 1]) {
-      const veth = ["link", "add", `eth${link}`, "netns", this.board, "type", "veth"];
+      const veth = ["-n", this.board, "link", "add", `eth${link}`, "type", "veth"];
       execFileSync("ip", [...veth, "peer", "name", `eth${link}`, "netns", this.peer]);
       for (const [namespace, host] of [
         [this.board, 1],
