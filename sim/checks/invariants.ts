@@ -30,7 +30,7 @@ import { HeartbeatChecks } from "./heartbeat-checks.ts";
 import type { LimitWatch } from "./limit-watch.ts";
 import { LogChecks } from "./log-checks.ts";
 import { LogMirror } from "./log-mirror.ts";
-import { checkMemberChange } from "./member-change-checks.ts";
+import { checkIdentities, checkMemberChange } from "./member-change-checks.ts";
 import { Processes } from "./processes.ts";
 import { ResignationChecks } from "./resignation-checks.ts";
 import type { Situation } from "./situations.ts";
@@ -299,6 +299,7 @@ export class Invariants {
       this.#heartbeats.configurationChanged(raft, before.configuration, board.clock.monotonicUs(this.#nowUs()));
     }
     this.#reportIfBroken(board, checkMemberChange(before, { index, configuration }, process.commitIndex));
+    this.#reportIfBroken(board, checkIdentities(before.configuration, configuration, this.#processes.identities));
   }
 
   /** Records a read of the latest state. */

@@ -4,7 +4,7 @@
  */
 
 import { membersOf } from "../../device/raft/configuration.ts";
-import type { Configuration, LogIndex, Raft } from "../../device/raft/index.ts";
+import type { Configuration, LogIndex, MemberId, Raft } from "../../device/raft/index.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import type { BrokenInvariant } from "./violation.ts";
 
@@ -30,6 +30,22 @@ export function checkMemberChange(
   if (difference > 1) {
     const detail = `change ${next.index} replaces ${difference} voters in one step`;
     return { invariant: "configuration safety", detail };
+  }
+  return null;
+}
+
+/** Checks that a change keeps each board's newest identity. `opened` has all identities in the order of their first starts. */
+export function checkIdentities(
+  before: Configuration,
+  next: Configuration,
+  opened: ReadonlySet<MemberId>,
+): BrokenInvariant | null {
+  const [order, present] = [[...opened], membersOf(before)];
+  for (const added of membersOf(next).filter((member) => !present.includes(member))) {
+    const later = order.slice(order.indexOf(added) + 1);
+    const replaced = present.find((member) => boardOf(member) === boardOf(added) && later.includes(member));
+    if (replaced !== undefined)
+      return { invariant: "no earlier identity replaces a member", detail: `it admits ${added} for ${replaced}` };
   }
   return null;
 }

@@ -34,9 +34,12 @@ type Process = {
 export class Processes {
   /** By the index of the board. */
   readonly all: readonly Process[];
+  /** All members so far, in the order of their first starts. */
+  readonly identities: Set<MemberId>;
 
   constructor(founders: readonly MemberId[]) {
     const configuration = simpleConfiguration(founders);
+    this.identities = new Set(founders);
     this.all = founders.map((member) => {
       const indexes = { commitIndex: 0, appliedIndex: 0, configurationIndex: 0 };
       const configurations = { configuration, previousConfiguration: configuration };
@@ -70,6 +73,7 @@ export class Processes {
   /** A process has started with what it read from its disk. */
   restarted(board: SimBoard, raft: Raft): void {
     const process = this.of(board);
+    this.identities.add(raft.id);
     process.role = "follower";
     process.commitIndex = raft.snapshotIndex;
     process.appliedIndex = raft.snapshotIndex;

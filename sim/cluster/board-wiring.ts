@@ -17,7 +17,7 @@ import type { BoardLinks } from "./board-links.ts";
 import type { Operator } from "./operator.ts";
 import type { RunningServices } from "./running-services.ts";
 import { SimBoard } from "./sim-board.ts";
-import { type AllDisks, foreignFounding, type WorldSettings } from "./world-settings.ts";
+import { type AllDisks, foreignFounding, hasForeignCard, type WorldSettings } from "./world-settings.ts";
 
 /** What travels over the network of a world. */
 export type WorldPayloads = {
@@ -111,7 +111,8 @@ export class BoardWiring {
 
   /** `null` while the board runs with the card of another world. It may then restore and send anything, but save nothing. */
   get #invariants(): Invariants | null {
-    const isForeign = this.board.replica?.founding === foreignFounding && this.#settings.founding !== foreignFounding;
+    const { founding, predatesIdentities } = this.#settings;
+    const isForeign = hasForeignCard(this.board) && founding !== foreignFounding && !predatesIdentities;
     return isForeign ? null : this.#world.invariants;
   }
 
@@ -146,7 +147,7 @@ export class BoardWiring {
       },
       reply: (via, reply) => {
         world.invariants.replied(this.board, reply);
-        world.operator.replied(reply);
+        world.operator.replied(reply, this.board);
         if (via === besideVia) world.besideBoards.reply(this.board, reply);
         else world.network.reply(index, Math.floor(via / viaBase), via % viaBase, reply);
       },
@@ -157,6 +158,7 @@ export class BoardWiring {
       },
       forwardReply: (reply) => this.board.ports?.driver.reply(reply),
       whyNotApplicable: () => (differences?.outdated.some(isNow) ? "a member is outdated" : null),
+      ...(this.#settings.predatesIdentities && { formatOf: () => foundingFormat - 1 }),
     };
   }
 

@@ -21,7 +21,7 @@ export type OnRefusal = (reason: string) => void;
 export class Operator {
   readonly #cluster: Cluster;
   /** By the number of a request that has no reply yet. */
-  readonly #onRefusals = new Map<number, OnRefusal>();
+  readonly #pending = new Map<number, { readonly sent: Administration; readonly onRefusal: OnRefusal | undefined }>();
   #requests = 0;
 
   constructor(cluster: Cluster) {
@@ -52,10 +52,21 @@ export class Operator {
   }
 
   /** Call with each reply that a board sends. */
-  replied({ client, request, outcome }: Reply): void {
+  replied({ client, request, outcome }: Reply, board: SimBoard): void {
     if (client !== name) return;
-    if ("error" in outcome) this.#onRefusals.get(request)?.(outcome.error);
-    this.#onRefusals.delete(request);
+    const { sent, onRefusal } = this.#pending.get(request) ?? {};
+    this.#pending.delete(request);
+    if ("error" in outcome) onRefusal?.(outcome.error);
+    else if (sent?.type === "changeMembers") this.#checkPinned(sent, board);
+  }
+
+  /** All other checks learn from `pinned` what the operator has decided, so it must name exactly the boards without a vote. */
+  #checkPinned({ voters }: Target, leader: SimBoard): void {
+    const { boards, invariants } = this.#cluster;
+    const pinned = leader.replica?.raft?.configuration.pinned ?? [];
+    const wrong = boards.find((board) => pinned.includes(board.name) === voters.map(boardOf).includes(board.name));
+    if (wrong !== undefined)
+      invariants.report("what an operator decided lasts", leader.name, `it does not record the role of ${wrong.name}`);
   }
 
   /** Changes the roles of these boards. Others keep theirs; learners that are catching up become voters. */
@@ -84,7 +95,7 @@ export class Operator {
     if (leader === null || raft === undefined || raft === null) return;
     this.#requests += 1;
     const request = build(this.#requests, raft.configuration);
-    if (onRefusal !== undefined) this.#onRefusals.set(this.#requests, onRefusal);
+    this.#pending.set(this.#requests, { sent: request, onRefusal });
     // The reply goes to the first client, which ignores it.
     leader.whenAwake(() => leader.request(request, boards.length));
   }

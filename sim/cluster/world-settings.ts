@@ -52,6 +52,8 @@ export type WorldSettings = {
   readonly turnUs?: number;
   /** The id of the founding with which the disks are formatted. `null`: the first leader draws one, as on real boards. */
   readonly founding?: string | null;
+  /** With `founding: null`, no leader draws an identity, as in releases before format 6. */
+  readonly predatesIdentities?: boolean;
   /** Sends the boards' messages as payloads. Default: they travel as objects, which is several times faster. */
   readonly createLinks?: (host: LinksHost) => BoardLinks;
   /** An additional check of a board's disk before each start. It must not change the disk. */
@@ -78,6 +80,13 @@ export type DiskCheck = (board: SimBoard, world: AllDisks) => BrokenInvariant | 
 
 /** The founding of cards that a fault brings in from another world. The invariants ignore a board with such a card. */
 export const foreignFounding = "f";
+
+/** Whether a board runs with such a card, or with a used one that has no identity. */
+export function hasForeignCard({ replica }: SimBoard): boolean {
+  if (replica?.founding !== null) return replica?.founding === foreignFounding;
+  const stamp = replica.cards?.stamp;
+  return stamp?.founding === null && stamp.isBlank !== true;
+}
 
 /** An event of a board, the begin or end of a fault, or an event of a service. */
 export type WorldEvent =

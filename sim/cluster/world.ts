@@ -143,9 +143,10 @@ export class World {
   }
 
   /** Another founding on a bench of its own, with the same names and workload. Its power is off. */
-  createForeignWorld(): World {
+  createForeignWorld(predatesIdentities = false): World {
     const { bench, seed, replica, workload, services = [] } = this.#settings;
-    return new World({ bench, seed: `${seed} foreign`, replica, workload, services, founding: foreignFounding });
+    const founding = predatesIdentities ? null : foreignFounding;
+    return new World({ bench, seed: `${seed} foreign`, replica, workload, services, founding, predatesIdentities });
   }
 
   get nowUs(): number {

@@ -8,7 +8,7 @@ import { isVoter, type LogIndex } from "../../../device/raft/index.ts";
 import { type Random, shuffled } from "../../../device/random.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
 import type { World } from "../../cluster/world.ts";
-import { foreignFounding } from "../../cluster/world-settings.ts";
+import { hasForeignCard } from "../../cluster/world-settings.ts";
 import { agree, agreementWithinUs, describe, runUntil } from "../liveness.ts";
 import type { LivenessFailure } from "../violation.ts";
 import { changeFiles, copyFiles, damaged, exchanged, type FileSet, type Files, type Harm } from "./harms.ts";
@@ -132,11 +132,13 @@ class Trial {
 
   #filesFromElsewhere({ name, index }: SimBoard): Files | null {
     const world = this.#world;
-    const { harm } = this.#card;
+    const { harm, files, isRunning } = this.#card;
     const neighbour = world.boards.at(index - 1);
     if (harm === "from another board" && neighbour !== undefined) return this.#copy(world, neighbour);
     if (harm !== "from another cluster") return null;
-    const foreign = world.createForeignWorld();
+    // Without an identity, only a whole log can be recognized as foreign.
+    const isWholeLog = files.pattern === "" && files.folders.includes("log") && !isRunning;
+    const foreign = world.createForeignWorld(isWholeLog && this.#random.chance(1, 2));
     foreign.powerOn();
     for (const client of foreign.clients) client.startWork();
     foreign.runFor(2 * this.#failoverUs);
@@ -153,7 +155,7 @@ class Trial {
     const bootsMax = bad.boots + 1;
     return this.#until(() => {
       const isRefused = bad.boots > bootsMax && bad.state === "crashed";
-      if (isRefused || bad.replica?.founding === foreignFounding) {
+      if (isRefused || hasForeignCard(bad)) {
         world.wipe(bad.name);
         world.start(bad.name);
       }

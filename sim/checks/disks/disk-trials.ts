@@ -26,6 +26,10 @@ export function tryChangedDisks(
   // The first start removes torn records and superfluous files, in which a change would have no effect.
   const { verdict, contents, files: repaired } = new DiskCopy(files).start(identity, false);
   if (verdict !== "opens" || contents === null) return null;
+  // Otherwise a restored copy could overtake the state that other boards have seen, by restarts alone.
+  const progress = new DiskCopy(repaired).start(identity, false).contents?.progress;
+  if (progress !== contents.progress)
+    return { invariant: "a start is no progress", detail: `it reports ${contents.progress}, and then ${progress}` };
   for (const change of changes) {
     const copy = new DiskCopy(repaired);
     const what = change.apply(copy, random, contents);
