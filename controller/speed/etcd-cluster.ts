@@ -28,7 +28,8 @@ const goPath = "/usr/share/gocode";
 /** Built from Debian's sources, without a download. */
 export const etcdClient: NativeClient = {
   name: "etcd's own Go client",
-  fallback: "@grpc/grpc-js",
+  fallback:
+    "The JavaScript client @grpc/grpc-js limits etcd's rates and adds to its latencies, so these ratios favour Adrift.",
   packages: "golang-go golang-etcd-server-dev",
   async build(folder) {
     const source = readFileSync(new URL("./load/etcd-load.go", import.meta.url), "utf8");

@@ -40,12 +40,19 @@ export const valueBytes = 256;
 /** The peer's wait after a fault varies little, and each measurement takes a second or more. */
 export const peerFaultsMax = 5;
 
-/** Writes at the highest level, so that reads find values, and a JIT compiler has seen enough calls before the first row. */
-export async function prime(contest: Contest, times: number, settings: MeasureSettings, onStep: OnStep): Promise<void> {
-  for (let time = 1; time <= times; time += 1) {
-    for (const contestant of contestantsOf(contest)) {
-      onStep(`first writes, ${time} of ${times}, warming up ${contestant.name}`);
-      await runRound(contestant, "write", Math.max(...inFlightLevels), settings.warmUpSeconds);
+/** Fills the keys for reads. Then runs the heaviest load, so that a JIT compiler has seen enough calls before the first row. */
+export async function prime(
+  contest: Contest,
+  operation: "write" | "read",
+  times: number,
+  { seconds, warmUpSeconds }: MeasureSettings,
+  onStep: OnStep,
+): Promise<void> {
+  for (const contestant of contestantsOf(contest)) {
+    for (let time = 1; time <= times; time += 1) {
+      onStep(`first ${operation}s, ${time} of ${times}, warming up ${contestant.name}`);
+      if (operation === "read" && time === 1) await runRound(contestant, "write", inFlightLevels[1], seconds);
+      await runRound(contestant, operation, Math.max(...inFlightLevels), warmUpSeconds);
     }
   }
 }

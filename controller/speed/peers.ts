@@ -21,7 +21,7 @@ export type Peer = {
   /** The method, and what in it favours either system. */
   readonly note: string;
   readonly client?: NativeClient;
-  /** The number of warm-ups under the heaviest writes before the first row, if one is not enough. */
+  /** The number of warm-ups under the heaviest load before the first row, if one is not enough. */
   readonly firstWarmUps?: number;
   /** Set if the peer is Adrift itself: the replication of the boards beside it. */
   readonly against?: Replication;

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { CleanupProcess } from "../benches/local/cleanup-process.ts";
 import { checkHistoryFile, type Verdict } from "../check/index.ts";
 import { startAdrift } from "./adrift-cluster.ts";
-import type { Layout, PartName } from "./choices.ts";
+import { type Layout, type PartName, partNames } from "./choices.ts";
 import type { ComparisonSettings, OwnComparison } from "./comparison.ts";
-import type { Contestant, FaultName } from "./contestant.ts";
+import type { Contestant } from "./contestant.ts";
 import { type CommandLine, startLoadProgram } from "./load/load-program.ts";
 import {
   type Contest,
@@ -37,9 +37,6 @@ export type SpeedSettings = ComparisonSettings & {
 /** The verdict on a recorded history. */
 export type HistoryVerdict = { readonly file: string; readonly verdict: Verdict };
 
-/** Each stage gets new clusters: after an election, a client would no longer be connected to the intended member. */
-const stages: readonly (readonly PartName[])[] = [["start"], ["writes", "reads"], ["kill"], ["cut"]];
-
 const startsMax = 5;
 
 /** Runs the benchmark. Always ends all clusters. @throws errors of `onStep`, and of clusters that fail */
@@ -55,23 +52,23 @@ export async function measureSpeed(settings: SpeedSettings, onStep: OnStep): Pro
   // Adrift as a peer has a layout too, so each layout is a contest of its own.
   const against = peer?.against;
   const groups = against === undefined ? [settings.layouts] : settings.layouts.map((layout) => [layout]);
-  const chosen = stages.map((stage) => stage.filter((part) => parts.includes(part))).filter(({ length }) => length > 0);
-  for (const [at, here] of chosen.entries()) {
-    const cables = here.includes("cut");
+  // Each part gets new clusters. After an election, a client is no longer connected to the intended member, and heavy
+  // writes leave a peer with a larger database for its reads.
+  for (const [at, part] of partNames.filter((each) => parts.includes(each)).entries()) {
+    const cables = part === "cut";
     const historyFileOf = (layout: Layout): string | null => {
-      if (historyFolder === null || here.includes("start")) return null;
+      if (historyFolder === null || part === "start") return null;
       const file = join(historyFolder, `history-${at + 1}-${layout}.jsonl`);
       files.push(file);
       return file;
     };
     for (const layouts of groups) {
       await withContest(
-        { settings: { ...settings, layouts, parts: here }, peer, cables, historyFileOf, onStep },
+        { settings: { ...settings, layouts, parts: [part] }, peer, cables, historyFileOf, onStep },
         async (contest) => {
           if (against !== undefined && !cables && at === 0)
             settings.onRows(await measureIdle(contest, settings, onStep));
-          if (hasRates(here)) await prime(contest, peer?.firstWarmUps ?? 1, settings, onStep);
-          await measureParts(contest, here, settings, onStep);
+          await measurePart(contest, part, peer, settings, onStep);
         },
       );
     }
@@ -147,23 +144,22 @@ async function withContest(
   }
 }
 
-async function measureParts(
+async function measurePart(
   contest: Contest,
-  parts: readonly PartName[],
+  part: PartName,
+  peer: Peer | null,
   settings: SpeedSettings,
   onStep: OnStep,
 ): Promise<void> {
-  if (parts.includes("start"))
-    settings.onRows(await measureStarts(contest, Math.min(startsMax, settings.faults), onStep));
-  if (parts.includes("writes")) await measureThroughput(contest, "write", settings, onStep);
-  if (parts.includes("reads")) await measureThroughput(contest, "read", settings, onStep);
-  for (const fault of ["kill", "cut"] satisfies FaultName[]) {
-    if (!parts.includes(fault)) continue;
-    const isAdrift = settings.peer !== null && "against" in settings.peer;
-    const times = {
-      adrift: settings.faults,
-      peer: isAdrift ? settings.faults : Math.min(settings.faults, peerFaultsMax),
-    };
-    settings.onRows(await measureFailOvers(contest, fault, times, onStep));
+  const { faults, onRows } = settings;
+  if (part === "start") {
+    onRows(await measureStarts(contest, Math.min(startsMax, faults), onStep));
+  } else if (part === "kill" || part === "cut") {
+    const times = { adrift: faults, peer: peer?.against === undefined ? Math.min(faults, peerFaultsMax) : faults };
+    onRows(await measureFailOvers(contest, part, times, onStep));
+  } else {
+    const operation = part === "writes" ? "write" : "read";
+    await prime(contest, operation, peer?.firstWarmUps ?? 1, settings, onStep);
+    await measureThroughput(contest, operation, settings, onStep);
   }
 }

@@ -23,7 +23,8 @@ const mainClass = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 /** Part of the servers' archive, so only the compiler may be missing. */
 export const zookeeperClient: NativeClient = {
   name: "ZooKeeper's own Java client",
-  fallback: "node-zookeeper-client",
+  fallback:
+    "The JavaScript client node-zookeeper-client limits the rates of both systems where its load is near one core.",
   packages: "default-jdk-headless",
   async build(folder) {
     const source = fileURLToPath(new URL("./load/ZooKeeperLoad.java", import.meta.url));

@@ -129,7 +129,7 @@ async function buildClient(client: NativeClient, cleanup: CleanupProcess, onStep
     return { command: await client.build(folder), note: `Rates and latencies are measured with ${client.name}.` };
   } catch (error) {
     const sentences = [
-      `The JavaScript client ${client.fallback} limits the peer's rates and adds to its latencies, so these ratios are not fair.`,
+      client.fallback,
       `The load generator with ${client.name} could not be compiled (${messageOf(error)}).`,
       `On Debian and Raspberry Pi OS, install what it needs with "apt install ${client.packages}".`,
     ];

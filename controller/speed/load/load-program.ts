@@ -1,5 +1,5 @@
 /**
- * Closed loops through a peer's own client library, because a JavaScript client would limit the peer's rates.
+ * Closed loops through a peer's own client library, because a JavaScript client can limit the peer's rates.
  *
  * The program's last argument is the server's address. For each line `OPERATION IN_FLIGHT DURATION_MS KEYS VALUE_BYTES` it runs a
  * loop, and prints a line of microseconds: the time until the last reply, then each latency. It exits if an operation fails.
@@ -25,7 +25,7 @@ export type CommandLine = readonly [program: string, ...args: string[]];
 /** A peer's own client library. */
 export type NativeClient = {
   readonly name: string;
-  /** The JavaScript library that replaces it if the build fails. */
+  /** A sentence on the JavaScript client that replaces it if the build fails. */
   readonly fallback: string;
   /** The Debian packages that the build needs. */
   readonly packages: string;
