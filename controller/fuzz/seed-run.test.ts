@@ -25,3 +25,8 @@ test("given recipes that write without a pause, then boards that keep up count a
     null,
   ]);
 });
+
+test("given a card with damage that no start has found yet, then it is replaced before another one goes bad", () => {
+  const { scenario, run, failure } = runSeed(598_896_521);
+  expect([run.faults["bit-rot"], scenario.badCard?.harm, failure]).toEqual([expect.any(Number), "deleted", null]);
+});

@@ -17,6 +17,10 @@ export class LostDisks {
     this.#members.add(member);
   }
 
+  has(member: MemberId): boolean {
+    return this.#members.has(member);
+  }
+
   /** Whether any member on this board has ever lost its disk. */
   hasAnyOf(board: string): boolean {
     for (const member of this.#members) if (boardOf(member) === board) return true;

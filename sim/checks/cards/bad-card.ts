@@ -62,7 +62,15 @@ class Trial {
     const world = this.#world;
     for (const client of world.clients) client.stopWork();
     const hasPinned = (): boolean => (world.leader?.replica?.raft?.configuration.pinned.length ?? 0) > 0;
-    return this.#until(() => hasPinned() || this.#isWhole()) && !hasPinned() && world.boards.length >= 3;
+    if (!this.#until(() => hasPinned() || this.#isWhole()) || hasPinned() || world.boards.length < 3) return false;
+    // Earlier damage shows only at the next start, and would then make a second card bad.
+    const harmed = world.boards.filter((board) => world.lostDisks.has(world.invariants.memberOf(board)));
+    return harmed.every(({ name }) => {
+      world.crash(name);
+      world.start(name);
+      world.runFor(this.#failoverUs);
+      return this.#until(() => this.#isWhole());
+    });
   }
 
   /** Returns the demand that is not met, or `null`. */
