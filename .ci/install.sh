@@ -4,7 +4,7 @@
 # What the checks need from the operating system beside Node and npm.
 packages=(
   git jq parallel openssl procps python3 python3-venv golang-go make
-  mosquitto mosquitto-clients etcd-server
+  mosquitto mosquitto-clients etcd-server golang-etcd-server-dev
   zookeeper zktop python3-kazoo libcurator-recipes-java default-jdk-headless
   redis-server redis-tools python3-redis python3-rq python3-django python3-django-redis postgresql python3-psycopg2
   kcat python3-confluent-kafka python3-kafka python3-snappy python3-lz4 python3-zstandard rsyslog-kafka
