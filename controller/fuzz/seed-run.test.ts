@@ -30,3 +30,8 @@ test("given a card with damage that no start has found yet, then it is replaced 
   const { scenario, run, failure } = runSeed(598_896_521);
   expect([run.faults["bit-rot"], scenario.badCard?.harm, failure]).toEqual([expect.any(Number), "deleted", null]);
 });
+
+test("given gateways whose reports overlap on a slow network, then these do not count as stuck reads", () => {
+  const { scenario, failure } = runSeed(413_548_479, { replication: "pull" });
+  expect([scenario.service?.name, scenario.network.hopUsMax, failure]).toEqual(["cache", 25_000, null]);
+});

@@ -20,6 +20,8 @@ export const serviceWithinUs = 20_000_000;
 export const agreementWithinUs = 20_000_000;
 /** The time limit for the end of all transfers, reads and requests. */
 const restWithinUs = 20_000_000;
+/** Enough for the reads in flight on the slowest network. */
+const mutedUsMax = 1_000_000;
 
 /** Chooses random boards that keep a quorum. `null` if not even all boards have one. */
 export function chooseSufficientPart(world: World, random: Random): readonly SimBoard[] | null {
@@ -102,9 +104,19 @@ function demandRest(world: World, part: readonly SimBoard[]): LivenessFailure | 
   if (part.length < world.boards.length) healPart(world, world.boards);
   for (const each of world.services.parts) each.rest?.();
   const pending = (): readonly string[] => pendingIn(world);
-  if (runUntil(world, () => pending().length === 0, restWithinUs)) return null;
+  const isAtRest = (): boolean => pending().length === 0;
+  if (runUntil(world, isAtRest, restWithinUs) || holdsWithoutGateways(world, isAtRest)) return null;
   const detail = `${pending().join(", ")}; ${describe(world)}`;
   return { demand: "everything pending ends", withinUs: restWithinUs, detail };
+}
+
+/** Gateways keep reporting their sessions. On a slow network these reads overlap, although each of them ends. */
+function holdsWithoutGateways(world: World, condition: () => boolean): boolean {
+  const all = world.boards.flatMap(({ ports }) => ports ?? []);
+  for (const ports of all) ports.isMuted = true;
+  const holds = all.length > 0 && runUntil(world, condition, mutedUsMax);
+  for (const ports of all) ports.isMuted = false;
+  return holds;
 }
 
 /** Names each counter that is not 0. A removed board gets no more entries, so only its requests can end. */

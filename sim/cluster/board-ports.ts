@@ -35,6 +35,7 @@ type PortsWorld = { readonly queue: EventQueue; readonly boards: readonly SimBoa
 
 /** All ports of one process. */
 export class BoardPorts implements Ports {
+  isMuted = false;
   readonly driver: GatewayDriver;
   readonly #byService = new Map<string, SimPort>();
 
@@ -65,7 +66,8 @@ export class BoardPorts implements Ports {
           }),
         );
       },
-      forward(requests) {
+      forward: (requests) => {
+        if (this.isMuted) return;
         const { replica } = board;
         replica?.batch(() => {
           for (const request of requests) replica.forward(request);

@@ -36,6 +36,8 @@ export type SimBoardSettings = {
 
 /** The TCP ports of a board's process, and the driver of their gateways. */
 export type Ports = {
+  /** While it is set, the gateways' requests to the cluster are lost. */
+  isMuted: boolean;
   readonly driver: GatewayDriver;
   /** The process has ended: its kernel closes all connections, unless the machine has no power. */
   ended(hasPower: boolean): void;
