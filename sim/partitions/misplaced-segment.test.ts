@@ -43,7 +43,7 @@ test.each([1, 5])("when the open segment from offset %i has later batches, then 
   const bench = copyOf([0, from]);
   misplace(bench, 1, from + 1);
   bench.cutPower();
-  expect(bench.log.damage).toMatchObject({ kind: "lost", offset: 1, isGap: true });
+  expect(bench.log.damage).toMatchObject({ kind: "lost", offset: 1, isKept: true });
   expect(bench.log.endOffset).toBe(from + 2);
 });
 
@@ -54,3 +54,21 @@ test("when a closed segment has later batches, then a read reports damage, and c
   bench.maintain(0);
   expect(bench.read(1).kind).toBe("damaged");
 });
+
+test.each([
+  ["more", [0, 2], [0, 1, 2]],
+  ["fewer", [0, 1, 2], [0, 2]],
+])(
+  "when a closed segment is replaced by a compaction with %s batches, then each start reports it",
+  (_, own, others) => {
+    const [bench, other] = [own, others].map((offsets) => copyOf(offsets, { segmentBytes: 1_000 }));
+    Object.assign(bench.settings, { segmentBytes: 14 });
+    append(bench, 3);
+    const [file] = other.files();
+    bench.settle();
+    bench.edit(file, () => other.value((done) => other.disk.read(file, done)));
+    bench.cutPower();
+    bench.cutPower();
+    expect([bench.log.damage, bench.log.endOffset]).toMatchObject([{ kind: "lost", offset: 0, isKept: true }, 4]);
+  },
+);

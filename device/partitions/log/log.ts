@@ -163,6 +163,6 @@ export type LogDamage = {
   readonly kind: "torn" | "lost";
   readonly offset: number;
   readonly message: string;
-  /** Present if the log still has later batches. They stay until another replica can replace them. */
-  readonly isGap?: true;
+  /** Present if the batches from `offset` on are only suspect. They stay until another replica can replace them. */
+  readonly isKept?: true;
 };

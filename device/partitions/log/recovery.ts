@@ -3,6 +3,7 @@
  * an offset. A power cut at any point leaves a prefix of the log, which the next recovery accepts without a report.
  */
 
+import { batchHeaderBytes } from "../batch/index.ts";
 import { FrameReader } from "./frames.ts";
 import type { LogDamage } from "./log.ts";
 import type { LogDisk } from "./log-disk.ts";
@@ -48,7 +49,7 @@ export function* recover(
   limitOffset = Infinity,
 ): Task<Recovered> {
   const found = findSegments(files);
-  const { closed, open, producers, kind, late } = yield* readPrefix(disk, log, found, limitOffset);
+  const { closed, open, producers, kind, suspect } = yield* readPrefix(disk, log, found, limitOffset);
   const isLost = kind === "lost" || files.includes(lostFile(log));
   // The repair removes the evidence, so the report must survive another power cut. A full disk cannot store it.
   if (kind === "lost") yield* attempt(wait((done) => disk.replace(lostFile(log), new Uint8Array(0), done)));
@@ -75,7 +76,7 @@ export function* recover(
   const startOffset = Math.max(recordedStartOffset, baseOffset);
   const endOffset = Math.min(open.endOffset, limitOffset);
   let damage = describeDamage(log, isLost ? "lost" : kind, open.endOffset);
-  if (late !== null) damage = describeGap(log, late);
+  if (suspect !== null) damage = describeSuspect(suspect);
   else if (recordedStartOffset < startOffset && !isLost)
     damage = describeMissingStart(log, recordedStartOffset, startOffset);
   if (startOffset <= endOffset) return { closed, open, producers, startOffset, recordedStartOffset, damage };
@@ -110,8 +111,8 @@ export function* removeAll(disk: LogDisk, files: readonly string[]): Task<void> 
 
 type Prefix = Pick<Recovered, "closed" | "open" | "producers"> & {
   readonly kind: LogDamage["kind"] | null;
-  /** The first segment that starts late, among those that were scanned. */
-  readonly late: Segment | null;
+  /** The first segment whose frames are valid, but do not fit its name or its index. */
+  readonly suspect: Segment | null;
 };
 
 function* readPrefix(disk: LogDisk, log: string, found: readonly FoundSegment[], limit: number): Task<Prefix> {
@@ -119,27 +120,47 @@ function* readPrefix(disk: LogDisk, log: string, found: readonly FoundSegment[],
   const closed: Segment[] = [];
   let producers: readonly ProducerBatch[] = [];
   let files: FoundSegment | undefined = found[0];
-  let late: Segment | null = null;
-  if (files === undefined) return { ...emptyLog(log, 0), kind: null, late };
+  let suspect: Segment | null = null;
+  if (files === undefined) return { ...emptyLog(log, 0), kind: null, suspect };
   for (;;) {
-    const { baseOffset, generations, hasIndex }: FoundSegment = files;
-    let index: Index | null = hasIndex ? yield* readIndex(disk, log, baseOffset) : null;
-    const generation: number = index?.segment.generation ?? generations[0] ?? 0;
-    if (index === null || index.segment.endOffset > limit || !(yield* isComplete(disk, index.segment))) {
-      index = yield* scan(disk, new Segment(log, baseOffset, generation), producers, limit);
-      // An index would hide the gap from the next recovery.
-      if (index.segment.startsLate) late ??= index.segment;
-      else yield* restoreIndex(disk, log, index, byOffset);
-    }
+    const { hasIndex }: FoundSegment = files;
+    const index: Loaded = yield* load(disk, log, files, producers, limit, byOffset);
+    if (index.isSuspect) suspect ??= index.segment;
     const { segment }: Index = index;
     producers = index.producers;
     files = segment.sizeBytes > 0 ? byOffset.get(segment.endOffset) : undefined;
     if (files === undefined) {
       const wasClosed = hasIndex || found.some((each) => each.baseOffset > segment.endOffset);
-      return { closed, open: segment, producers, late, kind: yield* damageAfter(disk, segment, wasClosed, limit) };
+      return { closed, open: segment, producers, suspect, kind: yield* damageAfter(disk, segment, wasClosed, limit) };
     }
     closed.push(segment);
   }
+}
+
+type Loaded = Index & { readonly isSuspect: boolean };
+
+/** Reads a segment's index, or else its batches. */
+function* load(
+  disk: LogDisk,
+  log: string,
+  { baseOffset, generations, hasIndex }: FoundSegment,
+  producers: readonly ProducerBatch[],
+  limit: number,
+  all: Map<number, FoundSegment>,
+): Task<Loaded> {
+  const stored = hasIndex ? yield* readIndex(disk, log, baseOffset) : null;
+  const length = stored === null || stored.segment.endOffset > limit ? null : yield* lengthOf(disk, stored.segment);
+  if (stored !== null && length !== null && length !== "shorter") return { ...stored, isSuspect: length === "longer" };
+  const generation = stored?.segment.generation ?? generations[0] ?? 0;
+  const index = yield* scan(disk, new Segment(log, baseOffset, generation), producers, limit);
+  const { startsLate, sizeBytes, endOffset } = index.segment;
+  const isClosed = sizeBytes > 0 && all.has(endOffset);
+  // Another compaction of the same offsets may have values whose tombstones this log has removed.
+  const isSuspect = startsLate || (isClosed && length === "shorter");
+  // A new index would hide that from the next recovery. A full disk cannot store one.
+  if (isClosed && !isSuspect)
+    yield* attempt(wait((done) => disk.replace(indexFile(log, baseOffset), encodeIndex(disk, log, index), done)));
+  return { ...index, isSuspect };
 }
 
 /** Reads the batches of a file into an empty `segment`, as far as they are valid and end at `limit` or before. */
@@ -153,13 +174,6 @@ function* scan(disk: LogDisk, segment: Segment, before: readonly ProducerBatch[]
     producers.add(header);
   }
   return { segment, producers: producers.batches() };
-}
-
-/** Writes the index of a segment that has a successor, if the disk has room. */
-function* restoreIndex(disk: LogDisk, log: string, index: Index, all: Map<number, FoundSegment>): Task<void> {
-  const { baseOffset, endOffset, sizeBytes } = index.segment;
-  if (sizeBytes === 0 || !all.has(endOffset)) return;
-  yield* attempt(wait((done) => disk.replace(indexFile(log, baseOffset), encodeIndex(disk, log, index), done)));
 }
 
 /** Why a log ends with this segment; `null` if nothing follows, or only batches above the limit. */
@@ -189,20 +203,17 @@ function describeMissingStart(log: string, offset: number, startOffset: number):
   return { kind: "lost", offset, message: `The log of partition ${log} ${problem}. ${advice}` };
 }
 
-function describeGap(log: string, { baseOffset, firstOffset }: Segment): LogDamage {
-  const problem = `lacks the offsets ${baseOffset} to ${firstOffset - 1}`;
+function describeSuspect({ baseOffset, file }: Segment): LogDamage {
   const advice = "Check the card or disk, unless the topic is compacted and you have just updated this board.";
-  return {
-    kind: "lost",
-    offset: baseOffset,
-    isGap: true,
-    message: `The log of partition ${log} ${problem}. ${advice}`,
-  };
+  const message = `${file} seems to have the batches of another segment. ${advice}`;
+  return { kind: "lost", offset: baseOffset, isKept: true, message };
 }
 
-/** Whether the file of a closed segment has its full length. Its content is verified when it is read. */
-function* isComplete(disk: LogDisk, { file, sizeBytes }: Segment): Task<boolean> {
-  return (yield* unlessMissing<Uint8Array>((done) => disk.readPart(file, sizeBytes - 1, 1, done)))?.length === 1;
+/** Compares the length of a closed segment's file with its index. Zeros may follow. Its content is verified when it is read. */
+function* lengthOf(disk: LogDisk, { file, sizeBytes }: Segment): Task<"shorter" | "same" | "longer"> {
+  const end = yield* unlessMissing<Uint8Array>((done) => disk.readPart(file, sizeBytes - 1, batchHeaderBytes, done));
+  if (end === null || end.length === 0) return "shorter";
+  return end.subarray(1).every((byte) => byte === 0) ? "same" : "longer";
 }
 
 function* readSealed<Value>(

@@ -18,7 +18,7 @@ export class Replica {
   partition: Partition;
   /** Never above the end of the log. Only an unclean election and a restart lower it. */
   highWatermark: number;
-  /** The offset of a gap or of an unreadable batch, until a truncation has removed it or this replica has to lead. */
+  /** The offset of a suspect segment or an unreadable batch, until a truncation has removed it or this replica has to lead. */
   damagedOffset: number | null;
   /** Whether another replica has shown that this log is complete. False after a start: a card can lose records unnoticed. */
   isCompared = false;
@@ -34,7 +34,7 @@ export class Replica {
     this.settings = topic.settings;
     this.partition = partition;
     this.highWatermark = Math.max(log.startOffset, log.recoveredHighWatermark);
-    this.damagedOffset = log.damage?.isGap ? log.damage.offset : null;
+    this.damagedOffset = log.damage?.isKept ? log.damage.offset : null;
     this.#onChanged = onChanged;
   }
 
@@ -94,7 +94,7 @@ export class Replica {
   /** Does the log's periodic work. */
   maintain(maintenance: Omit<Maintenance, "highWatermark">): void {
     if (this.#change === "failed" && this.log.refusal === null) this.#endChange();
-    // Closing or compacting a segment would hide its gap.
+    // Closing or compacting a suspect segment would make it look intact.
     if (this.damagedOffset !== null && !this.isChanging) return;
     this.log.maintain({ ...maintenance, highWatermark: this.highWatermark });
   }

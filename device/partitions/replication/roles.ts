@@ -169,7 +169,7 @@ export class Roles {
     if (damage?.kind !== "lost" || this.#reported.has(damage)) return;
     this.#reported.add(damage);
     const replica = this.replicas.get(name);
-    if (replica !== undefined && damage.isGap) replica.damagedOffset = damage.offset;
+    if (replica !== undefined && damage.isKept) replica.damagedOffset = damage.offset;
     this.#host.warn("A partition's log has lost records. The board fetches them again if another replica has them.", {
       log: name,
       reason: damage.message,
