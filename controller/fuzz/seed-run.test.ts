@@ -35,3 +35,13 @@ test("given gateways whose reports overlap on a slow network, then these do not 
   const { scenario, failure } = runSeed(413_548_479, { replication: "pull" });
   expect([scenario.service?.name, scenario.network.hopUsMax, failure]).toEqual(["cache", 25_000, null]);
 });
+
+test("given one entry in each slow round trip, then a new card gets the time to catch up", () => {
+  const { scenario, failure } = runSeed(413_549_765, { replication: "pull" });
+  expect([scenario.raft.appendEntriesMax, scenario.network.hopUsMax, failure]).toEqual([1, 25_000, null]);
+});
+
+test("given a retry of a batch that retention has deleted, then its second copy is not blamed", () => {
+  const { scenario, failure } = runSeed(413_550_098);
+  expect([scenario.service?.name, failure]).toEqual(["event-log", null]);
+});

@@ -86,7 +86,7 @@ export function demandLiveness(world: World, part: readonly SimBoard[]): Livenes
 /** Checks that a healed part reaches the same state, and that everything pending ends. */
 export function demandAgreement(world: World, part: readonly SimBoard[]): LivenessFailure | null {
   const isQuiet = (): boolean => world.clients.every((client) => client.isQuiet) || isLost(world);
-  const agreed = runUntil(world, () => isQuiet() && agree(world, part), agreementWithinUs);
+  const agreed = awaitAgreement(world, part, () => isQuiet() && agree(world, part));
   if (agreed) return demandRest(world, part);
   return {
     demand: "all healed boards come to the same state",
@@ -165,6 +165,16 @@ export function runUntil(world: World, condition: () => boolean, withinUs: numbe
   while (!condition()) {
     if (world.nowUs >= untilUs || world.isStopped) return false;
     world.runUntil(Math.min(untilUs, world.nowUs + stepUs));
+  }
+  return true;
+}
+
+/** Waits beyond the time limit while boards are catching up. With one entry in each slow round trip, a long log takes longer. */
+export function awaitAgreement(world: World, part: readonly SimBoard[], condition: () => boolean): boolean {
+  const lag = (): number =>
+    part.reduce((sum, { status }) => sum + world.invariants.committedIndex - (status?.appliedIndex ?? 0), 0);
+  for (let lagBefore = Infinity; !runUntil(world, condition, agreementWithinUs / 2); lagBefore = lag()) {
+    if (lag() >= lagBefore) return false;
   }
   return true;
 }

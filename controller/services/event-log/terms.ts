@@ -66,8 +66,10 @@ function deletionCauseOf({ faults, isSimulated }: Run): Pick<Terms, "deletionCau
 export function openTerms(settings: EventLogSettings): Terms {
   const { acks, idempotent, topic, variety } = settings;
   const losesReads = topic.uncleanElections || !topic.flushFirst || topic.minIsr < 2 || settings.replicas < 2;
+  // A replica that never had a deleted batch cannot recognize its retry. A campaign's invariants see whether it was deleted.
+  const losesProducers = variety !== undefined && (variety.deletesRecords || topic.cleanup !== "compact");
   return {
-    repeats: !idempotent || acks !== "all",
+    repeats: !idempotent || acks !== "all" || losesProducers,
     deletes: variety !== undefined,
     losses: anyLoss(settings, losesReads, "and the faults of that time are not known"),
   };

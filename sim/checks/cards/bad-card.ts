@@ -9,7 +9,7 @@ import { type Random, shuffled } from "../../../device/random.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
 import type { World } from "../../cluster/world.ts";
 import { hasForeignCard } from "../../cluster/world-settings.ts";
-import { agree, agreementWithinUs, describe, runUntil } from "../liveness.ts";
+import { agree, agreementWithinUs, awaitAgreement, describe } from "../liveness.ts";
 import type { LivenessFailure } from "../violation.ts";
 import { changeFiles, copyFiles, damaged, exchanged, type FileSet, type Files, type Harm } from "./harms.ts";
 
@@ -218,6 +218,6 @@ class Trial {
 
   #until(condition: () => boolean): boolean {
     this.#awaitedIndex = null;
-    return runUntil(this.#world, condition, agreementWithinUs);
+    return awaitAgreement(this.#world, this.#world.boards, condition);
   }
 }
