@@ -45,3 +45,8 @@ test("given a retry of a batch that retention has deleted, then its second copy 
   const { scenario, failure } = runSeed(413_550_098);
   expect([scenario.service?.name, failure]).toEqual(["event-log", null]);
 });
+
+test("given a leader that repeats parts in the turn in which it learns of their loss, then it is not blamed", () => {
+  const { scenario, failure } = runSeed(973_238_538);
+  expect([scenario.turnUs, failure]).toEqual([175, null]);
+});

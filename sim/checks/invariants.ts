@@ -39,6 +39,8 @@ import { TransferChecks } from "./transfer-checks.ts";
 import type { BrokenInvariant, Violation } from "./violation.ts";
 import { VoteChecks } from "./vote-checks.ts";
 
+type Settings = Pick<WorldSettings, "replica" | "watchLimits" | "isPaper" | "turnUs" | "createLinks">;
+
 /** Checks all boards of one world. */
 export class Invariants {
   /** The situations that the run has reached. */
@@ -61,12 +63,12 @@ export class Invariants {
   /** `null` for the paper's Raft, whose leaders do not resign. */
   readonly #resignations: ResignationChecks | null;
   readonly #fetches: FetchChecks;
-  readonly #snapshotTransfers = new SnapshotChecks();
+  readonly #snapshotTransfers: SnapshotChecks;
   #violation: Violation | null = null;
 
   constructor(
     founders: readonly string[],
-    { replica: options, watchLimits, isPaper = false }: Pick<WorldSettings, "replica" | "watchLimits" | "isPaper">,
+    { replica: options, watchLimits, isPaper = false, turnUs = 0, createLinks }: Settings,
     boards: () => readonly SimBoard[],
     nowUs: () => number,
   ) {
@@ -75,6 +77,7 @@ export class Invariants {
     this.#leadershipTransfers = new TransferChecks(options.raft);
     this.#resignations = isPaper ? null : new ResignationChecks(options.raft);
     this.#fetches = new FetchChecks(options.raft);
+    this.#snapshotTransfers = new SnapshotChecks(nowUs, turnUs > 0 || createLinks !== undefined);
     this.#replication = options.raft.replication;
     this.#leaseReads = options.raft.leaseReads;
     this.#trailingEntries = options.trailingEntries;

@@ -8,8 +8,8 @@ import type { BrokenInvariant } from "./violation.ts";
 type Transfer = {
   readonly term: Term;
   readonly index: LogIndex;
-  /** Whether the leader was informed that the follower needs the first part. */
-  needsFirst: boolean;
+  /** Since when the leader knows that the follower needs the first part; `null` if it does not, or has sent it. */
+  needsFirstUs: number | null;
   /** With pull, the furthest position from which the follower has fetched. A fetch from before it is late, or its log diverges. */
   fetchedIndex: LogIndex;
 };
@@ -23,15 +23,24 @@ export class SnapshotChecks {
   readonly #transfers = new Map<string, Transfer>();
   /** By follower, term and snapshot: the most parts that the follower ever held. */
   readonly #savedParts = new Map<string, number>();
+  readonly #nowUs: () => number;
+  readonly #hasBatches: boolean;
+
+  /** `hasBatches`: boards may handle several inputs before they send anything. */
+  constructor(nowUs: () => number, hasBatches: boolean) {
+    this.#nowUs = nowUs;
+    this.#hasBatches = hasBatches;
+  }
 
   /** Checks a part that a leader sends. */
   sent({ from, to, term, snapshotIndex: index, part }: SnapshotPart): BrokenInvariant | null {
     const key = `${from} ${to}`;
     const before = this.#transfers.get(key);
-    const needsFirst = before?.needsFirst ?? false;
+    const needsFirstUs = part === 0 ? null : (before?.needsFirstUs ?? null);
     const fetchedIndex = before?.term === term ? before.fetchedIndex : 0;
-    this.#transfers.set(key, { term, index, needsFirst: false, fetchedIndex });
-    if (!needsFirst || part === 0) return null;
+    this.#transfers.set(key, { term, index, needsFirstUs, fetchedIndex });
+    // An earlier input of the report's batch may have caused this part.
+    if (needsFirstUs === null || (this.#hasBatches && needsFirstUs === this.#nowUs())) return null;
     const detail = `it sent part ${part} to ${to}, which had reported that it holds none`;
     return { invariant: "a follower gets the parts that it lacks", detail };
   }
@@ -58,12 +67,16 @@ export class SnapshotChecks {
     const holdsNone = heldParts === 0 || snapshotIndex !== transfer.index;
     if (holdsNone && prevIndex < transfer.fetchedIndex) return;
     transfer.fetchedIndex = Math.max(transfer.fetchedIndex, prevIndex);
-    transfer.needsFirst = holdsNone;
+    this.#note(transfer, holdsNone);
   }
 
   /** Records a reply that a leader receives. */
   received({ from, to, term, snapshotIndex, part, heldParts }: SnapshotReply): void {
     const transfer = this.#transfers.get(`${to} ${from}`);
-    if (transfer?.term === term && transfer.index === snapshotIndex) transfer.needsFirst = heldParts === 0 && part > 0;
+    if (transfer?.term === term && transfer.index === snapshotIndex) this.#note(transfer, heldParts === 0 && part > 0);
+  }
+
+  #note(transfer: Transfer, needsFirst: boolean): void {
+    transfer.needsFirstUs = needsFirst ? (transfer.needsFirstUs ?? this.#nowUs()) : null;
   }
 }
