@@ -50,3 +50,8 @@ test("given a leader that repeats parts in the turn in which it learns of their 
   const { scenario, failure } = runSeed(973_238_538);
   expect([scenario.turnUs, failure]).toEqual([175, null]);
 });
+
+test("given a full cluster and a client that only writes, then its refusals count as answers", () => {
+  const { run, failure } = runSeed(874_897_065);
+  expect([run.situations, failure]).toEqual([expect.arrayContaining(["the state reaches its quota"]), null]);
+});

@@ -2,6 +2,7 @@
 
 import { type Call, type CallOutcome, createClient, type SingleClient } from "../../device/client/client.ts";
 import { type KeyValueOperation, keyValueCall } from "../../device/client/key-value-call.ts";
+import { refusalErrors } from "../../device/machine/refusal.ts";
 import type { Random } from "../../device/random.ts";
 import type { Reply, Request } from "../../device/transport/protocol.ts";
 import { type EventQueue, noTicket, type Ticket } from "../kernel/queue.ts";
@@ -201,6 +202,8 @@ export class SimClient {
         this.#record("ok", process, operation, { result: outcome.result, ...by });
         return;
       case "fail":
+        // A full cluster commits its refusals, and a client may happen to draw only writes.
+        if (outcome.error === refusalErrors.full) this.#answered += 1;
         this.#record("fail", process, operation, by);
         return;
       case "info":
