@@ -397,6 +397,20 @@ describe("recovery", () => {
     expect(cluster.warnings).toEqual(["b: A partition's log cannot be read. Check the board's disk."]);
   });
 
+  test("a leader alone in its ISR gives way to the ELR, which cannot fetch past its damaged batch", () => {
+    const cluster = Cluster.withTopic({ segmentBytes: 1 });
+    cluster.write("a", "committed");
+    for (const name of ["b", "c"] as const) cluster.stop(name);
+    cluster.until(() => cluster.roles().isr === "a");
+    for (const value of ["second", "third"]) cluster.write("a", value, { acks: 1 });
+    cluster.stop("a");
+    cluster.start("a");
+    cluster.run(1_000);
+    cluster.disks.a.damage("second");
+    cluster.recover();
+    expect([cluster.roles().isr, cluster.logs()]).toEqual(["abc", everywhere("committed")]);
+  });
+
   test("deleted records are gone from the ISR before the answer, and a late follower starts inside the same batch", () => {
     const cluster = Cluster.withTopic();
     cluster.stop("c");

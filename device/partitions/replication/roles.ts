@@ -104,7 +104,7 @@ export class Roles {
     return gone.map(({ number }) => number);
   }
 
-  /** Reports a failed read. A leader with a damaged batch gives way to an in-sync replica, and fetches the batch from it. */
+  /** Reports a failed read. A leader with a damaged batch gives way to a replica that may lead, and fetches the batch from it. */
   onRead(replica: Replica, offset: number, read: Read): void {
     if (read.kind !== "damaged" && read.kind !== "failed") return;
     const { name } = replica.log;
@@ -112,10 +112,15 @@ export class Roles {
       log: name,
       reason: read.kind === "damaged" ? read.message : read.error.message,
     });
-    if (read.kind === "failed" || replica.damagedOffset !== null || replica.partition.isr.length < 2) return;
+    if (read.kind === "failed" || replica.damagedOffset !== null || !this.#hasSuccessor(replica)) return;
     replica.damagedOffset = offset;
     this.registration.reportLoss(name);
     this.#revision = -1;
+  }
+
+  /** Replicas of the ELR count too: they cannot get past a damaged batch, and so would never enter the ISR. */
+  #hasSuccessor({ partition: { isr, elr } }: Replica): boolean {
+    return isr.length > 1 || elr.some((board) => this.view?.board(board)?.isFenced === false);
   }
 
   #updateReplicas(view: TopicsView, board: BoardNumber): void {
