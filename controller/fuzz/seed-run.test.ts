@@ -55,3 +55,8 @@ test("given a full cluster and a client that only writes, then its refusals coun
   const { run, failure } = runSeed(874_897_065);
   expect([run.situations, failure]).toEqual([expect.arrayContaining(["the state reaches its quota"]), null]);
 });
+
+test("given a log that commits 15 entries a second, then clients that ask for sessions do not keep it overloaded", () => {
+  const { scenario, failure } = runSeed(886_832_414, { replication: "pull" });
+  expect([scenario.service?.name, scenario.raft.appendEntriesMax, failure]).toEqual(["coordination", 1, null]);
+});

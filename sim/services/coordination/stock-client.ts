@@ -54,6 +54,8 @@ export class StockClient {
   #session: Session;
   #lastZxid: number;
   #attempts = 0;
+  /** The requests for a new session that have timed out since the last connection. */
+  #unanswered = 0;
   #board = "";
   #xid = 0;
   #phase: "apart" | "greeting" | "connected" = "apart";
@@ -177,6 +179,7 @@ export class StockClient {
       return;
     }
     this.#phase = "connected";
+    this.#unanswered = 0;
     this.#settings.onConnected();
     this.#arm();
   }
@@ -206,7 +209,9 @@ export class StockClient {
     this.#end = null;
     this.#pending = [];
     onLost();
-    queue.at(queue.nowUs + random.between(reconnectUsMin, reconnectUsMax), () => this.#connect());
+    // Stock clients back off. Each abandoned session costs two entries, so quick retries would keep a slow log overloaded.
+    const pauseUsMax = reconnectUsMax << Math.min(this.#unanswered, doublingsMax);
+    queue.at(queue.nowUs + random.between(reconnectUsMin, pauseUsMax), () => this.#connect());
   }
 
   /** When the client next has to do something on its connection. */
@@ -236,6 +241,7 @@ export class StockClient {
     if (this.#backlog !== null) return;
     if (nowUs >= this.#nextUs()) {
       const silentUs = nowUs - this.#receivedUs;
+      if (this.#phase === "greeting" && this.session === 0) this.#unanswered += 1;
       if (this.#phase === "greeting" || silentUs >= Math.floor((2 * this.#timeoutUs) / 3)) this.#lose(true);
       else this.#send(encodeRequest(pingXid, { type: "ping" }));
     }
@@ -248,3 +254,4 @@ const frameBytesMax = 1_048_575;
 const foreignAttempts = 4;
 const reconnectUsMin = 1_000;
 const reconnectUsMax = 200_000;
+const doublingsMax = 4;
