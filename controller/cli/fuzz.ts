@@ -78,6 +78,7 @@ function printerFor({ out, err }: Shell): CampaignListener {
   return {
     firstFailure: (failure) => err.write(earlyFailureText(failure, painter(err.isColoured), err.columns)),
     firstShrunk: (failure) => err.write(earlyStepsText(failure, err.columns)),
+    laterFailure: ({ seed, by }) => err.write(`Seed ${seed} fails too: ${by}\n`),
     verdict: (campaign) => out.write(campaignText(campaign, painter(out.isColoured), out.columns)),
     startsStrength: () => out.write("\nWhich mutants do these seeds catch? Ctrl-C skips this; the verdict stands.\n"),
   };

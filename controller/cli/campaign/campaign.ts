@@ -36,10 +36,14 @@ export type CampaignListener = {
   firstFailure?(failure: FailureReport): void;
   /** The same seed with the faults that it needs, unless all other seeds have ended by then. */
   firstShrunk?(failure: FailureReport): void;
+  /** The next few seeds that fail. */
+  laterFailure?(failure: FailureReport): void;
   /** Everything but the strength. */
   verdict?(campaign: Campaign): void;
   startsStrength?(): void;
 };
+
+const earlyFailuresMax = 5;
 
 type ShrinkJob = Extract<Job, { readonly kind: "shrink" }>;
 
@@ -80,6 +84,9 @@ export async function runCampaign(
       listener.firstFailure?.(reportOf(seed, failure, replicationOf(seed), mutant));
       if (!crashed && listener.firstShrunk)
         urgent.push({ kind: "shrink", seed, failure, mutant, replication: replicationOf(seed) });
+    } else if (failure !== null && failed.length <= earlyFailuresMax) {
+      bar.clear();
+      listener.laterFailure?.(reportOf(seed, failure, replicationOf(seed), mutant));
     }
     const failures = failed.length === 0 ? "none failed" : `${failed.length} failed`;
     bar.show(Math.max(ended / seedsMax, elapsedMs() / durationMs), `${ended} seeds, ${failures}`);
