@@ -239,7 +239,8 @@ function openConsole(
 }
 
 /** The board's status as one line for systemd; `null` while the log is being opened. */
-function describe({ role, term, leader, commitIndex }: BoardStatus): string | null {
+function describe({ role, term, leader, commitIndex, damage }: BoardStatus): string | null {
+  if (damage !== undefined) return `waiting for a majority: ${damage}`;
   if (role === "opening") return null;
   const roleAndLeader = role === "leader" || leader === null ? role : `${role} of ${leader}`;
   return `${roleAndLeader} in term ${term}, committed up to ${commitIndex}`;

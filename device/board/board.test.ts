@@ -31,7 +31,7 @@ beforeEach(async () => {
   broker = await serve(0);
   runtimes = new Map();
   for (const name of names) {
-    await provision(join(folder, name), { cluster: "c", board: name });
+    await provision(join(folder, name), { cluster: "c", board: name, founders: names });
     await start(name);
   }
 });

@@ -139,6 +139,7 @@ export class Board {
       nowMs: () => performance.now(),
       status: () => this.status,
       cards: () => this.#replica.cards,
+      formatInUse: () => this.#replica.formats?.inUse() ?? 1,
       handlers: {
         peer: (messages, stamp) => this.#turn.input(() => this.#receive(messages, stamp)),
         stamp: (board, stamp) => this.#replica.stampReported(board, stamp),
@@ -203,6 +204,8 @@ export class Board {
       ...(pinned.length === 0 ? {} : { pinned }),
       ...(founding === null ? {} : { founding }),
       ...(strangers.length === 0 ? {} : { strangers }),
+      boards: this.#settings.configuration.boards.map(({ name }) => name),
+      ...this.#replica.waiting,
       ...(copies === null ? {} : { copies }),
       ...this.#electionTimer.status(this.#replica.raft?.timeoutAt, this.#settings.clock.monotonicUs()),
       space: {
@@ -270,7 +273,7 @@ export class Board {
         },
         forwardReply: (reply) => driver.reply(reply),
         whyNotApplicable: (command, members) => this.#links.olderBoards.whyNotApplicable(command, members),
-        formatOf: (members) => this.#links.olderBoards.formatOf(members),
+        formatOf: (board) => this.#links.olderBoards.formatOf(board),
       },
       // Different in each boot, so that late replies to an earlier boot match no request.
       random: createRandom(randomBytes(16).toString("hex")),

@@ -98,6 +98,12 @@ function readConfiguration(path: string): ReturnType<typeof readBoardConfigurati
 /** Without this, a board with an empty data folder assumes that it lost its disk, and asks to join the cluster. */
 async function provisionData(configuration: BoardConfiguration): Promise<void> {
   const { board, cluster, data, founders } = configuration;
+  const unlisted = founders.find((founder) => !configuration.boards.some(({ name }) => name === founder));
+  if (unlisted !== undefined) {
+    print("stderr", `The founder ${unlisted} is not in \`boards\`. Add it there, or correct \`founders\`.\n`);
+    process.exitCode = exitStatus.usage;
+    return;
+  }
   if (!founders.includes(board)) {
     print(
       "stderr",
@@ -107,7 +113,7 @@ async function provisionData(configuration: BoardConfiguration): Promise<void> {
     return;
   }
   try {
-    await provision(data, { cluster, board });
+    await provision(data, { cluster, board, founders });
     print("stdout", `${data} is ready: ${board} founds the cluster ${cluster} with the other founders.\n`);
   } catch (error) {
     print("stderr", `${messageOf(error)}\n`);

@@ -8,7 +8,7 @@ export function hasFormat4(host: Pick<GatewayHost, "membersFormat">): boolean {
   return (host.membersFormat?.() ?? 4) >= 4;
 }
 
-/** Whether all members read format 6, even those without a status: only then does a cluster get its identity. */
+/** Whether all members read format 6, and the cluster has its identity. */
 export function hasFormat6({ founding, membersFormat }: Pick<GatewayHost, "founding" | "membersFormat">): boolean {
   return (founding?.() ?? null) !== null && (membersFormat?.() ?? foundingFormat) >= foundingFormat;
 }

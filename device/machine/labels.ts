@@ -5,7 +5,7 @@ import { decodeCommand, machineOfCommand } from "./log-command.ts";
 import { createMachines } from "./machines.ts";
 
 /** The newest format that this version reads and writes. */
-export const formatMax = 6;
+export const formatMax = 7;
 
 /** The machines that came after format 2, with their first formats. Versions with the label 1 may skip their entries. */
 const firstFormats: ReadonlyMap<string, number> = new Map([
@@ -19,7 +19,8 @@ const machines = new Map(createMachines().map((machine) => [machine.name, machin
 
 /** The labels for commands in the log, and for snapshots by their first part. */
 export const contentLabels = {
-  max: formatMax,
+  /** Format 7 adds nothing to the machines. */
+  max: 6,
   ofCommand(data: string, index?: number): number {
     const machine = machineOfCommand(data) ?? "";
     const entry = machines.get(machine)?.formatOf === undefined ? null : decodeCommand(data, index);

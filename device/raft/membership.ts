@@ -36,6 +36,12 @@ export function changeMembers(
   return { ok: true, index: appendConfiguration(state, leadership, planned.configuration) };
 }
 
+/** Appends the initial configuration, unless the log has one. Afterwards it no longer matters which one a host passes. */
+export function recordMembers(state: State, leadership: Leadership): void {
+  const { configuration, configurationIndex } = state.log;
+  if (configurationIndex === 0 && mayChange(state)) appendConfiguration(state, leadership, configuration);
+}
+
 /**
  * Whether a quorum of `configuration` replied recently. A configuration is in force as soon as it is in the log, so if
  * its voters cannot commit it, the cluster stops and the change cannot be reverted.

@@ -11,9 +11,9 @@ import { Replica } from "./replica.ts";
 import { correctRules } from "./settings.ts";
 
 /** Creates a formatted disk for a board of cluster `c`. */
-export function formattedDisk(board: string): MemoryDisk {
+export function formattedDisk(board: string, founders?: readonly string[]): MemoryDisk {
   const disk = new MemoryDisk();
-  formatStorage(disk, { cluster: "c", board, member: board }, () => undefined);
+  formatStorage(disk, { cluster: "c", board, member: board, ...(founders && { founders }) }, () => undefined);
   disk.settle();
   return disk;
 }
@@ -22,7 +22,7 @@ export function formattedDisk(board: string): MemoryDisk {
 export function startBoard(
   board: string,
   boards: readonly string[],
-  disk: MemoryDisk = formattedDisk(board),
+  disk: MemoryDisk = formattedDisk(board, boards),
   options: ReplicaOptions = defaultReplicaOptions,
 ) {
   const sent: PeerMessage[] = [];

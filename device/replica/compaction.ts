@@ -1,7 +1,7 @@
 /** Decides when a board takes a snapshot and compacts its log, independently of other boards (§5.1). */
 
 import type { MachineHost } from "../machine/host.ts";
-import type { Raft, Snapshot } from "../raft/index.ts";
+import { isMember, type Raft, type Snapshot } from "../raft/index.ts";
 import type { Storage } from "../storage/index.ts";
 import type { ReplicaOptions } from "./options.ts";
 
@@ -38,6 +38,8 @@ export class Compaction {
     // After a start, the board still applies the log on its disk. A snapshot would be outdated when it is complete.
     if (index < this.#raft.commitIndex) return;
     if (this.#isSaving || index <= this.#raft.snapshotIndex || !this.#isDue()) return;
+    // Up to the entry that admits it, a new board knows the voters only from its `board.yaml`.
+    if (this.#raft.snapshotIndex === 0 && !isMember(this.#raft.committedConfiguration, this.#raft.id)) return;
     const { snapshotPartBytes } = this.#options;
     // Keep at most as many log bytes as the state has: for a follower that needs more, a snapshot is faster.
     const trailingBytes = Math.min(this.#stateBytes(), this.#options.trailingBytesMax);

@@ -30,8 +30,8 @@ export type Wire = {
   forwardReply?(reply: Reply): void;
   /** Why one of these members could not apply a command; otherwise `null`. Left out: all boards run this version. */
   whyNotApplicable?(command: Extract<Request, { readonly type: "command" }>, members: Configuration): string | null;
-  /** The newest format of commands that all these members read. Left out: all boards run this version. */
-  formatOf?(members: Configuration): number;
+  /** The newest format that another board reads; `undefined` until it reports that. Left out: all run this version. */
+  formatOf?(board: BoardId): number | undefined;
 };
 
 /** A board's current state in the cluster. */
@@ -75,6 +75,8 @@ export type Observer = {
   compacted(snapshot: Snapshot): void;
   /** A board has turned out to belong to another founding of the cluster. */
   stranger?(board: BoardId): void;
+  /** Another board claims that this card has lost a later state. */
+  doubted?(detail: string): void;
   /** As the leader, this board counts from now on how long a session is silent. It was silent for `silentUs` by then. */
   sessionActive?(session: number, silentUs: number): void;
 };

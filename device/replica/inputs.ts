@@ -1,5 +1,6 @@
 /** What each input does to the parts of a replica. `Replica` executes the effects afterwards. */
 
+import { LostEntries } from "../raft/index.ts";
 import { isFromLeader } from "../raft/messages.ts";
 import { boardOf } from "../transport/message-codec.ts";
 import type { JoinRequest, PeerMessage, Request } from "../transport/protocol.ts";
@@ -9,8 +10,9 @@ import { answerJoin } from "./members.ts";
 import type { Running } from "./running.ts";
 
 /** Handles expired deadlines. */
-export function onWake({ settings, raft, joining, upkeep }: Running): void {
+export function onWake({ settings, raft, joining, upkeep, cards }: Running): void {
   const nowUs = settings.clock.monotonicUs();
+  cards.doubts.wake(nowUs);
   raft.tick(nowUs);
   joining.wake(nowUs);
   upkeep.wake(nowUs);
@@ -27,15 +29,19 @@ export function onStampedMessage(running: Running, { message, stamp }: Stamped):
     if (stamp !== null) cards.wentBack(message, stamp);
     return;
   }
-  if (!cards.admit(boardOf(message.from), stamp)) return;
+  if (!cards.admits(message, stamp)) return;
   const isFromOwnLeader = "term" in message && isFromLeader(message) && message.term >= raft.term;
-  if (isFromOwnLeader && message.to === raft.id) cards.identity.follow(stamp?.founding ?? null);
-  onMessage(running, message);
+  if (isFromOwnLeader && message.to === raft.id && !cards.doubts.exist) cards.identity.follow(stamp?.founding ?? null);
+  onMessage(running, message, stamp?.life);
 }
 
-/** Passes a message from another board to the part that handles it. */
-export function onMessage(running: Running, message: PeerMessage): void {
-  const { settings, raft, joining, requests, commitNotices, forwarding } = running;
+/** Passes a message from another board to the part that handles it. `life`: that of the sender's stamp. */
+export function onMessage(running: Running, message: PeerMessage, life = 0): void {
+  const { settings, raft, cards, joining, requests, commitNotices, forwarding } = running;
+  if (cards.doubts.exist) {
+    cards.doubts.receive(message);
+    return;
+  }
   switch (message.type) {
     case "join":
       onJoin(running, message);
@@ -56,7 +62,12 @@ export function onMessage(running: Running, message: PeerMessage): void {
       return;
     default:
       if ("commit" in message) running.announcedCommit = Math.max(running.announcedCommit, message.commit);
-      raft.step(message);
+      try {
+        raft.step(message);
+      } catch (error) {
+        if (!(error instanceof LostEntries)) throw error;
+        cards.doubts.add(raft.id, boardOf(message.from), life, error.detail);
+      }
   }
 }
 
@@ -74,6 +85,6 @@ export function onForward({ forwarding, requests }: Running, request: Request): 
 
 /** Forgets the leader if its board is gone. */
 export function onBoardGone({ raft, cards }: Running, board: BoardId): void {
-  cards.strangers.delete(board);
+  cards.gone(board);
   if (raft.leader !== null && boardOf(raft.leader) === board) raft.forgetLeader(raft.leader);
 }

@@ -28,8 +28,9 @@ export type OpenSettings = {
 
 /** Called in the order of the events. The last call is `ready` or `failed`. */
 export type OpeningHandlers = {
-  /** The disk is damaged. With `rejoinAfterDamage` it is then formatted for a new member. */
   damaged(damage: Damage): void;
+  /** Follows with `rejoinAfterDamage`. The opening continues when `erase` is called. */
+  erasable(place: string, erase: () => void): void;
   reborn(member: MemberId): void;
   ready(storage: Storage, boot: BootRecord, recovered: Recovered): void;
   failed(reason: string): void;
@@ -48,10 +49,10 @@ export function open(settings: OpenSettings, handlers: OpeningHandlers): void {
         return;
       case "damaged":
         handlers.damaged(opened.damage);
-        if (settings.rejoinAfterDamage) startOver(settings, handlers);
+        if (settings.rejoinAfterDamage) handlers.erasable(placeOf(opened.damage), () => startOver(settings, handlers));
         else
           handlers.failed(
-            `${placeOf(opened.damage)}: ${opened.damage.reason}. Wipe the disk to rejoin as a new member.`,
+            `${placeOf(opened.damage)}: ${opened.damage.reason}. If the other boards have a leader, move this data folder aside to rejoin as a new member. Otherwise keep it: it may be the only copy.`,
           );
         return;
       case "refused":

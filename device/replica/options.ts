@@ -29,7 +29,7 @@ export type ReplicaOptions = {
   readonly replayBytesMax: number;
   /** The most log bytes kept in memory for slow followers however large the state is; twice that during a transfer. */
   readonly trailingBytesMax: number;
-  /** Whether a board with a damaged disk formats it and rejoins as a new member. Otherwise it stops. */
+  /** Whether a board with a damaged disk formats it and rejoins, once a majority works without it. Otherwise it stops. */
   readonly rejoinAfterDamage: boolean;
 };
 

@@ -13,13 +13,16 @@ import { declareIncomplete, emptyBatch } from "../storage/index.ts";
 import { boardOf } from "../transport/message-codec.ts";
 import type { Administration, PeerMessage, Request } from "../transport/protocol.ts";
 import type { Stamp } from "../transport/stamp.ts";
+import { DamagedCard } from "./cards/damaged-card.ts";
+import { Doubts } from "./cards/doubts.ts";
 import { Witness } from "./cards/witness.ts";
 import type { CommitNotices } from "./commit-notices.ts";
 import { HeldMessages } from "./held-messages.ts";
-import type { ReplicaEvent, Status, Via } from "./host.ts";
+import type { ReplicaEvent, Status, Via, Wire } from "./host.ts";
 import { type BoardId, createIncarnation } from "./identity.ts";
 import { IncomingSnapshot } from "./incoming-snapshot.ts";
 import { onBoardGone, onForward, onMessage, onStampedMessage, onWake } from "./inputs.ts";
+import type { MemberFormats } from "./member-formats.ts";
 import { promoteLearners } from "./members.ts";
 import { open } from "./opening.ts";
 import type { Quota } from "./quota.ts";
@@ -40,14 +43,22 @@ export class Replica {
   readonly #reportedQuotas = new Map<BoardId, number>();
   readonly #incomingSnapshot: IncomingSnapshot;
   readonly #held = new HeldMessages();
+  readonly #doubts: Doubts;
   #running: Running | null = null;
+  /** Exists from the discovery of damage until the erasure begins. */
+  #damaged: DamagedCard | null = null;
   #stopped: string | null = null;
   #acceptsRequests = false;
   #isBatching = false;
   #published: Published = { role: "opening", term: 0, leader: null };
 
   constructor(settings: ReplicaSettings) {
-    this.#settings = settings;
+    const doubts = new Doubts(settings);
+    this.#doubts = doubts;
+    const send: Wire["send"] = (board, message) => {
+      if (!doubts.exist || message.type === "wentBack") settings.wire.send(board, message);
+    };
+    this.#settings = { ...settings, wire: { ...settings.wire, send } };
     const { machines, options, sessionRules } = settings;
     this.#machines = createMachineHost({ machines, limits: options.sessions, sessionRules, isComplete: true });
     this.#incomingSnapshot = new IncomingSnapshot(this.#machines);
@@ -75,9 +86,15 @@ export class Replica {
     });
     open(settings, {
       damaged: (damage) => this.#emit({ type: "damaged", damage }),
+      erasable: (place, erase) => {
+        this.#damaged = new DamagedCard(this.#settings, place, () => {
+          this.#damaged = null;
+          erase();
+        });
+      },
       reborn: (member) => this.#emit({ type: "reborn", member }),
       ready: (storage, boot, recovered) => {
-        run = () => this.#guard(() => this.#run({ storage, witness, boot, recovered }));
+        run = () => this.#guard(() => this.#run({ storage, witness, doubts: this.#doubts, boot, recovered }));
         if (isWitnessRead) run();
       },
       failed: (reason) => this.#stop(reason),
@@ -96,7 +113,18 @@ export class Replica {
 
   /** This board's stamp, and the boards of other foundings; `null` until the disk is open. */
   get cards(): { readonly stamp: Stamp; readonly strangers: ReadonlySet<BoardId> } | null {
-    return this.#running?.cards ?? null;
+    return this.#running?.cards ?? this.#damaged;
+  }
+
+  /** The fields of a status that show why this board waits with its card. */
+  get waiting(): { readonly doubtedBy?: readonly BoardId[]; readonly damage?: string } {
+    if (this.#damaged !== null) return { damage: this.#damaged.damage };
+    return this.#doubts.exist ? { doubtedBy: this.#doubts.boards } : {};
+  }
+
+  /** The formats that the cluster may use; `null` until the disk is open. */
+  get formats(): MemberFormats | null {
+    return this.#running?.formats ?? null;
   }
 
   /** The id of the cluster's founding; `null` until it is settled and on this disk. */
@@ -149,9 +177,10 @@ export class Replica {
 
   /** When `wake` must next be called, on the monotonic clock, if there is no other input before. */
   nextWakeUs(): number {
+    if (this.#damaged !== null) return this.#damaged.probe.nextAtUs;
     if (this.#running === null || this.#stopped !== null) return Number.POSITIVE_INFINITY;
     const { raft, joining, upkeep } = this.#running;
-    return Math.min(raft.nextDeadline(), joining.nextAtUs, upkeep.nextAtUs);
+    return Math.min(raft.nextDeadline(), joining.nextAtUs, upkeep.nextAtUs, this.#doubts.nextAtUs);
   }
 
   /**
@@ -174,18 +203,20 @@ export class Replica {
 
   /** Handles expired deadlines. After a pause of this board, first pass in the messages that arrived meanwhile. */
   wake(): void {
+    this.#damaged?.probe.wake(this.#settings.clock.monotonicUs());
     this.#input(onWake, null);
   }
 
   /** Handles a message from another board. An earlier release has the stamp `null`. Without any, the sender is trusted. */
   receive(message: PeerMessage, stamp?: Stamp | null): void {
-    if (stamp === undefined) this.#input(onMessage, message);
+    if (this.#damaged !== null) this.#damaged.receive(message);
+    else if (stamp === undefined) this.#input(onMessage, message);
     else this.#input(onStampedMessage, { message, stamp });
   }
 
   /** Handles the stamp in a board's status, which also the boards get that exchange no messages with it. */
   stampReported(board: BoardId, stamp: Stamp | null): void {
-    this.#guard(() => this.#running?.cards.admit(board, stamp));
+    this.#guard(() => this.#running?.cards.check(board, stamp));
   }
 
   /** Handles a request from a client or an operator. */
@@ -233,7 +264,7 @@ export class Replica {
     try {
       step();
     } catch (error) {
-      if (error instanceof LostEntries) this.#abandonDisk(error);
+      if (error instanceof LostEntries && this.#running !== null) this.#abandonDisk(this.#running, error);
       else if (error instanceof InvariantViolation) this.#stop(error.message, error.invariant);
       else if (error instanceof UnknownMachine) this.#stop(error.message);
       else throw error;
@@ -241,12 +272,10 @@ export class Replica {
   }
 
   /** Marks the disk as damaged, so that it is not used again under this identity. */
-  #abandonDisk({ invariant, detail }: LostEntries): void {
-    const { disk, cluster, board } = this.#settings;
-    const { member } = this.status;
-    const reason = `The disk has lost entries that this board had acknowledged: ${detail}.`;
+  #abandonDisk({ boot }: Running, { invariant, detail }: LostEntries): void {
+    const reason = `The disk has lost entries that this board had acknowledged: ${detail}. The other boards work without it.`;
     this.#stopped = reason;
-    declareIncomplete(disk, { cluster, board, member }, () => this.#emit({ type: "stopped", reason, invariant }));
+    declareIncomplete(this.#settings.disk, boot, () => this.#emit({ type: "stopped", reason, invariant }));
   }
 
   #stop(reason: string, invariant: string | null = null): void {
@@ -274,6 +303,7 @@ export class Replica {
     const { raft, requests, commitNotices } = running;
     this.#promote(raft);
     running.cards.identity.lead();
+    if (running.cards.lacksVoters) raft.recordMembers();
     const effects = raft.drain();
     if (effects !== null) this.#execute(running, effects);
     this.#saveIdentity(running);

@@ -21,7 +21,7 @@ test.each([
     const requests = new Requests({
       raft,
       machines,
-      cards: { isOutsider: false },
+      cards: { whyNotServing: null },
       quota: new Quota(raft, machines, defaultReplicaOptions, new Map()),
       wire: {},
       recordActivity: () => true,

@@ -17,7 +17,7 @@ export type RequestsSettings = {
   readonly raft: Raft;
   readonly machines: MachineHost;
   readonly quota: Quota;
-  readonly cards: Pick<Cards, "isOutsider">;
+  readonly cards: Pick<Cards, "whyNotServing">;
   readonly wire: Pick<Wire, "whyNotApplicable">;
   readonly reply: (via: Via, reply: Reply) => void;
   /** The wall clock in milliseconds, which a leader writes into the log. */
@@ -50,8 +50,9 @@ export class Requests {
   /** Handles a request. Every board replies, but a board that cannot answer replies with `retry`. */
   handle(request: Request | Administration, via: Via): void {
     const { machines, raft, cards } = this.#settings;
-    if (cards.isOutsider) {
-      this.#retry(request, via, "this board's card belongs to another cluster of the same name");
+    const { whyNotServing } = cards;
+    if (whyNotServing !== null) {
+      this.#retry(request, via, whyNotServing);
       return;
     }
     switch (request.type) {

@@ -1,15 +1,18 @@
 /** Creates and connects the parts of a running replica. */
 
 import type { MachineHost } from "../machine/host.ts";
-import { Raft, simpleConfiguration } from "../raft/index.ts";
+import { type MemberId, Raft, simpleConfiguration } from "../raft/index.ts";
 import type { BootRecord, Recovered, Storage } from "../storage/index.ts";
+import { boardOf } from "../transport/message-codec.ts";
 import { Cards } from "./cards/cards.ts";
+import type { Doubts } from "./cards/doubts.ts";
 import type { Witness } from "./cards/witness.ts";
 import { CommitNotices } from "./commit-notices.ts";
 import { Compaction } from "./compaction.ts";
 import { Forwarding } from "./forwarding.ts";
 import type { BoardId } from "./identity.ts";
 import { Joining } from "./joining.ts";
+import { type MemberFormats, memberFormatsOf } from "./member-formats.ts";
 import { OutgoingSnapshots } from "./outgoing-snapshots.ts";
 import { Quota } from "./quota.ts";
 import { Requests } from "./requests.ts";
@@ -21,7 +24,9 @@ export type Running = {
   readonly settings: ReplicaSettings;
   readonly raft: Raft;
   readonly storage: Storage;
+  readonly boot: BootRecord;
   readonly cards: Cards;
+  readonly formats: MemberFormats;
   readonly requests: Requests;
   readonly quota: Quota;
   readonly compaction: Compaction;
@@ -40,19 +45,18 @@ export type Opened = {
   readonly reportedQuotas: ReadonlyMap<BoardId, number>;
   readonly storage: Storage;
   readonly witness: Witness;
+  readonly doubts: Doubts;
   readonly boot: BootRecord;
   readonly recovered: Recovered;
 };
 
 /** Creates all parts from the recovered state. */
-export function assemble(
-  settings: ReplicaSettings,
-  { machines, reportedQuotas, storage, witness, boot, recovered }: Opened,
-): Running {
-  const { board, boards, founders, options, random, clock, rules, wire } = settings;
+export function assemble(settings: ReplicaSettings, opened: Opened): Running {
+  const { machines, reportedQuotas, storage, boot, recovered } = opened;
+  const { board, boards, options, random, clock, rules, wire } = settings;
   const raft = new Raft({
     id: boot.member,
-    initial: simpleConfiguration(founders),
+    initial: simpleConfiguration(foundersOf(settings, opened)),
     hardState: recovered.hardState,
     log: { snapshot: recovered.snapshot, entries: recovered.entries },
     options: options.raft,
@@ -60,15 +64,16 @@ export function assemble(
     now: clock.monotonicUs(),
     rules,
   });
+  const formats = memberFormatsOf(raft, storage, machines, settings);
   const upkeep = new Upkeep({
     raft,
     machines,
     clock,
-    wire,
+    membersFormat: formats.common,
     rules: settings.upkeepRules,
     onActive: (session, silentUs) => settings.observer.sessionActive?.(session, silentUs),
   });
-  const cards = new Cards(raft, storage, witness, settings);
+  const cards = new Cards(raft, opened, formats, settings);
   const quota = new Quota(raft, machines, options, reportedQuotas);
   const forwarding = new Forwarding(raft, settings);
   const requests = new Requests({
@@ -99,7 +104,9 @@ export function assemble(
     settings,
     raft,
     storage,
+    boot,
     cards,
+    formats,
     requests,
     quota,
     compaction,
@@ -110,4 +117,16 @@ export function assemble(
     forwarding,
     announcedCommit: 0,
   };
+}
+
+/** A card of an earlier release lacks the founders. But only they have no incarnation, so it can complete a shortened list. */
+function foundersOf(
+  { founders, memberRules }: ReplicaSettings,
+  { boot, storage, witness }: Opened,
+): readonly MemberId[] {
+  const witnessed = storage.founding === null ? [] : [...witness.sightingsIn(storage.founding.id).keys()];
+  return memberRules.foundersOf(boot.founders, [
+    ...founders,
+    ...witnessed.filter((member) => boardOf(member) === member),
+  ]);
 }

@@ -26,6 +26,7 @@ function openAndRejoin(disk: MemoryDisk): readonly string[] {
     { ...boot, disk, storage: {}, onPart() {}, createMember: () => "ada.1", rejoinAfterDamage: true },
     {
       damaged: () => events.push("damaged"),
+      erasable: (_, erase) => erase(),
       reborn: () => events.push("reborn"),
       ready: () => events.push("ready"),
       failed: (reason) => events.push(reason),

@@ -33,7 +33,7 @@ function leader(rules = upkeepRules) {
     raft,
     machines,
     clock: { monotonicUs: () => nowUs, wallMs: () => nowUs / 1_000 },
-    wire: {},
+    membersFormat: () => Infinity,
     rules,
   });
   apply(encodeCommand({ kind: "register", client: "c", timeMs: 0 }));

@@ -9,7 +9,7 @@ import type { LeaderView } from "../machine/machine.ts";
 import type { LogIndex, Raft, Term } from "../raft/index.ts";
 import type { Request } from "../transport/protocol.ts";
 import { EntryAges } from "./entry-ages.ts";
-import type { Clock, Wire } from "./host.ts";
+import type { Clock } from "./host.ts";
 
 /** The rules of sessions' timeouts, each a pure function, so that a mutant can replace one. */
 export const upkeepRules = {
@@ -35,10 +35,10 @@ const everyUs = 250_000;
 
 /** Settings of the upkeep. */
 export type UpkeepSettings = {
-  readonly raft: Pick<Raft, "role" | "term" | "commitIndex" | "termAt" | "propose" | "configuration">;
+  readonly raft: Pick<Raft, "role" | "term" | "commitIndex" | "termAt" | "propose">;
   readonly machines: MachineHost;
   readonly clock: Clock;
-  readonly wire: Pick<Wire, "formatOf">;
+  readonly membersFormat: () => number;
   readonly rules: UpkeepRules;
   /** Called when the leader counts the silence of a session anew, and how long it was silent by then. */
   readonly onActive?: (session: number, silentUs: number) => void;
@@ -80,13 +80,13 @@ export class Upkeep {
   wake(nowUs: number): void {
     if (nowUs < this.nextAtUs) return;
     this.#nextAtUs = nowUs + everyUs;
-    const { raft, machines, clock, wire } = this.#settings;
+    const { raft, machines, clock, membersFormat } = this.#settings;
     // Only then does the state contain all that earlier leaders have committed.
     if (raft.termAt(raft.commitIndex) !== raft.term) return;
     this.#startOverInNewTerm();
     const leader: LeaderView = {
       ageMs: (index) => this.#ages.ageMs(index, nowUs),
-      membersFormat: wire.formatOf?.(raft.configuration) ?? Number.POSITIVE_INFINITY,
+      membersFormat: membersFormat(),
     };
     for (const { name, upkeep } of machines.machines.values()) {
       if (upkeep === undefined) continue;

@@ -11,6 +11,7 @@ export function consensusViewOf(replica: () => Replica | null) {
       return leader === null ? null : boardOf(leader);
     },
     founding: () => replica()?.founding ?? null,
+    membersFormat: () => replica()?.formats?.common() ?? 1,
     members(): readonly string[] {
       const configuration = replica()?.raft?.configuration;
       return configuration === undefined ? [] : [...new Set(boardsOf(configuration))];

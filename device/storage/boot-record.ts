@@ -3,9 +3,9 @@
  * continue under its previous identity, because it has lost that identity's votes and acknowledgements.
  */
 
-import { isObject, isText, parseJson, toAsciiJson } from "../json.ts";
+import { isList, isObject, isText, parseJson, toAsciiJson } from "../json.ts";
 import type { MemberId } from "../raft/types.ts";
-import { bootKind, bootLabels, sealText, type Unreadable, unsealText } from "./sealed-text.ts";
+import { bootKind, bootLabels, firstLabel, sealText, type Unreadable, unsealText } from "./sealed-text.ts";
 
 /** The owner of a disk. */
 export type BootRecord = {
@@ -13,7 +13,12 @@ export type BootRecord = {
   readonly board: string;
   /** The board's identity in consensus: its name, or `<board>.<incarnation>` after it lost a disk. */
   readonly member: MemberId;
+  /** The first voters of the cluster. Only on their own cards, from format 7 on. */
+  readonly founders?: readonly MemberId[];
 };
+
+/** The first format with `founders`. */
+export const foundersFormat = 7;
 
 /**
  * `formatting`: not completely formatted, so the member cannot have voted or acknowledged anything. `incomplete`: the
@@ -31,9 +36,10 @@ export type ReadBootRecord =
 export const bootFile = "boot";
 
 /** Encodes the file. */
-export function encodeBootRecord(boot: BootRecord, state: BootState, label?: number): Uint8Array {
-  const { cluster, board, member } = boot;
-  return sealText(bootKind, `${toAsciiJson({ cluster, board, member, state })}\n`, label);
+export function encodeBootRecord(boot: BootRecord, state: BootState, label = firstLabel): Uint8Array {
+  const { cluster, board, member, founders } = boot;
+  const text = toAsciiJson({ cluster, board, member, ...(founders && { founders }), state });
+  return sealText(bootKind, `${text}\n`, founders ? Math.max(label, foundersFormat) : label);
 }
 
 /** Decodes the file. */
@@ -53,6 +59,8 @@ export function decodeBootRecord(bytes: Uint8Array): ReadBootRecord {
 /** Parses a boot record; `null` if `value` is not one. */
 export function parseBootRecord(value: unknown): BootRecord | null {
   if (!isObject(value)) return null;
-  const { cluster, board, member } = value;
-  return isText(cluster) && isText(board) && isText(member) ? { cluster, board, member } : null;
+  const { cluster, board, member, founders } = value;
+  if (!isText(cluster) || !isText(board) || !isText(member)) return null;
+  if (founders === undefined) return { cluster, board, member };
+  return isList(founders) && founders.every(isText) ? { cluster, board, member, founders } : null;
 }

@@ -17,7 +17,7 @@ export function raiseLabel(disk: Disk, boot: BootRecord, label: number, done: Do
 export function labelFor(entries: readonly Entry[], labels: ContentLabels, label: number): number {
   let highest = label;
   for (const entry of entries) {
-    if (highest === labels.max || entry.kind !== "command") continue;
+    if (highest >= labels.max || entry.kind !== "command") continue;
     highest = Math.max(highest, labels.ofCommand(entry.data, entry.index));
   }
   return highest;
@@ -40,6 +40,10 @@ export class LabellingWriter implements Writer {
     this.#labels = labels;
     this.#label = found.label;
     this.#raise = (label, done) => raiseLabel(disk, found.boot, label, done);
+  }
+
+  get label(): number {
+    return this.#label;
   }
 
   save(batch: SaveBatch, done: Done<null>): void {

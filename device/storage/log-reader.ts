@@ -97,11 +97,13 @@ function damaged(file: string, offset: number, reason: string): LogProblem {
 
 function wrongOwner(file: string, found: BootRecord, own: BootRecord): LogProblem {
   const [theirs, ours] = [found, own].map(
-    ({ cluster, board, member }) => `${member} (board ${board}, cluster ${cluster})`,
+    ({ cluster, board, member, founders }) =>
+      `${member} (board ${board}, cluster ${cluster}${founders ? ` of ${founders.join(", ")}` : ""})`,
   );
   return { kind: "refused", file, reason: `it belongs to the log of ${theirs}, but this disk belongs to ${ours}` };
 }
 
 function isSameOwner(one: BootRecord, other: BootRecord): boolean {
-  return one.cluster === other.cluster && one.board === other.board && one.member === other.member;
+  const hasSameFounders = one.founders?.join() === other.founders?.join();
+  return hasSameFounders && one.cluster === other.cluster && one.board === other.board && one.member === other.member;
 }

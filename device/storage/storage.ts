@@ -105,6 +105,8 @@ export type StorageStatistics = {
 export interface Storage {
   /** The durable identity of the cluster; `null` before the first. */
   readonly founding: Founding | null;
+  /** The durable label: the newest format that the disk may hold. */
+  readonly label: number;
   /** The number of the last durable record that changed anything. It is lower only in an older copy of this disk. */
   readonly progress: number;
 

@@ -115,6 +115,12 @@ export type BoardStatus = {
   readonly founding?: string;
   /** The online boards whose cards belong to another founding. Omitted if there are none. */
   readonly strangers?: readonly string[];
+  /** The boards that its `board.yaml` lists. It drops the payloads of all others. Omitted before format 7. */
+  readonly boards?: readonly string[];
+  /** The boards that claim to have seen a later state of its card. It takes no part while there are any. */
+  readonly doubtedBy?: readonly string[];
+  /** Where its log is damaged, while it waits for a majority before it erases the log. */
+  readonly damage?: string;
   /** Where this board runs, and where a copy of it has run within the last minute. Omitted without a copy. */
   readonly copies?: readonly string[];
   /** The rest of its election timer. Only while no leader restarts that timer. */

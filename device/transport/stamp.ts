@@ -15,6 +15,8 @@ export type Stamp = {
   readonly saved: number;
   /** Present while the log is empty. */
   readonly isBlank?: true;
+  /** Present while the log is empty, if the card stores the founders. */
+  readonly isNewFounder?: true;
   /** Only with an inherited identity: the members that the sender has seen with it. */
   readonly witnessed?: readonly MemberId[];
 };
@@ -32,6 +34,7 @@ export function readStamp(parent: Fields): { readonly stamp?: Stamp } {
     started: fields.whole("started"),
     saved: fields.whole("saved"),
     ...(fields.has("isBlank") && fields.boolean("isBlank") && { isBlank: true }),
+    ...(fields.has("isNewFounder") && fields.boolean("isNewFounder") && { isNewFounder: true }),
     ...(fields.has("witnessed") && { witnessed: fields.members("witnessed") }),
   };
   return { stamp };

@@ -169,12 +169,17 @@ export class Invariants {
         }
         return;
       case "stopped":
-        if (event.invariant !== null && !this.#logs.hasLostFlush(this.memberOf(board)))
-          this.report("no board meets an impossible state", board.name, event.reason);
+        if (event.invariant !== null) this.doubted(board, event.reason);
         return;
       default:
         return;
     }
+  }
+
+  /** Only a fault of its disk may contradict a board's state. */
+  doubted(board: SimBoard, detail: string): void {
+    if (!this.#logs.hasLostFlush(this.memberOf(board)))
+      this.report("no board meets an impossible state", board.name, detail);
   }
 
   /** Checks a message that a board sends: its receivers rely on it. */

@@ -102,7 +102,12 @@ export class BoardWiring {
     const done: Done<null> = (result) => {
       if (!result.ok) throw new Error(`The simulated disk of ${name}: ${result.error.message}`);
     };
-    const owner = { cluster: bench.cluster, board: name, member: name };
+    const owner = {
+      cluster: bench.cluster,
+      board: name,
+      member: name,
+      ...(!this.#settings.predatesIdentities && { founders: bench.boards.map((board) => board.name) }),
+    };
     formatStorage(disk.mount(), owner, done, id === null ? undefined : { id });
     // A completion may add others, which this loop reaches too.
     for (const complete of this.#instant) complete();
@@ -195,6 +200,7 @@ export class BoardWiring {
         invariants.compacted(this.board, snapshot);
         watch?.snapshot?.(this.board.name);
       },
+      doubted: (detail) => this.#invariants?.doubted(this.board, detail),
       sessionActive: (session, silentUs) => {
         for (const part of world.services.parts) part.sessionActive?.(session, silentUs);
       },

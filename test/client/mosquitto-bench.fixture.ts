@@ -25,7 +25,7 @@ export async function createMosquittoBench(): Promise<LibraryBench> {
   const mosquitto = startMosquitto(folder, port);
   const boards = new Map<string, ChildProcess>();
   for (const name of names) {
-    await provision(join(folder, name), { cluster, board: name });
+    await provision(join(folder, name), { cluster, board: name, founders: names });
     writeFileSync(configurationFile(name), configurationOf(name));
     start(name);
   }

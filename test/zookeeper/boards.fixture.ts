@@ -21,7 +21,7 @@ export async function startBoards(count: number, keys: string | null = null): Pr
   const addresses: string[] = [];
   const runtimes: BoardRuntime[] = [];
   for (const name of names) {
-    await provision(join(folder, name), { cluster: "c", board: name });
+    await provision(join(folder, name), { cluster: "c", board: name, founders: names });
     const port = await reservePort();
     addresses.push(`127.0.0.1:${port}`);
     const configuration: BoardConfiguration = {

@@ -78,7 +78,7 @@ async function complete(folder: string, begun: ClusterRecord): Promise<void> {
   const { cluster, founders } = begun;
   const makeReady = async (board: NodeName) => {
     await retryWhileBusy(() => rm(join(folder, board, "log"), { recursive: true, force: true }));
-    await provision(join(folder, board), { cluster, board });
+    await provision(join(folder, board), { cluster, board, founders });
   };
   await Promise.all(founders.map(makeReady));
   await writeRecord(folder, { ...begun, state: "founded" });

@@ -29,14 +29,13 @@ function duplicateNames({ boards, brokers, founders }: BoardConfiguration): read
 }
 
 function unknownNames(configuration: BoardConfiguration): readonly BrokenRule[] {
-  const { board, boards, brokers, founders, serves } = configuration;
+  const { board, boards, brokers, serves } = configuration;
   const boardNames = boards.map(({ name }) => name);
   const brokerNames = brokers.map(({ name }) => name);
   const unknownBoards = (path: BrokenRule["path"], addresses: readonly BoardAddress[]) =>
     addresses.flatMap((each, at) => unknown([...path, "addresses", at, "board"], "board", each.board, boardNames));
   return [
     ...unknown(["board"], "board", board, boardNames),
-    ...founders.flatMap((name, at) => unknown(["founders", at], "board", name, boardNames)),
     ...boards.flatMap(({ inbox }, at) => unknown(["boards", at, "inbox"], "broker", inbox, brokerNames)),
     ...(serves === null ? [] : unknown(["serves", "broker"], "broker", serves.broker, brokerNames)),
     ...enabledPorts(configuration).flatMap(({ protocol, settings: { addresses = [], listeners = [] } }) => [

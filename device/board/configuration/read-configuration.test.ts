@@ -127,7 +127,6 @@ serves: { broker: post, host: 127.0.0.1, port: 1883 }
       "board.yaml:1:8: There is no board pi-9; there are pi-1.",
       "board.yaml:3:26: There is no broker post; there are broker.",
       "board.yaml:4:13: The name pi-1 is used twice, but names must be unique.",
-      "board.yaml:5:18: There is no board pi-3; there are pi-1.",
       "board.yaml:8:19: There is no broker post; there are broker.",
     ]);
   });

@@ -72,10 +72,7 @@ export async function isEmptyDataFolder(path: string): Promise<boolean> {
  * Rejects with a `DataFolderError` if the folder is not empty, since it may hold votes and acknowledged entries of a
  * board.
  */
-export async function provision(
-  path: string,
-  { cluster, board }: { readonly cluster: string; readonly board: string },
-): Promise<void> {
+export async function provision(path: string, owner: Omit<BootRecord, "member">): Promise<void> {
   if (!(await isEmptyDataFolder(path))) {
     throw new DataFolderError(
       `${path}: the folder is not empty. Choose another one, or empty it if no board needs its content any more.`,
@@ -84,7 +81,7 @@ export async function provision(
   const disk = await openFileDisk(join(path, logName));
   try {
     const formatted = await new Promise<DiskResult<null>>((resolve) => {
-      formatStorage(disk, { cluster, board, member: board }, resolve);
+      formatStorage(disk, { ...owner, member: owner.board }, resolve);
     });
     if (!formatted.ok) throw new DataFolderError(formatted.error.message);
   } finally {

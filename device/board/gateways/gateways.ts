@@ -143,10 +143,6 @@ export class Gateways {
         const members = replica().raft?.configuration;
         return members === undefined ? null : links.olderBoards.whyNotApplicable({ machine, command }, members);
       },
-      membersFormat: () => {
-        const members = replica().raft?.configuration;
-        return members === undefined ? 1 : links.olderBoards.formatOf(members);
-      },
       standing: () => standingOf(replica()),
       cluster: () => replica().cluster,
       memoryBytes: memoryBytesHere(),

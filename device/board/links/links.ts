@@ -52,6 +52,7 @@ export type LinksSettings = {
   /** Returns the board's current status. */
   readonly status: () => BoardStatus;
   readonly cards: () => Replica["cards"];
+  readonly formatInUse: () => number;
   readonly handlers: LinksHandlers;
 };
 
@@ -121,7 +122,8 @@ export class Links {
     this.#peers = this.#createOutbox();
     this.twins = new Twins({
       nowMs,
-      hasLeader: () => settings.status().leader !== null,
+      status: settings.status,
+      others: () => boards.flatMap(({ name }) => this.#inbound.statusOf(name)?.status ?? []),
       publishStatus: () => this.publishStatus(),
       onTwin: handlers.twin,
     });
@@ -155,7 +157,8 @@ export class Links {
     this.#inbound = inbound;
     this.olderBoards = new OlderBoards({
       machines: settings.machines,
-      abilitiesOf: (other) => inbound.statusOf(other),
+      abilitiesOf: (other) => (other === board ? { machines: settings.machines, formatMax } : inbound.statusOf(other)),
+      formatInUse: settings.formatInUse,
       report: handlers.outdated,
     });
     this.#links = brokers.map(({ name, url }) => this.#open(name, url, inbound));

@@ -14,7 +14,7 @@ const commandFor = (machine: string) => ({ machine, command: { op: "write", key:
 const header = { from: "pi-1", to: "pi-2", term: 1 };
 
 /** The board `off` has published no status. */
-function cluster(): { older: OlderBoards; statuses: Map<string, Abilities>; reports: string[] } {
+function cluster(inUse = 3): { older: OlderBoards; statuses: Map<string, Abilities>; reports: string[] } {
   const statuses = new Map<string, Abilities>([
     ["format-1", { format: 1 }],
     ["unlisted", {}],
@@ -25,7 +25,7 @@ function cluster(): { older: OlderBoards; statuses: Map<string, Abilities>; repo
   const reports: string[] = [];
   const report = (board: string): number => reports.push(board);
   return {
-    older: new OlderBoards({ machines, abilitiesOf: (board) => statuses.get(board), report }),
+    older: new OlderBoards({ machines, abilitiesOf: (board) => statuses.get(board), formatInUse: () => inUse, report }),
     statuses,
     reports,
   };
@@ -84,8 +84,17 @@ test("a snapshot of a later format goes only to boards that read it", () => {
   expect(contentLabels.ofSnapshot(data)).toBe(4);
 });
 
-test("the members' format is that of the oldest one with a status", () => {
+test("a board's format is unknown until its first status", () => {
   const { older } = cluster();
-  expect(older.formatOf(simpleConfiguration(["current", "off"]))).toBe(5);
-  expect(older.formatOf({ ...simpleConfiguration(["current"]), learners: ["third.07"] })).toBe(3);
+  expect(["current", "third", "off"].map((board) => older.formatOf(board))).toEqual([5, 3, undefined]);
+});
+
+test.each([
+  [1, ["kv"]],
+  [2, ["kv", "tree"]],
+  [3, machines],
+])("given an absent member and format %i in use, then only %j take commands", (inUse, usable) => {
+  const { older } = cluster(inUse);
+  const members = simpleConfiguration(["current", "off"]);
+  expect(machines.filter((machine) => older.whyNotApplicable(commandFor(machine), members) === null)).toEqual(usable);
 });

@@ -26,6 +26,8 @@ export type OlderBoardsSettings = {
   readonly machines: readonly string[];
   /** From a board's latest status; `undefined` before the first. */
   readonly abilitiesOf: (board: BoardId) => Abilities | undefined;
+  /** See `MemberFormats.inUse`. */
+  readonly formatInUse: () => number;
   readonly report: (board: BoardId, reason: string) => void;
 };
 
@@ -60,26 +62,35 @@ export class OlderBoards {
     return this.#settings.abilitiesOf(board)?.machines !== undefined;
   }
 
-  /** Why one of these members could not apply a command; otherwise `null`. A member without a status is no obstacle. */
+  /** Why one of these members may be unable to apply a command; otherwise `null`. */
   whyNotApplicable(command: Command, members: Configuration): string | null {
     // Every version has it, or this board refuses the command itself.
     if (isOfFormat1(command) || !this.#settings.machines.includes(command.machine)) return null;
     for (const board of boardsOf(members)) {
-      const abilities = this.#settings.abilitiesOf(board);
-      const task = abilities === undefined ? null : impossibleCommand(command, abilities);
+      const task = impossibleCommand(command, this.#settings.abilitiesOf(board) ?? this.#leastAbilities());
       if (task !== null) return this.#explain(board, task);
     }
     return null;
   }
 
-  /** The newest format of a machine that all these members read. A member without a status is no obstacle. */
-  formatOf(members: Configuration): number {
-    const known = boardsOf(members).flatMap((board) => this.#settings.abilitiesOf(board) ?? []);
-    return Math.min(formatMax, ...known.map(formatReadBy));
+  /** The newest format that a board reads; `undefined` before its first status. */
+  formatOf(board: BoardId): number | undefined {
+    const abilities = this.#settings.abilitiesOf(board);
+    return abilities && formatReadBy(abilities);
+  }
+
+  /** Those of the oldest release that can follow this cluster. */
+  #leastAbilities(): Abilities {
+    const { machines, formatInUse } = this.#settings;
+    const format = formatInUse();
+    return format > 2 ? { machines, formatMax: format } : format === 1 ? { format } : {};
   }
 
   #explain(board: BoardId, task: string): string {
-    const reason = `${board} ${needsUpdate}, which cannot ${task}: update it with "adrift deploy ${board}"`;
+    const reason =
+      this.#settings.abilitiesOf(board) === undefined
+        ? `${board} is absent, and perhaps ${needsUpdate}, which cannot ${task}: start it, or remove it from the members`
+        : `${board} ${needsUpdate}, which cannot ${task}: update it with "adrift deploy ${board}"`;
     if (!this.#reported.has(reason)) this.#settings.report(board, reason);
     this.#reported.add(reason);
     return reason;

@@ -4,11 +4,13 @@ import { Twins } from "./twins.ts";
 /** A broker that passes each status to all processes of one name. */
 function createBench() {
   const bench = { nowMs: 0, statuses: [], processes: [], stopped: [] };
-  const start = (name: string, hasLeader: boolean) => {
+  const start = (name: string, hasLeader: boolean, card = {}) => {
+    const status = () => ({ member: "pi-3", founding: "a", leader: hasLeader ? "pi-1" : null, ...card });
+    const others = () => [{ founding: "a", voters: ["pi-1", "pi-3"], learners: [] }];
     const publishStatus = () =>
       bench.statuses.push({ life: twins.life, online: true, twin: twins.notice ?? undefined });
     const onTwin = (_place: string, mustStop: boolean) => mustStop && bench.stopped.push(name);
-    const twins = new Twins({ nowMs: () => bench.nowMs, hasLeader: () => hasLeader, publishStatus, onTwin });
+    const twins = new Twins({ nowMs: () => bench.nowMs, status, others, publishStatus, onTwin });
     bench.processes.push(twins);
     publishStatus();
     return twins;
@@ -37,6 +39,24 @@ test.each([
   bench.nowMs = 70_000;
   expect(staying.copies).toBeNull();
 });
+
+test.each([{ founding: "b" }, { member: "pi-3.07" }, { doubtedBy: ["pi-1"] }, { role: "opening", damage: "boot" }])(
+  "given an older process with the card %j, then the member stays once it has read its own",
+  (card) => {
+    const { bench, start, deliver } = createBench();
+    const spare = start("spare", false, card);
+    bench.nowMs = 5_000;
+    const own = { role: "opening" };
+    const member = start("member", false, own);
+    deliver();
+    bench.nowMs = 6_000;
+    expect([bench.stopped, member.takesPart]).toEqual([[], false]);
+    own.role = "follower";
+    bench.statuses.push({ life: spare.life, online: true, twin: spare.notice });
+    deliver();
+    expect(bench.stopped).toEqual(["spare"]);
+  },
+);
 
 test("given two copies that start at the same moment, then exactly one stops", () => {
   const { bench, start, deliver } = createBench();

@@ -2,13 +2,15 @@
 
 import { randomInt } from "node:crypto";
 import { networkInterfaces } from "node:os";
-import type { StatusEnvelope, TwinNotice } from "../../transport/envelope.ts";
+import type { BoardStatus, StatusEnvelope, TwinNotice } from "../../transport/envelope.ts";
 
 /** Settings of `Twins`. */
 export type TwinsSettings = {
   /** Milliseconds on the board's own monotonic clock. */
   readonly nowMs: () => number;
-  readonly hasLeader: () => boolean;
+  readonly status: () => BoardStatus;
+  /** The statuses of the other boards that are online. */
+  readonly others: () => readonly BoardStatus[];
   readonly publishStatus: () => void;
   /** Another process runs at that place. If this one `mustStop`, the other one stays. */
   readonly onTwin: (place: string, mustStop: boolean) => void;
@@ -16,10 +18,14 @@ export type TwinsSettings = {
 
 /** How long a new process waits for the answer of one that a broker shows as online. */
 const answerMs = 250;
+/** A running process repeats its status within this time. */
+const nextStatusMs = 2_000;
 /** A supervisor restarts the stopped copy much more often than this. */
 const reportMs = 60_000;
 /** More than any age in milliseconds. */
-const seniorityOfMember = 2 ** 48;
+const seniorityOfSupporter = 2 ** 42;
+/** More than that of all supporters. */
+const seniorityOfFollower = 2 ** 48;
 
 /** One process's view of others with its name. */
 export class Twins {
@@ -53,12 +59,18 @@ export class Twins {
   /** Call with each status under this board's name. */
   note({ life, online, twin }: StatusEnvelope, isRetained: boolean): void {
     if (life === undefined || life === this.life || !online) return;
-    const { hasLeader, publishStatus, onTwin } = this.#settings;
+    const { publishStatus, onTwin } = this.#settings;
+    const status = this.#settings.status();
     const nowMs = this.#settings.nowMs();
-    if (!hasLeader()) this.#waitsUntilMs ??= nowMs + answerMs;
+    if (status.leader === null) this.#waitsUntilMs ??= nowMs + answerMs;
+    if (status.role === "opening" && status.damage === undefined) {
+      // The claim depends on the card, so this process answers a later status.
+      if (twin?.life === this.life) this.#waitsUntilMs = nowMs + nextStatusMs;
+      return;
+    }
     if (isRetained || life === this.#proven?.life) return;
     if (this.notice?.life !== life) {
-      const seniority = Math.floor(nowMs - this.#startedMs) + (hasLeader() ? seniorityOfMember : 0);
+      const seniority = Math.floor(nowMs - this.#startedMs) + claimOf(status, this.#settings.others());
       this.notice = { life, seniority, place: placeOfProcess() };
       publishStatus();
     }
@@ -69,6 +81,15 @@ export class Twins {
     else publishStatus();
     onTwin(twin.place, mustStop);
   }
+}
+
+/** A card that the other boards count as their member beats an older process with any other card. */
+function claimOf({ member, leader, founding, doubtedBy, damage }: BoardStatus, others: readonly BoardStatus[]): number {
+  if (doubtedBy !== undefined || damage !== undefined) return 0;
+  const supporters = others.filter(
+    (other) => other.founding === founding && [...other.voters, ...other.learners].includes(member),
+  );
+  return (1 + supporters.length) * seniorityOfSupporter + (leader === null ? 0 : seniorityOfFollower);
 }
 
 /** Copies of a card share their host name and often their address, but not their hardware. */

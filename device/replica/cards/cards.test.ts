@@ -1,6 +1,7 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { Stamp } from "../../transport/stamp.ts";
-import { startBoard } from "../board.fixture.ts";
+import { formattedDisk, startBoard } from "../board.fixture.ts";
+import { defaultReplicaOptions } from "../options.ts";
 import { cardRules } from "./rules.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
@@ -85,15 +86,107 @@ test.each([9, 12])(
   },
 );
 
-test("given notices, then only one from its own cluster for this process stops a board, for good", () => {
-  const { replica, disk } = startFollower();
-  const notice = { type: "wentBack", from: "pi-2", to: "pi-1", life: replica.cards.stamp.life } as const;
-  replica.receive({ ...notice, life: notice.life + 1 }, stampOf({}));
-  replica.receive(notice, stampOf({ founding: { id: "b" } }));
-  expect(replica.status.role).toBe("follower");
-  replica.receive(notice, stampOf({}));
+const noticeFor = (replica) => ({ type: "wentBack", from: "pi-2", to: "pi-1", life: replica.cards.stamp.life });
+
+/** Lets a second pass, and answers the board's probe as pi-2. */
+function answerProbe({ replica, disk, sent, pass }, outcome) {
+  pass(1_000_000);
+  replica.wake();
+  const { client, request } = sent.findLast(({ type }) => type === "forward").request;
+  replica.receive({ type: "forwardReply", from: "pi-2", to: "pi-1", reply: { client, request, outcome } }, stampOf({}));
   disk.settle();
-  expect(startBoard("pi-1", boards, disk).replica.status.role).toBe("stopped");
+}
+const noLeader = { kind: "retry", error: "not the leader", leader: null };
+const committed = { kind: "ok", value: 12 };
+
+test("given a notice for another process, or from another cluster, then the board ignores it", () => {
+  const { replica } = startFollower();
+  replica.receive({ ...noticeFor(replica), life: replica.cards.stamp.life + 1 }, stampOf({}));
+  replica.receive(noticeFor(replica), stampOf({ founding: { id: "b" } }));
+  expect(replica.waiting).toEqual({});
+});
+
+describe.each([
+  ["a notice", startFollower, noticeFor],
+  ["a leader's claim of lost entries", startFollower, () => ({ ...heartbeat(1), match: 5 })],
+  ["a notice to a founder's empty card", () => startBoard("pi-1", boards), noticeFor],
+])("given %s", (_, start, claimFor) => {
+  test("then the board only probes while the sender is there, and follows again when it is gone", () => {
+    const board = start();
+    const { replica, sent, pass, disk } = board;
+    replica.receive(claimFor(replica), stampOf({}));
+    const fromThird = () => replica.receive({ ...heartbeat(2), from: "pi-3" }, stampOf({ member: "pi-3" }));
+    for (let second = 0; second < 20; second += 1) answerProbe(board, noLeader);
+    fromThird();
+    expect([replica.waiting, replica.status.leader]).toEqual([{ doubtedBy: ["pi-2"] }, null]);
+    expect(new Set(sent.map(({ type }) => type))).toEqual(new Set(["forward"]));
+    pass(4_000_000);
+    replica.wake();
+    fromThird();
+    disk.settle();
+    expect([replica.status.leader, startBoard("pi-1", boards, disk).replica.status.role]).toEqual(["pi-3", "follower"]);
+  });
+
+  test("then the board stops for good once a majority has committed an entry without it", () => {
+    const board = start();
+    board.replica.receive(claimFor(board.replica), stampOf({}));
+    answerProbe(board, committed);
+    expect(startBoard("pi-1", boards, board.disk).replica.status.role).toBe("stopped");
+  });
+});
+
+test("given damage and rejoinAfterDamage, then the board erases its log only when a majority works without it", () => {
+  const { disk } = startFollower();
+  disk.remove("boot", () => undefined);
+  disk.settle();
+  const board = startBoard("pi-1", boards, disk, { ...defaultReplicaOptions, rejoinAfterDamage: true });
+  answerProbe(board, noLeader);
+  expect(board.replica.waiting).toEqual({ damage: "boot is damaged at offset 0" });
+  answerProbe(board, committed);
+  expect([board.replica.waiting, board.replica.status.member]).toEqual([{}, expect.stringMatching(/^pi-1\./)]);
+});
+
+/** Whether the pre-vote of an empty founder's card lets a board become a candidate. */
+function countsEmptyCard({ replica, pass }) {
+  pass(1_000_000);
+  replica.wake();
+  const reply = { type: "preVoteReply", from: "pi-3", to: "pi-1", term: replica.status.term + 1, granted: true };
+  replica.receive(reply, stampOf({ member: "pi-3", founding: null, isBlank: true, isNewFounder: true }));
+  return replica.status.role === "candidate";
+}
+
+test("given a running card with data, then empty cards found no cluster until it is gone", () => {
+  const board = startBoard("pi-1", boards);
+  board.replica.stampReported("pi-2", stampOf({}));
+  expect(countsEmptyCard(board)).toBe(false);
+  board.replica.boardGone("pi-2");
+  expect(countsEmptyCard(board)).toBe(true);
+});
+
+describe("given an edited list of boards", () => {
+  /** The card of a follower in a cluster that an earlier release has founded. */
+  function earlierCard() {
+    const { replica, disk } = startBoard("pi-1", boards, formattedDisk("pi-1"));
+    const entries = [{ kind: "noop", index: 1, term: 1 }];
+    for (const message of [{ ...heartbeat(1), type: "append", prevIndex: 0, prevTerm: 0, entries }, heartbeat(1)])
+      replica.receive(message, stampOf({ saved: 9 }));
+    disk.settle();
+    return disk;
+  }
+  const votersOf = (listed, disk) => startBoard("pi-1", listed, disk).replica.raft.configuration.voters;
+
+  test("then a founder keeps its voters, even before its first start", () => {
+    expect(votersOf(["pi-1"], formattedDisk("pi-1", boards))).toEqual(boards);
+  });
+
+  test("then an earlier release's card keeps those that its first updated leader has logged", () => {
+    expect(votersOf(boards, startBoard("pi-1", ["pi-1"], formattedDisk("pi-1")).disk)).toEqual(["pi-1"]);
+  });
+
+  test("then before that, such a card keeps the founders that it has seen, and counts no vote of a new one", () => {
+    expect(votersOf(["pi-1"], earlierCard())).toEqual(["pi-1", "pi-2"]);
+    expect(countsEmptyCard(startBoard("pi-1", boards, earlierCard()))).toBe(false);
+  });
 });
 
 test("given restarts without a change, then a card makes no progress by which it could hide its age", () => {

@@ -1,20 +1,35 @@
 /** Keeps the messages of foreign and outdated cards from the core, by the stamps of their boards. See decision 0048. */
 
 import { settledIdOf } from "../../founding.ts";
-import { LostEntries, type Raft } from "../../raft/index.ts";
-import type { Storage } from "../../storage/index.ts";
-import type { WentBack } from "../../transport/protocol.ts";
+import type { Raft } from "../../raft/index.ts";
+import type { BootRecord, Storage } from "../../storage/index.ts";
+import { boardOf } from "../../transport/message-codec.ts";
+import type { PeerMessage, WentBack } from "../../transport/protocol.ts";
 import type { Stamp } from "../../transport/stamp.ts";
 import type { BoardId } from "../identity.ts";
+import type { MemberFormats } from "../member-formats.ts";
 import type { ReplicaSettings } from "../settings.ts";
 import { ClusterIdentity } from "./cluster-identity.ts";
+import type { Doubts } from "./doubts.ts";
+import { isProbe } from "./majority-probe.ts";
 import type { Witness } from "./witness.ts";
+
+type OwnCard = {
+  readonly boot: BootRecord;
+  readonly storage: Storage;
+  readonly witness: Witness;
+  readonly doubts: Doubts;
+};
 
 /** A board's own card and its view of the others, during one boot. */
 export class Cards {
   readonly identity: ClusterIdentity;
   /** The boards whose latest stamp showed another founding, until they go offline. */
   readonly strangers = new Set<BoardId>();
+  readonly doubts: Doubts;
+  /** The boards whose latest stamp showed data of a founded cluster, until they go offline. Valid while this log is empty. */
+  readonly #founded = new Set<BoardId>();
+  readonly #hasFounders: boolean;
   readonly #raft: Raft;
   readonly #storage: Storage;
   readonly #witness: Witness;
@@ -22,8 +37,15 @@ export class Cards {
   readonly #life: number;
   readonly #started: number;
 
-  constructor(raft: Raft, storage: Storage, witness: Witness, settings: ReplicaSettings) {
-    this.identity = new ClusterIdentity(raft, settings, storage.founding);
+  constructor(
+    raft: Raft,
+    { boot, storage, witness, doubts }: OwnCard,
+    formats: MemberFormats,
+    settings: ReplicaSettings,
+  ) {
+    this.identity = new ClusterIdentity(raft, settings, formats, storage.founding);
+    this.doubts = doubts;
+    this.#hasFounders = boot.founders !== undefined;
     this.#raft = raft;
     this.#storage = storage;
     this.#witness = witness;
@@ -36,30 +58,65 @@ export class Cards {
     const { founding } = this.identity;
     const stamp = { member: this.#raft.id, life: this.#life, founding, started: this.#started, saved: this.#saved };
     if (founding?.isInherited) return { ...stamp, witnessed: [...this.#witness.sightingsIn(founding.id).keys()] };
-    return this.#raft.lastIndex === 0 ? { ...stamp, isBlank: true } : stamp;
+    return this.#raft.lastIndex === 0
+      ? { ...stamp, isBlank: true, ...(this.#hasFounders && { isNewFounder: true }) }
+      : stamp;
   }
 
-  /** Whether most boards of the bench belong to another founding, so that clients do not mean this one's data. */
-  get isOutsider(): boolean {
-    return 2 * this.strangers.size > this.#settings.boards.length;
+  /** Why clients must get no answer from this card's data; otherwise `null`. */
+  get whyNotServing(): string | null {
+    if (this.doubts.exist) return "another board has seen a later state of this board's card";
+    const isOutsider = 2 * this.strangers.size > this.#settings.boards.length;
+    return isOutsider ? "this board's card belongs to another cluster of the same name" : null;
   }
 
-  /** Checks another board's stamp, and returns whether its messages count. `null`: it runs an earlier release. */
-  admit(board: BoardId, stamp: Stamp | null): boolean {
+  /** Whether the voters come from `board.yaml`, because neither the boot record nor the log names them. */
+  get lacksVoters(): boolean {
+    return !this.#hasFounders && this.#raft.configurationIndex === 0;
+  }
+
+  /** Checks another board's stamp. `null`: it runs an earlier release. */
+  check(board: BoardId, stamp: Stamp | null): "fits" | "foreign" | "outdated" {
     const theirs = stamp ?? { member: board, life: 0, founding: null, started: 0, saved: 0 };
+    if (this.doubts.exist) this.doubts.contact(board, theirs.life);
     if (!this.#settings.memberRules.isSameCluster(this.stamp, theirs)) {
       if (!this.strangers.has(board)) this.#settings.observer.stranger?.(board);
       this.strangers.add(board);
-      return false;
+      return "foreign";
     }
     this.strangers.delete(board);
-    return stamp === null || this.#isUpToDate(board, stamp);
+    if (this.#raft.lastIndex === 0) this.#noteFounding(board, theirs);
+    return stamp === null || this.#isUpToDate(board, stamp) ? "fits" : "outdated";
   }
 
-  /** Throws `LostEntries` if the notice is for this process, from a member of its cluster. */
-  wentBack({ from, to, life }: WentBack, { founding }: Stamp): void {
-    if (to !== this.#raft.id || life !== this.#life || founding?.id !== this.identity.founding?.id) return;
-    throw new LostEntries(`${from} has seen a later state of this data folder, which may be a restored copy`);
+  /** Whether the core may get a message from a card with this stamp. */
+  admits(message: PeerMessage, stamp: Stamp | null): boolean {
+    const fit = this.check(boardOf(message.from), stamp);
+    if (fit !== "fits") return fit === "outdated" && isProbe(message);
+    if (stamp?.isBlank !== true || (message.type !== "voteReply" && message.type !== "preVoteReply")) return true;
+    // Empty cards must not found a second cluster beside one that has data.
+    if (this.#raft.lastIndex === 0) return this.#founded.size === 0;
+    // A card from a later release than this cluster is no founder of it, whatever an edited `board.yaml` says.
+    return !(this.lacksVoters && stamp.isNewFounder);
+  }
+
+  /** Takes a notice as a doubt if it is for this process, from a card of its cluster. */
+  wentBack({ from, to, life }: WentBack, stamp: Stamp): void {
+    if (to !== this.#raft.id || life !== this.#life || !this.#settings.memberRules.isSameCluster(this.stamp, stamp))
+      return;
+    const detail = `${from} has seen a later state of this data folder, which may be a restored copy`;
+    this.doubts.add(to, boardOf(from), stamp.life, detail);
+  }
+
+  /** Forgets the card of a board that has gone offline. */
+  gone(board: BoardId): void {
+    this.strangers.delete(board);
+    this.#founded.delete(board);
+  }
+
+  #noteFounding(board: BoardId, { founding, isBlank }: Stamp): void {
+    if (settledIdOf(founding) === null || isBlank) this.#founded.delete(board);
+    else this.#founded.add(board);
   }
 
   #isUpToDate(board: BoardId, stamp: Stamp): boolean {

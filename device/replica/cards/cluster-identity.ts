@@ -3,12 +3,14 @@
 import { type Founding, foundingFormat, settledIdOf } from "../../founding.ts";
 import { encodeCommand } from "../../machine/log-command.ts";
 import type { LogIndex, Raft, Term } from "../../raft/index.ts";
+import type { MemberFormats } from "../member-formats.ts";
 import type { ReplicaSettings } from "../settings.ts";
 
 /** The identity during one boot. */
 export class ClusterIdentity {
   readonly #raft: Raft;
   readonly #settings: ReplicaSettings;
+  readonly #formats: MemberFormats;
   /** It may not be durable yet. A settled one never changes. */
   #founding: Founding | null;
   #isUnsaved = false;
@@ -17,7 +19,8 @@ export class ClusterIdentity {
   /** The first entry of that term that was sent only with the identity; `null` while there is none. */
   #settlingIndex: LogIndex | null = null;
 
-  constructor(raft: Raft, settings: ReplicaSettings, stored: Founding | null) {
+  constructor(raft: Raft, settings: ReplicaSettings, formats: MemberFormats, stored: Founding | null) {
+    this.#formats = formats;
     this.#raft = raft;
     this.#settings = settings;
     this.#founding = stored;
@@ -42,7 +45,7 @@ export class ClusterIdentity {
     this.#ledTerm = raft.term;
     if (isJustElected) this.#settlingIndex = null;
     // A member of an earlier release would acknowledge entries without storing the identity.
-    if ((this.#settings.wire.formatOf?.(raft.configuration) ?? foundingFormat) < foundingFormat) {
+    if (this.#formats.common() < foundingFormat) {
       this.#settlingIndex = null;
       return;
     }

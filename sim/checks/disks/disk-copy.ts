@@ -54,6 +54,7 @@ export class DiskCopy {
               verdict = "damaged";
               reason = `${damage.file}: ${damage.reason}`;
             },
+            erasable: (_, erase) => erase(),
             reborn() {
               verdict ??= "empty";
             },

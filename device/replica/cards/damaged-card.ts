@@ -1,0 +1,30 @@
+/** A damaged card that its board may erase, while it waits for a majority that does not need what is left on it. */
+
+import type { PeerMessage } from "../../transport/protocol.ts";
+import type { Stamp } from "../../transport/stamp.ts";
+import { type BoardId, createIncarnation } from "../identity.ts";
+import type { ReplicaSettings } from "../settings.ts";
+import { MajorityProbe } from "./majority-probe.ts";
+
+/** The wait during one boot. */
+export class DamagedCard {
+  /** Where the damage is, for people. */
+  readonly damage: string;
+  /** That of an empty card, under an incarnation that no member draws. */
+  readonly stamp: Stamp;
+  readonly strangers: ReadonlySet<BoardId> = new Set();
+  readonly probe: MajorityProbe;
+  readonly #erase: () => void;
+
+  constructor(settings: ReplicaSettings, damage: string, erase: () => void) {
+    const member = createIncarnation(settings.board, 0);
+    this.damage = damage;
+    this.stamp = { member, life: 0, founding: null, started: 0, saved: 0, isBlank: true };
+    this.probe = new MajorityProbe(settings, member);
+    this.#erase = erase;
+  }
+
+  receive(message: PeerMessage): void {
+    if (this.probe.isConfirmedBy(message)) this.#erase();
+  }
+}
