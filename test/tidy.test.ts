@@ -15,6 +15,7 @@ const documentedRooms = [
   "device/replica/",
   "device/client/",
   "device/partitions/",
+  "device/backup/",
   "device/gateway/",
   "device/node/",
   "device/algorithms/",

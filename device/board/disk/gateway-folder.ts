@@ -3,15 +3,13 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import type { DiskResult, Done } from "../../storage/disk.ts";
-import { sealText, unsealText } from "../../storage/sealed-text.ts";
+import { encodeOwner, ownerFile, ownerKind } from "../../storage/owner-file.ts";
+import { unsealText } from "../../storage/sealed-text.ts";
 import { DataFolderError } from "./data-folder-error.ts";
 import { type FileDisk, openFileDisk } from "./file-disk.ts";
 
 /** An open folder, and a random id that changes whenever its content may have been lost. */
 export type GatewayFolder = { readonly disk: FileDisk; readonly id: string };
-
-const ownerFile = "owner";
-const sealKind = "adrift-owner";
 
 /**
  * Opens the folder for a member, and creates it if necessary. Deletes the files of another member, as after the board
@@ -27,7 +25,7 @@ export async function openGatewayFolder(path: string, member: string, openFilesM
     const foreign = owner === undefined ? [] : files.filter((file) => file !== ownerFile);
     for (const file of foreign) await resultOf<null>((done) => disk.remove(file, done));
     const newId = randomBytes(8).toString("hex");
-    await resultOf<null>((done) => disk.replace(ownerFile, sealText(sealKind, `${member} ${newId}\n`), done));
+    await resultOf<null>((done) => disk.replace(ownerFile, encodeOwner(member, newId), done));
     return { disk, id: newId };
   } catch (error) {
     await disk.close();
@@ -37,7 +35,7 @@ export async function openGatewayFolder(path: string, member: string, openFilesM
 
 /** The member and the id; neither if the file is damaged. */
 async function readOwner(path: string, disk: FileDisk): Promise<readonly string[]> {
-  const unsealed = unsealText(sealKind, await resultOf<Uint8Array>((done) => disk.read(ownerFile, done)));
+  const unsealed = unsealText(ownerKind, await resultOf<Uint8Array>((done) => disk.read(ownerFile, done)));
   if (unsealed.kind !== "unknown") return unsealed.kind === "valid" ? unsealed.text.trim().split(" ") : [];
   const file = join(path, ownerFile);
   throw new DataFolderError(`${file}: ${unsealed.reason}. Install the version of adrift that ran here last.`);

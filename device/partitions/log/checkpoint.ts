@@ -1,9 +1,9 @@
 /** The file that carries the high watermarks and the ages of all logs over a restart. Without it, no record is lost. */
 
 import { isCount, isList, type Json } from "../../json.ts";
+import { attempt, type Task, wait } from "../../storage/task.ts";
 import { type LogDisk, sealJson, unsealJson } from "./log-disk.ts";
 import { checkpointFile } from "./names.ts";
-import { attempt, type Task, wait } from "./task.ts";
 
 /** A `Mark` with the leader epoch of its last record, which shows whether the log still has that record. */
 export type SavedMark = readonly [offset: number, epoch: number, ageMs: number];
@@ -24,6 +24,11 @@ export function* readCheckpoint(disk: LogDisk, files: readonly string[]): Task<C
   const content = read.ok ? unsealJson(disk, kind, read.value) : null;
   const logs = Object.entries(content ?? {});
   return new Map(logs.map(([name, marks]) => [name, isList(marks) ? marks.filter(isSavedMark) : []]));
+}
+
+/** Encodes the file. */
+export function encodeCheckpoint(disk: LogDisk, checkpoint: Checkpoint): Uint8Array {
+  return sealJson(disk, kind, Object.fromEntries(checkpoint));
 }
 
 /** Writes the file when that is due. */
@@ -54,7 +59,7 @@ export class CheckpointWriter {
       if (ok) this.#saved = watermarks;
     };
     if (checkpoint.size === 0) this.#disk.remove(checkpointFile, done);
-    else this.#disk.replace(checkpointFile, sealJson(this.#disk, kind, Object.fromEntries(checkpoint)), done);
+    else this.#disk.replace(checkpointFile, encodeCheckpoint(this.#disk, checkpoint), done);
   }
 }
 

@@ -4,6 +4,7 @@
  */
 
 import { readAscii } from "../../storage/ascii.ts";
+import { attempt, DiskFailure, type Task, wait } from "../../storage/task.ts";
 import { type Batch, type BatchRecord, batchBytesMax, batchHeaderBytes, rewriteBatch } from "../batch/index.ts";
 import { FrameReader, frameOf, sealFrame, stepBytes } from "./frames.ts";
 import { saltOf } from "./log-disk.ts";
@@ -14,7 +15,6 @@ import { readIndex } from "./recovery.ts";
 import type { Round } from "./retention.ts";
 import { encodeIndex, Segment, segmentBytesMax } from "./segment.ts";
 import { damageMessage, type StoredLog } from "./stored-log.ts";
-import { attempt, DiskFailure, type Task, wait } from "./task.ts";
 
 /** Rewritten batches are not compressed. A segment that has grown to this size keeps its other batches as they are. */
 const rewrittenBytesMax = 8 * segmentBytesMax;

@@ -2,11 +2,11 @@
 
 import { joinBytes, viewOf } from "../../bytes.ts";
 import { crc32c } from "../../crc32c.ts";
+import { type Task, unlessMissing } from "../../storage/task.ts";
 import { batchFormat, fieldAt } from "../batch/header.ts";
 import { type Batch, batchHeaderBytes, hasValidChecksum, readBatchHeader } from "../batch/index.ts";
 import { type LogDisk, saltOf } from "./log-disk.ts";
 import { logOf } from "./names.ts";
-import { type Task, unlessMissing } from "./task.ts";
 
 /** The bytes that a frame has before its batch. */
 export const prefixBytes = 8;

@@ -2,6 +2,7 @@
 
 import { groupBy } from "../../lists.ts";
 import type { DiskError, DiskRoom, Done, SegmentDisk } from "../../storage/index.ts";
+import { DiskFailure, Lock, run, type Task, wait } from "../../storage/task.ts";
 import type { Batch, Decompressors } from "../batch/index.ts";
 import { type Checkpoint, CheckpointWriter, readCheckpoint, type SavedMark } from "./checkpoint.ts";
 import type { Log, Logs } from "./log.ts";
@@ -10,7 +11,6 @@ import { hasUnknownFormat, logNamePattern, logOf } from "./names.ts";
 import { emptyLog, type Recovered, recover } from "./recovery.ts";
 import { ReplicaLog, type Shared } from "./replica-log.ts";
 import { type LogRules, logRules } from "./rules.ts";
-import { DiskFailure, Lock, run, type Task, wait } from "./task.ts";
 
 /** The options of `openLogs`. */
 export type LogsOptions = {

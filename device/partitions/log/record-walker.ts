@@ -1,9 +1,9 @@
 /** Visits the records of batches in short steps, however far they expand. */
 
 import type { SegmentDisk } from "../../storage/index.ts";
+import type { Task } from "../../storage/task.ts";
 import { type Batch, type BatchRecord, type Decompressors, recordsIn } from "../batch/index.ts";
 import { stepBytes } from "./frames.ts";
-import type { Task } from "./task.ts";
 
 /** Visiting a record takes about as long as this many of its bytes. */
 const recordCostBytes = 64;

@@ -3,6 +3,7 @@
  * an offset. A power cut at any point leaves a prefix of the log, which the next recovery accepts without a report.
  */
 
+import { attempt, type Task, unlessMissing, wait } from "../../storage/task.ts";
 import { batchHeaderBytes } from "../batch/index.ts";
 import { FrameReader } from "./frames.ts";
 import type { LogDamage } from "./log.ts";
@@ -11,7 +12,6 @@ import { batchesFile, type FoundSegment, findSegments, indexFile, logOf, lostFil
 import { type ProducerBatch, Producers } from "./producers.ts";
 import type { LogRules } from "./rules.ts";
 import { decodeIndex, decodeStart, encodeIndex, encodeStart, type Index, Segment } from "./segment.ts";
-import { attempt, type Task, unlessMissing, wait } from "./task.ts";
 
 /** A log as it is on the disk. */
 export type Recovered = {

@@ -3,6 +3,7 @@
 import { countLeading } from "../../lists.ts";
 import { success } from "../../storage/disk.ts";
 import type { DiskError, DiskResult, DiskRoom, Done } from "../../storage/index.ts";
+import { attempt, DiskFailure, type Lock, run, type Task } from "../../storage/task.ts";
 import { type Batch, type BatchHeader, type Decompressors, readBatchHeader, stampBatch } from "../batch/index.ts";
 import { Ages } from "./ages.ts";
 import type { SavedMark } from "./checkpoint.ts";
@@ -20,7 +21,6 @@ import type { LogRules } from "./rules.ts";
 import { addEpoch, type EpochStart, segmentBytesMax } from "./segment.ts";
 import { StoredLog } from "./stored-log.ts";
 import { type Memory, Tail } from "./tail.ts";
-import { attempt, DiskFailure, type Lock, run, type Task } from "./task.ts";
 
 /** What all logs of a disk share. */
 export type Shared = {

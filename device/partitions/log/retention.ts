@@ -1,10 +1,10 @@
 /** Deletes the oldest segments of a log: by age, by size, and on request. The caller holds `locks.closed`. */
 
+import { attempt, DiskFailure, type Task } from "../../storage/task.ts";
 import type { Ages } from "./ages.ts";
 import type { LogSettings, Maintenance } from "./log.ts";
 import type { LogRules } from "./rules.ts";
 import type { StoredLog } from "./stored-log.ts";
-import { attempt, DiskFailure, type Task } from "./task.ts";
 
 /** The arguments of `Log.maintain`, with the log's settings and ages. */
 export type Round = Maintenance & { readonly settings: LogSettings; readonly ages: Ages };

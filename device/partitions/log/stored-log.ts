@@ -1,6 +1,7 @@
 /** The durable part of a log, and the operations that change its files. The caller runs them under `locks`. */
 
 import { countLeading } from "../../lists.ts";
+import { attempt, DiskFailure, Lock, type Task, unlessMissing, wait } from "../../storage/task.ts";
 import type { BatchHeader } from "../batch/index.ts";
 import { FrameReader, sealFrame } from "./frames.ts";
 import type { LogDamage, Read } from "./log.ts";
@@ -11,7 +12,6 @@ import { emptyLog, erase, filesOf, type Recovered, recover, removeAll, writeStar
 import type { LogRules } from "./rules.ts";
 import { encodeIndex, pointSpacingBytes, Segment } from "./segment.ts";
 import type { Entry } from "./tail.ts";
-import { attempt, DiskFailure, Lock, type Task, unlessMissing, wait } from "./task.ts";
 
 /** The segments of one log. */
 export class StoredLog {

@@ -1,6 +1,6 @@
 /** Sequences of disk operations, written as generators: `yield*` waits for an operation, and a failure is thrown. */
 
-import type { DiskError, DiskResult, Done } from "../../storage/index.ts";
+import type { DiskError, DiskResult, Done } from "./disk.ts";
 
 /** Work that waits for the disk. It yields what starts each wait, and does nothing until it is run. */
 export type Task<Value> = Generator<(resume: () => void) => void, Value, void>;

@@ -1,0 +1,89 @@
+/** The event log's metadata in a backup, and in the cluster that is founded from it. */
+
+import { type Json, type JsonObject, objectOr } from "../json.ts";
+import { isTopic } from "../machine/groups/command.ts";
+import type { MachineHost } from "../machine/host.ts";
+import { type Board, boardTimeoutMsMax, minIsrOf, type Partition, TopicsMachine } from "../machine/topics/index.ts";
+import { parseItem } from "../machine/topics/snapshot.ts";
+import { nameOf } from "../partitions/replication/replica.ts";
+import type { Backup, NewCluster } from "./backup.ts";
+
+/** A partition, with the names of its boards. */
+export type PlacedPartition = {
+  readonly topic: number;
+  readonly partition: number;
+  /** The name of its log, and its name for people. */
+  readonly log: string;
+  readonly title: string;
+  readonly boards: readonly string[];
+  readonly leader: string | null;
+  readonly minIsr: number;
+};
+
+/** All partitions of a state. */
+export function partitionsOf({ machines }: Pick<MachineHost, "machines">): readonly PlacedPartition[] {
+  const view = machines.get("topics");
+  if (!(view instanceof TopicsMachine)) return [];
+  return [...view.topics()].flatMap(({ id, name, settings, partitions }) =>
+    partitions.map((each, partition) => ({
+      topic: id,
+      partition,
+      log: nameOf(id, partition),
+      title: `${name}/${partition}`,
+      boards: each.replicas.flatMap((number) => view.board(number)?.name ?? []),
+      leader: view.board(each.leader ?? 0)?.name ?? null,
+      minIsr: minIsrOf(settings, each),
+    })),
+  );
+}
+
+/** What becomes of the items of both machines. The ids of the cluster and its topics stay, since clients compare them. */
+export function eventLogRenewals({ ends }: Backup, next: NewCluster, leap: number) {
+  const boards = boardsOf(next);
+  let turn = 0;
+  const place = ({ replicas: { length }, leaderEpoch, partitionEpoch }: Partition): Partition => {
+    const numbers = (names: readonly string[]) => {
+      const all = boards.filter(({ name }) => names.includes(name)).map(({ number }) => number);
+      return [...all.slice(turn % all.length), ...all.slice(0, turn % all.length)];
+    };
+    const elr = numbers(next.founders).slice(0, length);
+    const replicas = [...elr, ...numbers(next.absent)].slice(0, length);
+    turn += 1;
+    const lastLeader = elr[0] ?? null;
+    return { replicas, leader: null, leaderEpoch: leaderEpoch + leap, partitionEpoch, isr: [], elr, lastLeader };
+  };
+  return {
+    topics(json: JsonObject): Json {
+      const item = parseItem(json);
+      if ("boards" in item) return { boards };
+      // Topics that were created after the backup count as deleted.
+      if ("cluster" in item) return { ...item, lastDeletion: next.index };
+      return "partitions" in item ? { ...item, partitions: item.partitions.map(place) } : item;
+    },
+    groups: (item: JsonObject): Json => renewGroupItem(item, ends, leap),
+  };
+}
+
+/** The boards as after a power cut. One that registers with another disk than its new card's counts as empty. */
+function boardsOf({ founders, absent, founding: disk, index: epoch }: NewCluster): readonly Board[] {
+  const common = { epoch, isFenced: true, boot: "", disk, timeoutMs: boardTimeoutMsMax };
+  return [...founders, ...absent].sort().map((name, place) => ({ name, number: place + 1, ...common }));
+}
+
+/** Groups lose their members, and no offset points beyond the records. */
+function renewGroupItem(item: JsonObject, ends: Backup["ends"], leap: number): Json {
+  const { generationFloor, membership, topic } = item;
+  if (generationFloor !== undefined) return { ...item, generationFloor: Number(generationFloor) + leap };
+  if (membership !== undefined) {
+    const before = objectOr(membership);
+    const generation = Number(before["generation"]) + leap;
+    return { ...item, membership: { ...before, generation, protocol: "", leader: "", isAssigned: false } };
+  }
+  if (!isTopic(topic)) return null;
+  const offsets = topic.offsets.map((committed) => {
+    const [partition, offset, , metadata] = committed;
+    const end = ends.get(nameOf(topic.id, partition)) ?? 0;
+    return offset <= end ? committed : [partition, end, -1, metadata];
+  });
+  return { ...item, topic: { ...topic, offsets } };
+}

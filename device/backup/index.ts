@@ -1,0 +1,13 @@
+/**
+ * Founds a cluster from the data of another: `inspectCard`, `chooseSurvivor` and `backupOfCards`, then `renew`, and
+ * `writeCard` for each founder. `run` of `storage/task.ts` starts the steps that use a disk.
+ */
+
+export type { Backup, CardDisks, NewCluster, Origin, Records } from "./backup.ts";
+export { recordsFolder } from "./event-log-records.ts";
+export { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
+export { backupOfCards, type Card, inspectCard, type UsedCard } from "./read-card.ts";
+export { renew } from "./renew.ts";
+export { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
+export { chooseSurvivor, hasMajority } from "./survivors.ts";
+export { labelOf, writeCard } from "./write-card.ts";

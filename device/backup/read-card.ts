@@ -1,0 +1,104 @@
+/** Reads the cards of stopped boards, without changing them. */
+
+import { type Founding, settledIdOf } from "../founding.ts";
+import { isCount, objectOr, parseJson } from "../json.ts";
+import type { MachineHost } from "../machine/host.ts";
+import { type Configuration, type LogIndex, simpleConfiguration, type Term } from "../raft/index.ts";
+import { bootFile, decodeBootRecord, encodeBootRecord } from "../storage/boot-record.ts";
+import type { BootRecord, Disk, OnRecoveredPart } from "../storage/index.ts";
+import { type RecoveryResult, recover } from "../storage/recovery.ts";
+import { attempt, DiskFailure, type Task, wait } from "../storage/task.ts";
+import type { Backup, CardDisks } from "./backup.ts";
+import { readBestReplicas } from "./event-log-records.ts";
+import { readOnly } from "./read-only.ts";
+
+/** What a card holds. `name` is the caller's, for messages. */
+export type Card = UsedCard | (Place & ({ readonly kind: "blank" } | Unreadable));
+
+/** A card whose log has entries. */
+export type UsedCard = Place & {
+  readonly kind: "used";
+  readonly boot: BootRecord;
+  readonly founding: Founding | null;
+  /** The latest in its log; `null` if an earlier release has stored none. */
+  readonly configuration: Configuration | null;
+  /** Whether its board has declared that it lost entries. It then never votes again, but may be the best copy. */
+  readonly isIncomplete: boolean;
+  readonly lastIndex: LogIndex;
+  readonly lastTerm: Term;
+};
+
+type Place = { readonly name: string; readonly disks: CardDisks };
+
+/** `refused`: it may be intact, as with a newer format or a failed read. */
+type Unreadable = { readonly kind: "damaged" | "refused"; readonly reason: string; readonly boot: BootRecord | null };
+
+/** Verifies a card's log and snapshot, and describes them. */
+export function* inspectCard(name: string, disks: CardDisks): Task<Card> {
+  const { found, isIncomplete } = yield* readLog(disks.log, () => {});
+  switch (found.kind) {
+    case "empty":
+      return { name, disks, kind: "blank" };
+    case "damaged":
+      return { name, disks, kind: "damaged", reason: `${found.damage.file}: ${found.damage.reason}`, boot: found.boot };
+    case "refused":
+      return { name, disks, kind: "refused", reason: `${found.file}: ${found.reason}`, boot: null };
+    case "failed":
+      return { name, disks, kind: "refused", reason: found.error.message, boot: null };
+    case "valid": {
+      const { boot, log, snapshot } = found;
+      const { entries, founding, lastIndex, lastTerm } = log.replay;
+      if (lastIndex === 0) return { name, disks, kind: "blank" };
+      const latest = entries.findLast((entry) => entry.kind === "configuration") ?? snapshot?.snapshot;
+      const configuration = latest?.configuration ?? (boot.founders ? simpleConfiguration(boot.founders) : null);
+      return { name, disks, kind: "used", boot, founding, configuration, isIncomplete, lastIndex, lastTerm };
+    }
+  }
+}
+
+/**
+ * Applies the whole log of `best` to empty `machines`: a card does not show which of its last entries were committed.
+ * Takes each partition from the best replica on `cards`.
+ */
+export function* backupOfCards(best: UsedCard, cards: readonly Card[], machines: MachineHost): Task<Backup> {
+  let restore = machines.restore();
+  const { found } = yield* readLog(best.disks.log, (number, part) => {
+    if (number === 0) restore = machines.restore();
+    restore(part);
+  });
+  if (found.kind !== "valid" || found.log.replay.lastIndex !== best.lastIndex) {
+    throw new DiskFailure({ kind: "failed", message: `${best.name} changed while it was read. Stop its board.` });
+  }
+  const snapshotIndex = found.snapshot?.snapshot.index ?? 0;
+  for (const entry of found.log.replay.entries) {
+    if (entry.kind === "command" && entry.index > snapshotIndex) machines.apply(entry.index, entry.data);
+  }
+  const { timeMs } = objectOr(parseJson(machines.snapshot(1).next().value?.data ?? ""));
+  const { boot, lastIndex: index, lastTerm: term } = best;
+  const origin = { cluster: boot.cluster, index, term, timeMs: isCount(timeMs) ? timeMs : 0 };
+  const holders = cards.flatMap((card) => {
+    if (card.kind === "blank" || card.boot === null || card.disks.records === null) return [];
+    const founding = settledIdOf((card.kind === "used" ? card : best).founding);
+    return [{ board: card.boot.board, disk: card.disks.records, founding }];
+  });
+  return { origin, machines, ...(yield* readBestReplicas(machines, holders)) };
+}
+
+/** Recovers a log, whichever board owns it. */
+function* readLog(disk: Disk, onPart: OnRecoveredPart): Task<{ found: RecoveryResult; isIncomplete: boolean }> {
+  const bytes = yield* attempt(wait<Uint8Array>((done) => disk.read(bootFile, done)));
+  const record = bytes.ok ? decodeBootRecord(bytes.value) : null;
+  const owner = record?.kind === "valid" ? record.boot : { cluster: "", board: "", member: "" };
+  const isIncomplete = record?.kind === "valid" && record.state === "incomplete";
+  const view = readOnly({
+    list: (done) => disk.list(done),
+    read(file, done) {
+      if (file !== bootFile || !isIncomplete) disk.read(file, done);
+      else disk.read(file, () => done({ ok: true, value: encodeBootRecord(owner, "formatted") }));
+    },
+  });
+  const found = yield* wait<RecoveryResult>((done) =>
+    recover(view, owner, onPart, (value) => done({ ok: true, value })),
+  );
+  return { found, isIncomplete };
+}

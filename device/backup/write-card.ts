@@ -1,0 +1,49 @@
+/** Writes the card of a new cluster's founder. */
+
+import { foundingFormat } from "../founding.ts";
+import { contentLabels } from "../machine/labels.ts";
+import { simpleConfiguration } from "../raft/index.ts";
+import { bootFile, encodeBootRecord } from "../storage/boot-record.ts";
+import { removeFiles } from "../storage/files.ts";
+import type { Disk } from "../storage/index.ts";
+import { encodeNewSegment, segmentFile } from "../storage/segment.ts";
+import { SnapshotWriter } from "../storage/snapshot-writer.ts";
+import { type Task, wait } from "../storage/task.ts";
+import { type Backup, type CardDisks, type NewCluster, partsOf } from "./backup.ts";
+import { writeReplicas } from "./event-log-records.ts";
+
+/**
+ * Replaces all files of a card with `state`, the result of `renew`. After an interruption the card opens as empty.
+ * The caller sets former data aside first, and never writes a card again for a founder that has run.
+ */
+export function* writeCard({ log, records }: CardDisks, board: string, next: NewCluster, state: Backup): Task<void> {
+  const { cluster, founding, index, term, founders } = next;
+  const owner = { cluster, board, member: board };
+  yield* wait((done) => log.replace(bootFile, encodeBootRecord(owner, "formatting"), done));
+  yield* erase(log);
+  if (records !== null) {
+    yield* erase(records);
+    yield* writeReplicas(records, board, founding, state);
+  }
+  const writer = new SnapshotWriter(log, { index, term, configuration: simpleConfiguration(founders) }, 1, founding);
+  for (const part of partsOf(state.machines)) yield* wait((done) => writer.write(part, done));
+  const header = {
+    owner,
+    hardState: { term, votedFor: null },
+    lastIndex: index,
+    lastTerm: term,
+    founding: { id: founding },
+  };
+  yield* wait((done) => log.replace(segmentFile(1), encodeNewSegment(header, 1), done));
+  yield* wait((done) => log.replace(bootFile, encodeBootRecord(owner, "formatted", labelOf(state)), done));
+}
+
+/** The format that a board must read to open a card with this state. */
+export function labelOf({ machines }: Backup): number {
+  return Math.max(foundingFormat, contentLabels.ofSnapshot(machines.snapshot(1).next().value?.data ?? ""));
+}
+
+function* erase(disk: Disk): Task<void> {
+  const files = (yield* wait<readonly string[]>((done) => disk.list(done))).filter((file) => file !== bootFile);
+  yield* wait((done) => removeFiles(disk, files, done));
+}

@@ -1,0 +1,42 @@
+/** Clusters that are founded from the data folders of the releases. */
+
+import { describe, expect, test } from "vitest";
+import { backupOf, emptyDisks, finish, machines, next, recordsOf } from "../../device/backup/cards.fixture.ts";
+import { inspectCard, partitionsOf, renew, writeCard } from "../../device/backup/index.ts";
+import { ballast, isSince, type ReleaseName, readStored, releases } from "./stored.fixture.ts";
+
+function restored(release: ReleaseName, folder: string) {
+  const old = emptyDisks();
+  for (const [path, bytes] of readStored(release, folder)) {
+    const [part, file = ""] = path.split("/");
+    if (part === "log" || part === "kafka")
+      old[part === "log" ? "log" : "records"].files.set(file, new Uint8Array(bytes));
+  }
+  const before = backupOf([old]);
+  const card = emptyDisks();
+  finish(writeCard(card, "a", next, renew(before, next, machines())));
+  expect([...old.log.journal, ...old.records.journal]).toEqual([]);
+  return { before, card, after: backupOf([card]) };
+}
+
+describe.each(releases)("given a data folder of %s", (release) => {
+  test("then a founder's card has its values, a new identity and the new voters", () => {
+    const { card, after } = restored(release, "data/pi-1");
+    expect(finish(inspectCard("a", card))).toMatchObject({
+      founding: { id: next.founding },
+      configuration: { voters: ["a"] },
+    });
+    for (const [key, value] of [...ballast, ["last", "in the log"] as const])
+      expect(after.machines.query("kv", { op: "read", key })).toEqual({ ok: true, value });
+  });
+
+  test.runIf(isSince(release, "d469036")).each(["pi-1", "pi-3"])("then the services of %s are restored", (board) => {
+    const { before, after } = restored(release, `services/${board}`);
+    const state = after.machines.snapshot(Number.POSITIVE_INFINITY).next().value?.data;
+    expect(state).toContain("/node");
+    expect(state).not.toMatch(/"ephemeral"|"password"|\["sessions"/);
+    expect(partitionsOf(after.machines)[0]).toMatchObject({ title: "orders/0", boards: ["a"] });
+    expect(Math.max(...before.ends.values())).toBeGreaterThan(0);
+    expect(recordsOf(after)).toEqual(recordsOf(before));
+  });
+});
