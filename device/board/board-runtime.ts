@@ -194,9 +194,9 @@ export class BoardRuntime {
     setImmediate(() => {
       this.#isUpdateScheduled = false;
       const { board } = this;
-      const { role, carrier } = board.status;
+      const { role, carrier, damage } = board.status;
       const brokersReached = board.links.state().filter(({ isUp }) => isUp).length;
-      this.#parts.lights.show(signalOf({ role, carrier, brokersReached }));
+      this.#parts.lights.show(damage === undefined ? signalOf({ role, carrier, brokersReached }) : "broken");
       this.#systemd.changed();
     });
   }

@@ -167,7 +167,7 @@ describe("given an edited list of boards", () => {
   /** The card of a follower in a cluster that an earlier release has founded. */
   function earlierCard() {
     const { replica, disk } = startBoard("pi-1", boards, formattedDisk("pi-1"));
-    const entries = [{ kind: "noop", index: 1, term: 1 }];
+    const entries = [{ kind: "empty", index: 1, term: 1 }];
     for (const message of [{ ...heartbeat(1), type: "append", prevIndex: 0, prevTerm: 0, entries }, heartbeat(1)])
       replica.receive(message, stampOf({ saved: 9 }));
     disk.settle();
