@@ -32,6 +32,11 @@ export function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, 
   const user = image === null ? "" : `user ${userOf(image.system)}, `;
   out.write(`  SSH: ${user}with keys/ssh/controller.key${ssh === null ? "" : ` and ${ssh.name}`}\n`);
   if (cards.some(({ system }) => system?.kind !== "adrift image")) out.write(firstBoot);
+  if (founding.isAssumed) {
+    out.write(
+      "This folder has no record of earlier cards, so this founds a new, empty cluster. For one that exists, add --join.\n",
+    );
+  }
   if (founding.outdated.length === 0) return;
   err.write(
     `A new cluster needs new cards on all boards: those of ${founding.outdated.join(", ")} become invalid. Switch the boards on only ` +

@@ -11,6 +11,7 @@ import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { UserError } from "../../base/shell.ts";
 import { leaveToOwner, replaceFile } from "../../base/whole-file.ts";
+import { findSshLogin } from "../../keys/ssh-logins.ts";
 
 const record = z.object({
   format: z.literal(1),
@@ -18,6 +19,8 @@ const record = z.object({
   founders: z.array(z.string()),
   /** The time of each board's latest card. */
   written: z.record(z.string(), z.string()),
+  /** Present if the cluster is older than this record. No card may then contain a vote. */
+  isJoined: z.optional(z.literal(true)),
 });
 
 /** The content of the file. */
@@ -30,6 +33,8 @@ export type Intent = "found" | "join" | null;
 export type Founding = {
   readonly founders: readonly NodeName[];
   readonly founds: (board: NodeName) => boolean;
+  /** Whether the cards found a cluster only because this folder shows no earlier one. */
+  readonly isAssumed: boolean;
   /** Boards that are not written now, and whose cards belong to the replaced cluster. */
   readonly outdated: readonly NodeName[];
   /** The founders without a card. */
@@ -37,6 +42,11 @@ export type Founding = {
   /** Records a card. Called just before it becomes usable. */
   readonly note: (board: NodeName, now: Date) => void;
 };
+
+const choice =
+  "Choose what this one is for:\n" +
+  "  --join   a new card, or new files, for a cluster that goes on\n" +
+  "  --found  a new cluster, which forgets everything: write the cards of all boards again";
 
 /** Decides which cards contain a vote. @throws {UserError} if the person must choose between `--join` and `--found` */
 export function decideFounding(folder: string, bench: Bench, boards: readonly NodeName[], intent: Intent): Founding {
@@ -54,18 +64,26 @@ export function decideFounding(folder: string, bench: Bench, boards: readonly No
   const [first] = again;
   if (first !== undefined && intent === null) {
     throw new UserError(
-      `A card of ${first} was written before (${known?.written[first]?.slice(0, 16).replace("T", " ")} UTC). Choose what this one is for:\n` +
-        "  --join   a new card, or new files, for a cluster that goes on\n" +
-        "  --found  a new cluster, which forgets everything: write the cards of all boards again",
+      `A card of ${first} was written before (${known?.written[first]?.slice(0, 16).replace("T", " ")} UTC). ${choice}`,
     );
   }
+  const isAssumed = before === null && intent === null;
+  const earlier = isAssumed ? bench.boards.find(({ name }) => findSshLogin(folder, name) !== null) : undefined;
+  if (earlier !== undefined) {
+    throw new UserError(
+      `${path} is missing, but keys/ssh shows that a card of ${earlier.name} was written before. ${choice}`,
+    );
+  }
+  const isJoined = known === null ? intent === "join" : known.isJoined === true;
   const founders = known?.founders ?? bench.boards.map(({ name }) => name);
   const written = new Map(Object.entries(known?.written ?? {}));
   return {
     founders,
+    isAssumed,
     outdated,
-    missing: () => founders.filter((board) => !written.has(board)),
-    founds: (board) => intent !== "join" && founders.includes(board),
+    missing: () =>
+      founders.filter((board) => !isJoined && !written.has(board) && bench.boards.some(({ name }) => name === board)),
+    founds: (board) => intent !== "join" && !isJoined && founders.includes(board),
     note(board, now) {
       // A command in another terminal may have written cards meanwhile.
       for (const [other, time] of Object.entries(readRecord(path)?.written ?? {})) {
@@ -77,6 +95,7 @@ export function decideFounding(folder: string, bench: Bench, boards: readonly No
         cluster: bench.cluster,
         founders: [...founders],
         written: Object.fromEntries(written),
+        ...(isJoined && { isJoined }),
       };
       mkdirSync(dirname(path), { recursive: true });
       replaceFile(path, `${JSON.stringify(changed, null, 2)}\n`, 0o644);
@@ -94,7 +113,10 @@ function withoutNewCard(bench: Bench, before: CardRecord | null, boards: readonl
   const others = bench.boards.map(({ name }) => name).filter((name) => !boards.includes(name));
   const written = Object.keys(before?.written ?? {});
   const isInProgress =
-    before?.cluster === bench.cluster && written.length > 0 && boards.every((name) => !written.includes(name));
+    before?.cluster === bench.cluster &&
+    !before.isJoined &&
+    written.length > 0 &&
+    boards.every((name) => !written.includes(name));
   if (others.length === 0 || !isInProgress) return others;
   throw new UserError(
     `The cluster ${bench.cluster} is being founded: ${written.join(", ")} ${written.length === 1 ? "has a card" : "have cards"} already. ` +
@@ -109,6 +131,6 @@ function readRecord(path: string): CardRecord | null {
   if (parsed.success) return parsed.data;
   throw new UserError(
     `${path} is not a record of cards. If a newer version of adrift wrote it, install that. Otherwise remove it, ` +
-      "and write the cards of all boards again.",
+      "and choose --join or --found.",
   );
 }
