@@ -13,6 +13,7 @@ import type { FuzzOptions } from "./fuzz.ts";
 import { addKeyCommands } from "./keys/commands.ts";
 import type { LabOptions } from "./lab/lab.ts";
 import { addLocalCommands } from "./local/commands.ts";
+import { addMembersCommand } from "./members/commands.ts";
 import type { OpenOptions } from "./open.ts";
 import {
   countOption,
@@ -261,6 +262,7 @@ const commandGroups = [
   addTestCommand,
   addLocalCommands,
   addClientCommands,
+  addMembersCommand,
   ...serviceCommands,
   addKeyCommands,
   addPlanCommands,

@@ -2,6 +2,7 @@
 
 import { dirname, resolve } from "node:path";
 import { ConnectError } from "../../../device/mqtt/client.ts";
+import { boardOf } from "../../../device/transport/message-codec.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import type { Replication } from "../../../hardware/model.ts";
 import { BenchFailure } from "../../base/bench.ts";
@@ -12,10 +13,12 @@ import { type BoardStatuses, leaderOf } from "../../cluster/agreement.ts";
 import { ClusterObserver } from "../../cluster/observer.ts";
 import { replicationIn } from "../../cluster/replication.ts";
 import { type Hosts, rackHosts } from "../../cutters/hosts/command-host.ts";
+import { withoutBoards } from "../../setup/deploy/address-book.ts";
 import { BoardProgram } from "../../setup/deploy/board-program.ts";
 import { type BoardOutcome, deploy, switchReplication } from "../../setup/deploy/deploy.ts";
 import { inOrder, isLeader, whyNotWithout } from "../../setup/deploy/order.ts";
 import { type Program, readProgram } from "../../setup/deploy/program.ts";
+import { withSettingsOf } from "../../setup/deploy/settings.ts";
 import { readAnswer } from "../answer.ts";
 import { findBench } from "../files.ts";
 
@@ -33,6 +36,8 @@ type Rack = {
   readonly access: RackAccess;
   readonly boards: readonly string[];
   readonly hosts: Hosts;
+  /** The boards that have left both the cluster and the bench's file. */
+  readonly gone: readonly string[];
 };
 
 /**
@@ -46,13 +51,15 @@ export async function deployToRack(
   options: DeployOptions,
   followMsMax = 60_000,
 ): Promise<ExitStatus> {
-  const rack = findRack(shell, named, options.bench);
+  let rack = findRack(shell, named, options.bench);
   const file = options.bundle === undefined ? (await findPrograms()).board : resolve(shell.folder, options.bundle);
   let cluster: ClusterObserver | null = null;
   try {
     const program = await readProgram(file);
     cluster = await ClusterObserver.connect({ bench: rack.bench, ...rack.access });
-    const switchTo = replicationToSwitchTo(rack, await cluster.statuses());
+    const statuses = await cluster.statuses();
+    const switchTo = replicationToSwitchTo(rack, statuses);
+    rack = withoutRemoved(shell, rack, statuses);
     const rolling = switchTo === null ? rack : withOtherReplication(rack, switchTo);
     if (switchTo !== null) shell.err.write(switchText(switchTo));
     if (options.dryRun === true) return await showPlan(shell, rolling, program, cluster, options);
@@ -98,7 +105,7 @@ function findRack(shell: Shell, named: readonly string[], file: string): Rack {
     throw new UserError(`${missing.name} has no address. Add it to ${name}, as in "address: 192.168.7.11".`);
   }
   const folder = dirname(resolve(shell.folder, name));
-  return { bench, access: accessTo(bench, folder), boards, hosts: rackHosts(bench, folder) };
+  return { bench, access: accessTo(bench, folder), boards, hosts: rackHosts(bench, folder), gone: [] };
 }
 
 /**
@@ -115,6 +122,20 @@ function replicationToSwitchTo({ bench, boards }: Rack, statuses: BoardStatuses)
   throw new UserError(
     `The bench's file asks for ${wanted} replication, to which all boards must change together: name no boards.`,
   );
+}
+
+/** A removed board follows no leader, so its update would count as failed. @throws {BenchFailure} if no board is left */
+function withoutRemoved({ err }: Shell, rack: Rack, statuses: BoardStatuses): Rack {
+  const { voters = [], learners = [], pinned = [] } = leaderOf(statuses) ?? {};
+  const members = [...voters, ...learners].map(boardOf);
+  const removed = rack.boards.filter((board) => pinned.includes(board) && !members.includes(board));
+  const notice = `Left out, since removed from the cluster: ${removed.join(", ")}.`;
+  if (removed.length === rack.boards.length) throw new BenchFailure(notice);
+  if (removed.length > 0) err.write(`${notice}\n`);
+  const gone = pinned.filter(
+    (board) => !members.includes(board) && rack.bench.boards.every(({ name }) => name !== board),
+  );
+  return { ...rack, gone, boards: rack.boards.filter((board) => !removed.includes(board)) };
 }
 
 /** Until all boards switch, each needs the cluster's replication to follow after its update, even one that differs now. */
@@ -134,8 +155,9 @@ function accessTo(bench: Bench, folder: string): RackAccess {
   }
 }
 
-function programsOf({ bench, boards, hosts }: Rack): ReadonlyMap<string, BoardProgram> {
-  return new Map(boards.map((board) => [board, new BoardProgram(hosts.hostOf(board), bench)]));
+function programsOf({ bench, boards, hosts, gone, access }: Rack): ReadonlyMap<string, BoardProgram> {
+  const edit = (text: string) => withSettingsOf(bench, withoutBoards(gone, access.brokers, text));
+  return new Map(boards.map((board) => [board, new BoardProgram(hosts.hostOf(board), edit)]));
 }
 
 async function showPlan(
@@ -186,6 +208,7 @@ async function showPlan(
 
 /** A key of `board.yaml` that `deploy` changes. */
 function wordsFor(key: string): string {
+  if (["boards", "brokers", "founders"].includes(key)) return "its list of boards";
   return `its ${{ timing: "timing", quotaMegabytes: "quota", raft: "replication" }[key] ?? "ports"}`;
 }
 

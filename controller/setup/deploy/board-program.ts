@@ -1,13 +1,12 @@
 /** The program on one board and its settings, replaced over SSH. */
 
-import type { Bench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { formatsOf, whyNotGoBack } from "./going-back.ts";
 import type { Program, ProgramFile } from "./program.ts";
-import { changedKeys, dataFolderIn, whyNotChange, withSettingsOf } from "./settings.ts";
+import { changedKeys, dataFolderIn, whyNotChange } from "./settings.ts";
 
 const commandMsMax = 30_000;
 const copyMsMax = 120_000;
@@ -23,13 +22,16 @@ const isComplete = `{ ! grep -q '^// adrift-needs ' board.mjs || sed -n 's|^// a
 /** Its methods throw a `BenchFailure` if a command fails, or the board cannot be reached. */
 export class BoardProgram {
   readonly #host: CommandHost;
-  readonly #bench: Bench;
+  readonly #edit: (text: string) => string;
   /** Whether the last `copy` included a configuration. */
   #changesSettings = false;
+  /** Whether the last `copy` included a program. */
+  #changesProgram = true;
 
-  constructor(host: CommandHost, bench: Bench) {
+  /** @param edit returns the text that the board's `board.yaml` should have, given the present one */
+  constructor(host: CommandHost, edit: (text: string) => string) {
     this.#host = host;
-    this.#bench = bench;
+    this.#edit = edit;
   }
 
   /** The SHA-256 of the program that the board starts. Without its `lua.mjs`, as after a power cut in an update, another hash. */
@@ -51,17 +53,19 @@ export class BoardProgram {
     return whyNotGoBack(formats, present, await this.#label());
   }
 
-  /** Copies a program and the bench's settings to the board, and keeps the present ones for `restore`. */
-  async copy(program: Program): Promise<void> {
-    const obstacle = await this.whyNotChangeTo(program.text);
+  /** Copies a program, if any, and the bench's settings to the board, and keeps the present ones for `restore`. */
+  async copy(program: Program | null): Promise<void> {
+    const obstacle = program && (await this.whyNotChangeTo(program.text));
     if (obstacle !== null) throw new BenchFailure(obstacle);
     const configuration = await this.#nextConfiguration();
     this.#changesSettings = configuration !== null;
     if (configuration !== null) {
       // The copies keep the file's group, by which the board may read it.
       const copies = `cp -p ${settings}.yaml ${settings}.previous.yaml; cp -p ${settings}.yaml ${settings}.next.yaml`;
-      await this.#run(`${copies}; cat >${settings}.next.yaml`, configuration.text);
+      await this.#run(`${copies}; cat >${settings}.next.yaml; sync`, configuration.text, copyMsMax);
     }
+    this.#changesProgram = program !== null;
+    if (program === null) return;
     await this.#upload("board.next.mjs", program);
     if (program.lua !== null) await this.#upload("lua.next.mjs", program.lua);
     const noLua = program.lua === null ? "rm -f lua.next.mjs; " : "";
@@ -75,10 +79,10 @@ export class BoardProgram {
 
   /** Restarts the board with what it had before. Keeps the new program, and then fails, if that has raised the label of the data. */
   async restore(): Promise<void> {
-    const previous = formatsOf(await this.#read("board.previous.mjs"));
+    const previous = this.#changesProgram ? formatsOf(await this.#read("board.previous.mjs")) : null;
     const obstacle = previous && whyNotGoBack(previous, null, await this.#label());
     const ports = this.#changesSettings ? `; cp -p ${settings}.previous.yaml ${settings}.next.yaml` : "";
-    const programs = copyPrograms(obstacle === null ? ".previous" : "", ".next");
+    const programs = this.#changesProgram ? copyPrograms(obstacle === null ? ".previous" : "", ".next") : "true";
     await this.#run(`${stop}; ${programs}${ports}; ${this.#activate}; ${start}`);
     if (obstacle !== null) throw new BenchFailure(`It keeps the new program. ${obstacle}`);
   }
@@ -102,13 +106,14 @@ export class BoardProgram {
   get #activate(): string {
     // A board that loses power between the two files refuses scripts, since it checks the hash of lua.mjs.
     const lua = "if [ -e lua.next.mjs ]; then mv lua.next.mjs lua.mjs; else rm -f lua.mjs; fi";
-    return `${lua}; mv board.next.mjs board.mjs${this.#changesSettings ? `; mv ${settings}.next.yaml ${settings}.yaml` : ""}`;
+    const programs = this.#changesProgram ? `${lua}; mv board.next.mjs board.mjs` : "true";
+    return `${programs}${this.#changesSettings ? `; mv ${settings}.next.yaml ${settings}.yaml` : ""}`;
   }
 
   /** The board's configuration with the bench's settings; `null` if it has them already. */
   async #nextConfiguration(): Promise<{ readonly text: string; readonly keys: readonly string[] } | null> {
     const text = await this.#run(`cat ${settings}.yaml`);
-    const next = withSettingsOf(this.#bench, text);
+    const next = this.#edit(text);
     if (next === text) return null;
     const obstacle = whyNotChange(text, next);
     if (obstacle !== null) throw new BenchFailure(`${this.#host.name}: ${obstacle}`);

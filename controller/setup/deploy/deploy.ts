@@ -11,7 +11,10 @@ import type { Program } from "./program.ts";
 
 /** What is needed to update boards. */
 export type DeployParts = {
-  readonly program: Program;
+  /** `null`: only the settings change. */
+  readonly program: Program | null;
+  /** Whether a board may restart although the others are no majority. */
+  readonly mayPause?: boolean;
   readonly cluster: Pick<ClusterObserver, "statuses" | "carryOut">;
   /** By board. */
   readonly programs: ReadonlyMap<string, Pick<BoardProgram, Exclude<keyof BoardProgram, "whyNotChangeTo">>>;
@@ -79,26 +82,27 @@ export async function switchReplication(parts: DeployParts): Promise<readonly Bo
 
 async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> {
   const { program, log } = parts;
+  const what = program?.version ?? "new settings";
   const onBoard = parts.programs.get(board);
   if (onBoard === undefined) throw new Error(`${board} has no address`);
   try {
     if (parts.isInterrupted()) throw new BenchFailure("Stopped, as you asked.");
-    const runsIt = (await onBoard.sha256()) === program.sha256;
+    const runsIt = program === null || (await onBoard.sha256()) === program.sha256;
     if (runsIt && (await onBoard.otherSettings()).length === 0) return { outcome: "already", detail: "" };
-    log(`${board}: copying ${program.version}`);
+    log(`${board}: copying ${what}`);
     await onBoard.copy(program);
-    await awaitOthers(board, parts);
+    if (parts.mayPause !== true) await awaitOthers(board, parts);
   } catch (error) {
     return { outcome: "left", detail: reasonOf(error) };
   }
   try {
-    log(`${board}: restarting with ${program.version}`);
+    log(`${board}: restarting with ${what}`);
     await onBoard.change();
     await awaitFollowing(board, parts);
     return { outcome: "updated", detail: "" };
   } catch (error) {
     const failure = reasonOf(error);
-    log(`${board}: restoring the previous program (${failure})`);
+    log(`${board}: restoring the previous ${program === null ? "settings" : "program"} (${failure})`);
     return await restore(board, onBoard, failure, parts);
   }
 }
@@ -114,7 +118,10 @@ async function restore(
     await awaitFollowing(board, parts);
     return { outcome: "undone", detail: failure };
   } catch (error) {
-    const advice = "Its previous program is in /opt/adrift/board.previous.mjs and lua.previous.mjs.";
+    const advice =
+      parts.program === null
+        ? "Its previous settings are in /etc/adrift/board.previous.yaml."
+        : "Its previous program is in /opt/adrift/board.previous.mjs and lua.previous.mjs.";
     return { outcome: "unknown", detail: `${failure} It could not be restored: ${reasonOf(error)} ${advice}` };
   }
 }
@@ -148,7 +155,7 @@ async function awaitFollowing(board: string, { cluster, followMsMax }: DeployPar
 }
 
 /** Repeats a check until it finds no obstacle. @throws {BenchFailure} with the last obstacle, after `msMax` */
-async function awaitNoObstacle(msMax: number, findObstacle: () => Promise<string | null>): Promise<void> {
+export async function awaitNoObstacle(msMax: number, findObstacle: () => Promise<string | null>): Promise<void> {
   const untilMs = performance.now() + msMax;
   for (let obstacle = await findObstacle(); obstacle !== null; obstacle = await findObstacle()) {
     if (performance.now() >= untilMs) throw new BenchFailure(obstacle);

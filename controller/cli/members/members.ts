@@ -1,0 +1,148 @@
+/** `adrift members`: lists, adds and removes the members of a running cluster. */
+
+import { ConnectError, type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
+import { namesResolved } from "../../../device/mqtt/host-names.ts";
+import { boardOf } from "../../../device/transport/message-codec.ts";
+import { controllerName } from "../../../device/transport/topics.ts";
+import { clientCommand, rackCommand } from "../../base/advice.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { patient } from "../../base/patience.ts";
+import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
+import { alignedRows } from "../../base/words.ts";
+import type { RunningCluster } from "../../cluster/access.ts";
+import { leaderOf } from "../../cluster/agreement.ts";
+import { BoardTable } from "../../cluster/board-table.ts";
+import { Operator } from "../../cluster/operator.ts";
+import { rackHosts } from "../../cutters/hosts/command-host.ts";
+import { askBoards as askMachine } from "../../services/poller.ts";
+import { readAnswer } from "../answer.ts";
+import { findCluster, keysOf } from "../client/find-cluster.ts";
+import type { ClientOptions } from "../client/options.ts";
+import { askBoards } from "../client/status.ts";
+import { type Change, carryOut, planChange, surveyOf } from "./change.ts";
+import { membersIn, votersText } from "./plan.ts";
+
+/** The command's first argument. */
+export type MembersAction = "list" | Change["action"];
+
+/** The options of the command line. `wait` is in milliseconds. */
+export type MembersOptions = ClientOptions & { readonly wait: number; readonly dryRun?: true; readonly yes?: true };
+
+/** Runs the command. A change that has begun, but is not complete, ends with `unknown`. */
+export async function members(
+  shell: Shell,
+  action: MembersAction,
+  named: readonly string[],
+  options: MembersOptions,
+): Promise<ExitStatus> {
+  if ((action === "list") !== (named.length === 0)) {
+    throw new UserError(action === "list" ? '"list" takes no boards.' : `Name the boards to ${action}.`);
+  }
+  const target = await findCluster(shell.folder, options);
+  if (action === "list") return await list(shell, target, options);
+  if ((options.as ?? controllerName) !== controllerName) {
+    throw new UserError(`Only the key of ${controllerName} may change the members. Leave out --as.`);
+  }
+  return await asController(target, options, async (client) => {
+    const { brokers } = target;
+    const table = new BoardTable({ client, ...target });
+    const operator = new Operator(client, table);
+    const rack = target.rack?.bench.boards.some(({ address }) => address !== null)
+      ? { ...target.rack, brokers, hosts: rackHosts(target.rack.bench, target.rack.folder) }
+      : null;
+    const change: Change = {
+      action,
+      boards: [...new Set(named)],
+      rack,
+      cluster: { statuses: () => table.ask(), carryOut: (request) => operator.carryOut(request) },
+      ask: (machine, query) => askMachine({ query: (call) => client.submit(call) }, machine, query),
+      log: (sentence) => shell.err.write(`${sentence}\n`),
+      waitMs: options.wait,
+    };
+    return await changeMembers(shell, change, options).finally(() => rack?.hosts.close());
+  });
+}
+
+async function asController(
+  target: RunningCluster,
+  { timeout }: ClientOptions,
+  use: (client: ConnectedClient) => Promise<ExitStatus>,
+): Promise<ExitStatus> {
+  const keys = target.keys === null ? null : keysOf(target, controllerName);
+  const identity = keys === null ? { name: controllerName } : { keys };
+  const brokers = target.brokers.map(({ url }) => url);
+  const client = await connect({ cluster: target.cluster, brokers, deadlineMs: timeout, ...identity }).catch(
+    (error: unknown) => {
+      if (!(error instanceof ConnectError)) throw error;
+      throw error.reason === "options" ? new UserError(error.message) : new BenchFailure(error.message);
+    },
+  );
+  await namesResolved(brokers);
+  return await use(client).finally(() => client.close());
+}
+
+async function list({ out, err }: Shell, target: RunningCluster, options: MembersOptions): Promise<ExitStatus> {
+  const rows = await askBoards(target, options);
+  const statuses = new Map(
+    rows.flatMap(({ board, presence, status }) => (presence === "online" && status ? [[board, status]] : [])),
+  );
+  const leading = leaderOf(statuses);
+  const source = leading ?? [...statuses.values()].toSorted((one, other) => other.lastIndex - one.lastIndex)[0];
+  if (source === undefined) throw new BenchFailure(`No board of ${target.cluster} answers. Start the boards.`);
+  const all = membersIn({ statuses, leader: source });
+  const leader = leading && boardOf(leading.member);
+  const cells = all.map(({ board, member, role, isUp }) => {
+    const state = board === leader ? "leads" : isUp ? "follows" : statuses.has(board) ? "takes no part" : "down";
+    return [board, member ?? "-", role, state];
+  });
+  const table = alignedRows([["BOARD", "MEMBER", "ROLE", "STATE"], ...cells], () => false).map((line) =>
+    line.trimEnd(),
+  );
+  if (options.json === true) out.write(`${JSON.stringify({ cluster: target.cluster, leader, members: all })}\n`);
+  else out.write(`${table.join("\n")}\n${votersText(source.voters.map(boardOf))}.\n`);
+  if (leader !== null) return exitStatus.done;
+  err.write(
+    `No board leads, so this list from ${boardOf(source.member)} may be outdated. See "${clientCommand("status")}".\n`,
+  );
+  return exitStatus.failed;
+}
+
+async function changeMembers(shell: Shell, change: Change, options: MembersOptions): Promise<ExitStatus> {
+  const plan = await planChange(change, await surveyOf(change, patient(options.timeout)));
+  const out = options.json === true ? shell.err : shell.out;
+  out.write([`Now:   ${votersText(plan.before)}.`, `After: ${votersText(plan.after)}.`, ...plan.notes, ""].join("\n"));
+
+  function end(outcome: keyof typeof statusOf, ...lines: readonly string[]): ExitStatus {
+    (statusOf[outcome] === exitStatus.done ? out : shell.err).write(`${lines.join("\n")}\n`);
+    if (options.json === true) shell.out.write(`${JSON.stringify({ outcome, ...plan })}\n`);
+    return statusOf[outcome];
+  }
+
+  if (plan.obstacles.length > 0) return end("refused", ...plan.obstacles, "Nothing was changed.");
+  if (options.dryRun === true) return end("planned", "Nothing was changed (--dry-run).");
+  if (options.yes !== true) {
+    shell.err.write('Type "yes" to continue: ');
+    if ((await readAnswer(shell.input)) !== "yes") return end("refused", "Nothing was changed.");
+  }
+  const interruption = shell.noteInterruption();
+  try {
+    await carryOut(change, () => interruption.isRequested);
+  } catch (error) {
+    if (!(error instanceof BenchFailure)) throw error;
+    return end("incomplete", error.message, "The change is not complete. Repeat the command to continue.");
+  }
+  if (change.action === "add") return end("done", "Done.");
+  const next =
+    change.rack === null ? [] : [`"${rackCommand("deploy")}" then takes it out of the other boards' settings.`];
+  return end("done", afterRemoval, ...next);
+}
+
+const statusOf = {
+  done: exitStatus.done,
+  planned: exitStatus.done,
+  refused: exitStatus.failed,
+  incomplete: exitStatus.unknown,
+};
+
+const afterRemoval =
+  "Done. A removed board keeps its data. Unless it runs a broker that the others need, stop it, and take it out of the bench's file.";
