@@ -25,7 +25,7 @@ function record(content: object): void {
 describe("a cluster in a folder", () => {
   test("given a new folder, then all boards are initial members, also the next time", async () => {
     expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [] });
-    expect(await findLog(path("pi-2"))).toEqual({ cluster: "table", board: "pi-2", member: "pi-2" });
+    expect(await findLog(path("pi-2"))).toEqual({ cluster: "table", board: "pi-2", member: "pi-2", founders });
     expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [] });
   });
 
@@ -83,6 +83,16 @@ describe("a cluster in a folder", () => {
     const boot = { cluster: "table", board: "pi-2", member: "pi-2" };
     writeFileSync(path("pi-2", "log", "boot"), encodeBootRecord(boot, "incomplete"));
     expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [] });
+  });
+
+  test("given a damaged log, or another cluster's, then it is no vote for a board that rejoins", async () => {
+    await initCluster(folder, three);
+    writeFileSync(path("pi-1", "log", "boot"), "damaged");
+    await expect(initCluster(folder, three, ["pi-2"])).rejects.toThrow("no majority");
+    rmSync(path("pi-1"), { recursive: true });
+    await provision(path("pi-1"), { cluster: "shelf", board: "pi-1" });
+    await expect(initCluster(folder, three, ["pi-2"])).rejects.toThrow("no majority");
+    expect((await initCluster(folder, five, ["pi-1"])).newcomers).toEqual(["pi-1", "pi-4", "pi-5"]);
   });
 
   test("given boards without a record, then they count as initial members if they match the bench", async () => {

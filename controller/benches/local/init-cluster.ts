@@ -13,7 +13,10 @@ import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
+import { commandWith } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
+import { adrift } from "../../base/invocation.ts";
+import { readMembers, type StoredMembers } from "./stored-members.ts";
 
 /** The boards with which a bench starts. */
 export type ClusterMembers = {
@@ -39,6 +42,7 @@ type ClusterRecord = z.output<typeof record>;
  * Initializes the cluster in a new folder, or reads the initial members of an existing one.
  *
  * @param rejoin the boards whose data is first moved to `set-aside/`
+ * @param onRemoved called for each removed board that the bench still has, or whose folder was just moved there
  * @throws {BenchFailure} if the cluster in the folder is not this bench's
  * @throws {DataFolderError} if the folder contains unknown files
  */
@@ -46,17 +50,25 @@ export async function initCluster(
   folder: string,
   bench: Bench,
   rejoin: readonly NodeName[] = [],
+  onRemoved: (board: NodeName, movedTo: string | null) => void = () => undefined,
 ): Promise<ClusterMembers> {
   const logs = await logsIn(folder);
   const known = readRecord(folder) ?? (await (logs.size === 0 ? begin(folder, bench) : adopt(folder, bench, logs)));
-  checkMembers(folder, bench, known, logs);
+  const stored = await readMembers(folder, known, [...logs.keys()]);
+  checkMembers(folder, bench, known, logs, stored);
   if (known.state === "founding") await complete(folder, known);
   else requireData(folder, logs);
-  await setAside(folder, bench, logs, rejoin);
+  const rejoining = [...logs.keys()].filter((board) => rejoin.includes(board));
+  requireMajority(folder, stored, rejoining);
+  await setAside(folder, rejoining);
   const names = bench.boards.map(({ name }) => name);
+  for (const board of stored.removed) {
+    if (names.includes(board)) onRemoved(board, null);
+    else if (logs.has(board)) onRemoved(board, await setAside(folder, [board]));
+  }
   const isNew = (name: NodeName) =>
     logs.has(name) ? rejoin.includes(name) : !(known.state === "founding" && known.founders.includes(name));
-  return { founders: known.founders, newcomers: names.filter(isNew) };
+  return { founders: known.founders, newcomers: names.filter((name) => isNew(name) && !stored.removed.includes(name)) };
 }
 
 /** Records the initial members before any of them gets its files. */
@@ -65,7 +77,7 @@ async function begin(folder: string, { cluster, boards }: Bench): Promise<Cluste
   for (const name of founders) {
     if (await isEmptyDataFolder(join(folder, name))) continue;
     throw new DataFolderError(
-      `${join(folder, name)}: the folder is not empty, but contains no board's log. Empty it, or choose another folder.`,
+      `${join(folder, name)}: the folder is not empty, but contains no board's log. Move its content away, or choose another folder.`,
     );
   }
   const begun: ClusterRecord = { format: 1, cluster, founders, state: "founding" };
@@ -101,44 +113,52 @@ async function adopt(folder: string, { name, cluster, boards }: Bench, logs: Log
   return adopted;
 }
 
-function checkMembers(folder: string, { name, cluster, boards }: Bench, known: ClusterRecord, logs: Logs): void {
-  const advice = "or choose another folder.";
+function checkMembers(
+  folder: string,
+  { name, cluster, boards }: Bench,
+  known: ClusterRecord,
+  logs: Logs,
+  stored: StoredMembers,
+): void {
   if (known.cluster !== cluster) {
     throw new BenchFailure(
       `${folder} holds the cluster ${known.cluster}, but the cluster of ${name} is ${cluster}. Start the bench of that ` +
-        `cluster, ${advice}`,
+        "cluster, or choose another folder.",
     );
   }
   const missing = (names: readonly NodeName[]) => names.filter((each) => !boards.some((board) => board.name === each));
-  const founders = missing(known.founders);
-  if (founders.length > 0) {
-    throw new BenchFailure(
-      `${folder} holds a cluster with the initial members ${known.founders.join(", ")}, but ${name} has no ${founders.join(", ")}. Start a ` +
-        `bench that has all of them, ${advice}`,
-    );
-  }
-  const members = missing([...logs.keys()]);
+  const members = missing(stored.members);
   if (members.length > 0) {
     throw new BenchFailure(
-      `${folder} contains data of ${members.join(", ")}, but ${name} has no such board, and it may have a vote. Start a bench ` +
-        `with this board, or, if it has left the cluster, remove ${join(folder, members[0] ?? "")}.`,
+      `${folder} holds a cluster with the members ${stored.members.join(", ")}, but ${name} has no ${members.join(", ")}. Nothing was changed. ` +
+        `Start a bench that has all of them. To shrink the cluster, then run "${commandWith(["members", "remove", ...members], {})}".`,
+    );
+  }
+  const others = missing([...logs.keys()]).filter((board) => !stored.removed.includes(board));
+  if (others.length > 0) {
+    throw new BenchFailure(
+      `${folder} contains data of ${others.join(", ")}, but ${name} has no such board. Start a bench ` +
+        `with this board, or move ${join(folder, others[0] ?? "")} to another place.`,
     );
   }
 }
 
-/** Only a majority can admit a board again, so it refuses to leave less than that. */
-async function setAside(folder: string, { boards }: Bench, logs: Logs, rejoin: readonly NodeName[]): Promise<void> {
-  const moved = [...logs.keys()].filter((board) => rejoin.includes(board));
-  if (moved.length === 0) return;
-  if (2 * (logs.size - moved.length) <= boards.length) {
-    throw new BenchFailure(
-      `Without the data of ${moved.join(", ")}, no majority in ${folder} could admit a board again. Nothing was changed. ` +
-        "Let fewer boards rejoin, or restore a backup of all boards.",
-    );
-  }
+/** Only a majority can admit a board again. */
+function requireMajority(folder: string, stored: StoredMembers, rejoining: readonly NodeName[]): void {
+  if (rejoining.length === 0 || stored.hasMajorityWithout(rejoining)) return;
+  throw new BenchFailure(
+    `Without the data of ${rejoining.join(", ")}, no majority in ${folder} could admit a board again. Nothing was changed. ` +
+      `Let fewer boards rejoin. If the data of a majority is lost for good, use "${adrift} recover".`,
+  );
+}
+
+/** Moves these boards' folders into a new one, and returns its path; `null` without boards. */
+async function setAside(folder: string, moved: readonly NodeName[]): Promise<string | null> {
+  if (moved.length === 0) return null;
   await mkdir(join(folder, asideName), { recursive: true });
   const place = await mkdtemp(join(folder, asideName, `${new Date().toISOString().slice(0, 10)}-`));
   for (const board of moved) await retryWhileBusy(() => rename(join(folder, board), join(place, board)));
+  return place;
 }
 
 /** If all boards have lost their data, no member is left that could accept them. */

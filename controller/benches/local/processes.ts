@@ -50,6 +50,8 @@ export type MachineEvent =
       /** Whether it was an initial member, which has therefore lost its data. */
       readonly isFounder: boolean;
     }
+  /** A board is no member any more. `movedTo` has its folder; `null` if the bench still has the board. */
+  | { readonly kind: "removed"; readonly board: string; readonly movedTo: string | null }
   | { readonly kind: "process"; readonly name: string; readonly change: ProcessChange };
 
 /** The folders, addresses and network of a bench's processes. */
@@ -116,7 +118,9 @@ export async function createProcesses(settings: MachineSettings, layout: HostLay
   }
 
   const boards = new Map<NodeName, BoardProcess>();
-  const { founders, newcomers } = await withFolderErrors(folder, () => initCluster(folder, bench, settings.rejoin));
+  const { founders, newcomers } = await withFolderErrors(folder, () =>
+    initCluster(folder, bench, settings.rejoin, (board, movedTo) => onEvent({ kind: "removed", board, movedTo })),
+  );
   await layout.cards?.insert(folder);
   for (const board of newcomers) {
     onEvent({ kind: "joins", board, isFounder: founders.includes(board) });

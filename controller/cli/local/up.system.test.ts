@@ -215,3 +215,30 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     },
   );
 });
+
+test("given a stored cluster, then it shrinks only by adrift members, and keeps the data of removed boards", async () => {
+  const benchOf = (boards: number) =>
+    writeFileSync(join(folder, "bench.yaml"), `name: lab\nboards: ${boards}\ntiming: sd-card\n`);
+  const change = (...words: readonly string[]) => adrift("members", ...words, "--yes", "--timeout", "1m");
+  const refusal = (...words: readonly string[]) =>
+    runAdriftSync(["up", "--data", "data", ...words], { cwd: folder, timeout: patience.timeout }).stderr;
+  benchOf(4);
+  const first = await up("--data", "data");
+  await expect.poll(() => adrift("members").match(/follows/g)).toHaveLength(3);
+  change("remove", "pi-3", "pi-4");
+  first.child.kill("SIGINT");
+  await first.ended;
+
+  benchOf(3);
+  expect(refusal("--rejoin", "pi-1")).toContain("no majority");
+  const second = await up("--data", "data");
+  await expect.poll(second.out).toContain("pi-4 was removed from the cluster: its data is now in");
+  expect(readdirSync(join(folder, "data/set-aside"), { recursive: true }).join()).toContain(join("pi-4/log/boot"));
+  await expect.poll(() => adrift("members")).toMatch(/follows.*takes no part/s);
+  change("add", "pi-3");
+  second.child.kill("SIGINT");
+  await second.ended;
+
+  benchOf(2);
+  expect(refusal()).toContain("members remove pi-3");
+});

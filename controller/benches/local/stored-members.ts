@@ -1,0 +1,75 @@
+/** Reads the members of a stopped cluster from its boards' logs. */
+
+import { join } from "node:path";
+import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
+import { openFileDisk } from "../../../device/board/disk/file-disk.ts";
+import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";
+import { type RecoveryResult, recover } from "../../../device/storage/recovery.ts";
+import { boardsOf } from "../../../device/transport/message-codec.ts";
+
+/** The members according to the most recent log. All lists have the names of boards. */
+export type StoredMembers = {
+  readonly members: readonly string[];
+  /** The boards that an operator has removed. */
+  readonly removed: readonly string[];
+  /** Whether the other boards' logs are a majority. Damaged logs, and those of another founding, have no vote. */
+  hasMajorityWithout(boards: readonly string[]): boolean;
+};
+
+type Cluster = { readonly cluster: string; readonly founders: readonly string[] };
+type StoredLog = NonNullable<Awaited<ReturnType<typeof readLog>>>;
+
+/** @param boards the subfolders that have a log */
+export async function readMembers(folder: string, known: Cluster, boards: readonly string[]): Promise<StoredMembers> {
+  const intact = (await Promise.all(boards.map((board) => readLog(folder, known, board))))
+    .filter((log) => log !== null)
+    .toSorted((one, other) => other.lastTerm - one.lastTerm || other.lastIndex - one.lastIndex);
+  const logs = ofCommonestFounding(intact);
+  const latest = logs[0]?.configuration ?? simpleConfiguration(known.founders);
+  const agreeing = logs.filter(({ configuration }) => `${boardsOf(configuration)}` === `${boardsOf(latest)}`);
+  // The next leader may undo a change that no majority has stored.
+  const possible = [latest, ...(isMajority(agreeing, latest) ? [] : logs.map((log) => log.configuration))];
+  const members = [...new Set(possible.flatMap(boardsOf))];
+  return {
+    members,
+    removed: latest.pinned.filter((board) => !members.includes(board)),
+    hasMajorityWithout(absent) {
+      const left = logs.filter(({ board }) => !absent.includes(board));
+      return possible.every((configuration) => isMajority(left, configuration));
+    },
+  };
+}
+
+function isMajority(logs: readonly StoredLog[], { voters, votersOutgoing }: Configuration): boolean {
+  return [voters, votersOutgoing].every(
+    (group) => group.length === 0 || 2 * logs.filter(({ member }) => group.includes(member)).length > group.length,
+  );
+}
+
+/** A log without a settled identity may belong to any founding. */
+function ofCommonestFounding(logs: readonly StoredLog[]): readonly StoredLog[] {
+  const groups = logs.map((log) => logs.filter(({ founding }) => founding === null || founding === log.founding));
+  return groups.toSorted((one, other) => other.length - one.length)[0] ?? [];
+}
+
+/** Returns `null` for a log that its board cannot use. The board reports why when it starts. */
+async function readLog(folder: string, { cluster, founders }: Cluster, board: string) {
+  const disk = await openFileDisk(join(folder, board, "log")).catch((error: unknown) => {
+    if (error instanceof DataFolderError) return null;
+    throw error;
+  });
+  if (disk === null) return null;
+  const read = await new Promise<RecoveryResult>((done) => recover(disk, { cluster, board }, () => undefined, done));
+  await disk.close();
+  if (read.kind !== "valid") return null;
+  const { entries, founding, lastTerm, lastIndex } = read.log.replay;
+  const stored = entries.findLast((entry) => entry.kind === "configuration") ?? read.snapshot?.snapshot;
+  return {
+    board,
+    member: read.boot.member,
+    founding: founding === null || founding.isTentative ? null : founding.id,
+    lastTerm,
+    lastIndex,
+    configuration: stored?.configuration ?? simpleConfiguration(read.boot.founders ?? founders),
+  };
+}
