@@ -1,5 +1,6 @@
 /** The decisions of a mutant: the calls in which its broken rule and the correct one give different results. */
 
+import { restoreRules } from "../device/backup/rules.ts";
 import { type Laws, lawful, type Review } from "./laws.ts";
 import { simServices } from "./services/services.ts";
 
@@ -30,6 +31,7 @@ export function withChoice(laws: Laws, isBroken: (decision: Decision) => boolean
     sessionRules: review(laws.sessionRules, lawful.sessionRules),
     memberRules: review(laws.memberRules, lawful.memberRules),
     upkeepRules: review(laws.upkeepRules, lawful.upkeepRules),
+    restoreRules: review(laws.restoreRules ?? restoreRules, restoreRules),
     machines: (monotonicUs) => laws.machines(monotonicUs, review),
     services: Object.fromEntries(services),
   };

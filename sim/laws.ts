@@ -1,5 +1,6 @@
 /** The replaceable rules of a board. A mutant replaces one of them. */
 
+import type { RestoreRules } from "../device/backup/rules.ts";
 import { createFirstMachines } from "../device/machine/first-machines.ts";
 import type { Machine } from "../device/machine/machine.ts";
 import type { SessionRules } from "../device/machine/sessions.ts";
@@ -21,6 +22,8 @@ export type Laws = {
   readonly memberRules: MemberRules;
   /** The leader's rules for the timeouts of sessions (`device/replica/upkeep.ts`). */
   readonly upkeepRules: UpkeepRules;
+  /** The rules of a restore (`device/backup/rules.ts`). Default: the correct ones. */
+  readonly restoreRules?: RestoreRules;
   /**
    * Called at each start of a board, since a mutant may keep state or use the board's clock. The result creates the
    * board's empty machines, except those that services add. A machine with broken rules passes them through `review`.

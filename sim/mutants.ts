@@ -9,6 +9,7 @@ import { type MemberRules, memberRules } from "../device/replica/members.ts";
 import type { Replication } from "../hardware/model.ts";
 import { cardMutants } from "./card-mutants.ts";
 import { appliesTo, consensus, type Laws, lawful, type Mutant } from "./laws.ts";
+import { ownerMutants } from "./owner/mutants.ts";
 import { pullMutants } from "./pull-mutants.ts";
 import { simServices } from "./services/services.ts";
 
@@ -427,12 +428,15 @@ export const mutants: readonly Mutant[] = [
   ...simServices.flatMap((service) => service.mutants.map((mutant) => ({ ...mutant, service: service.name }))),
 ];
 
+/** Those that an experiment can expose, and those that only a campaign can. */
+export const allMutants: readonly Mutant[] = [...mutants, ...ownerMutants];
+
 /** The mutants whose rules exist with this kind of replication; all without one. */
 export function mutantsFor(replication: Replication | undefined): readonly Mutant[] {
-  return mutants.filter((mutant) => replication === undefined || appliesTo(mutant, replication));
+  return allMutants.filter((mutant) => replication === undefined || appliesTo(mutant, replication));
 }
 
 /** The mutant of that name, or `undefined`. */
 export function mutantNamed(name: string): Mutant | undefined {
-  return mutants.find((mutant) => mutant.name === name);
+  return allMutants.find((mutant) => mutant.name === name);
 }

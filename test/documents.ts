@@ -9,7 +9,7 @@ import type { Stream } from "../controller/base/shell.ts";
 import { createCommandLine } from "../controller/cli/command-line.ts";
 import { damageOf } from "../controller/experiment/damage.ts";
 import { readLabs } from "../controller/labs/lab-folders.ts";
-import { mutants } from "../sim/mutants.ts";
+import { allMutants } from "../sim/mutants.ts";
 
 export const root = fileURLToPath(new URL("..", import.meta.url));
 
@@ -212,7 +212,7 @@ export function labTable(): string {
 
 /** The table of mutants in docs/reference/invariants.md. */
 export function mutantTable(): string {
-  const rows = mutants.map(({ name, section, consequence, replication }) => {
+  const rows = allMutants.map(({ name, section, consequence, replication }) => {
     const damage = damageOf(name);
     const seen = damage === null ? "" : `${damage.observed} (\`${damage.experiment}\`)`;
     return `| \`${name}\` | ${section}${replication === undefined ? "" : `, only ${replication}`} | ${consequence} | ${seen} |`;

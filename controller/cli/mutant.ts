@@ -4,7 +4,7 @@ import { findWord } from "../../device/spelling/words.ts";
 import type { Replication } from "../../hardware/model.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
 import { appliesTo, type Mutant } from "../../sim/laws.ts";
-import { mutantNamed, mutants } from "../../sim/mutants.ts";
+import { allMutants, mutantNamed } from "../../sim/mutants.ts";
 import { type Shell, UserError } from "../base/shell.ts";
 import type { Prepared } from "../runs/prepare.ts";
 import { simulateWithProgress } from "../runs/simulated.ts";
@@ -13,7 +13,7 @@ import { services } from "../services/services.ts";
 
 /** @throws {UserError} for an unknown name, with suggestions; `others` are further values that the option accepts. */
 export function findMutant(name: string, others: readonly string[] = []): Mutant {
-  const known = [...others, ...mutants.map((each) => each.name)];
+  const known = [...others, ...allMutants.map((each) => each.name)];
   const mutant = mutantNamed(findWord(name, known) ?? name);
   if (mutant !== undefined) return mutant;
   throw new UserError(`With --mutant ${name}: ${unknownName("mutant", name, known)}`);

@@ -73,7 +73,7 @@ export type SimulationSettings = Conditions &
      */
     readonly showsDamage?: boolean;
     /** A further demand, after the healed bench has met those of liveness. */
-    readonly demandMore?: (world: World) => LivenessFailure | null;
+    readonly demandMore?: (world: World, laws?: Laws) => LivenessFailure | null;
     /** Called for each event. */
     readonly onEvent?: (event: RunEvent) => void;
     /** Called before each action on the bench. */
@@ -340,12 +340,12 @@ export class Session {
     if (!sparesQuorum) for (const action of this.#injector.endAll()) carryOut(world, action, this.#options);
     const part = sparesQuorum ? chooseSufficientPart(world, this.#random.fork("part")) : world.boards;
     if (part === null) return null;
-    const { badCard, slowMember, demandMore } = this.#settings;
+    const { badCard, slowMember, demandMore, laws } = this.#settings;
     const healed = badCard === undefined ? part : world.boards;
     healPart(world, healed);
     const withBadCard = badCard && demandSurvivalOfBadCard(world, badCard);
     const underLoad = () => slowMember && demandProgressUnderLoad(world, slowMember);
-    return withBadCard ?? demandLiveness(world, healed) ?? underLoad() ?? demandMore?.(world) ?? null;
+    return withBadCard ?? demandLiveness(world, healed) ?? underLoad() ?? demandMore?.(world, laws) ?? null;
   }
 
   #result(liveness: LivenessFailure | null, interrupted: boolean): SimulatedRun {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { situations } from "../../sim/checks/situations.ts";
-import { mutants } from "../../sim/mutants.ts";
+import { allMutants } from "../../sim/mutants.ts";
 import { runAdriftSync } from "../base/adrift-process.fixture.ts";
 import { faultKinds } from "./random-fault.ts";
 
@@ -17,6 +17,6 @@ describe("a campaign", () => {
     expect(report).toMatchObject({ seeds: 300, failed: 0, failures: [] });
     expect(Object.keys(report.faults).toSorted()).toEqual([...faultKinds].toSorted());
     expect(Object.keys(report.situations).toSorted()).toEqual([...situations].toSorted());
-    expect(report).toMatchObject({ strength: { mutants: mutants.length, missed: [], seeds: 300 } });
+    expect(report).toMatchObject({ strength: { mutants: allMutants.length, missed: [], seeds: 300 } });
   });
 });

@@ -46,6 +46,8 @@ export type Scenario = Omit<Settings, "workload" | "written"> & {
   readonly badCard: BadCard | null;
   /** The machines with a slow link. */
   readonly slowLinks: readonly string[] | null;
+  /** Whether a trial of `sim/owner` follows. Never with slow links, which have their own ending. */
+  readonly hasOwner: boolean;
 };
 
 type DrawnService = Pick<ListedService, "name"> & ReturnType<ListedService["draw"]>;
@@ -99,7 +101,8 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
     badCard: isPlain ? drawBadCard(random.fork("card"), service) : null,
     slowLinks: isPlain ? drawSlowLinks(random.fork("links"), bench, conditions.network) : null,
   };
-  return { seed, bench, experiment, ...conditions, replica, differences, service, ...hardware };
+  const hasOwner = hardware.slowLinks === null && service === null && random.fork("owner").chance(1, 2);
+  return { seed, bench, experiment, ...conditions, replica, differences, service, ...hardware, hasOwner };
 }
 
 /** Later services take only seeds without a subject, so a new service changes no seed that has one. */

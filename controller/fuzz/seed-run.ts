@@ -8,6 +8,7 @@ import { watchLimits } from "../../sim/checks/limit-watch.ts";
 import { demandLargeEntry, slowLinksOf } from "../../sim/checks/slow-links.ts";
 import { demandRepairOfLoss } from "../../sim/cluster/unnoticed-loss.ts";
 import type { DiskCheck } from "../../sim/cluster/world-settings.ts";
+import { runOwnerTrial } from "../../sim/owner/trial.ts";
 import { type History, historyOf } from "../check/history/operations.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
 import type { Conditions, SimulationSettings } from "../experiment/session.ts";
@@ -54,7 +55,13 @@ export function settingsOfSeed(seed: number, scenario: Scenario): SimulationSett
   const tryChanges = createDiskTrials(seed, scenario.bench.cluster);
   const checkDisk: DiskCheck = (board, world) => checkOpens(board, world) ?? tryChanges(board);
   const checks = { checkDisk, checkDurable: createDurableChecks(seed, scenario.drawsIdentity), watchLimits };
-  const settings = { seed, ...conditionsOf(scenario), ...checks, demandMore: demandRepairOfLoss };
+  const demandMore: SimulationSettings["demandMore"] = (world, laws) => {
+    const broken = scenario.hasOwner ? runOwnerTrial(seed, scenario.experiment.raft.replication ?? "push", laws) : null;
+    if (broken === null) return demandRepairOfLoss(world);
+    world.invariants.report(broken.invariant, broken.board, broken.detail);
+    return null;
+  };
+  const settings = { seed, ...conditionsOf(scenario), ...checks, demandMore };
   if (scenario.slowLinks === null) return settings;
   const { entryBytesMax = defaultRaftOptions.entryBytesMax } = scenario.raft;
   const createLinks = slowLinksOf(scenario.slowLinks);

@@ -75,7 +75,7 @@ export type Observer = {
   compacted(snapshot: Snapshot): void;
   /** A board has turned out to belong to another founding of the cluster. */
   stranger?(board: BoardId): void;
-  /** Another board claims that this card has lost a later state. */
+  /** The board begins to wait, because another one claims that its card has lost a later state. */
   doubted?(detail: string): void;
   /** As the leader, this board counts from now on how long a session is silent. It was silent for `silentUs` by then. */
   sessionActive?(session: number, silentUs: number): void;

@@ -106,7 +106,7 @@ export class BoardWiring {
       cluster: bench.cluster,
       board: name,
       member: name,
-      ...(!this.#settings.predatesIdentities && { founders: bench.boards.map((board) => board.name) }),
+      ...(id !== null && { founders: bench.boards.map((board) => board.name) }),
     };
     formatStorage(disk.mount(), owner, done, id === null ? undefined : { id });
     // A completion may add others, which this loop reaches too.

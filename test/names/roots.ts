@@ -6,7 +6,7 @@ import { parse } from "yaml";
 import { z } from "zod";
 import { createTestShell, type TestShell } from "../../controller/base/shell.fixture.ts";
 import { boardFile } from "../../device/board/configuration/configuration-schema.ts";
-import { mutants } from "../../sim/mutants.ts";
+import { allMutants } from "../../sim/mutants.ts";
 import { root } from "../documents.ts";
 import { type Member, type Owner, ownerOf, ownerOfNames } from "./tree.ts";
 import type { Types } from "./types.ts";
@@ -51,7 +51,7 @@ export async function publicNames(types: Types): Promise<readonly Member[]> {
     ["board.yaml", keysOf(board)],
     ["ready benches", yamlFilesIn("hardware/benches")],
     ["ready experiments", yamlFilesIn("controller/experiment/ready")],
-    ["mutants", ownerOfNames(mutants.map(({ name }) => name))],
+    ["mutants", ownerOfNames(allMutants.map(({ name }) => name))],
     ["topics", topics()],
     ["metrics", ownerOfNames(read("device/board/telemetry/metrics.ts").match(/(?<=")adrift_\w+/g) ?? [])],
   ];

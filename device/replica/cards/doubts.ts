@@ -42,7 +42,7 @@ export class Doubts {
   /** Adds a board's claim about the card of `member`. */
   add(member: MemberId, board: BoardId, life: number, detail: string): void {
     const { observer, clock } = this.#settings;
-    if (!this.#claims.has(board)) observer.doubted?.(detail);
+    if (!this.exist) observer.doubted?.(detail);
     this.#claims.set(board, { life, detail, lastContactUs: clock.monotonicUs() });
     this.#probe ??= new MajorityProbe(this.#settings, member);
   }

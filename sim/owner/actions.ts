@@ -1,0 +1,114 @@
+/** What an owner does to a running cluster, rightly or by mistake. Each action starts and ends with a settled one. */
+
+import { hasSameItems } from "../../device/lists.ts";
+import { shuffled } from "../../device/random.ts";
+import type { Owner } from "./owner.ts";
+import { type Card, places, second } from "./rack.ts";
+
+/** Updates a cluster of the older release. Between two boards all are switched off, and one of them starts late. */
+export function update(owner: Owner): void {
+  const { rack, random, ledger } = owner;
+  const cards = shuffled(rack.cards, random);
+  for (const card of cards) {
+    owner.story.push(`updates ${card.board.name}`);
+    rack.takeOutAll();
+    card.isOlder = false;
+    const older = cards.find(({ isOlder }) => isOlder);
+    const late = older ?? random.pick(cards);
+    owner.start(cards.filter((each) => each !== late));
+    rack.runFor(second);
+    if (older !== undefined) for (const each of rack.cards) ledger.checkFormat(each, older);
+    owner.start([late]);
+  }
+  owner.until(() => rack.cards.every(({ board }) => typeof board.replica?.founding === "string"));
+}
+
+/** Adds the new boards and then removes the others, and repeats each request until it has taken effect. */
+export function changeMembers(owner: Owner): void {
+  const { rack } = owner;
+  const wanted = owner.drawPlaces();
+  owner.story.push(`changes the members to ${wanted.join(" ")}`);
+  owner.start(wanted.filter((place) => !owner.members.includes(place)).map((place) => rack.createCard(place, wanted)));
+  for (const boards of [owner.members, wanted]) {
+    requestVoters(owner, boards);
+    owner.mayInterrupt();
+    owner.until(() => requestVoters(owner, boards));
+  }
+  owner.pause();
+  owner.drawer.push(...places.flatMap((place) => (wanted.includes(place) ? [] : (rack.takeOut(place) ?? []))));
+}
+
+/** Returns whether these boards are the voters. Otherwise asks the leader for that. */
+function requestVoters({ rack, configuration, leader }: Owner, boards: readonly string[]): boolean {
+  const voters = boards.flatMap((place) => rack.cardAt(place)?.board.replica?.raft?.id ?? []);
+  if (configuration === null || voters.length < boards.length) return false;
+  if (hasSameItems(voters, configuration.voters)) return true;
+  leader?.board.request({ type: "changeMembers", client: "owner", request: 0, voters, learners: [] }, 0);
+  return false;
+}
+
+/** Edits the list in each `board.yaml` while one board is behind, and prepares the added boards as founders. */
+export function editList(owner: Owner): void {
+  const { rack, random } = owner;
+  const { cards } = rack;
+  const list = random.pick([places, owner.drawPlaces(), [random.pick(owner.members)]]);
+  owner.story.push(`lists ${list.join(" ")} in board.yaml`);
+  rack.takeOut(random.pick(owner.members));
+  rack.runFor(second);
+  rack.takeOutAll();
+  for (const { listed } of cards) listed.splice(0, Infinity, ...list);
+  // New founders that are a majority of their list may found a cluster while all others are off.
+  const added = list === places ? places.filter((place) => !owner.used.has(place)) : [];
+  owner.start([...cards, ...added.map((place) => rack.provision(place, list))]);
+}
+
+/** Gives a board an empty card, or by mistake a founder's. */
+export function replaceCard(owner: Owner): void {
+  const { rack, random, members } = owner;
+  const former = random.pick(rack.cards);
+  const { name } = former.board;
+  owner.story.push(`replaces the card of ${name}`);
+  owner.drawer.push(former);
+  const isFounder = former.board.status?.member === name && random.chance(1, 2);
+  rack.insert(isFounder ? rack.provision(name, members) : rack.createCard(name, members));
+  owner.mayInterrupt();
+}
+
+/** Tries a card from the drawer for a while. */
+export function tryFormerCard(owner: Owner): void {
+  if (owner.drawer.length > 0) tryCard(owner, owner.random.pick(owner.drawer));
+}
+
+/** Takes all cards back to copies of them, without a new identity. Then tries one that has seen the later state. */
+export function copyBack(owner: Owner): void {
+  const { rack, ledger } = owner;
+  owner.story.push("puts copies of all cards back");
+  const originals = rack.takeOutAll();
+  const copies = originals.map((card) => copyOf(owner, card));
+  const promised = [...ledger.promised];
+  owner.start(originals);
+  owner.settle();
+  rack.takeOutAll();
+  ledger.promised = promised;
+  owner.start(copies);
+  owner.settle();
+  tryCard(owner, owner.random.pick(originals));
+}
+
+function tryCard(owner: Owner, card: Card): void {
+  const { rack, random } = owner;
+  owner.story.push(`tries a former card of ${card.board.name}`);
+  const present = rack.insert(card);
+  rack.runFor(random.between(second / 10, 5 * second));
+  if (present === undefined) rack.takeOut(card.board.name);
+  else rack.insert(present);
+}
+
+function copyOf({ rack }: Owner, { board, listed, era }: Card): Card {
+  const copy = rack.createCard(board.name, listed);
+  copy.era = era;
+  for (const [file, bytes] of board.disk.content()) copy.board.disk.overwrite(file, bytes);
+  for (const [file, bytes] of board.disk.folder("peers").content())
+    copy.board.disk.folder("peers").overwrite(file, bytes);
+  return copy;
+}

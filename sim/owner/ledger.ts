@@ -1,0 +1,118 @@
+/** A client that writes through all that the owner does, and the checks of what it was promised. */
+
+import { foundingFormat } from "../../device/founding.ts";
+import { hasSameItems } from "../../device/lists.ts";
+import type { MachineHost } from "../../device/machine/host.ts";
+import type { Reply } from "../../device/transport/protocol.ts";
+import type { BrokenInvariant } from "../checks/violation.ts";
+import type { Card, Era, RackListener } from "./rack.ts";
+
+/** Each write opens a session, and stores a key of its own. */
+export class Ledger implements RackListener {
+  /** The keys that the present cluster must have. */
+  promised: string[] = [];
+  /** The first invariant that is broken. */
+  broken: (BrokenInvariant & { readonly board: string }) | null = null;
+  /** The cluster that the owner has founded last. */
+  era: Era = { founders: [] };
+  #requests = 0;
+  /** Open sessions that have not written yet. */
+  #sessions: number[] = [];
+  /** The highest session of all, and of earlier eras. Like a fencing token, it is the index of an entry. */
+  #highestToken = 0;
+  #formerToken = 0;
+  /** The doubted or damaged cards since whose wait no board has committed anything. */
+  readonly #needed = new Set<Card>();
+
+  /** Notes a founding, and the keys that it starts with. */
+  begin(era: Era, promised: readonly string[]): void {
+    this.era = era;
+    this.promised = [...promised];
+    this.#formerToken = this.#highestToken;
+  }
+
+  /** Sends the next requests to every leader: a client cannot know which is the right one. */
+  work(cards: readonly Card[]): void {
+    const sessions = this.#sessions.splice(0);
+    for (const { board } of cards.filter((card) => card.board.status?.role === "leader")) {
+      for (const session of sessions) {
+        const request = this.#nextRequest();
+        const command = { op: "write", key: String(request), value: true };
+        board.request({ type: "command", client, request, session, firstPending: request, machine: "kv", command }, 0);
+      }
+      board.request({ type: "register", client, request: this.#nextRequest() }, 0);
+    }
+  }
+
+  replied(card: Card, { client: receiver, request, outcome }: Reply): void {
+    if (receiver !== client || outcome.kind !== "ok") return;
+    if (card.era !== this.era) this.report("only the owner's cluster answers", card, "it leads another one");
+    const { value } = outcome;
+    if (typeof value !== "number") {
+      this.promised.push(String(request));
+      return;
+    }
+    if (value <= this.#formerToken)
+      this.report("tokens rise over a restore", card, `it gives out ${value} after ${this.#formerToken}`);
+    this.#highestToken = Math.max(this.#highestToken, value);
+    this.#sessions.push(value);
+  }
+
+  received(card: Card, sender: Card): void {
+    const leader = card.board.replica?.raft?.leader;
+    if (!leader || leader !== sender.board.replica?.raft?.id || sender.board.replica.raft.role !== "leader") return;
+    card.era ??= sender.era;
+    // A card without entries has nothing to mix with the leader's.
+    if (card.board.replica?.raft?.lastIndex === 0) card.era = sender.era;
+    if (card.era !== sender.era) this.report("cards from before a restore stay out", card, `it follows ${leader}`);
+  }
+
+  readonly event: RackListener["event"] = (card, event) => {
+    if (event.type === "doubted" || event.type === "damaged") this.#needed.add(card);
+    if (event.type === "committed") this.#needed.clear();
+    if ((event.type === "stopped" || event.type === "reborn") && this.#needed.has(card))
+      this.report("data is given up only to a working majority", card, "no entry was committed without it");
+    if (event.type === "reborn") card.era = null;
+    if (event.type === "opened") this.#opened(card);
+  };
+
+  /** Checks a board that has applied all acknowledged writes. */
+  checkKeys(card: Card, keys: readonly string[]): void {
+    const lost = keys.filter((key) => !hasKey(card.board.replica?.machines, key));
+    if (lost.length > 0)
+      this.report("acknowledged writes outlast the owner", card, `it lacks ${lost.length} of ${keys.length}`);
+  }
+
+  /** Checks a running board while `older` is a member. */
+  checkFormat(card: Card, older: Card): void {
+    if ((card.board.replica?.formats?.inUse() ?? 0) < foundingFormat) return;
+    this.report("a format waits for all members", card, `${older.board.name} cannot read its format`);
+  }
+
+  report(invariant: string, { board }: Card, detail: string): void {
+    this.broken ??= { invariant, board: board.name, detail };
+  }
+
+  #opened(card: Card): void {
+    this.#needed.delete(card);
+    const raft = card.board.replica?.raft;
+    const founders = card.era?.founders;
+    if (raft?.configurationIndex !== 0 || !founders?.includes(raft.id)) return;
+    const { voters } = raft.configuration;
+    if (!hasSameItems(voters, founders))
+      this.report("only the log changes who votes", card, `it starts with ${voters.join(", ")}`);
+  }
+
+  #nextRequest(): number {
+    this.#requests += 1;
+    return this.#requests;
+  }
+}
+
+const client = "ledger";
+
+/** Whether a state has a key of the ledger. */
+export function hasKey(machines: MachineHost | null | undefined, key: string): boolean {
+  const read = machines?.query("kv", { op: "read", key });
+  return read?.ok === true && read.value === true;
+}
