@@ -81,7 +81,7 @@ function differenceOf(found: Contents, expected: Contents): string | undefined {
 
 function emptyFor({ boot }: Contents): Contents {
   const log = { hardState: initialHardState, snapshot: null, entries: [], founding: null, progress: 0 };
-  return { boot: { ...boot, member: newMember }, ...log, state: "" };
+  return { boot: { cluster: boot.cluster, board: boot.board, member: newMember }, ...log, state: "" };
 }
 
 function isSame(one: Uint8Array | undefined, other: Uint8Array | undefined): boolean {
