@@ -24,16 +24,19 @@ const withoutLinks = ["EPERM", "ENOTSUP", "ENOSYS", "EISDIR"];
  * @throws an error with the code EEXIST if the name is taken, and other errors of the file system.
  */
 export function createFile(path: string, text: string, mode: number): void {
-  writeBeside(path, text, mode, (unfinished) => {
-    try {
-      // Unlike rename, link fails if the file exists.
-      linkSync(unfinished, path);
-    } catch (error) {
-      if (!withoutLinks.includes(errorCode(error))) throw error;
-      closeSync(openSync(path, "wx", mode));
-      retryWhileBusySync(() => renameSync(unfinished, path));
-    }
-  });
+  writeBeside(path, text, mode, (unfinished) => publishNew(unfinished, path, mode));
+}
+
+/** Gives a whole file a name that must be free, as `createFile` does. The caller then removes the temporary name. */
+export function publishNew(unfinished: string, path: string, mode: number): void {
+  try {
+    // Unlike rename, link fails if the file exists.
+    linkSync(unfinished, path);
+  } catch (error) {
+    if (!withoutLinks.includes(errorCode(error))) throw error;
+    closeSync(openSync(path, "wx", mode));
+    retryWhileBusySync(() => renameSync(unfinished, path));
+  }
 }
 
 /** Creates or replaces a file. A process that has opened the old one still reads all of that. */

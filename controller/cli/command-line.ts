@@ -5,6 +5,7 @@ import { noteCall } from "../base/advice.ts";
 import { adrift } from "../base/invocation.ts";
 import { exitStatus, type Shell } from "../base/shell.ts";
 import { version } from "../base/version.ts";
+import { addBackupCommands } from "./backup/commands.ts";
 import { addCardCommands } from "./cards/commands.ts";
 import type { CheckCommandOptions } from "./check.ts";
 import { addClientCommands } from "./client/commands.ts";
@@ -268,6 +269,7 @@ const commandGroups = [
   addPlanCommands,
   addCardCommands,
   addRackCommands,
+  addBackupCommands,
   addSpeedCommand,
 ];
 

@@ -24,6 +24,7 @@ import type { AnyRequest, BoardStatus } from "../transport/envelope.ts";
 import type { Outcome, PeerMessage, Reply } from "../transport/protocol.ts";
 import { decodeRequests } from "../transport/request-codec.ts";
 import type { Stamp } from "../transport/stamp.ts";
+import { BackupTransfers } from "./backup/transfers.ts";
 import type { BoardClock } from "./board-clock.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { enabledPorts } from "./configuration/enabled-ports.ts";
@@ -105,6 +106,7 @@ export class Board {
     (untilMs) => this.#serveClients(untilMs),
   );
   readonly #gateways: Gateways;
+  readonly #backups: BackupTransfers;
   readonly #time: SharedTime;
   readonly #keysExpireAtMs: number | null;
   readonly #electionTimer = new RunningTimer();
@@ -173,6 +175,7 @@ export class Board {
       warn: handlers.warn,
     });
     this.#replica = this.#createReplica();
+    this.#backups = new BackupTransfers(this.#replica, this.#gateways.all);
     this.#intervals = [
       setInterval(() => this.#publishRegularly(), statusEveryMs),
       setInterval(() => {
@@ -349,6 +352,9 @@ export class Board {
       case "time":
         if (request.set !== undefined) this.#time.fromController(request.set);
         this.#reply(via, request, { ...this.#settings.flight.time(), wallUs: 1_000 * this.#settings.clock.wallMs() });
+        break;
+      case "backup":
+        void this.#backups.serve(request, (reply) => this.#links.reply(via, reply));
         break;
       case "identify":
         this.#identify(via, request);

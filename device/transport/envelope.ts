@@ -41,6 +41,7 @@ export type AnyRequest = Request | Administration | BoardRequest;
 
 /** A request to one board, whatever its role. */
 export type BoardRequest =
+  | BackupRequest
   /** Returns the board's `BoardStatus`. */
   | { readonly type: "status"; readonly client: string; readonly request: number }
   /**
@@ -52,6 +53,19 @@ export type BoardRequest =
   | { readonly type: "time"; readonly client: string; readonly request: number; readonly set?: BoardTime }
   /** Makes the board blink, so that a person can find it. Returns `true` when it starts. */
   | { readonly type: "identify"; readonly client: string; readonly request: number; readonly forMs: number };
+
+/** Returns a piece of a backup's text. Only the controller may send it. */
+export type BackupRequest = {
+  readonly type: "backup";
+  readonly client: string;
+  readonly request: number;
+  /** A random number. Its first request starts a transfer. */
+  readonly transfer: number;
+  readonly position: number;
+  readonly bytesMax: number;
+  /** A partition instead of the state, from a board that has applied the entry at `index`. */
+  readonly records?: { readonly topic: number; readonly partition: number; readonly index: number };
+};
 
 /** The time of a board. Its monotonic clock is that of its flight recorder. */
 export type BoardTime = {

@@ -34,6 +34,7 @@ const types = [
   "flight",
   "time",
   "identify",
+  "backup",
 ] as const;
 const modes: readonly ReadMode[] = ["linearizable", "lease", "stale"];
 
@@ -83,6 +84,10 @@ export function withoutClient(asked: AnyRequest): Json {
       return { type, request, after: asked.after };
     case "identify":
       return { type, request, forMs: asked.forMs };
+    case "backup": {
+      const { client: _, ...fields } = asked;
+      return fields;
+    }
   }
 }
 
@@ -120,6 +125,12 @@ export function readRequest(fields: Fields, client: string): AnyRequest {
       return { type, client, request, voters: fields.members("voters"), learners: fields.members("learners") };
     case "flight":
       return { type, client, request, after: fields.whole("after") };
+    case "backup": {
+      const at = fields.has("records") ? fields.object("records") : null;
+      const records = at && { topic: at.whole("topic"), partition: at.whole("partition"), index: at.whole("index") };
+      const piece = { position: fields.whole("position"), bytesMax: fields.whole("bytesMax") };
+      return { type, client, request, transfer: fields.whole("transfer"), ...piece, ...(records && { records }) };
+    }
     case "identify": {
       const forMs = fields.whole("forMs");
       if (forMs < 1 || forMs > identifyMsMax) fields.fail("forMs", `a whole number from 1 to ${identifyMsMax}`);
@@ -139,5 +150,5 @@ function readMachine(fields: Fields): string {
 
 function isAdministration(request: AnyRequest): boolean {
   const { type } = request;
-  return type === "transfer" || type === "changeMembers" || (type === "time" && request.set !== undefined);
+  return ["transfer", "changeMembers", "backup"].includes(type) || (type === "time" && request.set !== undefined);
 }

@@ -89,11 +89,11 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
 }
 
 /** Adds the options that all commands for a running cluster share. */
-export function addOptions(command: Command): Command {
-  return addConnectionOptions(command).option("--json", "print JSON and nothing else");
+export function addOptions(command: Command, keyName?: string): Command {
+  return addConnectionOptions(command, keyName).option("--json", "print JSON and nothing else");
 }
 
-function addConnectionOptions(command: Command): Command {
+function addConnectionOptions(command: Command, keyName = "client"): Command {
   return command
     .addOption(
       new Option("--broker <url>", "a broker, such as mqtt://127.0.0.1:1883; may be repeated")
@@ -103,7 +103,7 @@ function addConnectionOptions(command: Command): Command {
     .option("--cluster <name>", "the cluster's name, with --broker")
     .option("--bench <file>", "use the brokers in this rack's bench.yaml, and the keys beside it")
     .option("--keys <folder>", "the folder of keys that adrift init created")
-    .option("--as <name>", "the name whose keys to use (default: client)")
+    .option("--as <name>", `the name whose keys to use (default: ${keyName})`)
     .addOption(
       new Option("--timeout <duration>", "how long to wait for a connection or an answer, such as 500ms or 5s")
         .argParser(durationOption)

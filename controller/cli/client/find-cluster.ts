@@ -3,7 +3,13 @@
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { isProcessIdInUse } from "../../../device/board/disk/process-identity.ts";
-import { ConnectError, type ConnectedClient, connect, type Keys } from "../../../device/mqtt/client.ts";
+import {
+  ConnectError,
+  type ConnectedClient,
+  type ConnectOptions,
+  connect,
+  type Keys,
+} from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { initCommand } from "../../base/advice.ts";
@@ -71,12 +77,14 @@ export async function withClient<Result>(
   target: RunningCluster,
   { as, timeout }: ClientOptions,
   use: (client: ConnectedClient) => Promise<Result>,
+  settings: Pick<ConnectOptions, "name" | "retryAfterMs"> = {},
 ): Promise<Result> {
   const keys = keysOf(target, as);
   const client = await connect({
     cluster: target.cluster,
     brokers: target.brokers.map(({ url }) => url),
     deadlineMs: timeout,
+    ...settings,
     ...(keys === null ? {} : { keys }),
   }).catch((error: unknown) => {
     if (!(error instanceof ConnectError)) throw error;

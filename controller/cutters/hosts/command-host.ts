@@ -66,7 +66,7 @@ export function openHost(name: string, place: HostPlace): CommandHost {
 }
 
 /** The local command line that runs the command on that machine. */
-function commandAt(place: HostPlace, command: readonly string[]): readonly string[] {
+export function commandAt(place: HostPlace, command: readonly string[]): readonly string[] {
   switch (place.kind) {
     case "here":
       return command;

@@ -40,6 +40,7 @@ export async function openDataFolder(path: string): Promise<DataFolder> {
     await access(path, constants.R_OK | constants.W_OK | constants.X_OK);
     const lock = await takeFolderLock(join(path, "lock"));
     try {
+      await requireNoRestore(path);
       const logFolder = join(path, logName);
       const flightFolder = join(path, "flight");
       await makeFolder(logFolder);
@@ -97,6 +98,7 @@ export type FoundLog = BootRecord | "none" | "unreadable";
 
 /** Reads whose log a data folder holds, without changing anything. The folder need not exist. */
 export async function findLog(path: string): Promise<FoundLog> {
+  await requireNoRestore(path);
   const logFolder = join(path, logName);
   try {
     const names = (await readdir(logFolder)).filter((name) => !name.endsWith(unfinishedSuffix));
@@ -108,6 +110,15 @@ export async function findLog(path: string): Promise<FoundLog> {
     if (errorCode(error) === "ENOENT" || errorCode(error) === "ENOTDIR") return "none";
     throw folderError(logFolder, error);
   }
+}
+
+/** Begins the name of the folder with a board's new card, while a restore replaces the data of all boards. */
+export const incomingPrefix = "incoming-";
+
+async function requireNoRestore(path: string): Promise<void> {
+  const names = await readdir(path).catch(() => []);
+  if (!names.some((name) => name.startsWith(incomingPrefix))) return;
+  throw new DataFolderError(`${path}: a restore or recovery was interrupted. Repeat its command, which completes it.`);
 }
 
 const logName = "log";

@@ -2,11 +2,11 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import type { DiskResult, Done } from "../../storage/disk.ts";
 import { encodeOwner, ownerFile, ownerKind } from "../../storage/owner-file.ts";
 import { unsealText } from "../../storage/sealed-text.ts";
 import { DataFolderError } from "./data-folder-error.ts";
 import { type FileDisk, openFileDisk } from "./file-disk.ts";
+import { resultOf } from "./finish-task.ts";
 
 /** An open folder, and a random id that changes whenever its content may have been lost. */
 export type GatewayFolder = { readonly disk: FileDisk; readonly id: string };
@@ -39,10 +39,4 @@ async function readOwner(path: string, disk: FileDisk): Promise<readonly string[
   if (unsealed.kind !== "unknown") return unsealed.kind === "valid" ? unsealed.text.trim().split(" ") : [];
   const file = join(path, ownerFile);
   throw new DataFolderError(`${file}: ${unsealed.reason}. Install the version of adrift that ran here last.`);
-}
-
-async function resultOf<Value>(start: (done: Done<Value>) => void): Promise<Value> {
-  const result = await new Promise<DiskResult<Value>>(start);
-  if (!result.ok) throw new DataFolderError(result.error.message);
-  return result.value;
 }

@@ -3,7 +3,7 @@
 import { createHash, randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { type DrivenGateway, GatewayDriver } from "../../gateway/driver.ts";
-import type { GatewayHost, Standing, StoringHost } from "../../gateway/gateway.ts";
+import type { Gateway, GatewayHost, Standing, StoringHost } from "../../gateway/gateway.ts";
 import type { ProtocolName } from "../../gateway/protocols.ts";
 import type { Keys } from "../../mqtt/keys.ts";
 import { createRandom } from "../../random.ts";
@@ -87,6 +87,10 @@ export class Gateways {
         });
       },
     });
+  }
+
+  get all(): readonly Gateway[] {
+    return this.#open.map(({ gateway }) => gateway);
   }
 
   /** Opens the ports and returns their numbers. Rejects if one cannot be used. */

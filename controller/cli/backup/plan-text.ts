@@ -1,0 +1,46 @@
+/** What `restore` and `recover` print before they ask. */
+
+import { type Backup, type Card, partitionsOf } from "../../../device/backup/index.ts";
+import { grouped, listed, shortened } from "../../base/words.ts";
+import type { Site } from "../../setup/backup/site.ts";
+
+/** A card in one line. */
+export function cardText(card: Card): string {
+  if (card.kind === "blank") return `  ${card.name}: empty`;
+  if (card.kind !== "used")
+    return `  ${card.name}: ${card.kind === "damaged" ? "damaged" : "unreadable"} (${card.reason})`;
+  const { name, boot, founding, lastIndex, lastTerm } = card;
+  const owner = `${boot.board} of ${boot.cluster}${founding === null ? "" : ` (identity ${founding.id})`}`;
+  return `  ${name}: ${owner}, up to entry ${grouped(lastIndex)} of term ${lastTerm}`;
+}
+
+/** The partitions of which a backup has no copy. */
+export function missingPartitions({ machines, ends }: Backup): readonly string[] {
+  return partitionsOf(machines).flatMap(({ log, title }) => (ends.has(log) ? [] : [title]));
+}
+
+/** The same as a line, if there are any. */
+export function missingText(backup: Backup): readonly string[] {
+  const missing = missingPartitions(backup);
+  return missing.length === 0 ? [] : [`These partitions have no copy, and start empty: ${listed(missing)}.`];
+}
+
+/** The new cluster, and what becomes of each board. */
+export function planText({ cluster, founders, former, absent }: Site, backup: Backup): readonly string[] {
+  const partitions = partitionsOf(backup.machines);
+  const boards = founders.length + absent.length;
+  const shrunk = partitions.filter((each) => each.boards.length > boards);
+  const waiting = partitions.filter(({ minIsr }) => Math.min(minIsr, boards) > founders.length);
+  const about = (some: typeof partitions, text: string) =>
+    some.length === 0 ? [] : [`These partitions ${text}: ${shortened(listed(some.map(({ title }) => title)), 200)}.`];
+  return [
+    ...missingText(backup),
+    `The cluster ${cluster} gets a new identity. All sessions, locks and ephemeral nodes end.`,
+    ...founders.map(({ board, place }) => `  ${board}: gets the data and a vote, in ${place}`),
+    ...former.map(({ board }) => `  ${board}: is not in the bench, and gets no data`),
+    ...absent.map((board) => `  ${board}: stays out with a card from before, and joins with an empty one`),
+    ...about(shrunk, "get fewer replicas, one on each board"),
+    ...about(waiting, "refuse acks=all until more boards have joined"),
+    "Any present data moves to set-aside/ in its data folder.",
+  ];
+}

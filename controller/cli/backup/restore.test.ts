@@ -1,0 +1,128 @@
+import { appendFileSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { backupOfCards } from "../../../device/backup/index.ts";
+import { openDataFolder } from "../../../device/board/disk/data-folder.ts";
+import { finishTask } from "../../../device/board/disk/finish-task.ts";
+import { ConnectError } from "../../../device/mqtt/client.ts";
+import { readStored, unpack } from "../../../test/upgrades/stored.fixture.ts";
+import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
+import { emptyMachines, firstLines, lastLine } from "../../setup/backup/backup-file.ts";
+import { LocalFolder, namesIn, readCard } from "../../setup/backup/folders.ts";
+
+vi.mock("../../../device/mqtt/client.ts", async (original) => ({
+  ...(await original<object>()),
+  connect: () => Promise.reject(new ConnectError("options", "No broker runs.")),
+}));
+
+const boards = ["pi-1", "pi-2", "pi-3"];
+let shell: TestShell;
+const at = (...path: string[]) => join(shell.folder, ...path);
+const adrift = (line: string, input = "yes\n") => shell.adrift(line.split(" "), { input });
+const cards = (data = "data") => Promise.all(boards.map((board) => readCard(board, at(data, board))));
+const identities = async () => (await cards()).map((card) => card.founding?.id);
+const lose = (...lost: string[]) => lost.map((board) => rmSync(at("data", board), { recursive: true }));
+
+beforeEach(() => {
+  shell = createTestShell();
+  vi.stubEnv("XDG_STATE_HOME", shell.folder);
+  writeFileSync(at("bench.yaml"), "name: rack\nboards: 3\n");
+  for (const board of boards) unpack(readStored("877193d6", `data/${board}`), at("data", board));
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+  shell.remove();
+});
+
+function writeBackup(): string {
+  const state = emptyMachines().snapshot(1).next().value?.data;
+  writeFileSync(at("file"), `${firstLines("old", Date.now())}{"index":1,"term":1}\n${state}\n`);
+  appendFileSync(at("file"), lastLine(at("file"), statSync(at("file")).size));
+  return readFileSync(at("file"), "utf8");
+}
+
+test.each([
+  ["truncated", (text: string) => text.slice(0, -1), "incomplete or damaged"],
+  ["changed", (text: string) => text.replace("old", "odd"), "incomplete or damaged"],
+  ["newer", (text: string) => text.replace("7", "8"), "has format 8"],
+  ["empty", () => "", "is not a backup"],
+])("a file that is %s is refused before anything is created", async (_, change, message) => {
+  writeFileSync(at("file"), change(writeBackup()));
+  expect(await adrift("restore file --data new")).toMatchObject({ status: 64, err: expect.stringContaining(message) });
+  expect(existsSync(at("new"))).toBe(false);
+});
+
+test("a second restore of a file starts higher, even in other folders", async () => {
+  writeBackup();
+  for (const data of ["one", "two"])
+    expect(await adrift(`restore file --data ${data}`, "")).toMatchObject({ status: 0 });
+  const [[one], [two]] = [await cards("one"), await cards("two")];
+  expect(two.lastIndex - one.lastIndex).toBeGreaterThan(1e8);
+  expect(two.founding).not.toEqual(one.founding);
+});
+
+test("nothing changes without a yes, in a dry run, after Ctrl-C, or while a board runs", async () => {
+  const before = await identities();
+  expect(await adrift("restore data --data data", "no\n")).toMatchObject({ status: 1 });
+  expect(await adrift("restore data --data data --dry-run")).toMatchObject({ status: 0 });
+  const interrupted = await shell.adrift(["restore", "data", "--data", "data", "--yes"], { interrupted: true });
+  expect(interrupted.err).toContain("The boards keep their data.");
+  const running = await openDataFolder(at("data/pi-2"));
+  expect((await adrift("restore data --data data")).err).toContain("Stop pi-2");
+  await running.close();
+  expect(await identities()).toEqual(before);
+});
+
+test("recover refuses while a majority has its data", async () => {
+  lose("pi-1");
+  expect(await adrift("recover --data data")).toMatchObject({
+    status: 1,
+    err: expect.stringContaining("pi-2 and pi-3"),
+  });
+});
+
+test("boards that do not answer count as lost only with --without", async () => {
+  const brokers = [{ name: "broker", url: "mqtt://127.0.0.1:1" }];
+  const own = { board: "pi-1", cluster: "rack", data: "data/pi-1", brokers };
+  writeFileSync(
+    at("board.yaml"),
+    JSON.stringify({ ...own, boards: boards.map((name) => ({ name, inbox: "broker" })) }),
+  );
+  expect((await adrift("recover --config board.yaml")).err).toContain("A majority may still have its data");
+  expect((await adrift("restore data --config board.yaml")).err).toContain("could go on as a second cluster");
+  expect(await adrift("recover --config board.yaml --without pi-2 --without pi-3")).toMatchObject({ status: 0 });
+  expect((await cards())[0].configuration.voters).toEqual(["pi-1"]);
+});
+
+/** Three cards are written and renamed, one log is set aside, six folders move in, and four names are removed. */
+const steps = Array.from({ length: 17 }, (_, step) => step);
+
+test.each(steps)(
+  "a recovery that dies after %d changes never leaves two clusters, and can be repeated",
+  async (step) => {
+    const [former] = await identities();
+    lose("pi-1", "pi-3");
+    let left = step;
+    for (const name of ["create", "move", "remove"] as const) {
+      const original = LocalFolder.prototype[name];
+      vi.spyOn(LocalFolder.prototype, name).mockImplementation(function (this: LocalFolder, ...given) {
+        left -= 1;
+        return left < 0 ? Promise.reject(new Error("killed")) : original.apply(this, given);
+      });
+    }
+    expect((await adrift("recover --data data")).err).toContain("killed");
+    expect(new Set((await identities()).filter(Boolean)).size).toBeLessThan(2);
+    if (step > 5) await expect(openDataFolder(at("data/pi-3"))).rejects.toThrow("was interrupted");
+    vi.restoreAllMocks();
+
+    expect(await adrift("recover --data data")).toMatchObject({ status: 0 });
+    const [first, ...others] = await identities();
+    expect(others).toEqual([first, first]);
+    expect(first).not.toBe(former);
+    const { machines } = await finishTask(backupOfCards((await cards())[0], [], emptyMachines()));
+    expect(machines.query("kv", { op: "read", key: "last" }).value).toBe("in the log");
+    const aside = at("data/pi-2/set-aside");
+    expect((await readCard("aside", join(aside, ...namesIn(aside)))).founding.id).toBe(former);
+  },
+);

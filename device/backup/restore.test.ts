@@ -1,0 +1,132 @@
+import { expect, test } from "vitest";
+import { joinBytes } from "../bytes.ts";
+import { batchOf } from "../gateway/kafka/cluster.fixture.ts";
+import type { Json } from "../json.ts";
+import { encodeCommand } from "../machine/log-command.ts";
+import { openAcl, zxidOf } from "../machine/tree/node.ts";
+import { stampBatch } from "../partitions/batch/index.ts";
+import { run } from "../storage/task.ts";
+import { backupOf, emptyDisks, finish, machines, next, recordsOf } from "./cards.fixture.ts";
+import {
+  type Backup,
+  chooseSurvivor,
+  firstIndexMax,
+  inspectCard,
+  partitionsOf,
+  renew,
+  restoreRules,
+  writeCard,
+} from "./index.ts";
+
+/** A topic with three replicas and batches of two records at these offsets, a group at offset 100, and a held lock. */
+function sample(offsets: readonly number[] = [0, 2, 4], startOffset = 0): Backup {
+  const host = machines();
+  let index = 1;
+  host.apply(index, encodeCommand({ kind: "register", client: "c", timeMs: 1 }));
+  const apply = (machine: string, command: Json) => {
+    index += 1;
+    const entry = { client: "c", session: 1, request: index, firstPending: 0, machine, command, timeMs: 1 };
+    expect(host.apply(index, encodeCommand({ kind: "command", ...entry })).outcome).toMatchObject({ kind: "ok" });
+  };
+  const board = { board: "x", epoch: 0, boot: "1", disk: "1", timeoutMs: 1_000, damaged: [], members: ["x", "y", "z"] };
+  apply("topics", { op: "register", ...board });
+  apply("topics", { op: "create", name: "t", partitions: 1, replicas: 3, settings: {} });
+  apply("groups", { op: "claim" });
+  const topics = [{ id: 3, name: "t", offsets: [[0, 100, 0, ""]] }];
+  apply("groups", { op: "write", epoch: 4, steps: [{ op: "commit", group: "g", generation: -1, member: "", topics }] });
+  const node = { data: "", czxid: 8, ctimeMs: 0, acl: openAcl };
+  const tree: Json[] = [
+    { last: 8 },
+    { session: 7, owner: "c", password: "", timeoutMs: 1_000, identities: [] },
+    { ...node, path: "/lock", lockDelayMs: 60_000 },
+    { ...node, path: "/lock/holder", lifetime: { kind: "ephemeral", session: 7 } },
+  ];
+  for (const item of tree) host.machines.get("tree")?.restore(item);
+  const batches = offsets.map((offset) => {
+    const batch = batchOf(["one", "two"]);
+    stampBatch(batch, offset, 0);
+    return batch;
+  });
+  return {
+    origin: { cluster: "old", index, term: 1, timeMs: 1 },
+    machines: host,
+    ends: new Map([["3-0", Math.max(startOffset, ...offsets.map((offset) => offset + 2))]]),
+    readRecords: (visit) => visit({ log: "3-0", startOffset, batches: joinBytes(batches) }),
+  };
+}
+
+function cardOf(backup: Backup, changes: Partial<typeof next> = {}) {
+  const [card, cluster] = [emptyDisks(), { ...next, ...changes }];
+  finish(writeCard(card, "a", cluster, renew(backup, cluster, machines())));
+  return card;
+}
+
+test("a lock ends despite its lock-delay, and zxids continue above the new index", () => {
+  const backup = sample();
+  const after = renew(backup, next, machines()).machines;
+  const fence = { op: "isHolder", path: "/lock/holder", czxid: 8 };
+  expect([backup.machines, after].map((each) => each.query("tree", fence).value)).toEqual([true, false]);
+  expect(after.query("tree", { op: "last" }).value).toBeGreaterThanOrEqual(zxidOf(next.index, 0));
+});
+
+test("a group gets a later generation, and no offset beyond the records", () => {
+  const { value } = renew(sample(), next, machines()).machines.query("groups", { op: "describe", group: "g" });
+  expect(value.topics[0].offsets).toEqual([{ partition: 0, offset: 6 }]);
+  expect(value.generation).toBeGreaterThan(1e6);
+});
+
+test("absent boards get only the replicas for which the founders are too few", () => {
+  const state = renew(sample(), { ...next, founders: ["c", "d"], absent: ["a", "b"] }, machines());
+  expect(partitionsOf(state.machines)[0]?.boards).toEqual(["c", "d", "a"]);
+});
+
+test.each([
+  ["a start inside a batch", [10, 12], 11],
+  ["the gaps of compaction", [4, 20], 0],
+  ["only deleted records", [], 7],
+])("a partition with %s keeps its offsets", (_, offsets, startOffset) => {
+  const before = sample(offsets, startOffset);
+  const after = backupOf([cardOf(before)]);
+  expect([recordsOf(after), after.ends]).toEqual([recordsOf(before), before.ends]);
+});
+
+test("the state comes from the latest term, and a partition from its longest intact replica", () => {
+  const damaged = cardOf(sample([0, 2, 4, 6]), { index: next.index + 9 });
+  for (const [name, bytes] of damaged.records.files) if (name.endsWith(".batches")) bytes.fill(1, 150, 160);
+  const backup = backupOf([damaged, cardOf(sample([0]), { term: 10 }), cardOf(sample([0, 2, 4])), emptyDisks()]);
+  expect([backup.origin.term, backup.ends.get("3-0")]).toEqual([10, 6]);
+});
+
+test("between two foundings, only the operator chooses", () => {
+  const cards = [cardOf(sample()), cardOf(sample(), { founding: "f", term: 99 })];
+  const found = cards.map((card, place) => finish(inspectCard(String(place), card)));
+  expect(chooseSurvivor(found)).toEqual({ kind: "ambiguous" });
+  expect(chooseSurvivor(found, "0")).toMatchObject({ best: { name: "0" }, cards: [{ name: "0" }] });
+});
+
+test("a card is empty until the last step of its writing", () => {
+  const card = emptyDisks();
+  let isDone = false;
+  const copies = [];
+  run(writeCard(card, "a", next, renew(sample(), next, machines())), () => {
+    isDone = true;
+  });
+  while (!isDone) {
+    const copy = emptyDisks();
+    for (const [name, bytes] of card.log.files) copy.log.files.set(name, bytes);
+    copies.push(copy);
+    card.log.step();
+    card.records.step();
+  }
+  expect(new Set(copies.map((copy) => finish(inspectCard("a", copy)).kind))).toEqual(new Set(["blank"]));
+  expect(finish(inspectCard("a", card)).kind).toBe("used");
+});
+
+test.each([-1e13, 0, 1e13])(
+  "with an age of %d ms, the first index is above all used ones, and leaves room",
+  (ageMs) => {
+    const index = restoreRules.firstIndex(100, 1e9, ageMs);
+    expect(index).toBeGreaterThan(1.2e9);
+    expect(index).toBeLessThan(firstIndexMax / 20);
+  },
+);
