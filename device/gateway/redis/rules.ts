@@ -71,6 +71,11 @@ export const redisRules = {
     return 0;
   },
 
+  /** Clocks that are earlier than a trusted time in the log are not trusted: their correction would count as a pause. */
+  trustsEarlierClocks(_earlierMs: number): boolean {
+    return false;
+  },
+
   /** A write of a key outdates the running request of `FETCH` for it: the origin may have answered before. */
   outdatesOriginRequest(): boolean {
     return true;

@@ -19,6 +19,8 @@ export type CampaignSettings = {
   readonly clients: readonly (readonly UseName[])[];
   /** Whether the cluster's quota may leave no room for the nodes of the election. */
   readonly hasQuota: boolean;
+  /** Whether the boards have trusted clocks. */
+  readonly hasTimeServer?: boolean;
 };
 
 /** Only some seeds have these, so that most keep the earlier formats. */
@@ -49,7 +51,8 @@ export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: numbe
   const only = [isSafe ? "reads" : "wait"] as const;
   const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), ...always]);
   const workers = random.fork("collections").chance(1, 4) ? [usesOfFormat5, usesOfFormat5] : [];
-  return { cache, clients: [...writers, only, only, ["work"], ["work"], ...workers], hasQuota };
+  const hasTimeServer = random.fork("time server").chance(1, 2);
+  return { cache, clients: [...writers, only, only, ["work"], ["work"], ...workers], hasQuota, hasTimeServer };
 }
 
 /** The clients of a campaign. */

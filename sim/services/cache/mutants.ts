@@ -71,6 +71,13 @@ export const cacheMutants: readonly Mutant[] = [
     laws: broken({ skippedMs: (wallAheadMs) => Math.max(0, wallAheadMs) }),
   },
   {
+    name: "trusts-a-slow-clock",
+    section: "cache",
+    consequence: "Keys expire early when clocks that were slow for a while are corrected.",
+    decision: "trusted clocks that were {0} ms earlier than a time in the log",
+    laws: broken({ trustsEarlierClocks: () => true }),
+  },
+  {
     name: "keeps-outdated-work",
     section: "cache",
     consequence: "A slow fetch from the database stores an old value after its key was deleted.",

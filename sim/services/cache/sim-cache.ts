@@ -21,6 +21,7 @@ import { ExpiryChecks, type Leading } from "./expiry-checks.ts";
 import { LeaderChecks } from "./leader-checks.ts";
 import { LogChecks } from "./log-checks.ts";
 import type { CacheServiceRules } from "./rules.ts";
+import type { TimeServer } from "./time-server.ts";
 
 /** The target of faults that means the cache's leader. */
 export const cacheLeader = "cache-leader";
@@ -34,6 +35,7 @@ export class SimCache implements ServicePart {
   readonly #settings: CacheSettings;
   readonly #rules: CacheServiceRules;
   readonly #expiry: ExpiryChecks;
+  readonly #time: TimeServer | undefined;
   /** The checks of the latest token of each board, while its gateway believes that it leads. */
   readonly #leaders = new Map<NodeName, LeaderChecks>();
   /** The batch of each `SET` of the key `safe`, by its value. A repeated one may have several. */
@@ -43,7 +45,8 @@ export class SimCache implements ServicePart {
   #latestLeader: NodeName | null = null;
   #originRequests = 0;
 
-  constructor(world: ServiceWorld<CacheEvent>, settings: CacheSettings, rules: CacheServiceRules) {
+  constructor(world: ServiceWorld<CacheEvent>, settings: CacheSettings, rules: CacheServiceRules, time?: TimeServer) {
+    this.#time = time;
     this.#world = world;
     this.#settings = settings;
     this.#rules = rules;
@@ -51,7 +54,11 @@ export class SimCache implements ServicePart {
     this.#expiry = new ExpiryChecks(world);
     this.gateway = {
       protocol: redis.name,
-      create: (host) => createGateway(host, settings, { rules: rules.gateway, observer: this.#observerOf(host) }),
+      create: (host) =>
+        createGateway({ ...host, ...(time && { trustedMs: time.read }) }, settings, {
+          rules: rules.gateway,
+          observer: this.#observerOf(host),
+        }),
       get: (request, done) => this.#answerAsOrigin(request, done),
     };
   }
@@ -70,18 +77,25 @@ export class SimCache implements ServicePart {
     this.#index = index;
     const { emit, queue } = this.#world;
     const entry = machine.accepted?.index === index ? machine.accepted.entry : null;
-    if (entry !== null) this.log.applied(board.name, index, entry, machine);
+    if (entry !== null) {
+      this.log.applied(board.name, index, entry, machine);
+      this.#time?.applied(entry);
+    }
     if (tree.latest.index !== index) return;
     const [first] = candidatesIn(tree);
     if (first?.token === this.log.leader?.token) return;
     const leader = first === undefined ? null : { board: first.board, token: first.token };
     this.log.leaderChanged(index, leader);
+    this.#time?.leaderChanged();
     this.#latestLeader = leader?.board ?? this.#latestLeader;
     emit?.({ atUs: queue.nowUs, kind: "cacheLeader", index, leader });
   }
 
   faulted(_board: SimBoard, fault: BoardFault): void {
-    if (fault.kind === "drift") this.#expiry.drifted(fault.driftPpm);
+    if (fault.kind !== "drift") return;
+    this.#expiry.drifted(fault.driftPpm);
+    // As on a real board, a clock with a simulated drift is not trusted.
+    this.#time?.stop();
   }
 
   boardOf(target: string): NodeName | null {

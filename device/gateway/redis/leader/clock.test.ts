@@ -198,6 +198,62 @@ describe("the time for which no board ran", () => {
     expect(state(cluster)).toEqual(expected);
   });
 
+  describe("given clocks that are earlier than the log", () => {
+    function run(cluster: TestCluster, offsetMs: number, command = "GET token"): void {
+      restartAll(cluster, offsetMs);
+      cluster.connect().call(command);
+      cluster.pass(3_000);
+    }
+
+    test.each([
+      ["does not include their correction", "GET token", 0, ["1", 24]],
+      ["counts once they are right", "GET token", hourMs, [null, 23]],
+      ["does not count against a key that was set meanwhile", "SET token 2 EX 60", hourMs, ["2", 24]],
+    ])("%s", (_, command, pauseMs, expected) => {
+      const cluster = withKeys(trust(new TestCluster(), "abc"));
+      run(cluster, -weekMs, command);
+      run(cluster, -2 * hourMs);
+      run(cluster, pauseMs);
+      expect(state(cluster)).toEqual(expected);
+      expect(cluster.warnings).toContain("the cache does not trust the boards' clocks");
+    });
+
+    test("does not count against the first keys that can expire, but counts again afterwards", () => {
+      const cluster = trust(new TestCluster(), "abc");
+      run(cluster, 0, "SET lasting 1");
+      run(cluster, -weekMs);
+      run(withKeys(cluster), 0);
+      expect(state(cluster)).toEqual(["1", 24]);
+      run(cluster, hourMs);
+      expect(state(cluster)).toEqual([null, 23]);
+    });
+
+    test("does not include a step back and forth under one leader", () => {
+      const cluster = withKeys(trust(new TestCluster(), "abc"));
+      for (const offsetMs of [-hourMs, 0]) {
+        for (const board of cluster.boards) board.clockOffsetMs = offsetMs;
+        cluster.pass(3_000);
+      }
+      expect(state(cluster)).toEqual(["1", 24]);
+    });
+
+    test("because they were once ahead, keys still expire while the cluster runs", () => {
+      const cluster = withKeys(trust(new TestCluster(), "abc"));
+      run(cluster, weekMs);
+      run(cluster, 0);
+      cluster.connect().call("SET k 1 PX 20500");
+      expect(secondsUntilGone(cluster, cluster.nowUs)).toBe(21);
+    });
+
+    test("counts if only one of two trusted clocks was ahead", () => {
+      const cluster = trust(new TestCluster(), "ab");
+      cluster.a.clockOffsetMs = weekMs;
+      trust(withKeys(cluster), "abc").pass(5_000);
+      run(cluster, hourMs);
+      expect(state(cluster)).toEqual([null, 23]);
+    });
+  });
+
   test("counts after a sleep, but not against a key that is written at the moment of waking", () => {
     const cluster = withKeys(trust(new TestCluster(), "abc"));
     for (const board of cluster.boards) board.clockOffsetMs = hourMs;

@@ -20,15 +20,27 @@ export type Bounds = { readonly earliestMs: number; readonly latestMs: number };
 /** `wallAheadMs` ignores smaller changes, so that `PEXPIRETIME` returns exactly what `PEXPIREAT` has set. */
 export const wallToleranceMs = 250;
 
+/** Wider bounds do not count as a trusted time, and a trusted clock may be this much earlier than the log. */
+const trustToleranceMs = 2_000;
+
+/**
+ * Added to an entry's `behindMs` when the true time is no longer known. The sum is still an upper bound, by which no
+ * release skips any time, and the log keeps the last trusted time.
+ */
+const unknownMs = 0x4000_0000_0000;
+
 /** The cache's time on one board. */
 export class Clock implements Moment {
   /** The board's monotonic time at the last `advance`. */
   nowUs = 0;
   nowMs = 0;
   wallAheadMs = 0;
-  /** For a leader's entries: see `CacheEntry`. */
-  behindMs: number | null = null;
   readonly #context: Context;
+  /** How far the last trusted time was ahead of the cache's; `null` if there was none, and on a standby. */
+  #trustedAheadMs: number | null = null;
+  /** Whether that distance held when the keys got their lives. Only then may the clock skip by it. */
+  #isMeasured = false;
+  #hasWarned = false;
   /** The cache's time was at least `ms` at the monotonic time `us`. */
   #origin = { ms: 0, us: 0 };
   /** The entry that `follow` has last seen. */
@@ -36,6 +48,11 @@ export class Clock implements Moment {
 
   constructor(context: Context) {
     this.#context = context;
+  }
+
+  /** For a leader's entries: see `CacheEntry`. */
+  get behindMs(): number | null {
+    return this.#trustedAheadMs === null ? null : this.#trustedAheadMs + (this.#isMeasured ? 0 : unknownMs);
   }
 
   /**
@@ -58,9 +75,27 @@ export class Clock implements Moment {
     clock.#origin = machine.canExpire ? this.#origin : { ms: Math.max(this.nowMs, this.#wallMs()), us: this.nowUs };
     clock.advance(this.nowUs);
     // The estimate comes from clocks that were not checked, so it counts only if they are trusted from the start.
-    clock.behindMs = machine.behindMs ?? (bounds === null ? null : machine.estimatedBehindMs);
-    if (bounds !== null) clock.catchUp(bounds);
+    const behindMs = machine.behindMs ?? (bounds === null ? null : machine.estimatedBehindMs);
+    if (behindMs !== null) {
+      const isUnknown = behindMs > jumpMaxMs;
+      clock.#trustedAheadMs = behindMs - (isUnknown ? unknownMs : 0) - (clock.nowMs - this.nowMs);
+      clock.#isMeasured = machine.canExpire && !isUnknown;
+    }
+    if (bounds !== null && clock.trusts(bounds)) clock.catchUp(bounds);
     return clock;
+  }
+
+  /** Whether the clocks have reached the last trusted time. Logs a warning otherwise. */
+  trusts({ latestMs }: Bounds): boolean {
+    const { rules, host } = this.#context;
+    const earlierMs = this.#trustedAheadMs === null ? 0 : this.nowMs + this.#trustedAheadMs - latestMs;
+    if (earlierMs <= trustToleranceMs || rules.trustsEarlierClocks(earlierMs)) return true;
+    if (!this.#hasWarned) {
+      const reason = `They are ${Math.round(earlierMs / 1_000)} s earlier than a time in the log. Until they reach it, keys age only while the cluster runs. Set the clocks if they are wrong.`;
+      host.warn("the cache does not trust the boards' clocks", { reason });
+    }
+    this.#hasWarned = true;
+    return false;
   }
 
   /** Skips the time that has certainly passed since `behindMs` was measured. No key may have been written meanwhile. */
@@ -75,7 +110,9 @@ export class Clock implements Moment {
   }
 
   measure(bounds: Bounds | null): void {
-    this.behindMs = bounds === null ? null : Math.min(bounds.latestMs, jumpMaxMs) - this.nowMs;
+    const isNarrow = bounds !== null && bounds.latestMs - bounds.earliestMs <= trustToleranceMs;
+    if (isNarrow) this.#trustedAheadMs = Math.min(bounds.latestMs, jumpMaxMs) - this.nowMs;
+    this.#isMeasured = isNarrow;
   }
 
   advance(nowUs: number): void {

@@ -205,8 +205,9 @@ export class Leader {
   }
 
   /** Catches up when the true time becomes known, unless a key may have got its life from the time that was behind. */
-  #compareTime(bounds: Bounds | null): void {
+  #compareTime(reported: Bounds | null): void {
     const { clock, copy } = this;
+    const bounds = reported !== null && clock.trusts(reported) ? reported : null;
     const { changes, hadBounds } = this.#compared;
     const isUnchanged = copy.changes === changes && !this.#jobs.isRunning;
     const isNew = bounds !== null && !hadBounds;
