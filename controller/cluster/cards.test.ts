@@ -23,3 +23,9 @@ test("given a board that reports a copy of itself, then both places are named", 
     { board: "pi-1", what: expect.stringMatching(/process 7 takes part, and process 9 has stopped/) },
   ]);
 });
+
+test("given a survivor beside a new cluster, then the cure begins with a warning", () => {
+  const survivor = row("pi-1", { strangers: ["pi-2", "pi-3"], lastIndex: 9 });
+  const [problem] = cardProblems([survivor, row("pi-2", { lastIndex: 2 }), row("pi-3", { lastIndex: 2 })]);
+  expect(problem.cure).toMatch(/^This card has the longer log, and may be the only copy/);
+});

@@ -40,6 +40,7 @@ import { RunningTimer } from "./running-timer.ts";
 import { SharedTime } from "./shared-time.ts";
 import type { FlightRecorder } from "./telemetry/flight-recorder.ts";
 import type { Happening } from "./telemetry/happening.ts";
+import { ObstacleLog } from "./telemetry/obstacle-log.ts";
 import { ReplicaRecorder } from "./telemetry/replica-recorder.ts";
 import { TrustedClock } from "./trusted-clock.ts";
 import { Turn } from "./turn.ts";
@@ -107,6 +108,7 @@ export class Board {
   );
   readonly #gateways: Gateways;
   readonly #backups: BackupTransfers;
+  readonly #obstacles: ObstacleLog;
   readonly #time: SharedTime;
   readonly #keysExpireAtMs: number | null;
   readonly #electionTimer = new RunningTimer();
@@ -128,6 +130,7 @@ export class Board {
       commitMeasured: handlers.commitMeasured,
     });
     this.#time = new SharedTime(clock, () => settings.flight.time());
+    this.#obstacles = new ObstacleLog(handlers.warn);
     this.#links = new Links({
       configuration,
       boot,
@@ -145,6 +148,7 @@ export class Board {
       handlers: {
         peer: (messages, stamp) => this.#turn.input(() => this.#receive(messages, stamp)),
         stamp: (board, stamp) => this.#replica.stampReported(board, stamp),
+        anyStatus: (status) => this.#obstacles.note(status),
         twin: (place, mustStop) => this.#onTwin(place, mustStop),
         gateway: (message) =>
           this.#turn.input(() => this.#gateways.driver.message(message.protocol, message.from, message)),
@@ -200,6 +204,7 @@ export class Board {
     const { founding, cards } = this.#replica;
     const strangers = [...(cards?.strangers ?? [])];
     const { copies } = this.#links.twins;
+    const tooOld = this.#links.olderBoards.tooOld(strangers);
     return {
       ...this.#replica.status,
       voters: configuration?.voters ?? [],
@@ -209,6 +214,8 @@ export class Board {
       ...(strangers.length === 0 ? {} : { strangers }),
       boards: this.#settings.configuration.boards.map(({ name }) => name),
       ...this.#replica.waiting,
+      ...(tooOld.length === 0 ? {} : { tooOld }),
+      ...this.#gateways.warnings.status,
       ...(copies === null ? {} : { copies }),
       ...this.#electionTimer.status(this.#replica.raft?.timeoutAt, this.#settings.clock.monotonicUs()),
       space: {
@@ -317,14 +324,15 @@ export class Board {
 
   #onTwin(place: string, mustStop: boolean): void {
     const { configuration, handlers } = this.#settings;
-    const reason = `${configuration.board} also runs as ${place}. Switch off the board with the copied card, or write its card again under another name.`;
+    const reason = `${configuration.board} also runs as ${place}. Switch off the board with the copied card, and keep that card until you have checked the cluster's data.`;
     if (mustStop) void this.#links.disconnect().then(() => handlers.stopped(reason));
     else handlers.warn("another board has this board's name, and stops", { reason });
   }
 
   #onStranger(peer: string): void {
     const { configuration, handlers } = this.#settings;
-    const reason = `The cards of ${peer} and ${configuration.board} belong to different foundings of the cluster ${configuration.cluster}, so they exchange no messages. Put the right card back, or empty the data folder of the wrong one: "adrift status" shows which that is.`;
+    if (this.#links.olderBoards.reportIfUnstamped(peer)) return;
+    const reason = `The cards of ${peer} and ${configuration.board} belong to different foundings of the cluster ${configuration.cluster}, so they exchange no messages. Keep both cards, since each may be the only copy of its data. "adrift status" shows what to do.`;
     handlers.warn("another board belongs to another cluster", { peer, reason });
   }
 
@@ -411,6 +419,7 @@ export class Board {
 
   #publishRegularly(): void {
     this.#recorder.recordCommit(0);
+    this.#obstacles.check(this.status);
     this.#links.publishStatus();
   }
 

@@ -112,7 +112,7 @@ export type HttpResult = { readonly id: number } & (
 export type PortEffects = {
   /** Bytes to send to clients, in this order. */
   readonly send: readonly { readonly connection: number; readonly bytes: Uint8Array }[];
-  /** Connections to close after that. */
+  /** Connections to close after that. Unless the client has asked for it, `reportClosing` has logged why. */
   readonly close: readonly number[];
 };
 

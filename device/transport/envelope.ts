@@ -135,6 +135,10 @@ export type BoardStatus = {
   readonly doubtedBy?: readonly string[];
   /** Where its log is damaged, while it waits for a majority before it erases the log. */
   readonly damage?: string;
+  /** The boards whose release cannot follow this one. Omitted if there are none. */
+  readonly tooOld?: readonly string[];
+  /** Why a port last closed a client's connection, for a minute. `gateway/closing.ts` lists the causes. */
+  readonly closed?: { readonly protocol: string; readonly cause: string };
   /** Where this board runs, and where a copy of it has run within the last minute. Omitted without a copy. */
   readonly copies?: readonly string[];
   /** The rest of its election timer. Only while no leader restarts that timer. */

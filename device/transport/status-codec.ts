@@ -106,6 +106,8 @@ export function readStatus(fields: Fields): BoardStatus {
     ...(fields.has("boards") ? { boards: fields.members("boards") } : {}),
     ...(fields.has("doubtedBy") ? { doubtedBy: fields.members("doubtedBy") } : {}),
     ...(fields.has("damage") ? { damage: fields.matching("damage", placePattern, "a short line of ASCII") } : {}),
+    ...(fields.has("tooOld") ? { tooOld: fields.members("tooOld") } : {}),
+    ...(fields.has("closed") ? { closed: readClosed(fields.object("closed")) } : {}),
     ...(fields.has("copies") ? { copies: fields.allMatching("copies", placePattern, "a list of places") } : {}),
     ...(fields.has("timeoutInMs") ? { timeoutInMs: fields.whole("timeoutInMs") } : {}),
     ...(fields.has("space") ? { space: readSpace(fields.object("space")) } : {}),
@@ -117,6 +119,10 @@ export function readStatus(fields: Fields): BoardStatus {
 }
 
 const placePattern = /^[ -~]{1,200}$/;
+
+function readClosed(fields: Fields): NonNullable<BoardStatus["closed"]> {
+  return { protocol: fields.name("protocol"), cause: fields.matching("cause", /^\w{1,40}$/, "a word") };
+}
 
 function readTwin(fields: Fields): TwinNotice {
   const place = fields.matching("place", placePattern, "a short line of ASCII");

@@ -871,6 +871,16 @@ components:
         strangers:
           description: The online boards whose cards belong to another founding. Missing if there are none.
           $ref: "#/components/schemas/members"
+        tooOld:
+          description: The boards whose release cannot follow this one. Missing if there are none.
+          $ref: "#/components/schemas/members"
+        closed:
+          description: Why a port last closed a client's connection. Missing after a minute.
+          type: object
+          required: [protocol, cause]
+          properties:
+            protocol: { type: string }
+            cause: { type: string }
         copies:
           description: Where this board runs, and where a copy of it has run within the last minute. Missing without a copy.
           type: array

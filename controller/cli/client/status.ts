@@ -1,12 +1,13 @@
 /** `adrift status`: prints the status of the boards of a running cluster. */
 
 import { setTimeout as pause } from "node:timers/promises";
+import { appendTo } from "../../../device/lists.ts";
 import { namesResolved } from "../../../device/mqtt/host-names.ts";
 import { patient } from "../../base/patience.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../cluster/access.ts";
 import { type BoardRow, BoardTable } from "../../cluster/board-table.ts";
-import { cardProblems } from "../../cluster/cards.ts";
+import { type Problem, problemsOf } from "../../cluster/problems.ts";
 import { mixedReplication } from "../../cluster/replication.ts";
 import { painter } from "../../report/paint.ts";
 import { isLeading, spaceOf, tableOf } from "./board-text.ts";
@@ -47,11 +48,11 @@ function print(
   const statuses = rows.flatMap(({ presence, status }) => (presence === "online" ? (status ?? []) : []));
   const mixed = mixedReplication(statuses);
   const warning = mixed === null ? "" : `The boards differ in their replication: ${mixed.what}.\n${mixed.cure}\n`;
-  const cardWarnings = cardProblems(rows).map(({ board, what, cure }) => `${board}: ${what}.\n${cure}\n`);
+  const problems = problemsOf(rows);
   if (options.json === true) {
-    for (const text of cardWarnings) err.write(text);
+    for (const text of textsOf(problems)) err.write(text);
     if (mixed !== null) err.write(warning);
-    out.write(`${JSON.stringify({ cluster, boards: rows }, null, 2)}\n`);
+    out.write(`${JSON.stringify({ cluster, boards: rows, problems }, null, 2)}\n`);
     return;
   }
   if (rows.every(({ presence }) => presence === "unknown")) {
@@ -63,6 +64,13 @@ function print(
   if (space !== null) out.write(`${space}\n`);
   if (mixed !== null) err.write(warning);
   else if (statuses[0]?.replication === "pull") out.write("The boards use pull replication.\n");
-  for (const text of cardWarnings) err.write(text);
+  for (const text of textsOf(problems)) err.write(text);
   if (!rows.some(isLeading)) err.write("No board leads.\n");
+}
+
+/** Boards with the same problem share one text. */
+function textsOf(problems: readonly Problem[]): readonly string[] {
+  const boards = new Map<string, string[]>();
+  for (const { board, what, cure } of problems) appendTo(boards, `${what}.\n${cure}\n`, board);
+  return [...boards].map(([text, names]) => `${names.join(", ")}: ${text}`);
 }

@@ -7,9 +7,10 @@ import { adrift } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { version } from "../../base/version.ts";
 import { count, listed } from "../../base/words.ts";
-import { cardProblems } from "../../cluster/cards.ts";
+import { problemsOf } from "../../cluster/problems.ts";
 import { defaultLedgerFolder } from "../../cutters/leases/ledger.ts";
 import { painter } from "../../report/paint.ts";
+import { judgeProblem } from "../../setup/doctor/boards.ts";
 import { machineChecks, type RackChecks, rackChecks } from "../../setup/doctor/checkup.ts";
 import { type Check, examine } from "../../setup/doctor/examine.ts";
 import { type Finding, ok, wrong } from "../../setup/doctor/finding.ts";
@@ -77,9 +78,9 @@ function cardsOfUp(folder: string): Check {
   const run = async (): Promise<readonly Finding[]> => {
     const running = runningIn(folder);
     if (running === null) return [];
-    const problems = cardProblems(await askBoards(running, { broker: [], timeout: 5_000 }));
+    const problems = problemsOf(await askBoards(running, { broker: [], timeout: 5_000 }));
     if (problems.length === 0) return [ok(where, "no board has a foreign or a copied card")];
-    return problems.map(({ board, what, cure }) => wrong(board, what, cure));
+    return problems.map(judgeProblem);
   };
   return { group: "boards", where, run };
 }

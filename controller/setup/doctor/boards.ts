@@ -8,7 +8,7 @@ import { adrift } from "../../base/invocation.ts";
 import { listed, megabytesOf } from "../../base/words.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
-import { cardProblems } from "../../cluster/cards.ts";
+import { type Problem, problemsOf, refusedByBroker } from "../../cluster/problems.ts";
 import { mixedReplication } from "../../cluster/replication.ts";
 import { judgeExpiry } from "./expiry.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
@@ -58,7 +58,7 @@ export function judgeBoard(report: BoardReport, ours: string, place: BoardPlace)
       place === "service"
         ? "Is it switched on, and was its card written for this cluster? Its serial console shows more."
         : `Was it started, and for this cluster? ${logOf(place)}`;
-    return [wrong(board, "no broker has ever reported it", cure)];
+    return [wrong(board, "no broker has ever reported it", `${cure} ${refusedByBroker}`)];
   }
   if (presence === "offline") {
     const cure =
@@ -103,7 +103,7 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
   const mixed = mixedReplication(answering.flatMap(({ status }) => status ?? []));
   if (mixed !== null) findings.push(wrong("replication", mixed.what, mixed.cure));
   const statuses = new Map(answering.flatMap(({ board, status }) => (status === null ? [] : [[board, status]])));
-  for (const { board, what, cure } of cardProblems(answering)) findings.push(wrong(board, what, cure));
+  findings.push(...problemsOf(answering, rackCommand).map(judgeProblem));
   const leader = leaderOf(statuses);
   if (leader === null) {
     const cure = `More than half of the voters must reach each other: see the boards and brokers, and "${rackCommand("status")}".`;
@@ -112,6 +112,11 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
     findings.push(ok("leader", `${boardOf(leader.member)}, term ${leader.term}`), ...quotaFindings(leader, answering));
   }
   return [...findings, ...clockFindings(answering)];
+}
+
+/** What an operator has chosen, or a client has caused, is only a warning. */
+export function judgeProblem({ board, kind, what, cure }: Problem): Finding {
+  return (kind === "removed" || kind === "demoted" || kind === "closed" ? warning : wrong)(board, what, cure);
 }
 
 /** Boards do not publish their flush times over MQTT. */
@@ -151,6 +156,7 @@ function roleFindings(board: string, status: BoardStatus | null, place: BoardPla
       return [wrong(board, "it detected an impossible state, and has stopped", cure)];
     }
     case "opening":
+      if (status.damage !== undefined) return [warning(board, "its log is damaged", logOf(place))];
       return [
         warning(board, "it is still reading its card", "Wait. If this does not end, the card is slow or broken."),
       ];

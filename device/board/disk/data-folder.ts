@@ -76,7 +76,7 @@ export async function isEmptyDataFolder(path: string): Promise<boolean> {
 export async function provision(path: string, owner: Omit<BootRecord, "member">): Promise<void> {
   if (!(await isEmptyDataFolder(path))) {
     throw new DataFolderError(
-      `${path}: the folder is not empty. Choose another one, or empty it if no board needs its content any more.`,
+      `${path}: the folder is not empty. Choose another one, or move it aside: it may hold the only copy of a cluster's data.`,
     );
   }
   const disk = await openFileDisk(join(path, logName));

@@ -22,6 +22,7 @@ import { GatewayStorage, type GatewayStorageSettings } from "./gateway-storage.t
 import { HttpWork } from "./http-work.ts";
 import { GatewayPort } from "./port.ts";
 import { Threads } from "./threads.ts";
+import { Warnings } from "./warnings.ts";
 
 /** Settings of a board's gateways. */
 export type GatewaysSettings = {
@@ -52,8 +53,6 @@ type OpenGateway = DrivenGateway & {
   readonly enabled: EnabledPort;
 };
 
-const warnEveryUs = 10_000_000;
-
 /** The time for work that has waited, after each input of the board. Heartbeats must not wait for many slow reads. */
 const workMsMax = 4;
 
@@ -61,13 +60,12 @@ const workMsMax = 4;
 export class Gateways {
   /** Receives the replica's events. */
   readonly driver: GatewayDriver;
+  readonly warnings: Warnings;
   readonly #settings: GatewaysSettings;
   /** In the order in which they are served. The one that used up a turn's time comes last in the next. */
   readonly #open: OpenGateway[];
   readonly #http = new HttpWork();
   readonly #threads = new Threads();
-  /** When each message was last logged. */
-  readonly #warnedAtUs = new Map<string, number>();
   /** Work waits from this time on, until the next `serve` or `settle`. */
   #workUntilMs = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -75,6 +73,7 @@ export class Gateways {
 
   constructor(settings: GatewaysSettings) {
     this.#settings = settings;
+    this.warnings = new Warnings(settings.warn, settings.nowUs);
     this.#open = enabledPorts(settings.configuration).map((enabled) => this.#create(enabled));
     this.driver = new GatewayDriver([...this.#open], {
       nowUs: settings.nowUs,
@@ -133,7 +132,7 @@ export class Gateways {
     const { protocol, settings } = enabled;
     const name = `${configuration.board}.${protocol.name}.${randomBytes(6).toString("hex")}`;
     const createSecret = (): string => randomBytes(16).toString("hex");
-    const warn: GatewayHost["warn"] = (message, details) => this.#warn(message, details);
+    const warn: GatewayHost["warn"] = (message, details) => this.warnings.warn(protocol.name, message, details);
     const folder = join(configuration.data, protocol.name);
     const member = () => replica().raft?.id ?? null;
     const storage = new GatewayStorage({ folder, member, withFaults, onChange: onWake, warn });
@@ -167,7 +166,7 @@ export class Gateways {
     };
     const gateway = protocol.create(host, settings);
     const addressesFor = (own: ListenAddress) => advertisedAt({ board: configuration.board, ...own }, settings);
-    const port: GatewayPort = new GatewayPort({ protocol, gateway, addressesFor, nowUs, keys, onInput });
+    const port: GatewayPort = new GatewayPort({ protocol, gateway, addressesFor, nowUs, keys, onInput, warn });
     return { name, protocol: protocol.name, gateway, port, storage, enabled };
   }
 
@@ -177,13 +176,6 @@ export class Gateways {
     replica.batch(() => {
       for (const request of requests) replica.forward(request);
     });
-  }
-
-  #warn(message: string, details: Readonly<Record<string, string>>): void {
-    const nowUs = this.#settings.nowUs();
-    if (nowUs - (this.#warnedAtUs.get(message) ?? Number.NEGATIVE_INFINITY) < warnEveryUs) return;
-    this.#warnedAtUs.set(message, nowUs);
-    this.#settings.warn(message, details);
   }
 
   /** Schedules the next wake-up, unless an earlier one is scheduled: each request moves the deadline. */

@@ -185,3 +185,32 @@ test("given a client that goes on sending after its connection was closed, then 
   await once(socket.on("data", (bytes) => last.push(bytes)).resume(), "end");
   expect(last.join("")).toBe("error");
 });
+
+test.each(["no TLS", "no certificate", "a foreign certificate"])(
+  "a port with keys logs a client with %s",
+  async (kind) => {
+    const causes: string[] = [];
+    const keys = createTestAuthority().keysFor("pi-1");
+    const secure = new GatewayPort({
+      protocol: zookeeper,
+      gateway: new TestCluster().gateway(),
+      nowUs: () => 0,
+      keys,
+      onInput: () => undefined,
+      warn: (_, { cause }) => causes.push(cause),
+    });
+    const address = { host: "127.0.0.1", port: await secure.listen("127.0.0.1", 0) };
+    const own = kind === "no certificate" ? null : createTestAuthority().keysFor("anna");
+    const options = {
+      ca: keys.authority,
+      cert: own?.certificate,
+      key: own?.privateKey,
+      checkServerIdentity: () => undefined,
+    };
+    const client = kind === "no TLS" ? connect(address) : connectTls({ ...address, ...options });
+    client.on("error", () => undefined).write("PING\r\n");
+    await expect.poll(() => causes).toEqual(["tls"]);
+    client.destroy();
+    await secure.close();
+  },
+);

@@ -1,9 +1,11 @@
 /** The TCP port for the clients of any protocol. Its gateway decides what they get; this file only moves bytes. */
 
 import { createServer, type Server, type Socket } from "node:net";
-import { createServer as createTlsServer } from "node:tls";
+import { createServer as createTlsServer, type TLSSocket } from "node:tls";
 import { tlsOptions } from "../../broker/tls-options.ts";
-import type { BoardAddress, Gateway, PortEffects, Protocol } from "../../gateway/gateway.ts";
+import { errorCode } from "../../errors.ts";
+import { type ClosingCause, reportClosing } from "../../gateway/closing.ts";
+import type { BoardAddress, Gateway, GatewayHost, PortEffects, Protocol } from "../../gateway/gateway.ts";
 import { waitingBytesLimit, waitingBytesMax } from "../../gateway/port-limits.ts";
 import type { Keys } from "../../mqtt/keys.ts";
 import { resetSocket } from "../../mqtt/reset-socket.ts";
@@ -20,6 +22,7 @@ export type GatewayPortSettings = {
   readonly keys: Keys | null;
   /** Called when there is something to read, or a client has read its responses. Must call `serve` soon. */
   readonly onInput: () => void;
+  readonly warn: GatewayHost["warn"];
 };
 
 /** The maximum number of connections to each listening socket. */
@@ -55,6 +58,13 @@ export class GatewayPort {
     const server = keys === null ? createServer({ noDelay: true }, accept) : createTlsServer(tlsOptions(keys), accept);
     this.#servers.push(server);
     server.maxConnections = connectionsMax;
+    server.on("drop", (dropped) => this.#report(dropped?.remoteAddress, "tooMany"));
+    server.on("tlsClientError", (error: Error, socket: TLSSocket) => {
+      const code = String(socket.authorizationError ?? errorCode(error));
+      // A reset without a rejected certificate means that the client has left, as a check of the port does.
+      if (code !== "ECONNRESET") this.#report(socket.remoteAddress, "tls", `The TLS handshake failed (${code})`);
+      socket.destroy();
+    });
     server.on("connection", (connection: Socket) => {
       this.#connections.add(connection);
       connection.once("close", () => this.#connections.delete(connection));
@@ -97,7 +107,9 @@ export class GatewayPort {
       const socket = this.#sockets.get(connection);
       // V8 keeps short arrays in its heap, and would allocate a buffer for each. A copy shares Node's pool.
       socket?.write(bytes.length <= 64 ? Buffer.from(bytes) : bytes);
-      if (socket !== undefined && socket.writableLength > waitingBytesLimit) resetSocket(socket);
+      if (socket === undefined || socket.writableLength <= waitingBytesLimit) continue;
+      this.#report(socket.remoteAddress, "slowReader");
+      resetSocket(socket);
     }
     for (const id of close) this.#end(id);
     if (this.#waiting.size === 0) return;
@@ -156,6 +168,10 @@ export class GatewayPort {
       const timer = setTimeout(() => socket.destroy(), lingerMs).unref();
       socket.once("close", () => clearTimeout(timer));
     });
+  }
+
+  #report(address: string | undefined, cause: ClosingCause, detail?: string): void {
+    reportClosing(this.#settings, { address: plain(address ?? "unknown") }, cause, detail);
   }
 
   #forget(id: number): void {

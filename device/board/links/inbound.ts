@@ -34,6 +34,8 @@ export type InboundHandlers = PeerHandlers & {
   status?(status: StatusEnvelope, isRetained: boolean): void;
   /** A status under this board's own name, from any broker. */
   ownStatus?(status: StatusEnvelope, isRetained: boolean): void;
+  /** The status of a board that this one does not list, from any broker. */
+  unlistedStatus?(status: StatusEnvelope): void;
   time?(time: BrokerTime, broker: string): void;
 };
 
@@ -114,7 +116,7 @@ export class Inbound {
    */
   #takeStatus(broker: string, board: BoardId, payload: Buffer, isRetained: boolean): void {
     const { board: ownName, inboxes, handlers } = this.#settings;
-    if (board !== ownName && inboxes.get(board) !== broker) return;
+    if (board !== ownName && inboxes.has(board) && inboxes.get(board) !== broker) return;
     const decoded = decodeStatus(payload.toString("utf8"), { board });
     if (!decoded.ok) {
       this.#drop(decoded.reason);
@@ -123,6 +125,10 @@ export class Inbound {
     const status = decoded.value;
     if (board === ownName) {
       handlers.ownStatus?.(status, isRetained);
+      return;
+    }
+    if (!inboxes.has(board)) {
+      handlers.unlistedStatus?.(status);
       return;
     }
     const latest = this.#statuses.get(board);

@@ -61,6 +61,8 @@ export type LinksHandlers = {
   peer(messages: readonly PeerMessage[], stamp: Stamp | null): void;
   /** A running board has published its stamp; `null` for an earlier release. */
   stamp(board: BoardId, stamp: Stamp | null): void;
+  /** Another board has published its status. It may be missing from `boards`. */
+  anyStatus(status: StatusEnvelope): void;
   readonly twin: TwinsSettings["onTwin"];
   gateway(envelope: GatewayEnvelope): void;
   /** A client sent requests. They are not decoded yet. */
@@ -90,6 +92,8 @@ type Link = {
   connectedMs: number;
   /** Whether the broker has not yet acknowledged the subscription to clients' requests. */
   awaitsRequests: boolean;
+  /** The statuses that were sent to this broker; `null` once it has delivered one of them. */
+  unconfirmed: number | null;
 };
 
 /**
@@ -137,6 +141,7 @@ export class Links {
       nowMs,
       handlers: {
         status: (status, isRetained) => this.#onStatus(status, isRetained),
+        unlistedStatus: handlers.anyStatus,
         ownStatus: (status, isRetained) => this.twins.note(status, isRetained),
         peer: (messages, from, stamp) => {
           if (!this.#sameReplication.includes(from) || !this.twins.takesPart) return;
@@ -262,7 +267,10 @@ export class Links {
         link.awaitsRequests = false;
         handlers.connection(broker, false);
       },
-      message: (topic, payload, retained) => inbound.take(broker, topic, payload, retained),
+      message: (topic, payload, retained) => {
+        if (link.unconfirmed !== null && !retained && topic === this.#topics.status(board)) link.unconfirmed = null;
+        inbound.take(broker, topic, payload, retained);
+      },
       failed: (reason, isAbsent) => {
         handlers.failed(broker, reason);
         if (isAbsent) inbound.brokerIsAbsent(broker);
@@ -286,6 +294,7 @@ export class Links {
       number: 0,
       connectedMs: 0,
       awaitsRequests: false,
+      unconfirmed: 0,
     };
     // First, so that the status of a twin arrives before any message.
     connection.subscribe(this.#topics.allStatus);
@@ -324,6 +333,7 @@ export class Links {
   #onStatus(status: StatusEnvelope, isRetained: boolean): void {
     const { from, online, stamp } = status;
     this.#sameReplication.note(status);
+    this.#settings.handlers.anyStatus(status);
     // A retained status may be from before all cards were restored together.
     if (isRetained || !online) return;
     if (stamp !== undefined || !this.#reads(from, foundingFormat)) this.#settings.handlers.stamp(from, stamp ?? null);
@@ -348,7 +358,12 @@ export class Links {
     link.replyWindow.add(via, payload.length);
   }
 
-  #publishStatusOn({ broker, connection, number }: Link, status: BoardStatus | null): void {
+  #publishStatusOn(link: Link, status: BoardStatus | null): void {
+    const { broker, connection, number } = link;
+    if (link.unconfirmed !== null && connection.isUp) {
+      link.unconfirmed += 1;
+      if (link.unconfirmed === unconfirmedMax) this.#settings.handlers.failed(broker, statusRefused);
+    }
     connection.publish(
       this.#topics.status(this.#settings.configuration.board),
       this.#statusPayload(number, status, broker === this.#settings.ownBroker?.name),
@@ -375,6 +390,11 @@ export class Links {
     if (published === "congested") this.#settings.drops.count("congested");
   }
 }
+
+/** MQTT 3.1.1 has no reply to a forbidden publication, so a board infers the refusal after this many statuses. */
+const unconfirmedMax = 10;
+const statusRefused =
+  "it accepts the connection, but not this board's status. A broker with keys takes only the boards that it lists: add this board to the broker's bench.yaml, board.yaml or access rules, and restart the broker";
 
 /** Replies wait while a connection has this many unsent bytes, so that they do not delay messages between boards. */
 const replyBacklogBytesMax = 512 * 1024;

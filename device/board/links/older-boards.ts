@@ -4,6 +4,7 @@
  * machine `kv`, without fences. A board that has a machine may still lack its later formats.
  */
 
+import { foundingFormat } from "../../founding.ts";
 import { isObject, type Json } from "../../json.ts";
 import { contentOfSnapshot, formatMax, formatOf } from "../../machine/labels.ts";
 import { decodeCommand } from "../../machine/log-command.ts";
@@ -39,6 +40,8 @@ export class OlderBoards {
   readonly #settings: OlderBoardsSettings;
   /** Each reason is reported once in a boot. */
   readonly #reported = new Set<string>();
+  /** The boards from which a message was kept, with the format that they read then. */
+  readonly #withheld = new Map<BoardId, number>();
 
   constructor(settings: OlderBoardsSettings) {
     this.#settings = settings;
@@ -53,8 +56,23 @@ export class OlderBoards {
     const task = impossibleTask(message, abilities ?? {});
     if (task === null)
       return abilities?.format === 1 && message.type === "snapshotReply" ? asChunkReply(message) : message;
-    if (abilities !== undefined) this.#explain(board, task);
+    if (abilities === undefined) return null;
+    this.#explain(board, task);
+    this.#withheld.set(board, formatReadBy(abilities));
     return null;
+  }
+
+  /** The boards that cannot follow until they are updated. */
+  tooOld(strangers: readonly BoardId[]): readonly BoardId[] {
+    const withheld = [...this.#withheld].flatMap(([board, format]) => (this.formatOf(board) === format ? [board] : []));
+    return [...new Set([...withheld, ...strangers.filter((board) => this.#isUnstamped(board))])];
+  }
+
+  /** Returns whether a board is kept out only because its release cannot name its cluster, and reports that. */
+  reportIfUnstamped(board: BoardId): boolean {
+    if (!this.#isUnstamped(board)) return false;
+    this.#explain(board, "follow a cluster that has an identity");
+    return true;
   }
 
   /** Whether a board subscribes to the messages of gateways. The broker of an older one would disconnect their sender. */
@@ -84,6 +102,10 @@ export class OlderBoards {
     const { machines, formatInUse } = this.#settings;
     const format = formatInUse();
     return format > 2 ? { machines, formatMax: format } : format === 1 ? { format } : {};
+  }
+
+  #isUnstamped(board: BoardId): boolean {
+    return (this.formatOf(board) ?? foundingFormat) < foundingFormat;
   }
 
   #explain(board: BoardId, task: string): string {

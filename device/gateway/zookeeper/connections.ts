@@ -1,7 +1,9 @@
 /** The connections of a gateway: which session each one has, what is sent to it, and when it is closed. */
 
+import { type ClosingCause, reportClosing } from "../closing.ts";
 import type { Peer, PortEffects } from "../gateway.ts";
 import { Connection } from "./connection.ts";
+import type { GatewaySettings } from "./settings.ts";
 import { Statistics } from "./statistics.ts";
 
 /** How long a client may take to send its first frame. */
@@ -12,6 +14,7 @@ export class Connections {
   readonly statistics = new Statistics();
   readonly #frameBytesMax: number;
   readonly #onClosed: (connection: Connection) => void;
+  readonly #host: Pick<GatewaySettings, "warn">;
   readonly #byId = new Map<number, Connection>();
   readonly #bySession = new Map<number, Connection>();
   /** The connections without a first frame, the oldest first, and when they are closed. */
@@ -23,7 +26,8 @@ export class Connections {
   #close: number[] = [];
 
   /** @param onClosed Called once for each connection, whichever side has closed it. */
-  constructor(frameBytesMax: number, onClosed: (connection: Connection) => void) {
+  constructor(frameBytesMax: number, onClosed: (connection: Connection) => void, host: Pick<GatewaySettings, "warn">) {
+    this.#host = host;
     this.#frameBytesMax = frameBytesMax;
     this.#onClosed = onClosed;
   }
@@ -70,7 +74,7 @@ export class Connections {
   /** The client has got a session. The previous connection of that session is closed. */
   setOpen(connection: Connection, session: number): void {
     const previous = this.#bySession.get(session);
-    if (previous !== undefined) this.close(previous);
+    if (previous !== undefined) this.close(previous, "sessionEnded");
     connection.state = "open";
     connection.session = session;
     this.#bySession.set(session, connection);
@@ -99,18 +103,23 @@ export class Connections {
 
   /** Closes the connections whose first frame is overdue. */
   closeSilent(nowUs: number): void {
-    for (const [connection, deadlineUs] of this.#greetings) if (nowUs >= deadlineUs) this.close(connection);
+    for (const [connection, deadlineUs] of this.#greetings) if (nowUs >= deadlineUs) this.close(connection, "idle");
   }
 
   /** Closes a connection after some last bytes. Default: its unsent output. */
-  closeAfter(connection: Connection, bytes: Uint8Array = connection.output.take()): void {
+  closeAfter(
+    connection: Connection,
+    cause: ClosingCause | "asked",
+    bytes: Uint8Array = connection.output.take(),
+  ): void {
     this.#send.push({ connection: connection.id, bytes });
-    this.close(connection);
+    this.close(connection, cause);
   }
 
   /** Closes a connection, and discards its unsent output. */
-  close(connection: Connection): void {
+  close(connection: Connection, cause: ClosingCause | "asked"): void {
     if (connection.state === "closed") return;
+    if (cause !== "asked") reportClosing(this.#host, connection, cause);
     this.#close.push(connection.id);
     this.remove(connection);
   }

@@ -51,7 +51,11 @@ export class ZooKeeperGateway implements Gateway {
     this.#limits = { ...gatewayLimits, ...settings.limits };
     this.#rules = rules;
     this.#watches = rules.createWatches();
-    this.#connections = new Connections(this.#limits.frameBytesMax, (connection) => this.#onClosed(connection));
+    this.#connections = new Connections(
+      this.#limits.frameBytesMax,
+      (connection) => this.#onClosed(connection),
+      settings,
+    );
     const options = { deadlineUs: Number.POSITIVE_INFINITY, outstandingMax: this.#limits.commandsMax };
     this.#writer = createClient({ name, random: random.fork("writes"), options });
     this.#reader = createClient({ name, random: random.fork("reads"), firstRequest: readerRequestMin, options });
@@ -86,7 +90,7 @@ export class ZooKeeperGateway implements Gateway {
         this.#onWord(connection, received.word);
         return;
       case "malformed":
-        this.#connections.close(connection);
+        this.#connections.close(connection, "malformed");
         return;
       default:
         received satisfies never;
@@ -124,7 +128,7 @@ export class ZooKeeperGateway implements Gateway {
       if (connection === undefined) continue;
       if (write !== undefined) touched.add(connection);
       // The session has expired, or continues on another board.
-      else if (step.sessionChange !== null) this.#connections.close(connection);
+      else if (step.sessionChange !== null) this.#connections.close(connection, "sessionEnded");
     }
     for (const connection of touched) this.#processor.resume(connection);
     this.#processor.resumeSynced();
@@ -134,7 +138,7 @@ export class ZooKeeperGateway implements Gateway {
   /** Clients must reconnect, since the changes in between are unknown: only they know which watches they still have. */
   restored(): void {
     this.#writes.loseMissed(this.#settings.tree().lastZxid);
-    for (const connection of this.#connections.withSession()) this.#connections.close(connection);
+    for (const connection of this.#connections.withSession()) this.#connections.close(connection, "missedChanges");
   }
 
   leaderChanged(nowUs: number): void {
@@ -152,7 +156,8 @@ export class ZooKeeperGateway implements Gateway {
     this.#checkAtUs = nowUs + checkEveryUs;
     // The leader confirms no session here. The clients must find another board while their sessions last.
     for (const connection of this.#connections.withSession()) {
-      if (!this.#rules.mayServe(nowUs, waitingSinceUs, connection.timeoutUs)) this.#connections.close(connection);
+      if (!this.#rules.mayServe(nowUs, waitingSinceUs, connection.timeoutUs))
+        this.#connections.close(connection, "noLeader");
     }
   }
 
@@ -188,13 +193,13 @@ export class ZooKeeperGateway implements Gateway {
     this.#connections.countReceived(connection);
     if (connection.state === "greeting") {
       const request = decodeConnect(frame);
-      if (request === null) this.#connections.close(connection);
+      if (request === null) this.#connections.close(connection, "malformed");
       else this.#connect(connection, request, nowUs);
       return;
     }
     const request = decodeRequest(frame);
     if (request === null || isTooLong(request.body, frame.length)) {
-      this.#connections.close(connection);
+      this.#connections.close(connection, "malformed");
       return;
     }
     if (connection.state === "open") this.#activity.record(connection, nowUs);
@@ -222,7 +227,7 @@ export class ZooKeeperGateway implements Gateway {
         // The handshake may have taken so long that the leader must confirm a new session too before anything is sent.
         if (connection.state === "open") this.#activity.record(connection, nowUs);
       },
-      lost: () => this.#connections.close(connection),
+      lost: () => this.#connections.close(connection, "missedChanges"),
     });
   }
 
@@ -231,12 +236,12 @@ export class ZooKeeperGateway implements Gateway {
     // gets no session. But it must learn that its old one is unknown, or it would keep trying to resume that.
     const isAhead = this.#rules.isAhead(handshake.request.lastZxid, applied.zxid);
     if (connection.state === "closed" || (isAhead && !("error" in applied.result))) {
-      this.#connections.close(connection);
+      this.#connections.close(connection, "clientAhead");
       return;
     }
     const hasSession = writeHandshake(this.#connections.outputOf(connection), handshake, applied);
     if (hasSession) this.#connections.setOpen(connection, applied.session);
-    else this.#connections.closeAfter(connection);
+    else this.#connections.closeAfter(connection, "sessionEnded");
   }
 
   #answerPing(connection: Connection): void {
@@ -262,7 +267,7 @@ export class ZooKeeperGateway implements Gateway {
     for (const connection of confirmed?.connections ?? []) {
       if (confirmed?.lost.has(connection.session) === true) {
         // The leader may have applied the client's own `closeSession` before this board, which must still answer it.
-        if (!connection.isClosing) this.#connections.close(connection);
+        if (!connection.isClosing) this.#connections.close(connection, "sessionEnded");
         continue;
       }
       const waiting = connection.pingsUs.filter((atUs) => atUs > connection.confirmedUs);
@@ -299,7 +304,7 @@ export class ZooKeeperGateway implements Gateway {
       standing: this.#settings.standing(),
       settings: this.#limits,
     });
-    this.#connections.closeAfter(connection, encodeUtf8(text));
+    this.#connections.closeAfter(connection, "asked", encodeUtf8(text));
   }
 
   #onClosed(connection: Connection): void {

@@ -148,19 +148,19 @@ export class RequestProcessor {
         // Every connection already has its address as an identity.
         const error = body.scheme === "ip" ? 0 : treeError.authenticationFailed;
         writeResponse(output, { xid, zxid, error });
-        if (error !== 0) this.#connections.closeAfter(connection);
+        if (error !== 0) this.#connections.closeAfter(connection, "authentication");
         return;
       }
       case "sasl":
         writeSaslRefusal(output, xid);
-        this.#connections.closeAfter(connection);
+        this.#connections.closeAfter(connection, "authentication");
         return;
       case "malformed":
         writeResponse(output, { xid, zxid, error: treeError.marshalling });
         return;
       case "unknown":
         writeResponse(output, { xid, zxid, error: treeError.unimplemented });
-        this.#connections.closeAfter(connection);
+        this.#connections.closeAfter(connection, "unsupported");
         return;
       default: {
         // Missed events of old watches are written here, before the response.
@@ -198,17 +198,17 @@ export class RequestProcessor {
   #writeOf(connection: Connection, request: ClientRequest, body: WriteBody): Write {
     const step = stepOf(body, connection.session);
     const applied = (result: AppliedStep): void => this.#onApplied(connection, request, result);
-    return { step, bytes: sizeOf(step), applied, lost: () => this.#connections.close(connection) };
+    return { step, bytes: sizeOf(step), applied, lost: () => this.#connections.close(connection, "missedChanges") };
   }
 
   #onApplied(connection: Connection, request: ClientRequest, step: AppliedStep): void {
     if (connection.state === "closed") return;
     const error = "error" in step.result ? step.result.error : 0;
     if (error === treeError.sessionMoved || error === treeError.sessionExpired) {
-      this.#connections.close(connection);
+      this.#connections.close(connection, "sessionEnded");
       return;
     }
     writeStepResponse(this.#connections.responseTo(connection), request, step);
-    if (request.body.kind === "closeSession") this.#connections.closeAfter(connection);
+    if (request.body.kind === "closeSession") this.#connections.closeAfter(connection, "asked");
   }
 }

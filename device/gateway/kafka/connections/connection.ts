@@ -2,7 +2,8 @@
 
 import { viewOf } from "../../../bytes.ts";
 import { Queue } from "../../../client/queue.ts";
-import type { Peer } from "../../gateway.ts";
+import { type ClosingCause, reportClosing } from "../../closing.ts";
+import type { GatewayHost, Peer } from "../../gateway.ts";
 import {
   type ApiName,
   apis,
@@ -92,7 +93,8 @@ export class Connection {
   }
 
   /** Drops the requests that have not begun, and closes the connection after the responses to the others. */
-  finish(): void {
+  finish(host: Pick<GatewayHost, "warn">, cause: ClosingCause, detail?: string): void {
+    reportClosing(host, this.peer, cause, detail);
     this.isEnding = true;
     this.#frames.removeAll(() => true);
     this.#frameBytes = 0;

@@ -1,5 +1,6 @@
 /** Serves the connections of one board in turns, and sends their responses as fast as each client reads. */
 
+import { type ClosingCause, reportClosing } from "../../closing.ts";
 import type { GatewayHost, Peer, PortEffects } from "../../gateway.ts";
 import { type ApiName, decodeRequest, type KafkaRequest } from "../codec/index.ts";
 import { connectionsMaxFor, limits } from "../limits.ts";
@@ -54,7 +55,7 @@ export class Connections {
     const connection = new Connection(id, peer, nowUs, this.#onChange);
     this.#byId.set(id, connection);
     const max = connectionsMaxFor(this.#settings.memoryBytes);
-    if (this.#byId.size > max) this.#drop(connection, `This board already has ${max} connections`);
+    if (this.#byId.size > max) this.#drop(connection, "tooMany", `This board already has ${max} connections`);
   }
 
   mayRead(id: number): boolean {
@@ -70,7 +71,11 @@ export class Connections {
     if (!this.#withWork.has(connection)) this.#serve(connection);
     const length = connection.splitter.refusedLength;
     if (length !== null)
-      this.#refuse(connection, `A request declares ${length} bytes; the limit is ${limits.frameBytes}`);
+      connection.finish(
+        this.#settings,
+        "malformed",
+        `A request declares ${length} bytes; the limit is ${limits.frameBytes}`,
+      );
     this.#onChange(connection);
     this.#keepWithinLimit();
   }
@@ -121,7 +126,7 @@ export class Connections {
     for (const connection of this.#changed) {
       this.#changed.delete(connection);
       this.#flush(connection, send, nowUs);
-      if (connection.isDone) this.#drop(connection, null);
+      if (connection.isDone) this.#drop(connection, "finished");
       else if (connection.hasWork(this.hasRoom)) this.#withWork.add(connection);
     }
     const close = this.#closed;
@@ -138,7 +143,7 @@ export class Connections {
       }
       const frame = connection.takeFrame();
       const decoded = decodeRequest(frame);
-      if (decoded.kind === "refused") this.#refuse(connection, decoded.reason);
+      if (decoded.kind === "refused") connection.finish(this.#settings, "unsupported", decoded.reason);
       else if (decoded.kind === "tooNew") connection.answer(decoded.response);
       else this.#handle(connection, decoded.request, frame.length + decoded.items * limits.itemBytes);
       this.#onChange(connection);
@@ -179,7 +184,11 @@ export class Connections {
   #keepWithinLimit(): void {
     while (this.#totalBytes > limits.totalBytes) {
       const largest = [...this.#byId.values()].reduce((a, b) => (b.countedBytes > a.countedBytes ? b : a));
-      this.#drop(largest, `All connections hold more than ${limits.totalBytes} bytes, and this one holds the most`);
+      this.#drop(
+        largest,
+        "memory",
+        `All connections hold more than ${limits.totalBytes} bytes, and this one holds the most`,
+      );
     }
   }
 
@@ -196,27 +205,21 @@ export class Connections {
       const silentUs = nowUs - connection.activeUs;
       const isLarge = connection.countedBytes >= shareBytes;
       if (isScarce && isLarge && silentUs >= limits.stalledUs) {
-        this.#drop(connection, "Memory is scarce, and this connection holds a large request or response for too long");
+        this.#drop(
+          connection,
+          "memory",
+          "Memory is scarce, and this connection holds a large request or response for too long",
+        );
       } else if (silentUs >= limits.idleUs && !connection.isParked) {
-        this.#drop(connection, null);
+        this.#drop(connection, "idle");
       }
     }
   }
 
-  /** Closes a connection after the responses to its earlier requests. */
-  #refuse(connection: Connection, reason: string): void {
-    this.#warn(connection, reason);
-    connection.finish();
-  }
-
-  /** Closes a connection without its unsent responses. */
-  #drop(connection: Connection, reason: string | null): void {
-    if (reason !== null) this.#warn(connection, reason);
+  /** Closes a connection without its unsent responses. `finished`: its client has ended it, or the cause is logged. */
+  #drop(connection: Connection, cause: ClosingCause | "finished", detail?: string): void {
+    if (cause !== "finished") reportClosing(this.#settings, connection.peer, cause, detail);
     this.#closed.push(connection.id);
     this.disconnected(connection.id);
-  }
-
-  #warn({ peer }: Connection, reason: string): void {
-    this.#settings.warn("closed the connection of a Kafka client", { client: peer.address, reason });
   }
 }

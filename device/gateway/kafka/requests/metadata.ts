@@ -112,7 +112,6 @@ function describeTopic(context: Context, { id, name, partitions }: Topic, availa
 }
 
 function turnAway({ host }: Context, { connection }: Request): void {
-  const reason = host.whyNotUsable?.("topics") ?? "this board has no leader, or is behind it";
-  host.warn("sent a Kafka client to the other boards", { client: connection.peer.address, reason });
-  connection.finish();
+  const reason = host.whyNotUsable?.("topics") ?? undefined;
+  connection.finish(host, reason === undefined ? "noLeader" : "outdated", reason);
 }

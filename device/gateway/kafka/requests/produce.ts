@@ -31,7 +31,7 @@ export function produce(context: Context, request: Request): void {
       request.respond(isSilent ? null : { topics });
       // Without responses, only the end of its connection makes a producer ask for metadata again.
       const hasFailed = topics.some(({ partitions }) => partitions.some(({ error }) => error !== errors.none));
-      if (isSilent && hasFailed) request.connection.finish();
+      if (isSilent && hasFailed) request.connection.finish(context.host, "failedSilently");
     },
   );
   const deadlineUs = context.nowUs + 1_000 * parkedMsOf(request.body.timeoutMs);

@@ -56,7 +56,7 @@ function kill(connection: Connection, request: Request, server: Server): Reply {
   const found = value === undefined ? filtered(server, "addr", [first]) : filtered(server, first, [value]);
   if (isError(found)) return found;
   const others = found.filter((each) => each !== connection);
-  for (const each of others) server.drop(each);
+  for (const each of others) server.drop(each, "killed");
   if (value !== undefined) return others.length;
   return others.length > 0 ? ok : error("ERR No such client");
 }

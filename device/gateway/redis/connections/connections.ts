@@ -1,5 +1,6 @@
 /** Serves the connections of one board in turns, and sends their replies as fast as each client reads. */
 
+import { type ClosingCause, reportClosing } from "../../closing.ts";
 import type { GatewayHost, Peer, PortEffects } from "../../gateway.ts";
 import type { Arrival, Backend } from "../backend.ts";
 import { clientsMaxFor, tooManyClients } from "../clients-max.ts";
@@ -58,7 +59,7 @@ export class Connections {
       touch: (connection) => {
         if (this.#byId.get(connection.id) === connection) this.#withOutput.add(connection);
       },
-      drop: (connection) => this.#drop(connection),
+      drop: (connection, cause) => this.#drop(connection, cause),
     };
   }
 
@@ -74,7 +75,7 @@ export class Connections {
     this.#byId.set(id, connection);
     if (this.#byId.size <= this.#server.clientsMax) return;
     this.#server.counts.rejected += 1;
-    this.#refuse(connection, error(tooManyClients));
+    this.#refuse(connection, "tooMany", error(tooManyClients));
   }
 
   mayRead(id: number): boolean {
@@ -182,7 +183,7 @@ export class Connections {
       }
       const request = connection.requests?.next() ?? null;
       if (request === null) continue;
-      if ("kind" in request) this.#refuse(connection, request.reply);
+      if ("kind" in request) this.#refuse(connection, "malformed", request.reply);
       else dispatch(connection, request, this.#server);
     }
   }
@@ -213,15 +214,13 @@ export class Connections {
       if (connection.replies.unsentBytes > (largest?.replies.unsentBytes ?? 0)) largest = connection;
     }
     if (largest === null || bytes <= limits.stalledBytes) return;
-    this.#settings.warn("closed a Redis client that does not read its large replies", { client: largest.peer.address });
-    this.#drop(largest);
+    this.#drop(largest, "slowReader");
   }
 
   #deliver(subscriber: Connection, message: Reply, bytes: number): void {
     if (subscriber.requests === null) return;
     if (subscriber.replies.unsentBytes > limits.messageBytes) {
-      this.#settings.warn("closed a Redis subscriber that does not read", { client: subscriber.peer.address });
-      this.#drop(subscriber);
+      this.#drop(subscriber, "slowReader");
       return;
     }
     subscriber.replies.add(message, subscriber.version, bytes);
@@ -229,13 +228,15 @@ export class Connections {
   }
 
   /** Closes a connection in the next `drain`. Safe within a transaction, since it does not call the backend. */
-  #drop(connection: Connection): void {
+  #drop(connection: Connection, cause: ClosingCause): void {
+    reportClosing(this.#settings, connection.peer, cause);
     connection.requests = null;
     this.#dropped.add(connection);
   }
 
   /** Frees what a connection stores, and closes it after its earlier replies and a last one. */
-  #refuse(connection: Connection, reply: Reply | null): void {
+  #refuse(connection: Connection, cause: ClosingCause, reply: Reply | null): void {
+    reportClosing(this.#settings, connection.peer, cause);
     if (reply !== null && connection.requests !== null) connection.reply(reply);
     connection.requests = null;
     connection.caller.end();
@@ -252,11 +253,13 @@ export class Connections {
     if (this.#totalBytes <= limits.totalBytes) return;
     let largest = connection;
     for (const each of this.#byId.values()) if (each.countedBytes > largest.countedBytes) largest = each;
-    const client = largest.peer.address;
-    this.#settings.warn("closed the Redis client with the most unhandled requests and unread replies", { client });
-    this.#refuse(largest, error("OOM the requests of all clients exceed 64 MiB, and this connection has the most"));
+    this.#refuse(
+      largest,
+      "memory",
+      error("OOM the requests of all clients exceed 64 MiB, and this connection has the most"),
+    );
     // An error would come after the unread replies, and so not free them.
-    if (largest.storedBytes > 0) this.#drop(largest);
+    if (largest.storedBytes > 0) this.#drop(largest, "memory");
     this.#totalBytes -= largest.countedBytes;
     largest.countedBytes = 0;
   }

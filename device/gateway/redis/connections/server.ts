@@ -1,5 +1,6 @@
 /** What the commands of a connection share. */
 
+import type { ClosingCause } from "../../closing.ts";
 import type { Backend, Pending } from "../backend.ts";
 import type { Reply, Request } from "../resp/index.ts";
 import type { CacheSettings } from "../settings.ts";
@@ -26,7 +27,7 @@ export type Server = {
   /** Gives a connection a turn: it may have output or work. */
   touch(connection: Connection): void;
   /** Closes a connection without its unsent output. */
-  drop(connection: Connection): void;
+  drop(connection: Connection, cause: ClosingCause): void;
 };
 
 /** Executes a request of the right arity. */

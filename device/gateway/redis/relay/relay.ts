@@ -7,6 +7,7 @@
  * A *listener* for Sentinel's events is served by its own board, and outlasts all leaders.
  */
 
+import { type ClosingCause, reportClosing } from "../../closing.ts";
 import type { AddressedMessage, Gateway, GatewayHost, GatewayMessage, Peer, PortEffects } from "../../gateway.ts";
 import { waitingBytesLimit, waitingBytesMax } from "../../port-limits.ts";
 import type { Arrival } from "../backend.ts";
@@ -22,7 +23,7 @@ import { Stream } from "./stream.ts";
 export type Leader = { readonly board: string; readonly token: number };
 
 /** Settings of a relay. */
-export type RelaySettings = Pick<GatewayHost, "name" | "board" | "isCongested" | "hasTime" | "memoryBytes"> & {
+export type RelaySettings = Pick<GatewayHost, "name" | "board" | "isCongested" | "hasTime" | "memoryBytes" | "warn"> & {
   /** Handles connections on this board. It must ask the relay's `isCongested`, not the port's. */
   readonly server: Pick<Gateway, "mayRead" | "receive" | "ended" | "disconnected"> & {
     connected(id: number, peer: Peer, nowUs: number, arrival?: Arrival): void;
@@ -58,7 +59,7 @@ export class Relay {
   readonly #settings: RelaySettings;
   #leader: Leader | null = null;
   /** The connections of the port that the server has. */
-  readonly #local = new Set<number>();
+  readonly #local = new Map<number, Peer>();
   /** Those of them that only listen for Sentinel's events. */
   readonly #listeners = new Set<number>();
   /** The connections of the port that are listeners, or may become one. */
@@ -100,13 +101,13 @@ export class Relay {
   connected(id: number, peer: Peer, nowUs: number): void {
     this.#greetings.set(id, new Greeting());
     if (this.#leads()) {
-      this.#local.add(id);
+      this.#local.set(id, peer);
       this.#settings.server.connected(id, peer, nowUs);
       return;
     }
     if (this.#clients.size + this.#local.size >= clientsMaxFor(this.#settings.memoryBytes)) {
       this.#send.push({ connection: id, bytes: bytesOf(`-${tooManyClients}\r\n`) });
-      this.#close.push(id);
+      this.#refuse(id, peer, "tooMany");
       return;
     }
     const stream = new Stream(id, id, peer);
@@ -293,6 +294,7 @@ export class Relay {
     stream.add(bytes);
     link.changed(stream);
     if (stream.outgoingBytes <= waitingBytesLimit) return;
+    reportClosing(this.#settings, stream.peer, "slowReader");
     link.remove(stream);
     this.#closeRemote(stream);
   }
@@ -303,7 +305,11 @@ export class Relay {
     if (link === this.#uplink) {
       this.#uplink = null;
       this.#uplinkAtUs = nowUs + retryUs;
-      for (const stream of link.streams.values()) if (!this.#held.has(stream)) this.#port.close(stream);
+      for (const stream of link.streams.values()) {
+        if (this.#held.has(stream)) continue;
+        reportClosing(this.#settings, stream.peer, "leaderChanged");
+        this.#port.close(stream);
+      }
     } else {
       this.#downlinks.delete(link.board);
       for (const stream of link.streams.values()) this.#closeRemote(stream);
@@ -319,7 +325,7 @@ export class Relay {
     const { connection, peer } = stream;
     const { server } = this.#settings;
     this.#forget(stream);
-    this.#local.add(connection);
+    this.#local.set(connection, peer);
     server.connected(connection, peer, nowUs, { answered: greeting?.answered ?? 0 });
     for (const bytes of greeting?.chunks ?? stream.take(stream.outgoingBytes)) server.receive(connection, bytes, nowUs);
     if (stream.isEnding) server.ended?.(connection, nowUs);
@@ -331,11 +337,16 @@ export class Relay {
   }
 
   #closeLocal(): void {
-    for (const id of this.#local) {
+    for (const [id, peer] of this.#local) {
       if (this.#listeners.has(id)) continue;
-      this.#close.push(id);
+      this.#refuse(id, peer, "leaderChanged");
       this.disconnected(id);
     }
+  }
+
+  #refuse(id: number, peer: Peer, cause: ClosingCause): void {
+    reportClosing(this.#settings, peer, cause);
+    this.#close.push(id);
   }
 
   #closeRemote({ connection }: Stream): void {

@@ -1,0 +1,58 @@
+import { expect, test } from "vitest";
+import { obstaclesOf } from "./obstacles.ts";
+
+const voters = ["a", "b", "c"];
+const base = {
+  role: "follower",
+  leader: null,
+  term: 1,
+  lastIndex: 9,
+  founding: "1",
+  voters,
+  learners: [],
+  boards: voters,
+};
+const leads = { role: "leader", leader: "a" };
+const blank = { lastIndex: 0, founding: undefined };
+const withoutC = { ...leads, voters: ["a", "b"], pinned: ["c"] };
+
+function find(boards: object) {
+  const statuses = new Map(Object.entries(boards).map(([member, own]) => [member, { ...base, member, ...own }]));
+  return obstaclesOf(statuses, (...words) => words.join(" "));
+}
+
+test.each([
+  ["an election", { a: {}, b: {} }],
+  ["a founding", { a: blank, b: blank }],
+  ["a board that reads its card", { a: {}, b: { ...blank, role: "opening", voters: [] } }],
+  ["one empty card", { a: {}, b: {}, c: { ...blank, member: "c#2" } }],
+  ["a removed board that is off", { a: withoutC, b: {} }],
+  ["a foreign card, which has its own report", { a: {}, b: {}, c: { strangers: ["a", "b"] } }],
+])("there is no obstacle in %s", (_, boards) => {
+  expect(find(boards)).toEqual([]);
+});
+
+test.each([
+  ["d", "unlisted", /board.yaml of a, b.*members add d/, { a: leads, b: {}, d: blank }],
+  ["d", "unlisted", /leader's release/, { a: { ...leads, boards: undefined }, d: blank }],
+  ["c", "unlisted", /is a member.*of b,.*members remove c/, { a: leads, b: { boards: ["a", "b"] } }],
+  ["c", "removed", /members add c/, { a: withoutC, c: {} }],
+  ["c", "demoted", /members add c/, { a: { ...withoutC, learners: ["c"] }, c: {} }],
+  ["c", "tooOld", /deploy c/, { a: { ...leads, strangers: ["c"], tooOld: ["c"] }, c: {} }],
+  ["a", "majorityAbsent", /b, c cannot be reached.*Start/, { a: {} }],
+  ["a", "majorityAbsent", /and c cannot/, { a: {}, b: { ...blank, member: "b#2" } }],
+  [
+    "a",
+    "majorityLost",
+    /b, c.*only copy.*recover/,
+    { a: {}, b: { ...blank, member: "b#2" }, c: { role: "opening", damage: "x" } },
+  ],
+  ["b", "doubted", /a may hold the only copy.*recover/, { a: {}, b: { ...blank, doubtedBy: ["a"] } }],
+  ["b", "doubted", /take that card out and keep it/, { a: {}, b: { doubtedBy: ["a"] } }],
+  ["b", "damaged", /log-1 is damaged.*keep this card/, { b: { role: "opening", damage: "log-1 is damaged" } }],
+  ["b", "blankFounder", /while a has the data/, { a: {}, b: blank }],
+])("%s is %s: %s", (name, kind, text, boards) => {
+  const found = find(boards).find(({ board }) => board === name);
+  expect(found?.kind).toBe(kind);
+  expect(`${found?.what}. ${found?.cure}`).toMatch(text);
+});

@@ -1,0 +1,161 @@
+/** Why boards do not take part, and the cures, according to their statuses. Boards log these, and the controller prints them. */
+
+import type { BoardStatus } from "../../transport/envelope.ts";
+import { boardOf } from "../../transport/message-codec.ts";
+import type { BoardId } from "../identity.ts";
+
+/** What keeps a board from taking part. The texts stay the same while the situation does. */
+export type Obstacle = {
+  readonly board: BoardId;
+  readonly kind:
+    | "damaged"
+    | "doubted"
+    | "tooOld"
+    | "removed"
+    | "unlisted"
+    | "demoted"
+    | "majorityLost"
+    | "blankFounder"
+    | "majorityAbsent";
+  readonly what: string;
+  readonly cure: string;
+};
+
+/** The statuses of the running boards. */
+type Statuses = ReadonlyMap<BoardId, BoardStatus>;
+
+/** Spells a command of Adrift for the reader. */
+type Spell = (...words: readonly string[]) => string;
+
+/** The cluster as it concerns one board. */
+type View = {
+  readonly board: BoardId;
+  /** `undefined` for a member that is not running. */
+  readonly own: BoardStatus | undefined;
+  readonly statuses: Statuses;
+  /** The board and those whose cards are not foreign to it. */
+  readonly peers: readonly BoardStatus[];
+  /** Their leader, or else the one with the longest log. Its members count. */
+  readonly best: BoardStatus;
+  readonly spell: Spell;
+};
+
+type Found = Omit<Obstacle, "board"> | null;
+
+/** Finds at most one obstacle for each running board and each voter. An election among enough voters is no obstacle. */
+export function obstaclesOf(statuses: Statuses, spell: Spell): readonly Obstacle[] {
+  const all = [...statuses.values()];
+  const boards = new Set([...statuses.keys(), ...all.flatMap(({ voters }) => voters.map(boardOf))]);
+  const rank = ({ role, term }: BoardStatus): number => (role === "leader" ? term : -1);
+  return [...boards].sort().flatMap((board) => {
+    const strangers = strangersOf(board, statuses);
+    const peers = all.filter(({ member }) => !strangers.includes(boardOf(member)));
+    const [best] = peers.toSorted((one, other) => rank(other) - rank(one) || other.lastIndex - one.lastIndex);
+    if (best === undefined) return [];
+    const view = { board, own: statuses.get(board), statuses, peers, best, spell };
+    const found = ofCard(view) ?? ofVersion(view) ?? ofMembership(view) ?? ofMajority(view);
+    return found === null ? [] : [{ board, ...found }];
+  });
+}
+
+/** The running boards that keep this one out, or that it keeps out. */
+export function strangersOf(board: BoardId, statuses: Statuses): readonly BoardId[] {
+  const keepsOut = (one: BoardId, other: BoardId): boolean => statuses.get(one)?.strangers?.includes(other) === true;
+  return [...statuses.keys()].filter((other) => keepsOut(board, other) || keepsOut(other, board));
+}
+
+function ofCard({ own, best, spell }: View): Found {
+  if (own?.damage !== undefined) {
+    const what = `${own.damage}. It keeps its files until a majority works without it, and then rejoins`;
+    const cure = `Start the other boards. If a majority is lost for good, keep this card, and run "${spell("recover")}".`;
+    return { kind: "damaged", what, cure };
+  }
+  if (own?.doubtedBy === undefined) return null;
+  const accusers = namesOf(own.doubtedBy);
+  const what = `it waits, because a later state of its card was seen by ${accusers}`;
+  if (best.role === "leader") {
+    const cure = `If ${accusers} got a spare card, take that out. Otherwise put this board's latest card back, or move its data folder aside so that it rejoins.`;
+    return { kind: "doubted", what, cure };
+  }
+  const cure =
+    own.lastIndex === 0
+      ? `This card is blank, so ${accusers} may hold the only copy of the data. Put the former card back, or continue from that copy with "${spell("recover")}".`
+      : `If ${accusers} got a spare card or missed a restore, take that card out and keep it: this board then serves again. Otherwise put this board's latest card back, or run "${spell("recover")}".`;
+  return { kind: "doubted", what, cure };
+}
+
+function ofVersion({ board, own, statuses, spell }: View): Found {
+  if (own === undefined || ![...statuses.values()].some(({ tooOld }) => tooOld?.includes(board))) return null;
+  const what = "its release is too old to follow this cluster";
+  return { kind: "tooOld", what, cure: `Update it with "${spell("deploy", board)}". It keeps its data.` };
+}
+
+function ofMembership({ board, own, peers, best, spell }: View): Found {
+  const members = [...best.voters, ...best.learners].map(boardOf);
+  const isMember = members.includes(board);
+  if (own === undefined && !isMember) return null;
+  const isPinned = best.pinned?.includes(board) === true;
+  const add = `"${spell("members", "add", board)}"`;
+  if (isPinned && !isMember) {
+    const cure = `Switch it off, or add it again with ${add}.`;
+    return { kind: "removed", what: "an operator has removed it from the members", cure };
+  }
+  const unaware = peers.filter(
+    ({ member, boards }) => members.includes(boardOf(member)) && boards?.includes(board) === false,
+  );
+  const list = 'Add it to "boards" in each board.yaml, and restart those boards one at a time';
+  if (unaware.length > 0) {
+    const where = `"boards" in the board.yaml of ${namesOf(unaware.map(({ member }) => member))}`;
+    const what = `it ${isMember ? "is a member, but" : "cannot join, because it"} is missing from ${where}, where its messages are dropped`;
+    const otherwise = isMember ? `Or remove it with "${spell("members", "remove", board)}"` : `On a rack, run ${add}`;
+    return { kind: "unlisted", what, cure: `${list}. ${otherwise}.` };
+  }
+  if (!isMember && best.role === "leader" && best.boards === undefined) {
+    const what = "it has not been admitted, and the leader's release does not report which boards it lists";
+    return { kind: "unlisted", what, cure: `${list}.` };
+  }
+  if (!isPinned) return null;
+  return {
+    kind: "demoted",
+    what: "an operator has demoted it, so it does not vote",
+    cure: `To let it vote, run ${add}.`,
+  };
+}
+
+function ofMajority({ own, statuses, peers, best, spell }: View): Found {
+  if (own === undefined || own.role === "opening" || own.leader !== null || best.role === "leader") return null;
+  // A board among strangers is reported as foreign: the others may well have a majority.
+  if (2 * peers.length <= statuses.size) return null;
+  const { voters } = best;
+  const absent = voters.filter((voter) => !statuses.has(boardOf(voter)));
+  const lost = voters.filter((voter) => {
+    const status = statuses.get(boardOf(voter));
+    return status !== undefined && (!peers.includes(status) || hasLostVote(voter, status));
+  });
+  const recover = `"${spell("recover")}" continues from the boards that are left, and shows what may be lost`;
+  if (lost.length > 0 && 2 * lost.length >= voters.length) {
+    const what = `it waits for a majority that is lost: the data of ${namesOf(lost)} is gone`;
+    const cure = `Keep the other cards, which may hold the only copy, and start their boards. Put the former cards back if they exist. Otherwise ${recover}.`;
+    return { kind: "majorityLost", what, cure };
+  }
+  const lacksMajority = absent.length > 0 && 2 * (absent.length + lost.length) >= voters.length;
+  if (own.lastIndex === 0 && own.voters.includes(own.member) && best.founding !== undefined) {
+    const what = `it has a blank founder's card, and founds no cluster while ${boardOf(best.member)} has the data of one`;
+    const cure = `Start that cluster's other boards. If they are lost for good, ${recover}. To found an empty cluster instead, take that card out and keep it: it may be the only copy.`;
+    return { kind: "blankFounder", what, cure };
+  }
+  if (!lacksMajority) return null;
+  const what = `it waits for a majority of the ${voters.length} voters, and ${namesOf(absent)} cannot be reached`;
+  const cure = `Start the missing boards, and check their cables. Only if they are lost for good: ${recover}.`;
+  return { kind: "majorityAbsent", what, cure };
+}
+
+/** Whether a voter's board runs without the data that it voted with. */
+function hasLostVote(voter: string, { member, role, lastIndex, damage, doubtedBy }: BoardStatus): boolean {
+  if (role === "opening") return damage !== undefined;
+  return lastIndex === 0 && (member !== voter || doubtedBy !== undefined);
+}
+
+function namesOf(members: readonly string[]): string {
+  return members.map(boardOf).sort().join(", ");
+}
