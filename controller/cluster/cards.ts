@@ -40,7 +40,7 @@ function foreignCard(board: string, statuses: BoardStatuses): readonly CardProbl
   const lengthOf = (name: string): number => statuses.get(name)?.lastIndex ?? 0;
   const isLonger = others.every((other) => lengthOf(other) < lengthOf(board));
   const cure =
-    `This card ${isLonger ? "has the longer log, and " : ""}may be the only copy of its cluster's data. To continue from it, switch off ${listed(others)}, and repeat this command for the next step. ` +
+    `This card ${isLonger ? "has the longer log, and " : ""}may be the only copy of its cluster's data. To continue from it, run "${benchCommand("recover", "--from", board)}". ` +
     `Otherwise put the board's own card back. Or keep a copy of its data folder, and let it join without that data: "${benchCommand("flash", board)} --image FILE --node ARCHIVE --drive DRIVE --join" for a card. ` +
     `On this machine, stop the bench, and add "--rejoin ${board}" to its command.`;
   return [{ board, kind: "foreign", what, cure }];

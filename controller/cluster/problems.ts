@@ -15,13 +15,13 @@ export type Problem = Omit<Obstacle, "kind"> & {
 export const refusedByBroker =
   "If it runs and is new, add it to the boards of each broker with keys, and restart those.";
 
-/** Finds the problems. `spell` adds the options by which a command reaches this cluster. */
+/** Finds the problems. `spell` adds the options by which a client's command reaches this cluster. */
 export function problemsOf(
   rows: readonly Pick<BoardRow, "board" | "presence" | "status">[],
   spell = clientCommand,
 ): readonly Problem[] {
   const statuses = onlineStatuses(rows);
-  const obstacles = obstaclesOf(statuses, (...words) => (words[0] === "deploy" ? benchCommand : spell)(...words));
+  const obstacles = obstaclesOf(statuses, (...words) => (words[0] === "members" ? spell : benchCommand)(...words));
   // An earlier release cannot show which founding its card belongs to.
   const current = rows.filter((row) => !obstacles.some(({ board, kind }) => board === row.board && kind === "tooOld"));
   const closings = [...statuses].flatMap(([board, { closed }]): Problem[] => {

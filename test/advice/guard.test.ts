@@ -13,6 +13,8 @@ import { commandsIn, User } from "./user.fixture.ts";
 
 /** The commands that no test runs from their message, by the reason. The command line must still accept them. */
 const onlyParsed = {
+  "changes the members, the programs or the founding, as the tests of those commands do":
+    "device/replica/cards/obstacles.ts: 7, cluster/cards.ts",
   "needs agents on boards that reach no broker for 30 s; the command only diagnoses": "programs/boards/board-trial.ts",
   "guards a bench without a cutter of brokers, which no command opens":
     "cutters/leases/cutters.ts, cutters/open-cutter.ts",
@@ -39,7 +41,7 @@ const names = (await user.type("--help"))
   ?.match(/(?<=^ {2})[a-z]+/gm)
   ?.join("|");
 const mention = new RegExp(
-  String.raw`\$\{adrift\} |\badrift (?=(?:${names})\b)|\b(?:(?:bench|rack|client|init)Command|commandWith|asCalled)\(`,
+  String.raw`\$\{adrift\} |\badrift (?=(?:${names})\b)|\b(?:(?:bench|rack|client|init)Command|commandWith|spell|asCalled)\(`,
   "g",
 );
 const files = ["controller", "device", "hardware", "sim", "test"]
@@ -78,7 +80,7 @@ test.each(Object.keys(countsIn(Object.values(onlyParsed))))(
     });
     const text = (sources.get(file) ?? "")
       .replaceAll(
-        /\$\{(?:bench|rack|client)Command\((.*?)\)\}/g,
+        /\$\{(?:(?:bench|rack|client)Command|spell)\((.*?)\)\}/g,
         (_, words) => `npx adrift ${words.replaceAll(/[",]/g, "")} --bench lab.yaml`,
       )
       .replaceAll(/\$\{adrift\}|(?<=>)adrift/g, "npx adrift")
