@@ -93,7 +93,7 @@ const rest: readonly Group[] = [
       "controller/setup/deploy/*",
       "test/cards",
       "test/advice/*",
-      "test/rack/first-day",
+      "test/rack/{first-day,operating}",
       "test/page/live",
       "test/upgrades/rolling-earlier",
       "test/{documents-live,lab-on-real-bench}",

@@ -42,13 +42,13 @@ export class Classroom {
   readonly #boards: ReadonlyMap<string, Machine>;
   readonly #folder: string;
 
-  static async create(): Promise<Classroom> {
+  static async create(names: readonly string[] = boardNames): Promise<Classroom> {
     const folder = mkdtempSync(join(tmpdir(), "classroom-"));
     chmodSync(folder, 0o755);
-    const boards = await Promise.all(boardNames.map(async (name) => [name, await Machine.create(folder)] as const));
+    const boards = await Promise.all(names.map(async (name) => [name, await Machine.create(folder)] as const));
     const classroom = new Classroom(folder, await Machine.create(folder), new Map(boards));
     classroom.#setUpLaptop(await builtCommand());
-    for (const name of boardNames) classroom.#setUpBoard(name);
+    for (const name of names) classroom.#setUpBoard(name);
     return classroom;
   }
 
