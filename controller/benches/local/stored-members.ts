@@ -1,6 +1,7 @@
 /** Reads the members of a stopped cluster from its boards' logs. */
 
 import { join } from "node:path";
+import { hasMajority } from "../../../device/backup/index.ts";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { openFileDisk } from "../../../device/board/disk/file-disk.ts";
 import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";
@@ -40,10 +41,9 @@ export async function readMembers(folder: string, known: Cluster, boards: readon
   };
 }
 
-function isMajority(logs: readonly StoredLog[], { voters, votersOutgoing }: Configuration): boolean {
-  return [voters, votersOutgoing].every(
-    (group) => group.length === 0 || 2 * logs.filter(({ member }) => group.includes(member)).length > group.length,
-  );
+function isMajority(logs: readonly StoredLog[], configuration: Configuration): boolean {
+  const members = logs.map(({ member }) => member);
+  return hasMajority(configuration, members);
 }
 
 /** A log without a settled identity may belong to any founding. */

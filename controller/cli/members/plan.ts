@@ -55,7 +55,14 @@ export function planAddition(survey: Survey, boards: readonly string[], rack: Be
   const after = [...new Set([...boardsIn(survey, willVote), ...boards])].sort();
   const plan = planVoters(survey, after, [...boardsIn(survey, ({ isUp }) => isUp), ...boards]);
   const unfit = boards.flatMap((board) => whyUnfit(survey, board, rack) ?? []);
-  if (rack !== null) return withRemarks(plan, { notes: [], obstacles: unfit });
+  if (rack !== null) {
+    const known = [...boards, ...membersIn(survey).map(({ board }) => board)];
+    const others = [...survey.statuses.keys()].filter((board) => !known.includes(board));
+    const notes = others.map(
+      (board) => `${board} also runs, and may join before all members list it. Add it too, or switch it off.`,
+    );
+    return withRemarks(plan, { notes, obstacles: unfit });
+  }
   const unknown = boardsIn(survey).filter((board) => survey.statuses.get(board)?.boards === undefined);
   const advice =
     `Check that the board.yaml of ${listed(unknown)} lists ${listed(boards)}: a board that is down, or of an earlier release, does not ` +
