@@ -107,7 +107,7 @@ test("between two foundings, only the operator chooses", () => {
 test("a card is empty until the last step of its writing", () => {
   const card = emptyDisks();
   let isDone = false;
-  const copies = [];
+  const copies: ReturnType<typeof emptyDisks>[] = [];
   run(writeCard(card, "a", next, renew(sample(), next, machines())), () => {
     isDone = true;
   });

@@ -42,11 +42,15 @@ export async function completeUnfinished({ shell, site, options }: Call): Promis
 }
 
 /** Shows the plan, asks, and founds the new cluster. `recheck` runs after the answer, which may have taken hours. */
-export async function foundCluster(call: Call, backup: Backup, recheck?: () => Promise<void>): Promise<void> {
+export async function foundCluster(
+  call: Call,
+  backup: Backup,
+  others: BoardStatuses,
+  recheck?: () => Promise<void>,
+): Promise<void> {
   const { shell, site, options } = call;
-  const others: BoardStatuses = site.absent.length === 0 ? new Map() : await site.statuses();
   requireNoSecondCluster(call, others);
-  for (const folder of site.founders) await folder.requireFormat(labelOf(backup));
+  for (const folder of site.founders) await folder.requireFormat?.(labelOf(backup));
   shell.out.write(`${planText(site, backup).join("\n")}\n`);
   if (options.dryRun) return shell.out.write("Nothing was changed (--dry-run).\n");
   await confirm(call);

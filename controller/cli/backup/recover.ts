@@ -56,7 +56,7 @@ async function recoverFrom(call: Call, copies: readonly Card[]): Promise<void> {
     `The cluster continues from ${best.name}, at entry ${grouped(best.lastIndex)}.\n` +
       "Writes and records that only the lost boards had are lost, even acknowledged ones. Unacknowledged ones may take effect.\n",
   );
-  await foundCluster(call, backup, async () => requireNoLeader(await site.statuses(), options));
+  await foundCluster(call, backup, statuses, async () => requireNoLeader(await site.statuses(), options));
 }
 
 /** With `--from`, a leader of another founding is no obstacle: new cards may have founded an empty cluster. */

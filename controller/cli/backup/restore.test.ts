@@ -1,19 +1,14 @@
 import { appendFileSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { backupOfCards } from "../../../device/backup/index.ts";
 import { openDataFolder } from "../../../device/board/disk/data-folder.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
-import { ConnectError } from "../../../device/mqtt/client.ts";
+import { startBroker } from "../../../device/broker/embedded-broker.ts";
 import { readStored, unpack } from "../../../test/upgrades/stored.fixture.ts";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 import { emptyMachines, firstLines, lastLine } from "../../setup/backup/backup-file.ts";
 import { LocalFolder, namesIn, readCard } from "../../setup/backup/folders.ts";
-
-vi.mock("../../../device/mqtt/client.ts", async (original) => ({
-  ...(await original<object>()),
-  connect: () => Promise.reject(new ConnectError("options", "No broker runs.")),
-}));
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 let shell: TestShell;
@@ -83,7 +78,10 @@ test("recover refuses while a majority has its data", async () => {
 });
 
 test("boards that do not answer count as lost only with --without", async () => {
-  const brokers = [{ name: "broker", url: "mqtt://127.0.0.1:1" }];
+  const place = { name: "broker", host: "127.0.0.1", port: 0, webSocketPort: null };
+  const broker = await startBroker({ ...place, keys: null, cluster: "rack", boards });
+  onTestFinished(() => broker.close());
+  const brokers = [{ name: "broker", url: `mqtt://127.0.0.1:${broker.port}` }];
   const own = { board: "pi-1", cluster: "rack", data: "data/pi-1", brokers };
   writeFileSync(
     at("board.yaml"),

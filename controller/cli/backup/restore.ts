@@ -25,7 +25,7 @@ export async function restore(shell: Shell, paths: readonly string[], options: R
     const { cluster, index, timeMs } = backup.origin;
     const moment = `entry ${grouped(index)}${timeMs === 0 ? "" : ` (${new Date(timeMs).toUTCString()})`}`;
     shell.out.write(`The backup holds ${cluster} up to ${moment}. The new cluster lacks all later writes.\n`);
-    await foundCluster(call, backup);
+    await foundCluster(call, backup, site.absent.length === 0 ? new Map() : await site.statuses());
     return exitStatus.done;
   } finally {
     await site.close();

@@ -45,8 +45,6 @@ export class LocalFolder implements BoardFolder {
     this.place = path;
   }
 
-  async requireFormat(): Promise<void> {}
-
   /** Fails if the board runs. A folder in which none has run stays empty. */
   async stop(): Promise<void> {
     const lock = join(this.place, "lock");
@@ -65,12 +63,12 @@ export class LocalFolder implements BoardFolder {
     this.#lock = null;
   }
 
-  async list(path: string): Promise<readonly string[]> {
-    return namesIn(join(this.place, path));
+  list(path: string): Promise<readonly string[]> {
+    return Promise.resolve(namesIn(join(this.place, path)));
   }
 
-  async fetch(): Promise<string> {
-    return this.place;
+  fetch(): Promise<string> {
+    return Promise.resolve(this.place);
   }
 
   async create(path: string, fill: (folder: string) => Promise<void>): Promise<void> {

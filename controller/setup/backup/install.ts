@@ -24,9 +24,11 @@ export async function stage(folder: BoardFolder, id: string, next: NewCluster, s
   await folder.create(stagedPrefix + id, async (path) => {
     const log = await openFileDisk(join(path, "log"));
     const records = await openFileDisk(join(path, recordsFolder));
-    await finishTask(writeCard({ log, records }, folder.board, next, state)).finally(() =>
-      Promise.all([log.close(), records.close()]),
-    );
+    try {
+      await finishTask(writeCard({ log, records }, folder.board, next, state));
+    } finally {
+      await Promise.all([log.close(), records.close()]);
+    }
   });
 }
 

@@ -65,12 +65,13 @@ export async function openRackFolder(board: string, host: CommandHost, scratch: 
     async create(path, fill) {
       const copy = mkdtempSync(join(scratch, `${board}-`));
       await fill(copy);
-      const unpack = 'mkdir "$1"; tar -xmf - -C "$1" --no-same-permissions; chown -R --reference=. "$1"; sync -f .';
+      const unpack =
+        'mkdir "$1"; tar -xmf - -C "$1" --no-same-permissions; chown -R --reference=. "$1"; find "$1" -exec sync . {} +';
       await pipe(host, copy, ["tar", "-cf", "-", "."], commandAt(host.place, inData(unpack, path)));
       removePath(copy);
     },
-    move: (from, to) => run('mkdir -p "$(dirname "$2")"; mv -T "$1" "$2"; sync -f .', from, to),
-    remove: (path) => run('rm -rf "$1"; sync -f .', path),
+    move: (from, to) => run('mkdir -p "$(dirname "$2")"; mv -T "$1" "$2"; sync "$2/.." "$(dirname "$1")" .', from, to),
+    remove: (path) => run('rm -rf "$1"; sync .', path),
   };
 }
 

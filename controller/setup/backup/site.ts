@@ -23,8 +23,8 @@ export interface BoardFolder {
   readonly board: string;
   /** Where it is, for messages. */
   readonly place: string;
-  /** Fails if the board's program is known not to read this format. */
-  requireFormat(label: number): Promise<void>;
+  /** Fails if the board's program cannot read this format. Absent where the user chooses the program. */
+  requireFormat?(label: number): Promise<void>;
   /** Keeps the board from using the folder, until `start`. */
   stop(): Promise<void>;
   start(): Promise<void>;

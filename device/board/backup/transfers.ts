@@ -10,7 +10,7 @@ import type { Outcome, Reply } from "../../transport/protocol.ts";
 import { partitionLines } from "./event-log-lines.ts";
 
 type Transfer = {
-  readonly lines: AsyncIterator<string, void>;
+  readonly lines: Iterator<string, void> | AsyncIterator<string, void>;
   /** Of all text that was taken from `lines`. */
   readonly hash: Hash;
   readonly expiry: NodeJS.Timeout;
@@ -88,7 +88,7 @@ async function readPiece(transfer: Transfer, position: number, bytesMax: number)
 }
 
 /** A leader that has applied an entry of its own term has all writes that it, or an earlier leader, has acknowledged. */
-async function* stateLines({ raft, machines }: Replica): AsyncGenerator<string, void> {
+function* stateLines({ raft, machines }: Replica): Generator<string, void> {
   if (machines === null || raft?.role !== "leader" || raft.termAt(raft.appliedIndex) !== raft.term) {
     throw new Error("The board no longer leads.");
   }
