@@ -729,6 +729,24 @@ components:
             type: { const: identify }
             request: { $ref: "#/components/schemas/whole" }
             forMs: { type: integer, minimum: 1, maximum: 600000 }
+        - description: "Only for the controller, to one board: returns a piece of a backup, of the state or of a partition."
+          type: object
+          additionalProperties: false
+          required: [type, request, transfer, position, bytesMax]
+          properties:
+            type: { const: backup }
+            request: { $ref: "#/components/schemas/whole" }
+            transfer: { $ref: "#/components/schemas/whole" }
+            position: { $ref: "#/components/schemas/whole" }
+            bytesMax: { $ref: "#/components/schemas/whole" }
+            records:
+              type: object
+              additionalProperties: false
+              required: [topic, partition, index]
+              properties:
+                topic: { $ref: "#/components/schemas/whole" }
+                partition: { $ref: "#/components/schemas/whole" }
+                index: { $ref: "#/components/schemas/whole" }
         - description: "Only for the controller: transfers leadership to this member."
           type: object
           additionalProperties: false
