@@ -135,7 +135,7 @@ function ofMajority({ own, statuses, peers, best, spell }: View): Found {
   const recover = `"${spell("recover")}" continues from the boards that are left, and shows what may be lost`;
   if (lost.length > 0 && 2 * lost.length >= voters.length) {
     const what = `it waits for a majority that is lost: the data of ${namesOf(lost)} is gone`;
-    const cure = `Keep the other cards, which may hold the only copy, and start their boards. Put the former cards back if they exist. Otherwise ${recover}.`;
+    const cure = `Keep the other cards, which may hold the only copy, and start their boards. Put the former cards back if they exist. Otherwise ${recover}: see docs/guide/operating.md.`;
     return { kind: "majorityLost", what, cure };
   }
   const lacksMajority = absent.length > 0 && 2 * (absent.length + lost.length) >= voters.length;
