@@ -7,7 +7,7 @@ import type { AddressedMessage, GatewayMessage, HttpGet, HttpResult } from "../.
 import type { Backend, CacheFigures, Caller, Candidate, RunForScript } from "../backend.ts";
 import { maxmemoryBytesOf } from "../settings.ts";
 import { CacheCaller, type Executor } from "./caller.ts";
-import { type Bounds, Clock } from "./clock.ts";
+import { type Bounds, Clock, maySkipBy } from "./clock.ts";
 import { type Context, machineOf, sessionUsOf } from "./context.ts";
 import type { Copy } from "./copy.ts";
 import { Election } from "./election.ts";
@@ -219,7 +219,7 @@ export class Cache implements Backend {
     if (host.trustedMs !== undefined) this.#trueTime ??= new TrueTime(host, nowUs);
     const bounds = this.#askTime(nowUs);
     // Otherwise the first commands could read keys that expired while the cluster was off.
-    if (machine.canExpire && machine.behindMs !== null && this.#trueTime?.isPending === true) return;
+    if (machine.canExpire && maySkipBy(machine.behindMs) && this.#trueTime?.isPending === true) return;
     this.setTime(nowUs);
     this.#leader = new Leader(this.#context, this.#links, node, this.#clock.lead(machine, bounds));
     if (this.#formerCopy !== null) this.#leader.copy.adopt(this.#formerCopy);

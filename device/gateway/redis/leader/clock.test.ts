@@ -228,6 +228,13 @@ describe("the time for which no board ran", () => {
       expect(state(cluster)).toEqual([null, 23]);
     });
 
+    test("does not include their correction if the first leader has logged no trusted time", () => {
+      const cluster = withKeys(new TestCluster());
+      run(trust(cluster, "abc"), -2 * hourMs);
+      run(cluster, 0);
+      expect(state(cluster)).toEqual(["1", 24]);
+    });
+
     test("does not include a step back and forth under one leader", () => {
       const cluster = withKeys(trust(new TestCluster(), "abc"));
       for (const offsetMs of [-hourMs, 0]) {

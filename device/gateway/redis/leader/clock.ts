@@ -29,6 +29,11 @@ const trustToleranceMs = 2_000;
  */
 const unknownMs = 0x4000_0000_0000;
 
+/** Whether a new leader could skip a pause after this entry's `behindMs`, once it has the true time. */
+export function maySkipBy(behindMs: CacheMachine["behindMs"]): boolean {
+  return behindMs !== null && (behindMs ?? 0) <= jumpMaxMs;
+}
+
 /** The cache's time on one board. */
 export class Clock implements Moment {
   /** The board's monotonic time at the last `advance`. */
@@ -40,6 +45,8 @@ export class Clock implements Moment {
   #trustedAheadMs: number | null = null;
   /** Whether that distance held when the keys got their lives. Only then may the clock skip by it. */
   #isMeasured = false;
+  /** Whether an earlier leader has left expiring keys. Its time then stands in for a trusted one that the log lacks. */
+  #isInherited = false;
   #hasWarned = false;
   /** The cache's time was at least `ms` at the monotonic time `us`. */
   #origin = { ms: 0, us: 0 };
@@ -74,10 +81,11 @@ export class Clock implements Moment {
     const clock = new Clock(this.#context);
     clock.#origin = machine.canExpire ? this.#origin : { ms: Math.max(this.nowMs, this.#wallMs()), us: this.nowUs };
     clock.advance(this.nowUs);
+    clock.#isInherited = machine.canExpire;
     // The estimate comes from clocks that were not checked, so it counts only if they are trusted from the start.
     const behindMs = machine.behindMs ?? (bounds === null ? null : machine.estimatedBehindMs);
     if (behindMs !== null) {
-      const isUnknown = behindMs > jumpMaxMs;
+      const isUnknown = !maySkipBy(behindMs);
       clock.#trustedAheadMs = behindMs - (isUnknown ? unknownMs : 0) - (clock.nowMs - this.nowMs);
       clock.#isMeasured = machine.canExpire && !isUnknown;
     }
@@ -88,7 +96,8 @@ export class Clock implements Moment {
   /** Whether the clocks have reached the last trusted time. Logs a warning otherwise. */
   trusts({ latestMs }: Bounds): boolean {
     const { rules, host } = this.#context;
-    const earlierMs = this.#trustedAheadMs === null ? 0 : this.nowMs + this.#trustedAheadMs - latestMs;
+    if (this.#trustedAheadMs === null && !this.#isInherited) return true;
+    const earlierMs = this.nowMs + (this.#trustedAheadMs ?? 0) - latestMs;
     if (earlierMs <= trustToleranceMs || rules.trustsEarlierClocks(earlierMs)) return true;
     if (!this.#hasWarned) {
       const reason = `They are ${Math.round(earlierMs / 1_000)} s earlier than a time in the log. Until they reach it, keys age only while the cluster runs. Set the clocks if they are wrong.`;
