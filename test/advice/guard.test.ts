@@ -20,6 +20,8 @@ const onlyParsed = {
     "cutters/leases/cutters.ts, cutters/open-cutter.ts",
   "names the broker's program in a proposal for a bench, whose machines and options are unknown":
     "planner/suggestions.ts",
+  "follows a restore, or updates a rack of 0.2.0 or earlier before one, as the tests of those commands do":
+    "cli/backup/founding.ts: 2, setup/backup/rack-folder.ts: 2",
   "listens on the fixed port 1883, which tests may not share": "device/board/broker-main.ts",
   "is an example or a next step, and no cure of a fault":
     "cli/command-line.ts: 4, cli/demo.ts: 6, cli/services/event-log/commands.ts: 4, cli/lab/lab.ts, labs/course/course-text.ts: 2, runs/real-time.ts",
@@ -30,6 +32,7 @@ const onlyParsed = {
 /** Texts that name a command without advising it, as in "the keys that adrift init created". */
 const noAdvice =
   "cli/campaign/keep.ts: 2, setup/cards/first-run.ts: 5, cli/cards/commands.ts, cli/client/commands.ts, cli/client/options.ts, cli/lab/test-runs.ts, cli/rack/doctor.ts, " +
+  "cli/backup/commands.ts: 2, cli/backup/find-site.ts: 3, " +
   "cli/replay.ts, experiment/experiment.ts, experiment/file/schema.ts, setup/cards/boot-settings.ts: 2, setup/doctor/boards.ts";
 
 const user = new User();

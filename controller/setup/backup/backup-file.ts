@@ -44,7 +44,7 @@ export function readBackupFile(path: string): Backup {
   const lengthBytes = Math.max(0, stat.size - lastLineBytes);
   if (readBytes(path, lengthBytes, lastLineBytes).toString("latin1") !== lastLine(path, lengthBytes)) {
     throw new UserError(
-      `${path} is incomplete or damaged: its checksum is wrong. Copy it again, or use another backup.`,
+      `${path} is incomplete or damaged: its checksum is wrong. Copy it again without converting its line ends, or use another backup.`,
     );
   }
   return readContent(path, lengthBytes);
