@@ -14,7 +14,9 @@ import { commandsIn, User } from "./user.fixture.ts";
 /** The commands that no test runs from their message, by the reason. The command line must still accept them. */
 const onlyParsed = {
   "changes the members, the programs or the founding, as the tests of those commands do":
-    "device/replica/cards/obstacles.ts: 7, cluster/cards.ts",
+    "device/replica/cards/obstacles.ts: 7, cluster/cards.ts, benches/local/init-cluster.ts: 2, cli/local/ticker.ts",
+  "prepares, follows or diagnoses a change of members, often with options that only the owner knows":
+    "cli/members/change.ts: 2, cli/members/members.ts: 2, cli/members/plan.ts: 4",
   "needs agents on boards that reach no broker for 30 s; the command only diagnoses": "programs/boards/board-trial.ts",
   "guards a bench without a cutter of brokers, which no command opens":
     "cutters/leases/cutters.ts, cutters/open-cutter.ts",

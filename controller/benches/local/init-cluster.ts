@@ -13,9 +13,8 @@ import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
-import { commandWith } from "../../base/advice.ts";
+import { benchCommand, commandWith } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { adrift } from "../../base/invocation.ts";
 import { readMembers, type StoredMembers } from "./stored-members.ts";
 
 /** The boards with which a bench starts. */
@@ -148,7 +147,7 @@ function requireMajority(folder: string, stored: StoredMembers, rejoining: reado
   if (rejoining.length === 0 || stored.hasMajorityWithout(rejoining)) return;
   throw new BenchFailure(
     `Without the data of ${rejoining.join(", ")}, no majority in ${folder} could admit a board again. Nothing was changed. ` +
-      `Let fewer boards rejoin. If the data of a majority is lost for good, use "${adrift} recover".`,
+      `Let fewer boards rejoin. If the data of a majority is lost for good, use "${benchCommand("recover", "--data", folder)}".`,
   );
 }
 

@@ -173,7 +173,7 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     describe(3);
     const third = runAdriftSync(["up", "--data", "kept"], { cwd: folder });
     expect(third).toMatchObject({ status: 64, stdout: "" });
-    expect(third.stderr).toContain("contains data of pi-4");
+    expect(third.stderr).toMatch(/has no pi-4\. Nothing was changed.*members remove pi-4/);
   });
 
   test("given that up.json cannot be written, then it fails with that error, and nothing is left", () => {

@@ -1,9 +1,8 @@
 /** Plans and carries out one change of members. Each step starts from the cluster's present state, so it can be repeated. */
 
 import { boardOf } from "../../../device/transport/message-codec.ts";
-import { clientCommand } from "../../base/advice.ts";
+import { benchCommand, clientCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { adrift } from "../../base/invocation.ts";
 import { listed } from "../../base/words.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import { type Ask, QueryFailure } from "../../services/poller.ts";
@@ -116,5 +115,5 @@ async function checkServices({ ask, boards }: Change, survey: Survey) {
 }
 
 function noLeader(): string {
-  return `No board leads, and only a majority can change the members. Start the boards that are down. If they are lost for good, use "${adrift} recover".`;
+  return `No board leads, and only a majority can change the members. Start the boards that are down. If they are lost for good, use "${benchCommand("recover")}".`;
 }

@@ -1,6 +1,6 @@
 /** `adrift members`: lists, adds and removes the members of a running cluster. */
 
-import { ConnectError, type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
+import type { ConnectedClient } from "../../../device/mqtt/client.ts";
 import { namesResolved } from "../../../device/mqtt/host-names.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
@@ -16,7 +16,7 @@ import { Operator } from "../../cluster/operator.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { askBoards as askMachine } from "../../services/poller.ts";
 import { readAnswer } from "../answer.ts";
-import { findCluster, keysOf } from "../client/find-cluster.ts";
+import { findCluster, withClient } from "../client/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
 import { askBoards } from "../client/status.ts";
 import { type Change, carryOut, planChange, surveyOf } from "./change.ts";
@@ -43,10 +43,11 @@ export async function members(
   if ((options.as ?? controllerName) !== controllerName) {
     throw new UserError(`Only the key of ${controllerName} may change the members. Leave out --as.`);
   }
-  return await asController(target, options, async (client) => {
+  const use = async (client: ConnectedClient) => {
     const { brokers } = target;
     const table = new BoardTable({ client, ...target });
     const operator = new Operator(client, table);
+    await namesResolved(brokers.map(({ url }) => url));
     const rack = target.rack?.bench.boards.some(({ address }) => address !== null)
       ? { ...target.rack, brokers, hosts: rackHosts(target.rack.bench, target.rack.folder) }
       : null;
@@ -60,25 +61,9 @@ export async function members(
       waitMs: options.wait,
     };
     return await changeMembers(shell, change, options).finally(() => rack?.hosts.close());
-  });
-}
-
-async function asController(
-  target: RunningCluster,
-  { timeout }: ClientOptions,
-  use: (client: ConnectedClient) => Promise<ExitStatus>,
-): Promise<ExitStatus> {
-  const keys = target.keys === null ? null : keysOf(target, controllerName);
-  const identity = keys === null ? { name: controllerName } : { keys };
-  const brokers = target.brokers.map(({ url }) => url);
-  const client = await connect({ cluster: target.cluster, brokers, deadlineMs: timeout, ...identity }).catch(
-    (error: unknown) => {
-      if (!(error instanceof ConnectError)) throw error;
-      throw error.reason === "options" ? new UserError(error.message) : new BenchFailure(error.message);
-    },
-  );
-  await namesResolved(brokers);
-  return await use(client).finally(() => client.close());
+  };
+  const identity = target.keys === null ? {} : { as: controllerName };
+  return await withClient(target, { ...options, ...identity }, use, { name: controllerName });
 }
 
 async function list({ out, err }: Shell, target: RunningCluster, options: MembersOptions): Promise<ExitStatus> {
