@@ -13,8 +13,10 @@ import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
-import { benchCommand, commandWith } from "../../base/advice.ts";
+import { benchCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
+import { commandText } from "../../base/command-text.ts";
+import { adrift } from "../../base/invocation.ts";
 import { readMembers, type StoredMembers } from "./stored-members.ts";
 
 /** The boards with which a bench starts. */
@@ -130,7 +132,7 @@ function checkMembers(
   if (members.length > 0) {
     throw new BenchFailure(
       `${folder} holds a cluster with the members ${stored.members.join(", ")}, but ${name} has no ${members.join(", ")}. Nothing was changed. ` +
-        `Start a bench that has all of them. To shrink the cluster, then run "${commandWith(["members", "remove", ...members], {})}".`,
+        `Start a bench that has all of them. To shrink the cluster, then run "${adrift} members remove ${commandText(members)}".`,
     );
   }
   const others = missing([...logs.keys()]).filter((board) => !stored.removed.includes(board));
@@ -188,7 +190,7 @@ function readRecord(folder: string): ClusterRecord | null {
   const parsed = record.safeParse(parseJson(text));
   if (parsed.success) return parsed.data;
   throw new DataFolderError(
-    `${path} does not contain the initial members of this cluster. If a newer version of adrift wrote it, install that version; otherwise ` +
+    `${path} does not contain the initial members of this cluster. If a newer version of Adrift wrote it, install that version; otherwise ` +
       "remove it, and start its bench with the folders of all boards.",
   );
 }

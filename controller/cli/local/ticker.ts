@@ -5,7 +5,7 @@ import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
-import { commandWith } from "../../base/advice.ts";
+import { adrift } from "../../base/invocation.ts";
 import type { Stream } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
 import type { LocalBenchEvent } from "../../benches/local/local-bench.ts";
@@ -117,9 +117,7 @@ export class Ticker {
       case "removed": {
         const { board, movedTo } = event;
         const next =
-          movedTo === null
-            ? `"${commandWith(["members", "add", board], {})}" adds it again`
-            : `its data is now in ${movedTo}`;
+          movedTo === null ? `"${adrift} members add ${board}" adds it again` : `its data is now in ${movedTo}`;
         return { colour: "yellow", text: `${board} was removed from the cluster: ${next}` };
       }
       case "process":
