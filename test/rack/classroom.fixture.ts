@@ -39,7 +39,7 @@ exec ${process.execPath} --import "data:text/javascript,const now = Date.now; Da
 
 export class Classroom {
   readonly laptop: Machine;
-  readonly #boards: ReadonlyMap<string, Machine>;
+  readonly #boards: Map<string, Machine>;
   readonly #folder: string;
 
   static async create(names: readonly string[] = boardNames): Promise<Classroom> {
@@ -52,7 +52,7 @@ export class Classroom {
     return classroom;
   }
 
-  private constructor(folder: string, laptop: Machine, boards: ReadonlyMap<string, Machine>) {
+  private constructor(folder: string, laptop: Machine, boards: Map<string, Machine>) {
     this.#folder = folder;
     this.laptop = laptop;
     this.#boards = boards;
@@ -87,6 +87,14 @@ export class Classroom {
   /** Puts a board's card into the laptop's reader, `/dev/sdb`. */
   insertCard(name: string): void {
     this.laptop.sh(`mount --bind ${this.#cardOf(name)} /dev/sdb`);
+  }
+
+  /** Switches a board off, and gives it a blank card. */
+  async discardCard(name: string): Promise<void> {
+    this.laptop.sh(`ip link delete ${name}`);
+    await this.board(name).remove();
+    this.#boards.set(name, await Machine.create(this.#folder));
+    this.#setUpBoard(name);
   }
 
   /** Resolves when the board's services have been started. */
@@ -142,6 +150,8 @@ export class Classroom {
     const ends = [name, "netns", `${this.laptop.pid}`, "type", "veth", "peer", "eth0", "netns", `${board.pid}`];
     execFileSync("ip", ["link", "add", ...ends]);
     this.laptop.sh(`ip link set ${name} master switch up`);
-    board.sh(`ip link set eth0 up; sh ${systemScripts}/raspberry-pi-os.sh ${systemScripts}`);
+    // A board keeps its hardware address when it gets another card.
+    board.sh(`ip link set eth0 address 02:00:00:00:00:0${name.at(-1)} up`);
+    board.sh(`sh ${systemScripts}/raspberry-pi-os.sh ${systemScripts}`);
   }
 }
