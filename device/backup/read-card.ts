@@ -10,6 +10,7 @@ import { type RecoveryResult, recover } from "../storage/recovery.ts";
 import { attempt, DiskFailure, type Task, wait } from "../storage/task.ts";
 import type { Backup, CardDisks } from "./backup.ts";
 import { readBestReplicas } from "./event-log-records.ts";
+import { type Progress, readProgress } from "./progress.ts";
 import { readOnly } from "./read-only.ts";
 
 /** What a card holds. `name` is the caller's, for messages. */
@@ -26,6 +27,7 @@ export type UsedCard = Place & {
   readonly isIncomplete: boolean;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
+  readonly progress: Progress;
 };
 
 type Place = { readonly name: string; readonly disks: CardDisks };
@@ -51,7 +53,8 @@ export function* inspectCard(name: string, disks: CardDisks): Task<Card> {
       if (lastIndex === 0) return { name, disks, kind: "blank" };
       const latest = entries.findLast((entry) => entry.kind === "configuration") ?? snapshot?.snapshot;
       const configuration = latest?.configuration ?? (boot.founders ? simpleConfiguration(boot.founders) : null);
-      return { name, disks, kind: "used", boot, founding, configuration, isIncomplete, lastIndex, lastTerm };
+      const progress = yield* readProgress(disks.log, found);
+      return { name, disks, kind: "used", boot, founding, configuration, isIncomplete, lastIndex, lastTerm, progress };
     }
   }
 }

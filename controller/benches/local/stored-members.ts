@@ -1,9 +1,10 @@
 /** Reads the members of a stopped cluster from its boards' logs. */
 
 import { join } from "node:path";
-import { hasMajority } from "../../../device/backup/index.ts";
+import { hasMajority, isOlderCopy, readProgress } from "../../../device/backup/index.ts";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { openFileDisk } from "../../../device/board/disk/file-disk.ts";
+import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";
 import { type RecoveryResult, recover } from "../../../device/storage/recovery.ts";
 import { boardsOf } from "../../../device/transport/message-codec.ts";
@@ -13,7 +14,7 @@ export type StoredMembers = {
   readonly members: readonly string[];
   /** The boards that an operator has removed. */
   readonly removed: readonly string[];
-  /** Whether the other boards' logs are a majority. Damaged logs, and those of another founding, have no vote. */
+  /** Whether the other boards' logs are a majority. Damaged logs, older copies and other foundings have no vote. */
   hasMajorityWithout(boards: readonly string[]): boolean;
 };
 
@@ -36,7 +37,8 @@ export async function readMembers(folder: string, known: Cluster, boards: readon
     removed: latest.pinned.filter((board) => !members.includes(board)),
     hasMajorityWithout(absent) {
       const left = logs.filter(({ board }) => !absent.includes(board));
-      return possible.every((configuration) => isMajority(left, configuration));
+      const voting = left.filter((log) => !isOlderCopy(log, left));
+      return possible.every((configuration) => isMajority(voting, configuration));
     },
   };
 }
@@ -60,13 +62,13 @@ async function readLog(folder: string, { cluster, founders }: Cluster, board: st
   });
   if (disk === null) return null;
   const read = await new Promise<RecoveryResult>((done) => recover(disk, { cluster, board }, () => undefined, done));
-  await disk.close();
-  if (read.kind !== "valid") return null;
+  if (read.kind !== "valid") return await disk.close().then(() => null);
+  const progress = await finishTask(readProgress(disk, read)).finally(() => disk.close());
   const { entries, founding, lastTerm, lastIndex } = read.log.replay;
   const stored = entries.findLast((entry) => entry.kind === "configuration") ?? read.snapshot?.snapshot;
   return {
     board,
-    member: read.boot.member,
+    ...progress,
     founding: founding === null || founding.isTentative ? null : founding.id,
     lastTerm,
     lastIndex,

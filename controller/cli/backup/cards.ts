@@ -5,6 +5,7 @@ import { join, resolve } from "node:path";
 import { type Card, chooseSurvivor } from "../../../device/backup/index.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
+import { listed } from "../../base/words.ts";
 import { dataFoldersIn, readCard } from "../../setup/backup/folders.ts";
 import { cardText } from "./plan-text.ts";
 
@@ -25,20 +26,32 @@ export async function readCopies(base: string, paths: readonly string[]): Promis
 /** Prints the cards, and finds the best. @throws {BenchFailure} if there is none, or the operator must choose */
 export function choose({ out }: Shell, cards: readonly Card[], from: string | undefined) {
   out.write(`The cards:\n${cards.map(cardText).join("\n")}\n`);
-  const named =
-    cards.find(({ name }) => name === from) ?? cards.find((card) => card.kind === "used" && card.boot.board === from);
-  const survivors = chooseSurvivor(cards, named?.name ?? from);
-  if (survivors.kind === "none") {
+  if (cards.every(({ kind }) => kind === "blank")) {
     throw new BenchFailure(
-      `No card${from === undefined ? "" : ` of ${from}`} has a readable log. Keep the cards, and restore a backup.`,
+      "All these folders are empty or missing. Check their paths. If the data is gone, restore a backup.",
     );
   }
+  const survivors = chooseSurvivor(cards, from === undefined ? undefined : nameOfCard(cards, from));
+  if (survivors.kind === "none") {
+    throw new BenchFailure("No card has a readable log. Keep the cards, and restore a backup.");
+  }
   if (survivors.kind === "ambiguous") {
-    throw new BenchFailure("The cards belong to different clusters. Name a board of the right one with --from.");
+    throw new BenchFailure("The cards belong to different clusters. Name a card of the right one with --from.");
   }
   const unknown = cards.find(({ kind }) => kind === "refused");
   if (unknown === undefined || from !== undefined) return survivors;
   throw new BenchFailure(
     `${unknown.name} may have later writes. To continue without them, add --from ${survivors.best.boot.board}.`,
   );
+}
+
+/** Resolves `--from`, which names a card or its board. `undefined` if no card is readable. */
+function nameOfCard(cards: readonly Card[], from: string): string | undefined {
+  const used = cards.filter((card) => card.kind === "used");
+  if (used.length === 0) return undefined;
+  if (used.some(({ name }) => name === from)) return from;
+  const ofBoard = chooseSurvivor(used.filter(({ boot }) => boot.board === from));
+  if (ofBoard.kind === "chosen") return ofBoard.best.name;
+  const problem = ofBoard.kind === "none" ? "no readable card" : "cards of different clusters";
+  throw new UserError(`--from: ${from} has ${problem}. Choose among ${listed(used.map(({ name }) => name))}.`);
 }

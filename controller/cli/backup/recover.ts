@@ -1,6 +1,6 @@
 /** `adrift recover`: a restore from the best card that is left, when a majority has lost its data. */
 
-import { backupOfCards, type Card, hasMajority, type UsedCard } from "../../../device/backup/index.ts";
+import { backupOfCards, type Card, hasMajority, isOlderCopy, type UsedCard } from "../../../device/backup/index.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { settledIdOf } from "../../../device/founding.ts";
 import { membersOf, simpleConfiguration } from "../../../device/raft/configuration.ts";
@@ -42,7 +42,7 @@ async function recoverFrom(call: Call, copies: readonly Card[]): Promise<void> {
   const { best, cards } = choose(shell, [...own, ...copies], options.from);
   if (best.boot.cluster !== site.cluster && options.from === undefined) {
     throw new BenchFailure(
-      `The card of ${best.name} belongs to ${best.boot.cluster}, not to ${site.cluster}. To use it anyway, add --from ${best.boot.board}.`,
+      `The card of ${best.name} belongs to ${best.boot.cluster}, not to ${site.cluster}. Check --bench or --config. To use it anyway, add --from ${best.boot.board}.`,
     );
   }
   requireLostMajority(
@@ -71,21 +71,29 @@ function requireNoLeader(statuses: BoardStatuses, { from }: RestoreOptions): voi
 }
 
 function requireLostMajority(call: Call, best: UsedCard, cards: readonly Card[], statuses: BoardStatuses): void {
-  const { site } = call;
+  const { shell, site, options } = call;
   const configuration =
     best.configuration ?? simpleConfiguration([...foldersOf(site).map(({ board }) => board), ...site.absent]);
   const running = site.absent
     .flatMap((board) => statuses.get(board) ?? [])
     .filter(({ founding = null, lastIndex }) => lastIndex > 0 && founding === settledIdOf(best.founding));
-  const intact = [
-    ...cards.flatMap((card) =>
-      card.kind === "used" && !card.isIncomplete && card.boot.board === card.name ? [card.boot] : [],
-    ),
-    ...running,
-  ].map(({ member }) => member);
+  const stopped = cards.flatMap((card) =>
+    card.kind === "used" && !card.isIncomplete && card.boot.board === card.name ? [card.progress] : [],
+  );
+  const older = stopped.filter((card) => isOlderCopy(card, stopped)).map(({ member }) => member);
+  const members = [...stopped, ...running].map(({ member }) => member);
+  const intact = members.filter((member) => !older.includes(member));
   if (hasMajority(configuration, intact)) {
     throw new BenchFailure(
       `A majority still has its data, so nothing was changed. Start and connect ${listed(intact.map(boardOf))}. ${rejoinAdvice}`,
+    );
+  }
+  for (const member of older)
+    shell.out.write(`${boardOf(member)} cannot vote: another card has seen a later state of it.\n`);
+  const others = members.filter((member) => member !== best.boot.member);
+  if (options.from === undefined && hasMajority(configuration, others)) {
+    throw new BenchFailure(
+      `Nothing was changed. If ${best.name} is a spare card or missed a restore, start the other boards without it. To continue from it, add --from ${best.boot.board}.`,
     );
   }
   const unknown = unknownBoards(call, statuses);

@@ -1,12 +1,15 @@
-import { appendFileSync, existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { backupOfCards } from "../../../device/backup/index.ts";
 import { openDataFolder } from "../../../device/board/disk/data-folder.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { startBroker } from "../../../device/broker/embedded-broker.ts";
+import { sealText } from "../../../device/storage/sealed-text.ts";
+import { parseBench } from "../../../hardware/bench.ts";
 import { readStored, unpack } from "../../../test/upgrades/stored.fixture.ts";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
+import { initCluster } from "../../benches/local/init-cluster.ts";
 import { emptyMachines, firstLines, lastLine } from "../../setup/backup/backup-file.ts";
 import { LocalFolder, namesIn, readCard } from "../../setup/backup/folders.ts";
 
@@ -75,6 +78,51 @@ test("recover refuses while a majority has its data", async () => {
     status: 1,
     err: expect.stringContaining("pi-2 and pi-3"),
   });
+});
+
+/** Records on the card of pi-1 that it has seen a later state of these boards' cards. */
+async function doubt(...doubted: string[]): Promise<void> {
+  await adrift("restore data --data data");
+  const all = await cards();
+  const members = all.map(({ name, progress }) => [name, 1, progress.saved + Number(doubted.includes(name))]);
+  const text = JSON.stringify({ founding: all[0].founding.id, members });
+  writeFileSync(at("data/pi-1/log/peers"), sealText("adrift-peers", text));
+}
+
+test("an older copy of a card completes no majority, for --rejoin or against a recovery", async () => {
+  await doubt("pi-2");
+  expect((await adrift("recover --data data")).err).toContain("Start and connect pi-1 and pi-3");
+  const bench = parseBench(readFileSync(at("bench.yaml"), "utf8"), "bench.yaml");
+  await expect(initCluster(at("data"), bench, ["pi-3"])).rejects.toThrow("no majority");
+  lose("pi-3");
+  expect(await adrift("recover --data data")).toMatchObject({
+    status: 0,
+    out: expect.stringContaining("pi-2 cannot vote"),
+  });
+});
+
+test("a card that doubts a majority replaces it only with --from", async () => {
+  await doubt("pi-2", "pi-3");
+  expect((await adrift("recover --data data")).err).toContain("start the other boards without it");
+  expect(await adrift("recover --data data --from pi-1")).toMatchObject({ status: 0 });
+});
+
+test("a mistyped name is not reported as lost data", async () => {
+  expect((await adrift("recover --data data --from pi1")).err).toContain("Choose among pi-1, pi-2 and pi-3");
+  expect((await adrift("recover --data dtaa")).err).toContain("Check their paths");
+});
+
+test("--from does not guess between one board's cards of two clusters", async () => {
+  await adrift("restore data --data other");
+  expect((await adrift("restore data other --data new --from pi-1")).err).toContain("pi-1 has cards of different");
+  expect(await adrift(`restore data other --data new --from ${join("other", "pi-1")}`)).toMatchObject({ status: 0 });
+});
+
+test("another program's log stays in its place", async () => {
+  mkdirSync(at("data/shop/log"), { recursive: true });
+  writeFileSync(at("data/shop/log/access"), "");
+  expect(await adrift("restore data --data data")).toMatchObject({ status: 0 });
+  expect(namesIn(at("data/shop"))).toEqual(["log"]);
 });
 
 test("boards that do not answer count as lost only with --without", async () => {

@@ -11,7 +11,9 @@ import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { Folder, makeFolder, unfinishedSuffix } from "../../../device/board/disk/folder.ts";
 import { type FolderLock, holderOf, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
+import { bootFile } from "../../../device/storage/boot-record.ts";
 import type { Done, SegmentDisk } from "../../../device/storage/index.ts";
+import { parseSegmentFile } from "../../../device/storage/segment.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { readBytes, removePath } from "../../base/file-system.ts";
 import { leaveToOwner } from "../../base/whole-file.ts";
@@ -29,9 +31,15 @@ export function namesIn(folder: string): readonly string[] {
   return statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(folder).sort() : [];
 }
 
-/** The names of the data folders in a folder. */
+/** The names of the data folders in a folder. Another program's `log/` does not count. */
 export function dataFoldersIn(folder: string): readonly string[] {
-  return namesIn(folder).filter((name) => name !== "lost+found" && namesIn(join(folder, name)).includes("log"));
+  const isOfLog = (file: string) => file === bootFile || parseSegmentFile(file) !== null;
+  return namesIn(folder).filter(
+    (name) =>
+      name !== "lost+found" &&
+      namesIn(join(folder, name)).includes("log") &&
+      namesIn(join(folder, name, "log")).some(isOfLog),
+  );
 }
 
 /** The folder of a board that the user stops and starts. */

@@ -41,6 +41,7 @@ test.each([
   ["c", "tooOld", /deploy c/, { a: { ...leads, strangers: ["c"], tooOld: ["c"] }, c: {} }],
   ["a", "majorityAbsent", /b, c cannot be reached.*Start/, { a: {} }],
   ["a", "majorityAbsent", /and c cannot/, { a: {}, b: { ...blank, member: "b#2" } }],
+  ["a", "majorityAbsent", /b, c cannot vote.*recover/, { a: {}, b: { doubtedBy: ["a"] } }],
   [
     "a",
     "majorityLost",

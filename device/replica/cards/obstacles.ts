@@ -144,9 +144,25 @@ function ofMajority({ own, statuses, peers, best, spell }: View): Found {
     const cure = `Start that cluster's other boards. If they are lost for good, ${recover}. To found an empty cluster instead, take that card out and keep it: it may be the only copy.`;
     return { kind: "blankFounder", what, cure };
   }
-  if (!lacksMajority) return null;
+  if (!lacksMajority) return ofDoubtedVoters(voters, [...absent, ...lost], statuses, recover);
   const what = `it waits for a majority of the ${voters.length} voters, and ${namesOf(absent)} cannot be reached`;
   const cure = `Start the missing boards, and check their cables. Only if they are lost for good: ${recover}.`;
+  return { kind: "majorityAbsent", what, cure };
+}
+
+/** `missing`: the voters that are absent or lost, but too few to explain the wait. */
+function ofDoubtedVoters(
+  voters: readonly string[],
+  missing: readonly string[],
+  statuses: Statuses,
+  recover: string,
+): Found {
+  const doubted = voters.filter(
+    (voter) => !missing.includes(voter) && statuses.get(boardOf(voter))?.doubtedBy !== undefined,
+  );
+  if (doubted.length === 0 || 2 * (missing.length + doubted.length) < voters.length) return null;
+  const what = `it waits for a majority of the ${voters.length} voters, and ${namesOf([...missing, ...doubted])} cannot vote`;
+  const cure = `Keep all cards, and start each board with its latest one. Only if those are lost for good: ${recover}.`;
   return { kind: "majorityAbsent", what, cure };
 }
 
