@@ -66,7 +66,7 @@ export function onMessage(running: Running, message: PeerMessage, life = 0): voi
         raft.step(message);
       } catch (error) {
         if (!(error instanceof LostEntries)) throw error;
-        cards.doubts.add(raft.id, boardOf(message.from), life, error.detail);
+        cards.doubts.add(raft.id, boardOf(message.from), { life, detail: error.detail, isContested: false });
       }
   }
 }

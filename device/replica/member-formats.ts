@@ -1,5 +1,6 @@
 /** Which formats a cluster may use while its members run different releases: see `docs/reference/formats.md`. */
 
+import { foundingFormat } from "../founding.ts";
 import type { MachineHost } from "../machine/host.ts";
 import { Tree } from "../machine/tree/tree.ts";
 import type { Raft } from "../raft/index.ts";
@@ -23,6 +24,8 @@ export function memberFormatsOf(
   { board, wire, memberRules }: ReplicaSettings,
 ): MemberFormats {
   const inUse = (): number => {
+    // The first leader founds the cluster with its own release, even on a card that an earlier one has prepared.
+    if (raft.role === "leader" && raft.lastIndex === 1) return Math.max(storage.label, foundingFormat);
     // Format 2, which added the tree, has no label of its own.
     const tree = machines.machines.get("tree");
     return Math.max(storage.label, tree instanceof Tree && tree.lastZxid > 0 ? 2 : 1);

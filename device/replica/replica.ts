@@ -80,23 +80,26 @@ export class Replica {
     // Both are read at the same time, and the later one starts the replica.
     let isWitnessRead = false;
     let run: (() => void) | null = null;
+    const afterWitness = (step: () => void): void => {
+      run = step;
+      if (isWitnessRead) step();
+    };
     witness.load(() => {
       isWitnessRead = true;
       run?.();
     });
     open(settings, {
       damaged: (damage) => this.#emit({ type: "damaged", damage }),
-      erasable: (place, erase) => {
-        this.#damaged = new DamagedCard(this.#settings, place, () => {
-          this.#damaged = null;
-          erase();
-        });
-      },
+      erasable: (place, erase) =>
+        afterWitness(() => {
+          this.#damaged = new DamagedCard(this.#settings, witness.founding, place, () => {
+            this.#damaged = null;
+            erase();
+          });
+        }),
       reborn: (member) => this.#emit({ type: "reborn", member }),
-      ready: (storage, boot, recovered) => {
-        run = () => this.#guard(() => this.#run({ storage, witness, doubts: this.#doubts, boot, recovered }));
-        if (isWitnessRead) run();
-      },
+      ready: (storage, boot, recovered) =>
+        afterWitness(() => this.#guard(() => this.#run({ storage, witness, doubts: this.#doubts, boot, recovered }))),
       failed: (reason) => this.#stop(reason),
     });
   }

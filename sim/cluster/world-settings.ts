@@ -85,6 +85,7 @@ export const foreignFounding = "f";
 export function hasForeignCard({ replica }: SimBoard): boolean {
   if (replica?.founding !== null) return replica?.founding === foreignFounding;
   const stamp = replica.cards?.stamp;
+  if (replica.raft === null) return stamp?.founding?.id === foreignFounding;
   return stamp?.founding === null && stamp.isBlank !== true;
 }
 

@@ -2,6 +2,7 @@
 
 import { hasSameItems } from "../../device/lists.ts";
 import { shuffled } from "../../device/random.ts";
+import { witnessUs } from "../checks/cards/bad-card.ts";
 import type { Owner } from "./owner.ts";
 import { type Card, places, second } from "./rack.ts";
 
@@ -56,10 +57,16 @@ export function editList(owner: Owner): void {
   rack.takeOut(random.pick(owner.members));
   rack.runFor(second);
   rack.takeOutAll();
-  for (const { listed } of cards) listed.splice(0, Infinity, ...list);
+  const edit = (names: string[], next: readonly string[]) => names.splice(0, Infinity, ...next);
+  for (const { founders, boards } of cards) for (const names of [founders, boards]) edit(names, list);
   // New founders that are a majority of their list may found a cluster while all others are off.
   const added = list === places ? places.filter((place) => !owner.used.has(place)) : [];
   owner.start([...cards, ...added.map((place) => rack.provision(place, list))]);
+  rack.runFor(second);
+  // Boards drop the messages of those that they do not list, so the owner has to list all again.
+  const running = rack.takeOutAll();
+  for (const { boards } of running) edit(boards, places);
+  owner.start(running);
 }
 
 /** Gives a board an empty card, or by mistake a founder's. */
@@ -83,29 +90,36 @@ export function tryFormerCard(owner: Owner): void {
 export function copyBack(owner: Owner): void {
   const { rack, ledger } = owner;
   owner.story.push("puts copies of all cards back");
+  const members = owner.members.map((place) => rack.cardAt(place)?.board.status?.member);
   const originals = rack.takeOutAll();
   const copies = originals.map((card) => copyOf(owner, card));
   const promised = [...ledger.promised];
   owner.start(originals);
   owner.settle();
+  // No board can detect copies whose later state it has not stored.
+  rack.runFor(witnessUs);
   rack.takeOutAll();
   ledger.promised = promised;
   owner.start(copies);
   owner.settle();
-  tryCard(owner, owner.random.pick(originals));
+  // The others forget its progress when it doubts them, which may take until their next statuses.
+  tryCard(owner, owner.random.pick(originals), 1.2 * second);
+  owner.settle();
+  const erased = copies.find(({ board }, place) => board.status?.member !== members[place]);
+  if (erased !== undefined) ledger.report("a former card costs no other its data", erased, "it has started over");
 }
 
-function tryCard(owner: Owner, card: Card): void {
+function tryCard(owner: Owner, card: Card, durationUsMin = second / 10): void {
   const { rack, random } = owner;
   owner.story.push(`tries a former card of ${card.board.name}`);
   const present = rack.insert(card);
-  rack.runFor(random.between(second / 10, 5 * second));
+  rack.runFor(random.between(durationUsMin, 5 * second));
   if (present === undefined) rack.takeOut(card.board.name);
   else rack.insert(present);
 }
 
-function copyOf({ rack }: Owner, { board, listed, era }: Card): Card {
-  const copy = rack.createCard(board.name, listed);
+function copyOf({ rack }: Owner, { board, founders, era }: Card): Card {
+  const copy = rack.createCard(board.name, founders);
   copy.era = era;
   for (const [file, bytes] of board.disk.content()) copy.board.disk.overwrite(file, bytes);
   for (const [file, bytes] of board.disk.folder("peers").content())

@@ -35,12 +35,12 @@ export class Ledger implements RackListener {
   work(cards: readonly Card[]): void {
     const sessions = this.#sessions.splice(0);
     for (const { board } of cards.filter((card) => card.board.status?.role === "leader")) {
+      board.request({ type: "register", client, request: this.#nextRequest() }, 0);
       for (const session of sessions) {
         const request = this.#nextRequest();
         const command = { op: "write", key: String(request), value: true };
         board.request({ type: "command", client, request, session, firstPending: request, machine: "kv", command }, 0);
       }
-      board.request({ type: "register", client, request: this.#nextRequest() }, 0);
     }
   }
 

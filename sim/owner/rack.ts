@@ -30,8 +30,9 @@ export type Era = { readonly founders: readonly string[] };
 /** A card with its program and its `board.yaml`. */
 export type Card = {
   readonly board: SimBoard;
-  /** The founders in `board.yaml`. Each start reads them. */
-  readonly listed: string[];
+  /** The lists in `board.yaml`. They change only while it is off. */
+  readonly founders: string[];
+  readonly boards: string[];
   /** The formats that other boards have reported during this boot. */
   readonly formats: Map<string, number>;
   /** Whether it runs the release before identities. Changes only while it is off. */
@@ -82,7 +83,7 @@ export class Rack {
     const { queue } = this;
     this.#created += 1;
     const random = this.#random.fork(`card ${this.#created}`);
-    const listed = [...founders];
+    const lists = { founders: [...founders], boards: [...places] };
     const ignore = (): void => undefined;
     const schedule = (delayUs: number, completion: () => void): void =>
       this.after(delayUs, () => {
@@ -93,8 +94,7 @@ export class Rack {
       name,
       index: places.indexOf(name),
       cluster: clusterName,
-      founders: listed,
-      boards: places,
+      ...lists,
       queue,
       clock: new BoardClock(0, random.between(0, second), 0),
       disk: new SimDisk({ schedule, random: random.fork("disk"), timing: goodDiskTiming }),
@@ -114,7 +114,7 @@ export class Rack {
       openPorts: () => null,
       createServiceMachines: () => [],
     });
-    const card: Card = { board, listed, formats: new Map(), isOlder: false, era: null };
+    const card: Card = { board, ...lists, formats: new Map(), isOlder: false, era: null };
     return card;
   }
 
@@ -180,6 +180,7 @@ export class Rack {
   #send(sender: Card, to: string, message: PeerMessage): void {
     const stamp = stampOf(sender);
     this.#deliver(to, (card) => {
+      if (!card.boards.includes(sender.board.name)) return;
       card.board.receive(message, card.isOlder ? undefined : stamp);
       this.#listener.received(card, sender);
     });

@@ -75,8 +75,9 @@ export function recover(owner: Owner): void {
   const cards = shuffled(rack.cards, random);
   const survivors = cards.slice(0, Math.floor(cards.length / 2));
   owner.story.push(`loses all cards but ${survivors.map(({ board }) => board.name).join(" ")}`);
-  const behind = survivors.slice(1).flatMap(({ board }) => rack.takeOut(board.name) ?? []);
-  rack.runFor(second);
+  const behind = survivors.slice(1);
+  for (const card of behind) leaveBehind(owner, card);
+  rack.runFor(2 * second);
   const dead = cards.slice(survivors.length).flatMap(({ board }) => rack.takeOut(board.name) ?? []);
   const promised = ledger.promised.filter((key) => survivors.some(({ board }) => hasKey(board.replica?.machines, key)));
   const cure = random.pick(["damaged", "empty", "founder"]);
@@ -95,6 +96,17 @@ export function recover(owner: Owner): void {
   owner.drawer.push(...survivors);
   const backup = complete(owner, backupOfCards(chosen.best, chosen.cards, emptyMachines()));
   restore(owner, { backup, founding: chosen.best.founding?.id ?? null, promised });
+}
+
+/** Takes a card out. A leader first logs many entries alone, so that its log is the longest and yet outdated. */
+function leaveBehind(owner: Owner, card: Card): void {
+  const { rack, ledger } = owner;
+  const others = rack.cards.filter((other) => other !== card);
+  for (const { board } of others) rack.takeOut(board.name);
+  for (let entries = 0; entries < 100; entries += 1) ledger.work([card]);
+  rack.runFor(second / 10);
+  rack.takeOut(card.board.name);
+  owner.start(others);
 }
 
 function inspect(owner: Owner, cards: readonly Card[]) {

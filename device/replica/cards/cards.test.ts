@@ -135,6 +135,33 @@ describe.each([
   });
 });
 
+test("given a card that has doubted this one, then its progress does not count against its successor", () => {
+  const { replica, disk } = startFollower();
+  const spare = stampOf({ life: 2, started: 50, saved: 50 });
+  replica.stampReported("pi-2", spare);
+  disk.settle();
+  replica.receive(noticeFor(replica), spare);
+  replica.stampReported("pi-2", spare);
+  disk.settle();
+  const restarted = startBoard("pi-1", boards, disk);
+  restarted.replica.stampReported("pi-2", stampOf({ life: 3, started: 9, saved: 9 }));
+  expect(restarted.sent).toEqual([]);
+});
+
+test("given a card that has worked in a majority, then it offers its data only on the word of two boards", () => {
+  const { replica, disk, sent, pass } = startFollower();
+  const entries = [{ kind: "empty", index: 1, term: 1 }];
+  replica.receive({ ...heartbeat(1), type: "append", prevIndex: 0, prevTerm: 0, entries, commit: 1 }, stampOf({}));
+  disk.settle();
+  const probesAfterNotice = (from: string) => {
+    replica.receive({ ...noticeFor(replica), from }, stampOf({ member: from }));
+    pass(1_000_000);
+    replica.wake();
+    return sent.some(({ type }) => type === "forward");
+  };
+  expect(["pi-3", "pi-2"].map(probesAfterNotice)).toEqual([false, true]);
+});
+
 test("given damage and rejoinAfterDamage, then the board erases its log only when a majority works without it", () => {
   const { disk } = startFollower();
   disk.remove("boot", () => undefined);
@@ -142,6 +169,7 @@ test("given damage and rejoinAfterDamage, then the board erases its log only whe
   const board = startBoard("pi-1", boards, disk, { ...defaultReplicaOptions, rejoinAfterDamage: true });
   answerProbe(board, noLeader);
   expect(board.replica.waiting).toEqual({ damage: "boot is damaged at offset 0" });
+  expect(cardRules.isSameCluster(board.replica.cards.stamp, stampOf({ founding: { id: "b" } }))).toBe(false);
   answerProbe(board, committed);
   expect([board.replica.waiting, board.replica.status.member]).toEqual([{}, expect.stringMatching(/^pi-1\./)]);
 });
@@ -155,13 +183,16 @@ function countsEmptyCard({ replica, pass }) {
   return replica.status.role === "candidate";
 }
 
-test("given a running card with data, then empty cards found no cluster until it is gone", () => {
-  const board = startBoard("pi-1", boards);
-  board.replica.stampReported("pi-2", stampOf({}));
-  expect(countsEmptyCard(board)).toBe(false);
-  board.replica.boardGone("pi-2");
-  expect(countsEmptyCard(board)).toBe(true);
-});
+test.each([stampOf({}), stampOf({ founding: null }), null])(
+  "given a running card with data and the stamp %j, then empty cards found no cluster until it is gone",
+  (stamp) => {
+    const board = startBoard("pi-1", boards);
+    board.replica.stampReported("pi-2", stamp);
+    expect(countsEmptyCard(board)).toBe(false);
+    board.replica.boardGone("pi-2");
+    expect(countsEmptyCard(board)).toBe(true);
+  },
+);
 
 describe("given an edited list of boards", () => {
   /** The card of a follower in a cluster that an earlier release has founded. */

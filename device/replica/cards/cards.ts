@@ -36,6 +36,7 @@ export class Cards {
   readonly #settings: ReplicaSettings;
   readonly #life: number;
   readonly #started: number;
+  readonly #firstCommitIndex: number;
 
   constructor(
     raft: Raft,
@@ -52,6 +53,7 @@ export class Cards {
     this.#settings = settings;
     this.#life = settings.random.fork("life").between(0, 0x4000_0000);
     this.#started = this.#saved;
+    this.#firstCommitIndex = raft.commitIndex;
   }
 
   get stamp(): Stamp {
@@ -105,7 +107,10 @@ export class Cards {
     if (to !== this.#raft.id || life !== this.#life || !this.#settings.memberRules.isSameCluster(this.stamp, stamp))
       return;
     const detail = `${from} has seen a later state of this data folder, which may be a restored copy`;
-    this.doubts.add(to, boardOf(from), stamp.life, detail);
+    const isContested = this.#raft.commitIndex > this.#firstCommitIndex;
+    this.doubts.add(to, boardOf(from), { life: stamp.life, detail, isContested });
+    // If the sender's card is the wrong one, its progress must not count against the right one.
+    this.#witness.forget(stamp, this.#settings.clock.monotonicUs());
   }
 
   /** Forgets the card of a board that has gone offline. */
@@ -115,8 +120,9 @@ export class Cards {
   }
 
   #noteFounding(board: BoardId, { founding, isBlank }: Stamp): void {
-    if (settledIdOf(founding) === null || isBlank) this.#founded.delete(board);
-    else this.#founded.add(board);
+    const isOfEarlierRelease = this.#hasFounders && (founding === null || founding.isInherited);
+    if (!isBlank && (settledIdOf(founding) !== null || isOfEarlierRelease)) this.#founded.add(board);
+    else this.#founded.delete(board);
   }
 
   #isUpToDate(board: BoardId, stamp: Stamp): boolean {
@@ -129,7 +135,7 @@ export class Cards {
       wire.send(board, { type: "wentBack", from: this.#raft.id, to: stamp.member, life: stamp.life });
       return false;
     }
-    this.#witness.note(stamp, clock.monotonicUs());
+    if (!this.doubts.exist) this.#witness.note(stamp, clock.monotonicUs());
     return true;
   }
 

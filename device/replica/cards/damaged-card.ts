@@ -10,16 +10,23 @@ import { MajorityProbe } from "./majority-probe.ts";
 export class DamagedCard {
   /** Where the damage is, for people. */
   readonly damage: string;
-  /** That of an empty card, under an incarnation that no member draws. */
+  /** Under an incarnation that no member draws. With the cluster's identity, no other cluster answers the probe. */
   readonly stamp: Stamp;
   readonly strangers: ReadonlySet<BoardId> = new Set();
   readonly probe: MajorityProbe;
   readonly #erase: () => void;
 
-  constructor(settings: ReplicaSettings, damage: string, erase: () => void) {
+  /** `id`: the identity in the file `peers`, if that is left. */
+  constructor(settings: ReplicaSettings, id: string | null, damage: string, erase: () => void) {
     const member = createIncarnation(settings.board, 0);
     this.damage = damage;
-    this.stamp = { member, life: 0, founding: null, started: 0, saved: 0, isBlank: true };
+    this.stamp = {
+      member,
+      life: 0,
+      started: 0,
+      saved: 0,
+      ...(id === null ? { founding: null, isBlank: true } : { founding: { id } }),
+    };
     this.probe = new MajorityProbe(settings, member);
     this.#erase = erase;
   }

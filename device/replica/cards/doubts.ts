@@ -9,16 +9,22 @@ import type { BoardId } from "../identity.ts";
 import type { ReplicaSettings } from "../settings.ts";
 import { MajorityProbe } from "./majority-probe.ts";
 
-/** A claim lasts while the process `life` sends anything. */
-type Claim = { readonly life: number; readonly detail: string; lastContactUs: number };
+/** One board's claim. */
+type Claim = {
+  /** It lasts while this process sends anything. */
+  readonly life: number;
+  readonly detail: string;
+  /** Whether a majority has worked with this card since its start, so that the claim alone must not cost it its data. */
+  readonly isContested: boolean;
+};
 
-/** A board counts as gone after this many election timeouts, so that its claim outlasts a restart. */
+/** A board counts as gone after this many election timeouts, so a claim outlasts the restart of a process, but no reboot. */
 const timeoutsUntilGone = 10;
 
 /** The claims during one boot. */
 export class Doubts {
   readonly #settings: ReplicaSettings;
-  readonly #claims = new Map<BoardId, Claim>();
+  readonly #claims = new Map<BoardId, Claim & { lastContactUs: number }>();
   /** Exists exactly while there are claims. */
   #probe: MajorityProbe | null = null;
 
@@ -40,10 +46,10 @@ export class Doubts {
   }
 
   /** Adds a board's claim about the card of `member`. */
-  add(member: MemberId, board: BoardId, life: number, detail: string): void {
+  add(member: MemberId, board: BoardId, claim: Claim): void {
     const { observer, clock } = this.#settings;
-    if (!this.exist) observer.doubted?.(detail);
-    this.#claims.set(board, { life, detail, lastContactUs: clock.monotonicUs() });
+    if (!this.exist) observer.doubted?.(claim.detail);
+    this.#claims.set(board, { ...claim, lastContactUs: clock.monotonicUs() });
     this.#probe ??= new MajorityProbe(this.#settings, member);
   }
 
@@ -67,6 +73,8 @@ export class Doubts {
     for (const [board, { lastContactUs }] of this.#claims)
       if (memberRules.hasClaimEnded(nowUs - lastContactUs, goneUs)) this.#claims.delete(board);
     if (this.#claims.size === 0) this.#probe = null;
-    this.#probe?.wake(nowUs);
+    const [first, second] = this.#claims.values();
+    if (first?.isContested && second === undefined) this.#probe?.postpone(nowUs);
+    else this.#probe?.wake(nowUs);
   }
 }

@@ -26,10 +26,14 @@ export class MajorityProbe {
   /** Repeats the request to all boards, if that is due. */
   wake(nowUs: number): void {
     if (nowUs < this.nextAtUs) return;
-    const { board, boards, wire, options } = this.#settings;
-    this.nextAtUs = nowUs + options.raft.electionTimeoutMinUs;
+    const { board, boards, wire } = this.#settings;
+    this.postpone(nowUs);
     const request = { type: "register", client: board, request: this.#request } as const;
     for (const to of boards) if (to !== board) wire.send(to, { type: "forward", from: this.#member, to, request });
+  }
+
+  postpone(nowUs: number): void {
+    this.nextAtUs = nowUs + this.#settings.options.raft.electionTimeoutMinUs;
   }
 
   isConfirmedBy(message: PeerMessage): boolean {

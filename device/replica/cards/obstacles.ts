@@ -139,7 +139,7 @@ function ofMajority({ own, statuses, peers, best, spell }: View): Found {
     return { kind: "majorityLost", what, cure };
   }
   const lacksMajority = absent.length > 0 && 2 * (absent.length + lost.length) >= voters.length;
-  if (own.lastIndex === 0 && own.voters.includes(own.member) && best.founding !== undefined) {
+  if (own.lastIndex === 0 && own.voters.includes(own.member) && best.lastIndex > 0) {
     const what = `it has a blank founder's card, and founds no cluster while ${boardOf(best.member)} has the data of one`;
     const cure = `Start that cluster's other boards. If they are lost for good, ${recover}. To found an empty cluster instead, take that card out and keep it: it may be the only copy.`;
     return { kind: "blankFounder", what, cure };

@@ -31,6 +31,11 @@ export class Witness {
     this.#disk = disk;
   }
 
+  /** The id of the cluster to which the sightings belong. */
+  get founding(): string | null {
+    return this.#founding;
+  }
+
   /** Reads the file. One that is missing or damaged counts as empty. */
   load(done: () => void): void {
     this.#disk.read(file, (read) => {
@@ -63,7 +68,17 @@ export class Witness {
       this.#sightings.set(member, { life, saved });
       this.#isUnsaved = true;
     }
-    if (this.#isUnsaved && !this.#isWriting && nowUs >= this.#nextWriteUs) this.#write(nowUs);
+    this.#writeIfDue(nowUs);
+  }
+
+  /** Forgets what this process has reported. */
+  forget({ member, life }: Stamp, nowUs: number): void {
+    if (this.#sightings.get(member)?.life === life) {
+      this.#sightings.delete(member);
+      this.#isUnsaved = true;
+      this.#nextWriteUs = 0;
+    }
+    this.#writeIfDue(nowUs);
   }
 
   #noteStart(member: MemberId): void {
@@ -72,7 +87,8 @@ export class Witness {
     if (oldest !== undefined && this.#sightings.size >= membersMax) this.#sightings.delete(oldest);
   }
 
-  #write(nowUs: number): void {
+  #writeIfDue(nowUs: number): void {
+    if (!this.#isUnsaved || this.#isWriting || nowUs < this.#nextWriteUs) return;
     const members = Array.from(this.#sightings, ([member, { life, saved }]) => [member, life, saved]);
     this.#isUnsaved = false;
     this.#isWriting = true;

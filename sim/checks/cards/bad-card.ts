@@ -31,7 +31,7 @@ export type BadCard = {
 const cannotLead = { demand: "each board can lead" };
 const second = 1_000_000;
 /** Within this time, boards store how far the others have come. */
-const witnessUs = 5.2 * second;
+export const witnessUs = 5.2 * second;
 /** More entries than an election and the return of a board add by themselves. */
 const newEntriesMin = 50;
 
