@@ -6,7 +6,6 @@
 export type { Backup, CardDisks, NewCluster, Origin, Records } from "./backup.ts";
 export { recordsFolder } from "./event-log-records.ts";
 export { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
-export { isOlderCopy, readProgress } from "./progress.ts";
 export { backupOfCards, type Card, inspectCard, type UsedCard } from "./read-card.ts";
 export { renew } from "./renew.ts";
 export { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";

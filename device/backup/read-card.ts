@@ -10,7 +10,6 @@ import { type RecoveryResult, recover } from "../storage/recovery.ts";
 import { attempt, DiskFailure, type Task, wait } from "../storage/task.ts";
 import type { Backup, CardDisks } from "./backup.ts";
 import { readBestReplicas } from "./event-log-records.ts";
-import { type Progress, readProgress } from "./progress.ts";
 import { readOnly } from "./read-only.ts";
 
 /** What a card holds. `name` is the caller's, for messages. */
@@ -27,7 +26,8 @@ export type UsedCard = Place & {
   readonly isIncomplete: boolean;
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  readonly progress: Progress;
+  /** See `Storage.progress`. */
+  readonly progress: number;
 };
 
 type Place = { readonly name: string; readonly disks: CardDisks };
@@ -53,7 +53,7 @@ export function* inspectCard(name: string, disks: CardDisks): Task<Card> {
       if (lastIndex === 0) return { name, disks, kind: "blank" };
       const latest = entries.findLast((entry) => entry.kind === "configuration") ?? snapshot?.snapshot;
       const configuration = latest?.configuration ?? (boot.founders ? simpleConfiguration(boot.founders) : null);
-      const progress = yield* readProgress(disks.log, found);
+      const { progress } = log;
       return { name, disks, kind: "used", boot, founding, configuration, isIncomplete, lastIndex, lastTerm, progress };
     }
   }

@@ -1,13 +1,13 @@
 /** Reads the members of a stopped cluster from its boards' logs. */
 
 import { join } from "node:path";
-import { hasMajority, isOlderCopy, readProgress } from "../../../device/backup/index.ts";
+import { hasMajority } from "../../../device/backup/index.ts";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { openFileDisk } from "../../../device/board/disk/file-disk.ts";
-import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";
 import { type RecoveryResult, recover } from "../../../device/storage/recovery.ts";
 import { boardsOf } from "../../../device/transport/message-codec.ts";
+import { isOlderCopy, readProgress } from "../../cluster/card-progress.ts";
 
 /** The members according to the most recent log. All lists have the names of boards. */
 export type StoredMembers = {
@@ -63,8 +63,9 @@ async function readLog(folder: string, { cluster, founders }: Cluster, board: st
   if (disk === null) return null;
   const read = await new Promise<RecoveryResult>((done) => recover(disk, { cluster, board }, () => undefined, done));
   if (read.kind !== "valid") return await disk.close().then(() => null);
-  const progress = await finishTask(readProgress(disk, read)).finally(() => disk.close());
   const { entries, founding, lastTerm, lastIndex } = read.log.replay;
+  const progress = await readProgress(disk, { boot: read.boot, founding, progress: read.log.progress });
+  await disk.close();
   const stored = entries.findLast((entry) => entry.kind === "configuration") ?? read.snapshot?.snapshot;
   return {
     board,

@@ -1,6 +1,6 @@
 /** `adrift recover`: a restore from the best card that is left, when a majority has lost its data. */
 
-import { backupOfCards, type Card, hasMajority, isOlderCopy, type UsedCard } from "../../../device/backup/index.ts";
+import { backupOfCards, type Card, hasMajority, type UsedCard } from "../../../device/backup/index.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { settledIdOf } from "../../../device/founding.ts";
 import { membersOf, simpleConfiguration } from "../../../device/raft/configuration.ts";
@@ -9,6 +9,7 @@ import { BenchFailure } from "../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { grouped, listed } from "../../base/words.ts";
 import { type BoardStatuses, leaderOf } from "../../cluster/agreement.ts";
+import { isOlderCopy, readProgress } from "../../cluster/card-progress.ts";
 import { emptyMachines } from "../../setup/backup/backup-file.ts";
 import { readCard } from "../../setup/backup/folders.ts";
 import { cardFolders } from "../../setup/backup/install.ts";
@@ -45,7 +46,7 @@ async function recoverFrom(call: Call, copies: readonly Card[]): Promise<void> {
       `The card of ${best.name} belongs to ${best.boot.cluster}, not to ${site.cluster}. Check --bench or --config. To use it anyway, add --from ${best.boot.board}.`,
     );
   }
-  requireLostMajority(
+  await requireLostMajority(
     call,
     best,
     own.filter((card) => cards.includes(card)),
@@ -70,16 +71,22 @@ function requireNoLeader(statuses: BoardStatuses, { from }: RestoreOptions): voi
   throw new BenchFailure(`${boardOf(leader.member)} leads a working majority, so nothing was changed. ${advice}`);
 }
 
-function requireLostMajority(call: Call, best: UsedCard, cards: readonly Card[], statuses: BoardStatuses): void {
+async function requireLostMajority(
+  call: Call,
+  best: UsedCard,
+  cards: readonly Card[],
+  statuses: BoardStatuses,
+): Promise<void> {
   const { shell, site, options } = call;
   const configuration =
     best.configuration ?? simpleConfiguration([...foldersOf(site).map(({ board }) => board), ...site.absent]);
   const running = site.absent
     .flatMap((board) => statuses.get(board) ?? [])
     .filter(({ founding = null, lastIndex }) => lastIndex > 0 && founding === settledIdOf(best.founding));
-  const stopped = cards.flatMap((card) =>
-    card.kind === "used" && !card.isIncomplete && card.boot.board === card.name ? [card.progress] : [],
+  const inPlace = cards.flatMap((card) =>
+    card.kind === "used" && !card.isIncomplete && card.boot.board === card.name ? [card] : [],
   );
+  const stopped = await Promise.all(inPlace.map((card) => readProgress(card.disks.log, card)));
   const older = stopped.filter((card) => isOlderCopy(card, stopped)).map(({ member }) => member);
   const members = [...stopped, ...running].map(({ member }) => member);
   const intact = members.filter((member) => !older.includes(member));

@@ -84,7 +84,7 @@ test("recover refuses while a majority has its data", async () => {
 async function doubt(...doubted: string[]): Promise<void> {
   await adrift("restore data --data data");
   const all = await cards();
-  const members = all.map(({ name, progress }) => [name, 1, progress.saved + Number(doubted.includes(name))]);
+  const members = all.map(({ name, progress }) => [name, 1, progress + Number(doubted.includes(name))]);
   const text = JSON.stringify({ founding: all[0].founding.id, members });
   writeFileSync(at("data/pi-1/log/peers"), sealText("adrift-peers", text));
 }
