@@ -139,7 +139,8 @@ export class Classroom {
       install lsblk npx /usr/local/sbin/
       install -D -m 644 -t /downloads *.xz
       touch /dev/sdb
-      ip link add switch type bridge && ip link set switch up
+      # Without an address of its own, a bridge takes that of a port, which may be replaced.
+      ip link add switch address 02:00:00:00:01:00 type bridge && ip link set switch up
       ip address add 192.168.7.1/24 dev switch && ip address add 192.168.7.2/24 dev switch`);
   }
 
