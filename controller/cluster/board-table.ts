@@ -22,6 +22,8 @@ export type BoardRow = {
   readonly brokers: readonly string[];
   /** Its latest status, with its role, term, indexes and carrier; `null` if there is none. */
   readonly status: BoardStatus | null;
+  /** Why it has stopped itself, if its latest report says so. */
+  readonly failure?: string;
 };
 
 /** The cluster whose boards are observed. */
@@ -38,6 +40,7 @@ type Entry = {
   status: BoardStatus | null;
   /** The latest payload with a status. */
   envelope: StatusEnvelope | null;
+  failure?: string | undefined;
   seenAtMs: number | null;
   readonly knownSinceMs: number;
 };
@@ -87,6 +90,7 @@ export class BoardTable {
         lastSeenMs: entry.seenAtMs === null ? null : Math.round(nowMs - entry.seenAtMs),
         brokers: this.#brokers.filter(({ name }) => this.isConnected(board, name) === true).map(({ name }) => name),
         status: entry.status,
+        ...(entry.failure !== undefined && { failure: entry.failure }),
       }));
   }
 
@@ -145,6 +149,8 @@ export class BoardTable {
     const latest = entry.envelope ?? envelope;
     // A new card may have lower boot numbers, so they decide only against a retained status.
     const isOld = isSameProcess(envelope, latest) ? seq < latest.seq : isRetained && boot < latest.boot;
+    // A broker that the board did not reach before it stopped has only an earlier will.
+    if (!isOld && (online || envelope.failure !== undefined)) entry.failure = envelope.failure;
     if (status === null || isOld) return;
     entry.envelope = envelope;
     // A retained status does not show when the board was last alive.

@@ -1,6 +1,7 @@
 /** All that `status` and `doctor` report about single boards, beyond their roles. */
 
 import { closingTexts } from "../../device/gateway/closing.ts";
+import { printable } from "../../device/printable.ts";
 import { type Obstacle, obstaclesOf } from "../../device/replica/cards/obstacles.ts";
 import { benchCommand, clientCommand } from "../base/advice.ts";
 import type { BoardRow } from "./board-table.ts";
@@ -8,7 +9,7 @@ import { type CardProblem, cardProblems, onlineStatuses } from "./cards.ts";
 
 /** Why a board does not take part or has closed a connection, and the cure. */
 export type Problem = Omit<Obstacle, "kind"> & {
-  readonly kind: Obstacle["kind"] | CardProblem["kind"] | "unseen" | "closed";
+  readonly kind: Obstacle["kind"] | CardProblem["kind"] | "stopped" | "unseen" | "closed";
 };
 
 /** The cure for a running board that no broker reports. */
@@ -17,7 +18,7 @@ export const refusedByBroker =
 
 /** Finds the problems. `spell` adds the options by which a client's command reaches this cluster. */
 export function problemsOf(
-  rows: readonly Pick<BoardRow, "board" | "presence" | "status">[],
+  rows: readonly Pick<BoardRow, "board" | "presence" | "status" | "failure">[],
   spell = clientCommand,
 ): readonly Problem[] {
   const statuses = onlineStatuses(rows);
@@ -34,5 +35,9 @@ export function problemsOf(
     if (presence !== "unknown" || [...statuses.values()].some(({ pinned }) => pinned?.includes(board))) return [];
     return [{ board, kind: "unseen", what: "no broker has reported it", cure: `Start it. ${refusedByBroker}` }];
   });
-  return [...cardProblems(current), ...obstacles, ...unseen, ...closings];
+  const stopped = rows.flatMap(({ board, presence, failure }): Problem[] => {
+    if (presence === "online" || failure === undefined) return [];
+    return [{ board, kind: "stopped", what: "it has stopped itself", cure: printable(failure) }];
+  });
+  return [...stopped, ...cardProblems(current), ...obstacles, ...unseen, ...closings];
 }

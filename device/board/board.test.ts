@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { connect as connectTcp } from "node:net";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
@@ -67,6 +67,19 @@ test("given a leader, when it shuts down, then it transfers its leadership first
   expect(second).not.toBe(first);
   expect(board(second).status.term).toBe(term + 1);
   expect(await client.read("x")).toBe(1);
+  await client.close();
+});
+
+test("given a damaged log, then the board leaves the reason on the broker before it stops", async () => {
+  await runtimes.get("pi-3")?.shutDown();
+  rmSync(join(folder, "pi-3", "log", "boot"));
+  const stopped = vi.fn();
+  await start("pi-3", stopped);
+  await expect.poll(() => stopped.mock.calls).toHaveLength(1);
+  const client = await newClient();
+  const failures = new Map();
+  client.onStatus(({ from, failure }) => failures.set(from, failure));
+  await expect.poll(() => failures.get("pi-3")).toMatch(/^boot is damaged.*only copy/);
   await client.close();
 });
 
@@ -213,7 +226,7 @@ async function leader(): Promise<string> {
   return leading;
 }
 
-async function start(name: string): Promise<void> {
+async function start(name: string, onStopped?: (reason: string) => void): Promise<void> {
   const configuration: BoardConfiguration = {
     board: name,
     cluster: "c",
@@ -240,7 +253,10 @@ async function start(name: string): Promise<void> {
   const stopped = (reason: string): never => {
     throw new Error(`${name} stopped: ${reason}`);
   };
-  runtimes.set(name, await BoardRuntime.open({ configuration, log, acceptsOrders: false, stopped }));
+  runtimes.set(
+    name,
+    await BoardRuntime.open({ configuration, log, acceptsOrders: false, stopped: onStopped ?? stopped }),
+  );
 }
 
 function serve(port: number): Promise<RunningBroker> {

@@ -6,6 +6,7 @@
  */
 
 import { randomBytes } from "node:crypto";
+import { setTimeout as pause } from "node:timers/promises";
 import type { GatewayDriver } from "../gateway/driver.ts";
 import type { GatewayHost } from "../gateway/gateway.ts";
 import type { ProtocolName } from "../gateway/protocols.ts";
@@ -82,6 +83,8 @@ export type BoardHandlers = {
 
 /** How often the status is published even if nothing has changed, as a sign of life. */
 const statusEveryMs = 1_000;
+/** How long a board that cannot start waits for its brokers. */
+const connectMsMax = 1_000;
 /** The maximum size of the flight records in one reply. */
 const flightBytesMax = 128 * 1024;
 /** The estimated cost of any other request. */
@@ -242,7 +245,7 @@ export class Board {
     const record = flight.record(happening);
     // Events during the constructor can occur before the links exist.
     this.#links?.publishEvent(record);
-    if (happening.kind === "replica" && happening.event.type === "stopped") handlers.stopped(happening.event.reason);
+    if (happening.kind === "replica" && happening.event.type === "stopped") void this.#fail(happening.event.reason);
   }
 
   /** Must be called after the clock was changed, to schedule the replica's next wake-up again. */
@@ -260,6 +263,15 @@ export class Board {
     if (this.#wake !== null) clearTimeout(this.#wake);
     await this.#gateways.close();
     await this.#links.close();
+  }
+
+  /** Leaves the reason on the brokers, for `adrift status`. A start may find damage before it has connected. */
+  async #fail(reason: string): Promise<void> {
+    this.#isClosed = true;
+    const untilMs = performance.now() + (this.#replica.raft === null ? connectMsMax : 0);
+    while (this.#links.state().some(({ isUp }) => !isUp) && performance.now() < untilMs) await pause(20);
+    await this.#links.close(reason);
+    this.#settings.handlers.stopped(reason);
   }
 
   #createReplica(): Replica {
@@ -437,7 +449,7 @@ export class Board {
       this.#replica.request({ type: "transfer", client: "", request: 0, to: target }, 0);
       const retryAtMs = Math.min(untilMs, performance.now() + 300);
       while (this.#replica.raft?.role === "leader" && performance.now() < retryAtMs) {
-        await new Promise((resolve) => setTimeout(resolve, 5));
+        await pause(5);
       }
     }
   }

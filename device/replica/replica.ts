@@ -276,7 +276,10 @@ export class Replica {
 
   /** Marks the disk as damaged, so that it is not used again under this identity. */
   #abandonDisk({ boot }: Running, { invariant, detail }: LostEntries): void {
-    const reason = `The disk has lost entries that this board had acknowledged: ${detail}. The other boards work without it.`;
+    const cure = this.#settings.options.rejoinAfterDamage
+      ? "It rejoins at its next start."
+      : "Put its latest card back, or move its data folder aside and start it, so that it rejoins.";
+    const reason = `The disk has lost entries that this board had acknowledged: ${detail}. The other boards work without it. ${cure}`;
     this.#stopped = reason;
     declareIncomplete(this.#settings.disk, boot, () => this.#emit({ type: "stopped", reason, invariant }));
   }

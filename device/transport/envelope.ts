@@ -96,6 +96,8 @@ export type StatusEnvelope = Origin & {
   readonly stamp?: Stamp;
   /** Present after the board has received another process's status under its own name. */
   readonly twin?: TwinNotice;
+  /** Only in the last status of a board that stops itself: why it does. */
+  readonly failure?: string;
   /** The board's status; `null` in the will and when the board disconnects. */
   readonly status: BoardStatus | null;
 };

@@ -13,6 +13,7 @@ import { wireVersion } from "./topics.ts";
 
 /** The maximum size of a status payload. */
 const statusBytesMax: number = 32 * 1024;
+const failureLengthMax = 1_000;
 
 /** All roles of a board. */
 export const roles: readonly BoardStatus["role"][] = [
@@ -44,6 +45,7 @@ export function encodeStatus(envelope: StatusEnvelope): string {
     ...(life !== undefined && { life }),
     ...(stamp && { stamp }),
     ...(twin && { twin }),
+    ...(envelope.failure !== undefined && { failure: envelope.failure.slice(0, failureLengthMax) }),
     status,
   });
 }
@@ -69,6 +71,7 @@ export function decodeStatus(text: string, expected: { readonly board: string })
     ...(fields.has("life") ? { life: fields.whole("life") } : {}),
     ...readStamp(fields),
     ...(fields.has("twin") ? { twin: readTwin(fields.object("twin")) } : {}),
+    ...(fields.has("failure") ? { failure: fields.text("failure", failureLengthMax) } : {}),
     status: fields.isNull("status") ? null : readStatus(fields.object("status")),
   });
 }

@@ -344,6 +344,7 @@ components:
           properties: { id: { type: string }, isTentative: { const: true }, isInherited: { const: true } }
         started: { $ref: "#/components/schemas/whole" }
         saved: { $ref: "#/components/schemas/whole" }
+        isNewFounder: { description: "Present while the log is empty, if the card stores the founders.", const: true }
         isBlank: { const: true }
         witnessed: { $ref: "#/components/schemas/members" }
 
@@ -852,6 +853,7 @@ components:
           description: A random number of the board's process. Missing before format 6.
           $ref: "#/components/schemas/whole"
         stamp: { $ref: "#/components/schemas/stamp" }
+        failure: { description: Only in the last status of a board that stops itself. Says why., type: string, maxLength: 1000 }
         twin:
           description: The answer to a status of the process `life`, which has the same name. That with less seniority stops.
           type: object
@@ -889,6 +891,13 @@ components:
         strangers:
           description: The online boards whose cards belong to another founding. Missing if there are none.
           $ref: "#/components/schemas/members"
+        boards:
+          description: The boards that its board.yaml lists. Missing before format 7.
+          $ref: "#/components/schemas/members"
+        doubtedBy:
+          description: The boards that claim to have seen a later state of its card. Missing if there are none.
+          $ref: "#/components/schemas/members"
+        damage: { description: "Where its log is damaged, while it waits for a majority before it erases the log.", type: string }
         tooOld:
           description: The boards whose release cannot follow this one. Missing if there are none.
           $ref: "#/components/schemas/members"

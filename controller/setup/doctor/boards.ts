@@ -16,7 +16,7 @@ import { judgeLink } from "./links.ts";
 import { judgeSupply, type UnderVoltageTime } from "./systems.ts";
 
 /** What the brokers and a board report. `clock` is `null` if the board does not answer. */
-export type BoardReport = Pick<BoardRow, "board" | "presence" | "status"> & {
+export type BoardReport = Pick<BoardRow, "board" | "presence" | "status" | "failure"> & {
   readonly clock: ClockDifference | null;
   /** How often its link was briefly down in the last hour. */
   readonly linkDrops: number;
@@ -61,6 +61,7 @@ export function judgeBoard(report: BoardReport, ours: string, place: BoardPlace)
     return [wrong(board, "no broker has ever reported it", `${cure} ${refusedByBroker}`)];
   }
   if (presence === "offline") {
+    if (report.failure !== undefined) return problemsOf([report]).map(judgeProblem);
     const cure =
       place === "service"
         ? "Switch it on and check its cable. Then over SSH: systemctl status adrift, journalctl -u adrift."

@@ -116,6 +116,7 @@ export class Links {
     send: (via, replies) => this.#sendReplies(via, replies),
   });
   #seq = 0;
+  #failure: string | undefined;
 
   /** Starts to connect to all brokers. */
   constructor(settings: LinksSettings) {
@@ -242,8 +243,9 @@ export class Links {
     return this.#links.map(({ broker, connection: { isUp, waitingBytes } }) => ({ broker, isUp, waitingBytes }));
   }
 
-  /** Publishes an offline status on every broker, and disconnects. */
-  async close(): Promise<void> {
+  /** Publishes an offline status on every broker, with the `failure` that ends the board, and disconnects. */
+  async close(failure?: string): Promise<void> {
+    this.#failure = failure;
     for (const link of this.#links) this.#publishStatusOn(link, null);
     await this.disconnect();
   }
@@ -377,8 +379,8 @@ export class Links {
     const { life, notice: twin } = this.twins;
     const stamp = status && this.#settings.cards()?.stamp;
     const identity = { life, ...(stamp && { stamp }), ...(twin && { twin }) };
-    const online = status !== null;
-    return encodeStatus({ ...this.#origin(), connection, online, ...broker, ...abilities, ...identity, status });
+    const state = { online: status !== null, status, ...(this.#failure !== undefined && { failure: this.#failure }) };
+    return encodeStatus({ ...this.#origin(), connection, ...broker, ...abilities, ...identity, ...state });
   }
 
   #origin(): { readonly from: BoardId; readonly boot: number; readonly seq: number } {
