@@ -71,10 +71,10 @@ export async function foundCluster(
       await discardStaged(site).catch(() => undefined);
       throw new BenchFailure(`${messageOf(error)}\nThe boards keep their data.`);
     }
-    if (!recordUsedIndex(site.cluster, next.index)) {
-      shell.err.write(
-        `${usedIndexFile(site.cluster)} cannot be written. Use --above if you restore this backup again.\n`,
-      );
+    // Clients may follow a backup to a cluster of another name.
+    for (const name of new Set([site.cluster, backup.origin.cluster])) {
+      if (recordUsedIndex(name, next.index)) continue;
+      shell.err.write(`${usedIndexFile(name)} cannot be written. Use --above if you restore this backup again.\n`);
     }
     await switchOver(site, id).catch((error: unknown) => {
       throw new BenchFailure(`${messageOf(error)}\nNo data is lost. Repeat this command to complete it.`);
@@ -137,6 +137,7 @@ async function chooseCluster({ site, options }: Call, { origin }: Backup, others
   }
   const usedIndex = Math.max(
     readUsedIndex(cluster),
+    readUsedIndex(origin.cluster),
     indexOfZxid(options.above ?? 0),
     ...used.map((each) => each.lastIndex),
   );
@@ -144,7 +145,7 @@ async function chooseCluster({ site, options }: Call, { origin }: Backup, others
   if (index > firstIndexMax) {
     throw new BenchFailure(
       "Too few zxids would be left above those that clients may have seen. Nothing was changed. Reset all clients that " +
-        `keep tokens, remove ${usedIndexFile(cluster)}, and restore into empty data folders, without --above.`,
+        `keep tokens, remove ${listed([...new Set([cluster, origin.cluster])].map(usedIndexFile))}, and restore into empty data folders, without --above.`,
     );
   }
   const founding = restoreRules.identityOf(randomBytes(7).toString("hex"), null);

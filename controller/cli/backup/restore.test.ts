@@ -51,9 +51,9 @@ test.each([
   expect(existsSync(at("new"))).toBe(false);
 });
 
-test("a second restore of a file starts higher, even in other folders", async () => {
+test("a second restore of a file starts higher, even in other folders and under another name", async () => {
   writeBackup();
-  for (const data of ["one", "two"])
+  for (const data of ["one", "two --bench three-boards"])
     expect(await adrift(`restore file --data ${data}`, "")).toMatchObject({ status: 0 });
   const [[one], [two]] = [await cards("one"), await cards("two")];
   expect(two.lastIndex - one.lastIndex).toBeGreaterThan(1e8);

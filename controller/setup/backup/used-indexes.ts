@@ -10,7 +10,7 @@ import { defaultLedgerFolder } from "../../cutters/leases/ledger.ts";
 
 /** The file for clusters of this name. */
 export function usedIndexFile(cluster: string): string {
-  return join(dirname(defaultLedgerFolder()), "restores", `${cluster}.json`);
+  return join(dirname(defaultLedgerFolder()), "restores", `${encodeURIComponent(cluster)}.json`);
 }
 
 /** The first index of the last restore on this machine; 0 if none is known. */
