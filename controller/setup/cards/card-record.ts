@@ -14,12 +14,12 @@ import { leaveToOwner, replaceFile } from "../../base/whole-file.ts";
 import { findSshLogin } from "../../keys/ssh-logins.ts";
 
 const record = z.object({
-  format: z.literal(1),
+  format: z.literal([1, 7]),
   cluster: z.string(),
   founders: z.array(z.string()),
   /** The time of each board's latest card. */
   written: z.record(z.string(), z.string()),
-  /** Present if the cluster is older than this record. No card may then contain a vote. */
+  /** Format 7: present if the cluster is older than this record. No card may then contain a vote. */
   isJoined: z.optional(z.literal(true)),
 });
 
@@ -91,7 +91,7 @@ export function decideFounding(folder: string, bench: Bench, boards: readonly No
       }
       written.set(board, now.toISOString());
       const changed: CardRecord = {
-        format: 1,
+        format: isJoined ? 7 : 1,
         cluster: bench.cluster,
         founders: [...founders],
         written: Object.fromEntries(written),
