@@ -60,3 +60,12 @@ test("given a log that commits 15 entries a second, then clients that ask for se
   const { scenario, failure } = runSeed(886_832_414, { replication: "pull" });
   expect([scenario.service?.name, scenario.raft.appendEntriesMax, failure]).toEqual(["coordination", 1, null]);
 });
+
+test("given cards that are damaged before the first election, then the empty ones of their cluster still elect a leader", () => {
+  expect(runSeed(89_997_693, { replication: "pull" }).failure).toBeNull();
+});
+
+test("given slow heartbeats, then an older copy returns only after the others have stored its later state", () => {
+  const { scenario, failure } = runSeed(89_998_870, { replication: "pull" });
+  expect([scenario.raft.heartbeatUs, scenario.badCard?.harm, failure]).toEqual([484_458, "from an older copy", null]);
+});

@@ -173,7 +173,7 @@ describe.skipIf(isMissing)("adrift flash --out, from an image packed by xz", () 
 
   it.skipIf(lacks("root"))("gives the image to the user of sudo, also in a folder of root", () => {
     sh(`mkdir sudo; cp -r bench.yaml keys sudo; cd sudo
-        SUDO_UID=1234 SUDO_GID=1234 "${process.execPath}" "${adrift}" flash pi-3 --image ../stock.img --out card.img`);
+        SUDO_UID=1234 SUDO_GID=1234 "${process.execPath}" "${adrift}" flash pi-3 --image ../stock.img --out card.img --join`);
     expect(statSync(join(folder, "sudo", "card.img")).uid).toBe(1234);
   });
 

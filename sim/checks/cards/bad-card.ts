@@ -30,8 +30,8 @@ export type BadCard = {
 
 const cannotLead = { demand: "each board can lead" };
 const second = 1_000_000;
-/** Within this time, boards store how far the others have come. */
-export const witnessUs = 5.2 * second;
+/** Within this time, boards store how far the others have come: at the first message after 5 s, which a slow heartbeat delays. */
+export const witnessUs = 6.2 * second;
 /** More entries than an election and the return of a board add by themselves. */
 const newEntriesMin = 50;
 
