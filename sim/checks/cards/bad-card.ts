@@ -44,6 +44,12 @@ export function demandSurvivalOfBadCard(world: World, card: BadCard): LivenessFa
   return { ...unmet, withinUs: agreementWithinUs, detail };
 }
 
+/** A card that has served since its start is not given up on one board's word (decision 0052). Its owner replaces it. */
+function waitsForOwner({ replica }: SimBoard): boolean {
+  const stamp = replica?.cards?.stamp;
+  return replica?.waiting.doubtedBy?.length === 1 && stamp !== undefined && stamp.saved > stamp.started;
+}
+
 class Trial {
   readonly #world: World;
   readonly #card: BadCard;
@@ -100,8 +106,16 @@ class Trial {
       for (const { name } of boards[group]) world.start(name);
       world.runFor(place === 0 ? second / 4 : this.#failoverUs);
     }
+    const unmet = this.#demandRecovery(bad);
+    if (unmet === null || !waitsForOwner(bad)) return unmet;
+    world.wipe(bad.name);
+    world.start(bad.name);
+    return this.#demandRecovery(bad);
+  }
+
+  #demandRecovery(bad: SimBoard): Pick<LivenessFailure, "demand"> | null {
     if (!this.#recovers(bad)) return { demand: "all boards recover from a bad card" };
-    return world.boards.every((board) => this.#leadsEverything(board)) ? null : cannotLead;
+    return this.#world.boards.every((board) => this.#leadsEverything(board)) ? null : cannotLead;
   }
 
   #choose(): SimBoard {
