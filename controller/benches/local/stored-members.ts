@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { hasMajority } from "../../../device/backup/index.ts";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { openFileDisk } from "../../../device/board/disk/file-disk.ts";
+import { settledIdOf } from "../../../device/founding.ts";
 import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";
 import { type RecoveryResult, recover } from "../../../device/storage/recovery.ts";
 import { boardsOf } from "../../../device/transport/message-codec.ts";
@@ -70,7 +71,7 @@ async function readLog(folder: string, { cluster, founders }: Cluster, board: st
   return {
     board,
     ...progress,
-    founding: founding === null || founding.isTentative ? null : founding.id,
+    founding: settledIdOf(founding),
     lastTerm,
     lastIndex,
     configuration: stored?.configuration ?? simpleConfiguration(read.boot.founders ?? founders),
