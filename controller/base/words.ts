@@ -58,3 +58,8 @@ export function megabytesOf(usedBytes: number, quotaBytes: number): string {
 export function shortened(text: string, lengthMax: number): string {
   return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
 }
+
+/** Whether a typed word names a file rather than something built in: it has an ending or a folder. */
+export function isFileName(word: string): boolean {
+  return /[./\\]/.test(word);
+}

@@ -20,6 +20,9 @@ import type { JepsenHistory } from "./jepsen/pairing.ts";
 import { checkKeys, diagramOfFinding } from "./jepsen/verdict.ts";
 import { Budget, type CheckClock, limitsFor } from "./linearizability/budget.ts";
 import { judgeWithLogs } from "./logs/logs.ts";
+import { checkModel, type ModelVerdict } from "./own-model/check-model.ts";
+import { callsOf, type FileCall } from "./own-model/file-calls.ts";
+import type { Call, Model as UserModel } from "./own-model/model.ts";
 import { wrongAnswerOf } from "./wrong-answer/wrong-answer.ts";
 
 /** The options of `adrift check` that affect the verdict. Plain JSON. */
@@ -30,7 +33,9 @@ export type Question = Omit<ModelOptions, "budget"> & {
 };
 
 /** The verdict on a file. Plain JSON. */
-export type AnyVerdict = (Verdict | JepsenVerdict) & {
+export type AnyVerdict = (Verdict | JepsenVerdict | UserVerdict) & Remarks;
+
+type Remarks = {
   /** `null` for our own format, whose operations have one meaning, and if nothing was checked. */
   readonly model: string | null;
   /** What the user should know about the verdict, in whole sentences. */
@@ -44,14 +49,31 @@ type JepsenVerdict = Required<Omit<Finding, "name">> & {
   readonly statistics: Omit<Verdict["statistics"], "durationUs" | "configurationsExplored" | "configurationsMax">;
 };
 
+type UserVerdict = Omit<ModelVerdict, "order"> & {
+  /** The numbers of operations, counted from 1 in the order of the file. */
+  readonly order: readonly number[];
+  readonly checks: readonly (Omit<ModelVerdict, "order" | "statistics"> & { readonly name: string })[];
+};
+
 /**
  * Checks a history.
  *
  * @param file The name of the file, for messages.
+ * @param userModel The model in the file that `question.model` names.
  * @throws ChoiceError if the question does not suit the history; HistoryError if an operation does not suit the model.
  */
-export function judgeAny(read: AnyHistory, file: string, question: Question, nowMs: CheckClock): AnyVerdict {
+export function judgeAny(
+  read: AnyHistory,
+  file: string,
+  question: Question,
+  nowMs: CheckClock,
+  userModel?: UserModel<unknown, unknown>,
+): AnyVerdict {
   if (read.history.operations.length === 0) return undecided("The file has no operations, so nothing was checked.");
+  if (userModel !== undefined) return judgeByUserModel(userModel, callsOf(read), question, nowMs);
+  if (read.format === "list of calls") {
+    throw new ChoiceError(`${file} is a list of calls, which needs a model of your own. Name its file with --model.`);
+  }
   if (read.format === "history.jsonl") return withEvidence(judgeOwn(read.history, file, question, nowMs));
   try {
     return withEvidence(judgeJepsen(read.history, file, question, nowMs));
@@ -66,7 +88,7 @@ export function undecided(reason: string): AnyVerdict {
   return { ...judge(historyOf([])), verdict: "unknown", reason, checks: [], model: null, notes: [] };
 }
 
-function judgeOwn(history: History, file: string, question: Question, nowMs: CheckClock): AnyVerdict {
+function judgeOwn(history: History, file: string, question: Question, nowMs: CheckClock): Verdict & Remarks {
   if (question.model !== undefined && question.model !== "cas-register" && question.model !== "kv") {
     throw new ChoiceError(
       `${file} has the fields of a history.jsonl, which is checked for linearizability. ` +
@@ -134,7 +156,12 @@ function movedLines(operation: Operation, moved: Moves): Operation {
   };
 }
 
-function judgeJepsen(history: JepsenHistory, file: string, question: Question, nowMs: CheckClock): AnyVerdict {
+function judgeJepsen(
+  history: JepsenHistory,
+  file: string,
+  question: Question,
+  nowMs: CheckClock,
+): JepsenVerdict & Remarks {
   const operations = withKeys(history.operations);
   const model = question.model === undefined ? inferModel(operations, file) : modelNamed(question.model);
   requireConsistencyModels([model], question.consistencyModels);
@@ -195,6 +222,33 @@ function movedPositions(operations: readonly JepsenOperation[], moved: Moves): r
       completePosition: moved.get(operation.completePosition ?? 0) ?? operation.completePosition,
     }))
     .sort((a, b) => a.invokePosition - b.invokePosition);
+}
+
+function judgeByUserModel(
+  model: UserModel<unknown, unknown>,
+  calls: readonly FileCall[],
+  question: Question,
+  nowMs: CheckClock,
+): AnyVerdict {
+  const lines = calls.flatMap(({ line }) => line ?? []);
+  const options = { nowMs, timeLimitMs: question.timeLimitMs, lines: new Set(lines).size < calls.length ? [] : lines };
+  const { result, notes } = withEqualTimes<FileCall, Omit<UserVerdict, "checks">>(calls, question, {
+    momentsOf: ({ process, start, end = null, line = null, endLine = null, times }) =>
+      times === undefined ? [] : momentsOfEnds(String(process), [start, times[0], line], [end, times[1], endLine]),
+    check(moved) {
+      const numbers = new Map<Call, number>(
+        calls.map((call, index) => [
+          { ...call, start: moved.get(call.start) ?? call.start, end: moved.get(call.end ?? 0) ?? call.end },
+          index + 1,
+        ]),
+      );
+      const verdict = checkModel(model, [...numbers.keys()], options);
+      return { ...verdict, order: verdict.order.flatMap((call) => numbers.get(call) ?? []) };
+    },
+  });
+  const { order, statistics, ...finding } = result;
+  const checks = [{ name: "linearizable", ...finding }];
+  return { ...finding, checks, statistics, model: question.model ?? null, notes, order };
 }
 
 type Moves = ReadonlyMap<number, number>;

@@ -7,7 +7,7 @@ import { thousandsDoubtOfValue } from "../../device/spelling/thousands.ts";
 import { commandText } from "../base/command-text.ts";
 import { createProgressBar, type ProgressBar } from "../base/progress.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
-import { count, grouped, seconds } from "../base/words.ts";
+import { count, grouped, isFileName, seconds } from "../base/words.ts";
 import type { AnyVerdict, Question } from "../check/any-verdict.ts";
 import { ChoiceError, modelNamed, requireConsistencyModels } from "../check/jepsen/choice.ts";
 import { models } from "../check/jepsen/models.ts";
@@ -43,10 +43,10 @@ export async function check(shell: Shell, files: readonly string[], options: Che
     timeLimitMs: Math.round(timeLimit * 1_000),
     ...(initialValue !== undefined && { initialValue: initialValueOf(initialValue) }),
   };
-  requireAnswerable(question);
+  requireAnswerable(shell, question);
   if (files.indexOf("-") !== files.lastIndexOf("-"))
     throw new UserError("Standard input can be read once: give one -.");
-  const checker = new Checker();
+  const checker = new Checker((text) => shell.err.write(text));
   try {
     const [only = ""] = files;
     if (files.length > 1) return await checkSeveral(shell, checker, files, question, { isJson: json === true, junit });
@@ -73,12 +73,25 @@ function initialValueOf(text: string): Json {
 }
 
 /** Refuses a model or a consistency model before any file is read. */
-function requireAnswerable({ model, consistencyModels }: Question): void {
+function requireAnswerable(shell: Shell, question: Question): void {
+  const { model, consistencyModels, initialValue } = question;
+  const path = modelPathOf(shell, question);
+  if (path !== undefined) {
+    if (!existsSync(path)) throw new UserError(`--model: there is no file ${path}.`);
+    if (consistencyModels === undefined && initialValue === undefined) return;
+    throw new UserError(
+      "A model of your own has its initial state, and is checked for linearizability. Leave out --initial-value and --consistency-models.",
+    );
+  }
   try {
     requireConsistencyModels(model === undefined ? models : [modelNamed(model)], consistencyModels);
   } catch (error) {
     throw error instanceof ChoiceError ? new UserError(error.message) : error;
   }
+}
+
+function modelPathOf(shell: Shell, { model = "" }: Question): string | undefined {
+  return isFileName(model) ? resolve(shell.folder, model) : undefined;
 }
 
 /** One line for each file. A file that is refused does not stop the others. */
@@ -145,15 +158,13 @@ async function verdictOn(shell: Shell, checker: Checker, given: string, question
   }
 
   try {
-    if (given === "-") return await checker.check({ name, question }, pieces(shell.input, 0));
+    const job = { name, question, modelPath: modelPathOf(shell, question) };
+    if (given === "-") return await checker.check(job, pieces(shell.input, 0));
     const path = resolve(shell.folder, given);
     const { size } = statSync(path);
     if (size > historyBytesMax) throw tooLarge;
     const isStored = name === runFiles.history && existsSync(join(dirname(path), runFiles.record));
-    return await checker.check(
-      { name, question, run: isStored ? dirname(path) : undefined },
-      pieces(bytesOf(path), size),
-    );
+    return await checker.check({ ...job, run: isStored ? dirname(path) : undefined }, pieces(bytesOf(path), size));
   } catch (error) {
     throw error instanceof Error && "syscall" in error ? unreadable(given, error) : error;
   } finally {

@@ -4,8 +4,8 @@ import { on } from "node:events";
 import { Worker } from "node:worker_threads";
 import { stackOf } from "../../device/errors.ts";
 import { UserError } from "../base/shell.ts";
-import { judgeAny } from "../check/any-verdict.ts";
-import { readAnyHistory } from "../check/history/formats.ts";
+import { type AnyVerdict, judgeAny } from "../check/any-verdict.ts";
+import { type AnyHistory, readAnyHistory } from "../check/history/formats.ts";
 import { HistoryError } from "../check/history/history.ts";
 import { ChoiceError } from "../check/jepsen/choice.ts";
 import type { SearchProgress } from "../check/linearizability/budget.ts";
@@ -23,16 +23,23 @@ let reportedMs = 0;
 for (;;) {
   const job = await ask<Job>({ kind: "ready" });
   try {
-    const history = await readAnyHistory(pieces(), job.name);
-    // Other recorders' histories need neither workloads nor services, which are slow to load.
-    const verdict =
-      history.format === "calls" || job.run !== undefined
-        ? (await import("./trial/stored-history.ts")).judgeStored(history, job, readClock)
-        : judgeAny(history, job.name, job.question, readClock);
-    send({ kind: "verdict", verdict });
+    send({ kind: "verdict", verdict: await judge(job) });
   } catch (error) {
     send(explain(error));
   }
+}
+
+/** Workloads, services and the loader of models are slow to load, and most histories need none of them. */
+async function judge(job: Job): Promise<AnyVerdict> {
+  const { name, question, modelPath } = job;
+  const judgeEvents =
+    modelPath === undefined
+      ? (read: AnyHistory) => judgeAny(read, name, question, readClock)
+      : await (await import("./model-file.ts")).loadModelFile(modelPath, job, readClock);
+  const history = await readAnyHistory(pieces(), name);
+  return history.format === "calls" || job.run !== undefined
+    ? (await import("./trial/stored-history.ts")).judgeStored(history, job, judgeEvents)
+    : judgeEvents(history);
 }
 
 function readClock(progress: SearchProgress): number {

@@ -12,7 +12,12 @@ import { type AnyVerdict, type Question, undecided } from "../check/any-verdict.
 import type { SearchProgress } from "../check/linearizability/budget.ts";
 
 /** A history to check. Its bytes follow on request. `run` is the folder of the run that stored it. */
-export type Job = { readonly name: string; readonly question: Question; readonly run?: string | undefined };
+export type Job = {
+  readonly name: string;
+  readonly question: Question;
+  readonly run?: string | undefined;
+  readonly modelPath?: string | undefined;
+};
 
 /** What the process sends. It waits for a `Job` after `ready`, and for the next piece after `more`. */
 export type CheckerMessage =
@@ -30,6 +35,12 @@ export class Checker {
   progress: SearchProgress | null = null;
   /** `null` before the first history, and after one that left the process in the middle of a job. */
   #running: Running | null = null;
+  readonly #onOutput: (text: string) => void;
+
+  /** @param onOutput Receives what a user's model prints. */
+  constructor(onOutput: (text: string) => void) {
+    this.#onOutput = onOutput;
+  }
 
   /** @throws UserError if the history or the question is refused; whatever `pieces` throws. */
   async check(job: Job, pieces: AsyncGenerator<Uint8Array>): Promise<AnyVerdict> {
@@ -55,7 +66,7 @@ export class Checker {
 
   async #exchange(job: Job, pieces: AsyncGenerator<Uint8Array>): Promise<CheckerMessage> {
     this.progress = null;
-    this.#running ??= start();
+    this.#running ??= start(this.#onOutput);
     const { child, receive } = this.#running;
     try {
       for (;;) {
@@ -76,14 +87,15 @@ export class Checker {
   }
 }
 
-function start(): Running {
+function start(onOutput: (text: string) => void): Running {
   const child = fork(new URL("./checker-entry.mjs", import.meta.url), {
     serialization: "advanced",
-    stdio: ["pipe", "ignore", "pipe", "ipc"],
+    stdio: ["pipe", "pipe", "pipe", "ipc"],
   });
   const events = new EventEmitter();
   const inbox = on(events, "message");
   const deliver = (message: CheckerMessage): void => void events.emit("message", message);
+  child.stdout?.setEncoding("utf8").on("data", onOutput);
   let errors = "";
   child.stderr?.on("data", (piece: Buffer) => {
     errors += piece.toString();

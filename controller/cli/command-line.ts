@@ -5,6 +5,7 @@ import { noteCall } from "../base/advice.ts";
 import { adrift } from "../base/invocation.ts";
 import { exitStatus, type Shell } from "../base/shell.ts";
 import { version } from "../base/version.ts";
+import { isFileName } from "../base/words.ts";
 import { addBackupCommands } from "./backup/commands.ts";
 import { addCardCommands } from "./cards/commands.ts";
 import type { CheckCommandOptions } from "./check.ts";
@@ -145,8 +146,8 @@ export function createCommandLine(shell: Shell): CommandLine {
     .argument("<history...>", "files in JSON or EDN, Jepsen's history.txt or log, or - for standard input")
     .option(
       "--model <model>",
-      "the model of a Jepsen history, such as cas-register (default: the only one that fits)",
-      keywordOption,
+      "the model of a Jepsen history, such as cas-register, or a file with your own (default: the only one that fits)",
+      (text: string) => (isFileName(text) ? text : keywordOption(text)),
     )
     .option(
       "--consistency-models <names>",

@@ -1,4 +1,4 @@
-/** Loads a learner's program, written in TypeScript or JavaScript, into this process. */
+/** Loads a user's program or model, written in TypeScript or JavaScript, into this process. */
 
 import { mkdtempSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -71,6 +71,16 @@ export async function loadProgram(path: string, name: string, warn: (text: strin
     throw new UserError(`${name} cannot be loaded: ${problemIn(error)}`, { cause: error });
   }
   throw new UserError(`The default export of ${name} must be a function that takes a node and returns its handlers.`);
+}
+
+/** Runs a file once, and returns its default export. @throws {UserError} if it has an error, or no such export */
+export async function loadDefaultExport(path: string, name: string): Promise<unknown> {
+  const js = 'const require = process.getBuiltinModule("module").createRequire(import.meta.url);';
+  const exported = await importBundle(path, { format: "esm", banner: { js } }).catch((error: unknown) => {
+    throw new UserError(`${name} cannot be loaded: ${problemIn(error)}`, { cause: error });
+  });
+  if (exported.default === undefined) throw new UserError(`${name} has no default export. Add "export default …".`);
+  return exported.default;
 }
 
 async function factoryOf(path: string, name: string, warn: (text: string) => void): Promise<() => Exports> {

@@ -4,15 +4,18 @@ import { type ColumnFormat, forEachRow } from "../jepsen/columns.ts";
 import { forEachMap } from "../jepsen/maps.ts";
 import type { Notation } from "../jepsen/notation.ts";
 import { type JepsenHistory, Pairing } from "../jepsen/pairing.ts";
+import { requireCall } from "../own-model/calls.ts";
+import type { Call } from "../own-model/model.ts";
 import { type CallLine, parseCall } from "./call-lines.ts";
 import { type Pieces, textsOf } from "./decode.ts";
 import { readEventLines } from "./file.ts";
 import { type Fields, parseEvent } from "./history.ts";
 import { type History, HistoryBuilder } from "./operations.ts";
 
-/** A history in our own format, or in one of Jepsen's. */
+/** A history in our own format, in one of Jepsen's, or for a user's model. */
 export type AnyHistory =
   | { readonly format: "history.jsonl"; readonly history: History }
+  | { readonly format: "list of calls"; readonly history: { readonly operations: readonly Call[] } }
   | { readonly format: Notation | ColumnFormat; readonly history: JepsenHistory };
 
 /** The history of a workload of `adrift test`. */
@@ -42,14 +45,19 @@ export async function readAnyHistory(pieces: Pieces, name: string): Promise<AnyH
   let isOwn: boolean | undefined;
   let events = 0;
   const calls: CallLine[] = [];
+  const listed: Call[] = [];
   await forEachMap(texts, notation, place, (fields, line, text) => {
     isOwn ??= notation === "JSON" && isOwnEvent(fields);
     events += 1;
     if (isOwn) own.add(parseEvent(text, `${name}, event`, events), events);
     else if (calls.length > 0 || (events === 1 && "invokedAtUs" in fields && !("f" in fields)))
       calls.push(parseCall(fields, text, place, line));
-    else pairing.add(fields, line);
+    else if (listed.length > 0 || (events === 1 && "input" in fields && !("type" in fields))) {
+      requireCall(fields, `${name}, call`, events);
+      listed.push(fields);
+    } else pairing.add(fields, line);
   });
+  if (listed.length > 0) return { format: "list of calls", history: { operations: listed } };
   if (calls.length > 0) return { format: "calls", calls };
   return isOwn ? { format: "history.jsonl", history: own.finish() } : { format: notation, history: pairing.finish() };
 }

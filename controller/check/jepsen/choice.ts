@@ -16,7 +16,9 @@ export class ChoiceError extends Error {
 export function modelNamed(name: string): Model {
   const model = models.find((each) => each.name === name);
   if (model !== undefined) return model;
-  throw new ChoiceError(`The model ${show(name)} cannot be checked. The models are ${namesOf(models)}.`);
+  throw new ChoiceError(
+    `The model ${show(name)} cannot be checked. The models are ${namesOf(models)}. For one of your own, name its file.`,
+  );
 }
 
 /** The only model that fits the operations of a file. @throws ChoiceError if none or several do. */

@@ -6,13 +6,12 @@ import { judgeWithLosses } from "../../analysis/trial-losses.ts";
 import { orElse } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
 import { seconds } from "../../base/words.ts";
-import { type AnyVerdict, judgeAny } from "../../check/any-verdict.ts";
+import type { AnyVerdict } from "../../check/any-verdict.ts";
 import { withEvidence } from "../../check/evidence.ts";
 import type { CallLine } from "../../check/history/call-lines.ts";
 import type { AnyHistory, CallHistory } from "../../check/history/formats.ts";
 import { HistoryError } from "../../check/history/history.ts";
 import { isConsistencyModel } from "../../check/isolation/levels.ts";
-import type { CheckClock } from "../../check/linearizability/budget.ts";
 import type { Call, Judged } from "../../check/workloads/calls.ts";
 import { parseProgramExperiment } from "../../experiment/program-experiment.ts";
 import { bodyText } from "../../report/body-text.ts";
@@ -29,14 +28,18 @@ type Trial = ReturnType<typeof readTrial>;
 
 const stored = { isStored: true } as const;
 
-/** @throws {UserError} if the question does not suit the history, or its run cannot be read; and as `judgeAny` does */
-export function judgeStored(read: AnyHistory | CallHistory, job: Job, nowMs: CheckClock): AnyVerdict {
-  const { name, question, run } = job;
+/** @throws {UserError} if the question does not suit the history, or its run cannot be read; and as `judgeEvents` does */
+export function judgeStored(
+  read: AnyHistory | CallHistory,
+  job: Job,
+  judgeEvents: (read: AnyHistory) => AnyVerdict,
+): AnyVerdict {
+  const { run } = job;
   // Events can be judged alone, and the run.json beside them may be another tool's.
   const ofRun = <Part>(get: (path: string) => Part) =>
     run === undefined ? undefined : read.format === "calls" ? get(run) : orElse(() => get(run), undefined);
   const trial = ofRun(readTrial);
-  const judged = read.format === "calls" ? judgeCalls(read.calls, job, trial) : judgeAny(read, name, question, nowMs);
+  const judged = read.format === "calls" ? judgeCalls(read.calls, job, trial) : judgeEvents(read);
   const verdict = trial?.mayLackCalls && judged.verdict === "invalid" ? { ...doubted(judged), checks: [] } : judged;
   const own = ofRun((path) => readJson(path, runFiles.verdict, trialVerdictSchema.pick({ verdict: true })).verdict);
   if (own === undefined || own === verdict.verdict) return verdict;

@@ -1,0 +1,166 @@
+/** Decides whether recorded calls are linearizable with respect to a user's model. */
+
+import { groupBy } from "../../../device/lists.ts";
+import { count, grouped } from "../../base/words.ts";
+import type { VerdictName } from "../check.ts";
+import { Budget, type CheckClock, type CheckLimits, limitsFor } from "../linearizability/budget.ts";
+import { checkInRounds } from "../linearizability/keys.ts";
+import { type TimedCall, timeCalls } from "./calls.ts";
+import { brief } from "./data.ts";
+import { explainDeadEnd } from "./dead-end.ts";
+import { GuardedModel, requireModel } from "./guarded-model.ts";
+import { type Call, type Model, ModelError } from "./model.ts";
+import { Orders, reachOf } from "./orders.ts";
+import { replay } from "./replay.ts";
+import { search } from "./searches.ts";
+
+/** The verdict on some calls. */
+export type ModelVerdict<Input = unknown, Output = unknown> = {
+  /** `unknown` if the search reached a limit, or if no call succeeded. */
+  readonly verdict: VerdictName;
+  /** Whole sentences, for people. */
+  readonly reason: string;
+  /** If `invalid`: a picture of where every order ends, as lines of text. */
+  readonly diagram: string;
+  /** The calls in that picture. */
+  readonly operations: readonly Call<Input, Output>[];
+  /**
+   * If `valid`: a verified order of all answered calls, and of the unanswered ones that take effect in it. If
+   * `invalid`: the order of the invalid part that comes farthest.
+   */
+  readonly order: readonly Call<Input, Output>[];
+  /** Counts of the calls, their outcomes, their processes, and the parts of the model's `partition`. */
+  readonly statistics: Readonly<Record<"operations" | "ok" | "fail" | "info" | "processes" | "keys", number>>;
+};
+
+/** The limits of a check against a model. */
+export type ModelCheckOptions = {
+  /** The default is 60,000. A higher one also raises the limits of work and memory. */
+  readonly timeLimitMs?: number | undefined;
+  /** Replaces single limits. */
+  readonly limits?: Partial<CheckLimits>;
+  /** The clock for the time limit. With `() => 0`, the verdict is the same on every machine. */
+  readonly nowMs?: CheckClock;
+  /** The line of each call in a file, by which explanations then name it. */
+  readonly lines?: readonly number[];
+};
+
+/**
+ * Searches for an order of the calls that agrees with real time, and in which the model gives all recorded answers.
+ *
+ * @throws ModelError if the model throws, changes an argument or is malformed; HistoryError for a malformed call.
+ */
+export function checkModel<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  calls: readonly Call<Input, Output>[],
+  { timeLimitMs, limits, nowMs = () => performance.now(), lines }: ModelCheckOptions = {},
+): ModelVerdict<Input, Output> {
+  requireModel(model);
+  if (!Array.isArray(calls)) throw new TypeError("The calls must be an array, such as recorder.calls.");
+  if (!((timeLimitMs ?? 1) > 0)) throw new RangeError("timeLimitMs must be a number above 0.");
+  const guarded = new GuardedModel<State, Input, Output>(model);
+  const { timed, overlapsOwn } = timeCalls<Input, Output>(calls, lines);
+  const effective = timed.filter(({ outcome }) => outcome !== "fail");
+  const parts = groupBy(effective, (call) => guarded.partOf(call));
+  const budget = new Budget({ ...limitsFor(timeLimitMs), ...limits }, nowMs);
+  const results = checkInRounds(parts, budget, (part) => checkPart(guarded, part, budget));
+  const ok = effective.filter(({ outcome }) => outcome === "ok").length;
+  const {
+    verdict,
+    reason,
+    diagram = "",
+    shown = [],
+    order = [],
+  } = ok === 0 ? noEvidence : combine(results, ok, budget);
+  return {
+    verdict,
+    reason: verdict === "valid" && overlapsOwn ? `${reason} ${coarseClock}` : reason,
+    diagram,
+    operations: shown.flatMap(({ index }) => calls[index] ?? []),
+    order: order.flatMap(({ index }) => calls[index] ?? []),
+    statistics: {
+      operations: timed.length,
+      ok,
+      fail: timed.length - effective.length,
+      info: effective.length - ok,
+      processes: new Set(timed.map(({ process, index }) => process || index)).size,
+      keys: parts.has(null) ? 0 : parts.size,
+    },
+  };
+}
+
+/**
+ * Like `checkModel`, for a test.
+ *
+ * @throws Error with the explanation and the picture, unless the verdict is `valid`.
+ */
+export function assertLinearizable<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  calls: readonly Call<Input, Output>[],
+  options: ModelCheckOptions = {},
+): ModelVerdict<Input, Output> {
+  const result = checkModel(model, calls, options);
+  if (result.verdict === "valid") return result;
+  throw new Error(`${result.verdict.toUpperCase()}  ${result.reason}\n\n${result.diagram}`.trimEnd());
+}
+
+/** It keeps no states, so only one part at a time occupies memory. */
+type PartVerdict = {
+  readonly verdict: VerdictName;
+  readonly reason: string;
+  readonly diagram?: string;
+  readonly shown?: readonly { readonly index: number }[];
+  readonly order?: readonly { readonly index: number; readonly at: number }[];
+};
+
+const noEvidence: PartVerdict = {
+  verdict: "unknown",
+  reason: "No call succeeded, so the history shows nothing about the system.",
+};
+const coarseClock = "Some calls of one process counted as overlapping, because of equal times. Use a finer clock.";
+/** How many steps may be spent on checking that `stateKey` has hidden no order. */
+const recheckStepsMax = 100_000;
+
+function checkPart<State, Input, Output>(
+  model: GuardedModel<State, Input, Output>,
+  calls: readonly TimedCall<Input, Output>[],
+  budget: Budget,
+): PartVerdict {
+  const orders = new Orders(model, calls, budget);
+  const verdict = search(orders, budget);
+  const { answered, farthest } = orders;
+  if (verdict === "unknown") {
+    const explained = grouped(answered.filter(({ end }) => end < reachOf(farthest)).length);
+    return { verdict, reason: `The first ${explained} of ${grouped(answered.length)} answers have an order.` };
+  }
+  const placed = replay(model, calls, farthest);
+  const order = placed.map(({ call: { index }, at }) => ({ index, at }));
+  if (verdict === "valid") return { verdict, reason: "", order };
+  const exact = model.withoutStateKey();
+  if (exact !== null) {
+    const extra = budget.extra(recheckStepsMax);
+    const again = new Orders(exact, calls, extra);
+    search(again, extra);
+    if (reachOf(again.farthest) > reachOf(farthest)) {
+      throw new ModelError("The model's stateKey is equal for states that behave differently. Correct or remove it.");
+    }
+  }
+  return { verdict, order, ...explainDeadEnd(model, orders, placed) };
+}
+
+function combine(results: ReadonlyMap<string | null, PartVerdict>, answers: number, budget: Budget): PartVerdict {
+  const having = (wanted: VerdictName) => [...results].filter(([, { verdict }]) => verdict === wanted);
+  const undecided = having("unknown");
+  const [part = null, worst] = having("invalid")[0] ?? undecided[0] ?? [];
+  if (worst === undefined) {
+    const order = [...results.values()].flatMap((each) => each.order ?? []).sort((a, b) => a.at - b.at);
+    const reason = `One order of the calls agrees with real time, and the model gives ${count(answers, "answer")} in it as recorded.`;
+    return { verdict: "valid", reason, order };
+  }
+  const name = part === null ? "" : `Part "${brief(part)}": `;
+  if (worst.verdict === "invalid") return { ...worst, reason: `${name}${worst.reason}` };
+  const limit = budget.isExhausted ? budget.reason : "the search reached its limit of memory";
+  const others = undecided.length > 1 ? ` In all, ${undecided.length} of ${results.size} parts have no verdict.` : "";
+  const advice = "Try fewer concurrent or unanswered calls, a partition, a stateKey, or a higher time limit.";
+  return { ...worst, reason: `${name}No verdict, because ${limit}. ${worst.reason}${others} ${advice}` };
+}

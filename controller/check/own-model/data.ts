@@ -1,0 +1,59 @@
+/** Texts of users' values, by which they are compared and shown. */
+
+import { printable } from "../../../device/printable.ts";
+import { shortened } from "../../base/words.ts";
+
+/** A value whose content cannot be seen. The message names the part, such as `a function`. */
+export class NotData extends Error {}
+
+/** A value with its `exactText`, which reveals a later change. The text is `null` for a state that is not data. */
+export type Held<Value> = { readonly value: Value; readonly text: string | null };
+
+/** Equal only for values that a model cannot distinguish. The order in a `Map` counts: a cache may evict by it. @throws NotData */
+export function exactText(value: unknown): string {
+  return encode(value, true, 0);
+}
+
+/** Equal for equal outputs: fields, maps and sets have no order, and `undefined` is treated as in JSON. @throws NotData */
+export function outputText(value: unknown): string {
+  return encode(value, false, 0);
+}
+
+/** Shortens a text for a line of output. */
+export function brief(text: string, lengthMax = 40): string {
+  return printable(shortened(text, lengthMax));
+}
+
+/** Whether a value is an object literal, also one from another realm, as under Jest. */
+export function isPlain(value: unknown): value is Readonly<Record<string, unknown>> {
+  if (typeof value !== "object" || value === null) return false;
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+const depthMax = 1_000;
+
+function encode(value: unknown, isExact: boolean, depth: number): string {
+  if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value === "bigint") return `${value}n`;
+  if (typeof value === "function" || typeof value === "symbol") throw new NotData(`a ${typeof value}`);
+  if (typeof value !== "object" || value === null) return String(isExact ? value : (value ?? null));
+  if (depth > depthMax) throw new NotData(`a cycle, or more than ${depthMax} levels`);
+  const inner = (part: unknown): string => encode(part, isExact, depth + 1);
+  const joined = (parts: string[]): string => (isExact ? parts : parts.sort()).join(",");
+  if (Array.isArray(value)) return `[${Array.from(value, inner).join(",")}]`;
+  if (isPlain(value)) {
+    const names = Object.keys(value).filter((name) => isExact || value[name] !== undefined);
+    return `{${joined(names.map((name) => `${JSON.stringify(name)}:${inner(value[name])}`))}}`;
+  }
+  // `instanceof` would fail for the values of another realm.
+  const kind = value.constructor.name;
+  if (kind === "Date") return `Date(${Number(value)})`;
+  if (isIterable(value) && (kind === "Map" || kind === "Set")) return `${kind}{${joined(Array.from(value, inner))}}`;
+  if (isIterable(value) && ArrayBuffer.isView(value)) return `<${Array.from(value).join(",")}>`;
+  throw new NotData(`an instance of ${kind}`);
+}
+
+function isIterable(value: object): value is Iterable<unknown> {
+  return Symbol.iterator in value;
+}

@@ -1,0 +1,107 @@
+/** Explains where every order ends, in words and as a picture. */
+
+import { count } from "../../base/words.ts";
+import { barsOf } from "../explain.ts";
+import type { TimedCall } from "./calls.ts";
+import { brief } from "./data.ts";
+import type { GuardedModel } from "./guarded-model.ts";
+import type { Orders } from "./orders.ts";
+import type { Placed } from "./replay.ts";
+
+const placedMax = 5;
+const blockedMax = 4;
+const answersMax = 4;
+const statesMax = 1_000;
+const lengthMax = 40;
+
+/**
+ * Draws the end of the order that comes farthest, and the calls that real time would allow next.
+ *
+ * ```
+ * 1  call 1  push a     state ["a"]      ├──┤
+ * 2  call 2  push b     state ["a","b"]        ├──┤
+ * ✗  call 3  pop → "b"  expected "a"                 ├──┤
+ * ```
+ */
+export function explainDeadEnd<State, Input, Output>(
+  model: GuardedModel<State, Input, Output>,
+  { farthest, farthestStates, unanswered }: Orders<State, Input, Output>,
+  order: readonly Placed<State, Input, Output>[],
+): { readonly reason: string; readonly diagram: string; readonly shown: readonly TimedCall<Input, Output>[] } {
+  const words = (call: TimedCall<Input, Output>, answer: string): string =>
+    `${brief(model.describe(call), 60)}${answer === "" ? "" : ` → ${answer}`}`;
+  // Many reads may follow the call that produced the last state.
+  const lastChange = order.findLastIndex(({ state }, at) => state.key !== (order[at - 1]?.state ?? model.initial).key);
+  const placed = [...order.entries()].filter(([at]) => at >= order.length - placedMax || at === lastChange);
+  const states = whereDifferent(placed.map(([, { state }]) => state.text ?? state.key));
+  const rows = placed.map(([at, { call }], row) => ({
+    call,
+    mark: String(at + 1),
+    text: words(call, call.output.value === undefined && call.answer !== null ? "" : brief(call.answer ?? "?")),
+    note: `state ${states[row]}`,
+  }));
+  for (const call of farthest.open.slice(0, blockedMax)) {
+    const { got, expected } = contrast(call, model.answersTo(farthest.state, call));
+    rows.push({ call, mark: "✗", text: words(call, got), note: expected ? `expected ${expected}` : "not possible" });
+  }
+
+  const [due] = farthest.open;
+  if (due === undefined) throw new Error("A complete order has no dead end.");
+  const right = [...farthestStates].slice(0, statesMax).flatMap((state) => model.answersTo(state, due));
+  const { got, expected } = contrast(due, right);
+  const doubts = unanswered.filter(({ start }) => start < due.end).length;
+  const sentences = [
+    `No order of the calls gets past the answer of ${due.name}: ${words(due, got)}.`,
+    `In ${farthestStates.size > statesMax ? "many" : "the"} orders that get this far, the model`,
+    expected ? `expects ${expected}.` : "does not allow this call.",
+    doubts > 0 && `That holds whatever became of ${count(doubts, "call")} with an unknown outcome.`,
+    farthest.open.length > 1 && "The wrong answer may also be that of an overlapping call.",
+  ];
+  const heading =
+    order.length === 0
+      ? `No call can come first (✗) in the initial state ${brief(model.initial.text ?? model.initial.key)}:`
+      : "The end of the longest such order, and the calls that cannot follow it (✗):";
+  const hidden = farthest.open.length - blockedMax;
+  return {
+    reason: sentences.filter(Boolean).join(" "),
+    diagram: [heading, ...linesOf(rows), ...(hidden > 0 ? [`… and ${count(hidden, "more call")}`] : [])].join("\n"),
+    shown: rows.map(({ call }) => call),
+  };
+}
+
+type Row = Readonly<{ call: TimedCall<unknown, unknown>; mark: string; text: string; note: string }>;
+
+function linesOf(rows: readonly Row[]): readonly string[] {
+  const bars = barsOf(
+    rows.map(({ call: { start, end, outcome } }) => ({ invokeLine: start, completeLine: end, outcome })),
+  );
+  const table = rows.map(({ call: { name, process }, mark, text, note }, at) => [
+    mark,
+    process === "" ? name : `${name}, ${/^\d+$/.test(process) ? "process " : ""}${brief(process)}`,
+    text,
+    note,
+    bars[at] ?? "",
+  ]);
+  const padded = (cell: string, column: number): string =>
+    cell.padEnd(Math.max(...table.map((row) => row[column]?.length ?? 0)));
+  return table.map((row) => row.map(padded).join("  ").trimEnd());
+}
+
+/** The answer of a call beside the right ones. `expected` is empty if there is none. */
+function contrast(call: TimedCall<unknown, unknown>, right: readonly string[]): { got: string; expected: string } {
+  const distinct = [...new Set(right)];
+  const texts = whereDifferent([call.answer ?? "?", ...distinct.slice(0, answersMax)]);
+  const [got = "", ...expected] = texts.map((text) => (text === "null" ? "nothing" : text));
+  if (distinct.length > answersMax) expected.push(count(distinct.length - answersMax, "other"));
+  return { got, expected: [...new Set(expected)].join(" or ") };
+}
+
+/** Cuts long texts to the part where they begin to differ. */
+function whereDifferent(texts: readonly string[]): readonly string[] {
+  const [first = ""] = texts;
+  let common = 0;
+  while (common < first.length && texts.every((text) => text[common] === first[common])) common += 1;
+  const longest = Math.max(...texts.map(({ length }) => length));
+  const from = longest > lengthMax ? Math.min(common - lengthMax / 4, longest - lengthMax + 1) : 0;
+  return texts.map((text) => brief(from > 0 ? `…${text.slice(from)}` : text, lengthMax));
+}

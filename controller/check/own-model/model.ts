@@ -1,0 +1,58 @@
+/** A user's model, and the calls that are checked against it. */
+
+/**
+ * What a system would do if it handled one call at a time. All functions must be pure: the checker calls them many
+ * times and in any order.
+ *
+ * Inputs, outputs and states are data: primitives, plain objects, arrays, `Map`, `Set`, `Date` and typed arrays.
+ */
+export type Model<State, Input, Output = unknown> = {
+  /** The state before the first call. With `partition`, each part begins in it. */
+  readonly initial: State;
+  /**
+   * The next state and the right output. Return a list if several outcomes are right, and an empty list if the call
+   * cannot take effect in this state.
+   *
+   * @param seen The recorded output, for what a model cannot predict, such as a random id. It is `undefined` if the
+   * call's outcome is unknown.
+   */
+  readonly step: (
+    state: State,
+    input: Input,
+    seen: Output | undefined,
+  ) => Transition<State, Output> | readonly Transition<State, Output>[];
+  /** Names the independent part that a call concerns, such as its key. Each part has a state of its own. */
+  readonly partition?: (input: Input) => string | number;
+  /** Gives the same key to states that no later call can distinguish. A state that is not data needs one. */
+  readonly stateKey?: (state: State) => string | number;
+  /** The words for a call in explanations, which add its output. */
+  readonly describe?: (input: Input) => string;
+};
+
+/** One right outcome of a call. */
+export type Transition<State, Output = unknown> = {
+  readonly state: State;
+  /** Compared with the recorded output by content. Missing, `undefined` and `null` all mean that there is none. */
+  readonly output?: Output | undefined;
+};
+
+/** One call of a client, as it was recorded. */
+export type Call<Input = unknown, Output = unknown> = {
+  /** The client, which makes one call at a time. */
+  readonly process?: string | number | undefined;
+  readonly input: Input;
+  readonly output?: Output | undefined;
+  /**
+   * `ok`: it took effect between `start` and `end`. `fail`: it certainly had no effect. `info`: it may take effect at
+   * any time after `start`, or never. The default is `ok` with an `end`, and `info` without one.
+   */
+  readonly outcome?: "ok" | "fail" | "info" | undefined;
+  /** Times in any unit, all by one clock. Calls of different processes overlap if one starts just as the other ends. */
+  readonly start: number;
+  readonly end?: number | null | undefined;
+};
+
+/** A fault of the model, which shows nothing about the system. If the model threw an error, that is the `cause`. */
+export class ModelError extends Error {
+  override readonly name = "ModelError";
+}
