@@ -24,7 +24,7 @@ const all = [
     .map((name) => ({ group: "tuned", name, words: `-- python3 flawed.py ${name}` })),
   ...blind.map((name) => ({ group: "blind", name, words: `${hunt} reported.py ${name}` })),
   ...Array.from({ length: Number(values.runs ?? 20) }, (_, run) => firstSeed + run).flatMap((seed) =>
-    ["flawed.py", "etcd.py", "zookeeper.py"].map((name) => ({
+    ["flawed.py", "reported.py", "etcd.py", "zookeeper.py"].map((name) => ({
       group: "correct",
       name,
       words: `--seed ${seed} -- python3 ${name}`,
