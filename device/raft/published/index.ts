@@ -13,8 +13,10 @@ export type {
   Message,
   RaftEvent,
   Save,
+  SentMessage,
   Snapshot,
   SnapshotChunk,
   SnapshotPart,
   SnapshotReply,
+  WholeSnapshot,
 } from "./types.ts";
