@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { quantilesOf } from "../base/quantiles.ts";
 import type { Call } from "../check/workloads/calls.ts";
 import { stableElements } from "./stable-latency.ts";
-import { quantilesOf } from "./trial-costs.ts";
 
 /** A call from `fromMs` to `toMs`; without `toMs`, its outcome is unknown. */
 function call(fromMs: number, toMs: number | null, isFinal = false): Call {

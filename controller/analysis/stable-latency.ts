@@ -1,7 +1,7 @@
 /** How long an element of a growing set takes to be visible on all nodes, as Jepsen's checker `set-full` defines it. */
 
-import { type Call, keyOf } from "../check/workloads/calls.ts";
-import type { SetHistory } from "../check/workloads/sets.ts";
+import type { Call } from "../check/workloads/calls.ts";
+import { identityOf, type SetHistory } from "../check/workloads/sets.ts";
 
 /** An element that all reads returned from some time on. */
 export type StableElement = {
@@ -56,9 +56,4 @@ function byStart(one: { readonly call: Call }, other: { readonly call: Call }): 
 
 function endOf({ completedAtUs }: Call): number {
   return completedAtUs ?? Infinity;
-}
-
-/** A run reads millions of numbers, for which `keyOf` is too slow. */
-function identityOf(element: unknown): unknown {
-  return typeof element === "number" ? element : keyOf(element);
 }

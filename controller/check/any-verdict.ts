@@ -15,7 +15,7 @@ import { notesOnInitialValue, suspectedValues } from "./initial-value-note.ts";
 import { ChoiceError, inferModel, modelNamed, requireConsistencyModels, requireRegisters } from "./jepsen/choice.ts";
 import { type JepsenOperation, OperationError } from "./jepsen/event.ts";
 import { withKeys } from "./jepsen/keys.ts";
-import type { Finding, Model, ModelOptions } from "./jepsen/model.ts";
+import type { CountedFinding, Figures, Finding, Model, ModelOptions } from "./jepsen/model.ts";
 import type { JepsenHistory } from "./jepsen/pairing.ts";
 import { checkKeys, diagramOfFinding } from "./jepsen/verdict.ts";
 import { Budget, type CheckClock, limitsFor } from "./linearizability/budget.ts";
@@ -44,10 +44,11 @@ type Remarks = {
   readonly explanation?: FailureExplanation;
 };
 
-type JepsenVerdict = Required<Omit<Finding, "name">> & {
-  readonly checks: readonly Required<Finding>[];
-  readonly statistics: Omit<Verdict["statistics"], "durationUs" | "configurationsExplored" | "configurationsMax">;
-};
+type JepsenVerdict = Required<Omit<Finding, "name">> &
+  Partial<Figures> & {
+    readonly checks: readonly Required<Finding>[];
+    readonly statistics: Omit<Verdict["statistics"], "durationUs" | "configurationsExplored" | "configurationsMax">;
+  };
 
 type UserVerdict = Omit<ModelVerdict, "order"> & {
   /** The numbers of operations, counted from 1 in the order of the file. */
@@ -166,7 +167,7 @@ function judgeJepsen(
   const model = question.model === undefined ? inferModel(operations, file) : modelNamed(question.model);
   requireConsistencyModels([model], question.consistencyModels);
   requireRegisters(model, question.initialValue);
-  const { result, notes } = withEqualTimes<JepsenOperation, Finding>(operations, question, {
+  const { result, notes } = withEqualTimes<JepsenOperation, CountedFinding>(operations, question, {
     momentsOf: (each) =>
       momentsOfEnds(
         each.process,
@@ -194,13 +195,15 @@ function judgeJepsen(
     processes: new Set(operations.map(({ process }) => process)).size,
     keys: new Set(operations.map(({ key }) => key).filter((key) => key !== null)).size,
   };
-  const check = { ...result, diagram: diagramOfFinding(result) };
+  const { figures, ...finding } = result;
+  const check = { ...finding, diagram: diagramOfFinding(result) };
   return {
     verdict: check.verdict,
     reason: check.reason,
     operations: check.operations,
     diagram: check.diagram,
     checks: [check],
+    ...figures,
     statistics,
     model: model.name,
     notes: [...history.notes, ...notes, ...ofStart],

@@ -115,6 +115,7 @@ describe("adrift check", () => {
   });
 
   it.each([
+    [["--linearizable"], /^--linearizable needs --model set-full/],
     [["--model", "long-fork"], /^The model "long-fork" cannot be checked. The models are cas-register, /],
     [["--consistency-models", "serializable,strong"], /^The consistency model "strong" cannot be checked/],
     [["--model", ":Mutex", "--consistency-models", "serializable"], /"serializable" cannot be checked here/],

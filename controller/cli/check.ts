@@ -38,6 +38,8 @@ const historyBytesMax = 4 * 2 ** 30;
 export async function check(shell: Shell, files: readonly string[], options: CheckCommandOptions): Promise<ExitStatus> {
   const { json, junit: junitPath, initialValue, timeLimit, ...rest } = options;
   const junit = JunitFile.open(shell.folder, junitPath);
+  if (options.linearizable && options.model !== "set-full")
+    throw new UserError("--linearizable needs --model set-full.");
   const question = {
     ...rest,
     timeLimitMs: Math.round(timeLimit * 1_000),

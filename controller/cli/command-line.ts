@@ -161,6 +161,7 @@ export function createCommandLine(shell: Shell): CommandLine {
       wholeOption,
     )
     .option("--allow-negative-balances", "for the model bank: accounts may be overdrawn")
+    .option("--linearizable", "for the model set-full: stale elements make the history invalid")
     .addOption(
       new Option(
         "--equal-times <meaning>",

@@ -1,6 +1,7 @@
 /** What a model of Jepsen's histories is. `models.ts` lists them. */
 
 import type { Json } from "../../../device/json.ts";
+import type { Quantiles } from "../../base/quantiles.ts";
 import type { VerdictName } from "../check.ts";
 import type { Operation } from "../history/operations.ts";
 import type { Budget } from "../linearizability/budget.ts";
@@ -25,6 +26,8 @@ export type Model = {
     operations: readonly JepsenOperation[],
     options: ModelOptions,
   ) => Finding & { readonly undecided?: Undecided };
+  /** Counts the elements of all keys together, whatever the verdict. */
+  readonly figuresOf?: (keys: readonly (readonly JepsenOperation[])[]) => Figures;
   /** The same operations as those of our own histories. Only for a model of registers, which takes `initialValue`. */
   readonly asOwn?: (operations: readonly JepsenOperation[]) => readonly Operation[];
 };
@@ -39,6 +42,8 @@ export type ModelOptions = {
   readonly totalAmount?: number;
   /** For a bank: whether an account may be overdrawn. */
   readonly allowNegativeBalances?: boolean;
+  /** For `set-full`: whether a stale element is an anomaly. */
+  readonly linearizable?: boolean;
   /** The limits of a search, shared by all keys. */
   readonly budget: Budget;
 };
@@ -55,3 +60,12 @@ export type Finding = {
   /** Printed above the operations. */
   readonly diagram?: string;
 };
+
+/** What became of the elements of a set or a queue. */
+export type Figures = {
+  readonly counts: Readonly<Record<string, number>>;
+  readonly latenciesMs?: Readonly<Record<string, Quantiles | null>>;
+};
+
+/** The result for a whole history. */
+export type CountedFinding = Finding & { readonly figures?: Figures };

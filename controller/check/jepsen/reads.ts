@@ -25,3 +25,8 @@ export function neverRead(name: string, verdict: "valid" | "unknown"): Finding {
   const reason = "No read succeeded, so the history cannot show an anomaly. End the test with a read.";
   return { name, verdict, reason, operations: [] };
 }
+
+/** The verdict `invalid`. The text begins with the anomaly's name. */
+export function anomaly(name: string, text: string, operations: readonly JepsenOperation[]): Finding {
+  return { name, verdict: "invalid", reason: `Anomaly ${text}`, operations };
+}

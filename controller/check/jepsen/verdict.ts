@@ -3,16 +3,30 @@
 import type { Json } from "../../../device/json.ts";
 import { groupBy } from "../../../device/lists.ts";
 import { isEqual } from "../../../device/machine/json-equal.ts";
+import { capitalized, grouped } from "../../base/words.ts";
 import { barsOf, countOf } from "../explain.ts";
 import { show, showName } from "../history/history.ts";
 import { checkInRounds, undecidedText } from "../linearizability/keys.ts";
 import type { Undecided } from "../linearizability/linearize.ts";
 import type { JepsenOperation } from "./event.ts";
-import type { Finding, Model, ModelOptions } from "./model.ts";
+import type { CountedFinding, Finding, Model, ModelOptions } from "./model.ts";
+
+/** The finding on a history, with the model's figures. */
+export function checkKeys(operations: readonly JepsenOperation[], model: Model, options: ModelOptions): CountedFinding {
+  const keys = groupBy(operations, ({ key }) => key);
+  const finding = decide(keys, model, options);
+  const figures = model.figuresOf?.([...keys.values()]);
+  if (figures === undefined) return finding;
+  const counts = Object.entries(figures.counts).map(([kind, number]) => `${grouped(number)} ${kind}`);
+  const latencies = Object.entries(figures.latenciesMs ?? {}).map(([kind, ms]) =>
+    ms === null ? "" : ` ${capitalized(kind)} latency: median ${grouped(ms.median)} ms, maximum ${grouped(ms.max)} ms.`,
+  );
+  const text = `Elements${keys.size > 1 ? " of all keys" : ""}: ${counts.join(", ")}.${latencies.join("")}`;
+  return { ...finding, reason: `${finding.reason} ${text}`, figures };
+}
 
 /** The finding of the first invalid key; otherwise one for the undecided keys; otherwise one for all keys. */
-export function checkKeys(operations: readonly JepsenOperation[], model: Model, options: ModelOptions): Finding {
-  const keys = groupBy(operations, ({ key }) => key);
+function decide(keys: ReadonlyMap<string | null, JepsenOperation[]>, model: Model, options: ModelOptions): Finding {
   let decisive: Finding | null = null;
   const undecided: [string | null, Undecided][] = [];
   for (const [key, { undecided: limit, ...finding }] of checkInRounds(keys, options.budget, (ofKey) =>

@@ -159,3 +159,8 @@ function isBefore(one: Call, other: Call): boolean {
 function callOf({ call }: SetChange): Call {
   return call;
 }
+
+/** An element's key in a map. A run reads millions of numbers, for which `keyOf` is too slow. */
+export function identityOf(element: unknown): unknown {
+  return typeof element === "number" ? element : keyOf(element);
+}

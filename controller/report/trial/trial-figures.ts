@@ -3,8 +3,9 @@
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { MachineStalls } from "../../analysis/machine-stalls.ts";
 import type { JudgedTrial } from "../../analysis/trial.ts";
-import { quantilesOf, type TrialCosts } from "../../analysis/trial-costs.ts";
+import type { TrialCosts } from "../../analysis/trial-costs.ts";
 import { idleSentence, kindsTried } from "../../analysis/trial-faults.ts";
+import { quantilesOf } from "../../base/quantiles.ts";
 import { count, grouped, shortened } from "../../base/words.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 

@@ -2,7 +2,8 @@
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { lossReasons } from "../../analysis/trial.ts";
-import { isClient, type Quantiles } from "../../analysis/trial-costs.ts";
+import { isClient } from "../../analysis/trial-costs.ts";
+import type { Quantiles } from "../../base/quantiles.ts";
 import { grouped, seconds } from "../../base/words.ts";
 import { bodyText } from "../body-text.ts";
 import { trialExplanationOf } from "../explanation/trial.ts";

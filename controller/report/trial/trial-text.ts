@@ -4,7 +4,7 @@ import { printable } from "../../../device/printable.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { MachineStalls } from "../../analysis/machine-stalls.ts";
 import { lossReasons } from "../../analysis/trial.ts";
-import type { Quantiles } from "../../analysis/trial-costs.ts";
+import type { Quantiles } from "../../base/quantiles.ts";
 import { count, seconds } from "../../base/words.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 import { bodyText } from "../body-text.ts";
