@@ -33,8 +33,17 @@ export type SetTrace = {
   readonly unexpected: readonly Unexpected[];
 };
 
+/** The verdict and the figures need the same trace, which takes seconds for millions of returned elements. */
+const traces = new WeakMap<readonly JepsenOperation[], SetTrace>();
+
 /** Visits only the elements that each read returned, so the time is linear in the size of the history. */
 export function traceSet(operations: readonly JepsenOperation[]): SetTrace {
+  const trace = traces.get(operations) ?? followReads(operations);
+  traces.set(operations, trace);
+  return trace;
+}
+
+function followReads(operations: readonly JepsenOperation[]): SetTrace {
   const reads = answeredReads(operations, "add").sort((a, b) => a.invokePosition - b.invokePosition);
   const elements = new Map<unknown, Element>();
   const unexpected = new Map<unknown, Unexpected>();
