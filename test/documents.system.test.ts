@@ -18,6 +18,7 @@ import {
   fileNameOf,
   hardwareCommands,
   isLive,
+  libraryGuides,
   liveLinesOf,
   makeFolder,
   readDocument,
@@ -30,7 +31,7 @@ import {
   withAbsoluteImports,
 } from "./documents.ts";
 
-const documents = readDocuments();
+const documents = readDocuments().filter(({ path }) => !libraryGuides.includes(path));
 const adrift = await builtCommand();
 
 /** The folder in which the examples of all documents run, in order. */

@@ -25,6 +25,9 @@ export function readDocuments(): readonly Document[] {
   return ["README.md", "CONTRIBUTING.md", ...inDocs].map(readDocument);
 }
 
+/** The pages whose examples need the installed package. `library.system.test.ts` runs them. */
+export const libraryGuides = ["check-your-system", "own-machine", "host-raft"].map((name) => `docs/guide/${name}.md`);
+
 export function readDocument(path: string): Document {
   return { path, text: readFileSync(join(root, path), "utf8") };
 }

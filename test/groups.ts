@@ -30,6 +30,7 @@ const gate: readonly Group[] = [
       "controller/fuzz/campaign",
       "controller/fuzz/determinism",
       "test/package",
+      "test/library",
       "test/site",
       "test/groups",
     ),

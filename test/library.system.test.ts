@@ -1,0 +1,68 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { beforeAll, describe, expect, test } from "vitest";
+import { builtCommand } from "../controller/base/command.fixture.ts";
+import { blocksOf, fileNameOf, libraryGuides, readDocument, root } from "./documents.ts";
+import { useTemporaryFolder } from "./folders.fixture.ts";
+import { install, pack, runIn, userEnv } from "./npm.fixture.ts";
+
+const top = useTemporaryFolder();
+const project = join(top, "project");
+
+beforeAll(async () => {
+  // Packing the checkout would rebuild its `dist` while the package's test packs it. So this packs the system tests' build.
+  const source = join(top, "source");
+  const built = dirname(dirname(await builtCommand()));
+  for (const folder of ["bin", "dist"]) cpSync(join(built, folder), join(source, folder), { recursive: true });
+  const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  writeFileSync(join(source, "package.json"), JSON.stringify({ ...manifest, scripts: {} }));
+  install(project, pack(source, top));
+  for (const tool of ["typescript", "tsx", "vitest", "@types/node", ".bin/tsc", ".bin/tsx", ".bin/vitest"]) {
+    const link = join(project, "node_modules", tool);
+    rmSync(link, { recursive: true, force: true });
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(join(root, "node_modules", tool), link);
+  }
+});
+
+describe.each(libraryGuides)("given the files of %s in a project that has installed the package", (path) => {
+  const cwd = join(project, basename(path, ".md"));
+  const blocks = blocksOf(readDocument(path));
+  const files = blocks.flatMap((block) => {
+    const name = fileNameOf(block);
+    return name === null ? [] : [{ name, text: block.text }];
+  });
+
+  beforeAll(() => {
+    mkdirSync(cwd);
+    for (const { name, text } of files) writeFileSync(join(cwd, name), text, { flag: "wx" });
+  });
+
+  test("then they compile strictly", () => {
+    const sources = files.map(({ name }) => name).filter((name) => name.endsWith(".ts"));
+    const strict = ["--strict", "--noUncheckedIndexedAccess", "--exactOptionalPropertyTypes", "--verbatimModuleSyntax"];
+    const modules = ["--module", "nodenext", "--target", "es2023", "--types", "node", "--allowImportingTsExtensions"];
+    // Vitest's own declarations do not pass these options.
+    const skip = files.some(({ text }) => text.includes('from "vitest"')) ? ["--skipLibCheck"] : [];
+    expect(runIn(cwd, "npx", ["tsc", "--noEmit", ...strict, ...modules, ...skip, ...sources])).toBe("");
+  });
+
+  for (const [at, { language, notes, text, after }] of blocks.entries()) {
+    if (language !== "sh") continue;
+    test(`then ${text.trim()} ends as the page shows`, () => {
+      const env = { ...userEnv, NO_COLOR: "1" };
+      const { status, stdout, stderr } = spawnSync("sh", ["-ec", text], {
+        cwd,
+        env,
+        encoding: "utf8",
+        timeout: 300_000,
+      });
+      const printed = stdout + stderr;
+      expect(status, printed).toBe(notes.includes("invalid") ? 1 : 0);
+      const next = blocks[at + 1];
+      const shown = next?.language === "text" && after.trim() === "" ? next.text : "";
+      for (const line of shown.split("\n")) expect(printed).toContain(line.trim());
+    });
+  }
+});

@@ -1,0 +1,41 @@
+/** Packs and installs the package as a user does. */
+
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { delimiter, join } from "node:path";
+import { inject } from "vitest";
+
+/** The environment of a user's shell, without what npm and Vitest add for these tests. */
+export const userEnv = {
+  ...Object.fromEntries(
+    Object.entries(process.env).filter(([name]) => !/^npm_(?!config_(?:reg|cache))|^VITEST/.test(name)),
+  ),
+  PATH: (process.env["PATH"] ?? "")
+    .split(delimiter)
+    .filter((path) => !path.endsWith(".bin"))
+    .join(delimiter),
+  NODE_EXTRA_CA_CERTS: inject("extraCertificates"),
+};
+
+/** Runs `npm pack` in `source`. Returns the path of the tarball, in `destination`. */
+export function pack(source: string, destination: string): string {
+  runIn(source, "npm", ["pack", "--pack-destination", destination]);
+  return join(destination, readdirSync(destination).find((file) => file.endsWith(".tgz")) ?? "no tarball");
+}
+
+/** Runs `npm install` in a new project. */
+export function install(project: string, ...args: readonly string[]): void {
+  mkdirSync(project);
+  writeFileSync(join(project, "package.json"), JSON.stringify({ private: true, type: "module" }));
+  runIn(project, "npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", ...args]);
+}
+
+/** Runs a program and returns its standard output. If it fails, the error contains all output. */
+export function runIn(cwd: string, command: string, options: readonly string[]): string {
+  try {
+    return execFileSync(command, options, { cwd, env: userEnv, encoding: "utf8", stdio: "pipe" });
+  } catch (error) {
+    const { stdout = "", stderr = "" } = error as { stdout?: string; stderr?: string };
+    throw new Error(`${command} ${options.join(" ")} failed:\n${stdout}${stderr}`, { cause: error });
+  }
+}
