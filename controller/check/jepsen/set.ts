@@ -42,7 +42,7 @@ function check(operations: readonly JepsenOperation[]): Finding {
   if (late.length > 0) {
     const reason =
       `The last read lacks ${count(late.length, "element")} whose add was acknowledged only after that read began. ` +
-      "End the test with a read that follows all adds.";
+      "End the test with a read that follows all adds and other reads.";
     return { name, verdict: "unknown", reason, operations: [] };
   }
   const stale = elements.filter(({ lastMiss }) => lastMiss !== undefined).length;

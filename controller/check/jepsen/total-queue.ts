@@ -40,7 +40,8 @@ function check(operations: readonly JepsenOperation[]): Finding {
   const loss = `${count(missing.length, "acknowledged element")} never came out`;
   if (end !== undefined && first !== undefined && overdue.length > excusedMax) {
     const doubt = excusedMax === 0 ? "" : ` Dequeues with an unknown outcome explain at most ${excusedMax}.`;
-    return anomaly(name, `lost: ${loss}, starting with ${show(first.value)}.${doubt}`, [first, end]);
+    const premise = end.outcome === "fail" ? " The last dequeue failed, which is taken to mean an empty queue." : "";
+    return anomaly(name, `lost: ${loss}, starting with ${show(first.value)}.${doubt}${premise}`, [first, end]);
   }
   const excuse =
     missing.length > excusedMax

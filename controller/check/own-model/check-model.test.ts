@@ -68,6 +68,24 @@ describe("the verdict", () => {
     expect(checkModel(ids, [pop(7, 1, 2), pop(7, 3, 4)]).reason).toContain("the model does not allow this call");
   });
 
+  it("given a model that rejects a call for lack of an answer, then the reason points to that call", () => {
+    const ids = (allowsUnknown) => ({
+      initial: 0,
+      step: (size, { f }, seen, isUnknown) => {
+        if (f === "pop") return { state: size, output: size };
+        return seen || (allowsUnknown && isUnknown) ? { state: size + 1, output: seen } : [];
+      },
+    });
+    expect(checkModel(ids(false), [push("a", 1), pop(1, 3, 4)]).reason).toContain("never let call 1 take effect");
+    expect(verdictOf(ids(true), [push("a", 1), pop(1, 3, 4)])).toBe("valid");
+    expect(verdictOf(ids(true), [push("a", 1, 2), pop(1, 3, 4)])).toBe("invalid");
+  });
+
+  it("given the states 0 and -0, then they stay apart", () => {
+    const model = { initial: 0, step: (state) => ({ state: -state, output: 1 / state > 0 }) };
+    expect(verdictOf(model, [pop(true, 1, 2), pop(false, 3, 4)])).toBe("valid");
+  });
+
   it.each([
     ["Set", new Set(), (set, item) => new Set(set).add(item), (set) => [...set][0]],
     ["Map", new Map(), (map, item) => new Map(map).set(item, 1), (map) => [...map.keys()][0]],

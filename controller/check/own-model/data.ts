@@ -35,6 +35,7 @@ const depthMax = 1_000;
 
 function encode(value: unknown, isExact: boolean, depth: number): string {
   if (typeof value === "string") return JSON.stringify(value);
+  if (isExact && Object.is(value, -0)) return "-0";
   if (typeof value === "bigint") return `${value}n`;
   if (typeof value === "function" || typeof value === "symbol") throw new NotData(`a ${typeof value}`);
   if (typeof value !== "object" || value === null) return String(isExact ? value : (value ?? null));

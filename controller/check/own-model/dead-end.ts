@@ -25,7 +25,7 @@ const lengthMax = 40;
  */
 export function explainDeadEnd<State, Input, Output>(
   model: GuardedModel<State, Input, Output>,
-  { farthest, farthestStates, unanswered }: Orders<State, Input, Output>,
+  { farthest, farthestStates, unanswered, possibleKinds }: Orders<State, Input, Output>,
   order: readonly Placed<State, Input, Output>[],
 ): { readonly reason: string; readonly diagram: string; readonly shown: readonly TimedCall<Input, Output>[] } {
   const words = (call: TimedCall<Input, Output>, answer: string): string =>
@@ -49,12 +49,15 @@ export function explainDeadEnd<State, Input, Output>(
   if (due === undefined) throw new Error("A complete order has no dead end.");
   const right = [...farthestStates].slice(0, statesMax).flatMap((state) => model.answersTo(state, due));
   const { got, expected } = contrast(due, right);
-  const doubts = unanswered.filter(({ start }) => start < due.end).length;
+  const doubts = unanswered.filter(({ start }) => start < due.end);
+  const barred = doubts.find(({ kind }) => !possibleKinds.has(kind));
   const sentences = [
     `No order of the calls gets past the answer of ${due.name}: ${words(due, got)}.`,
     `In ${farthestStates.size > statesMax ? "many" : "the"} orders that get this far, the model`,
     expected ? `expects ${expected}.` : "does not allow this call.",
-    doubts > 0 && `That holds whatever became of ${count(doubts, "call")} with an unknown outcome.`,
+    doubts.length > 0 && `That holds whatever became of ${count(doubts.length, "call")} with an unknown outcome.`,
+    barred &&
+      `Of these, the model never let ${barred.name} take effect: ${words(barred, "?")}. If it could have, correct the model.`,
     farthest.open.length > 1 && "The wrong answer may also be that of an overlapping call.",
   ];
   const heading =

@@ -45,7 +45,7 @@ export class GuardedModel<State, Input, Output> {
   statesAfter(state: KeyedState<State>, call: TimedCall<Input, Output>): readonly KeyedState<State>[] {
     return this.#step(state, call)
       .filter(({ output }) => call.answer === null || answerOf(output) === call.answer)
-      .map((next) => (next.state === state.value ? state : this.#keyed(next.state)));
+      .map((next) => (Object.is(next.state, state.value) ? state : this.#keyed(next.state)));
   }
 
   /** The texts of all right answers to a call. */
@@ -74,7 +74,7 @@ export class GuardedModel<State, Input, Output> {
       `for ${call.name}, ${brief(input.text ?? "", 100)}${call.answer === null ? " with an unknown outcome" : ""}, ` +
       `in the state ${brief(state.text ?? state.key, 100)}`;
     const result = run("step", where, { state, input, output }, () =>
-      this.#model.step(state.value, input.value, output.value),
+      this.#model.step(state.value, input.value, output.value, call.answer === null),
     );
     if (state.text === null && this.#keyed(state.value).key !== state.key) throw changeOf("step", "state", where());
     const transitions = Array.isArray(result) ? result : [result];

@@ -13,13 +13,14 @@ export type Model<State, Input, Output = unknown> = {
    * The next state and the right output. Return a list if several outcomes are right, and an empty list if the call
    * cannot take effect in this state.
    *
-   * @param seen The recorded output, for what a model cannot predict, such as a random id. It is `undefined` if the
-   * call's outcome is unknown.
+   * @param seen The recorded output, for what a model cannot predict, such as a random id.
+   * @param isUnknown Whether the call got no answer, so that `seen` is missing. It may have taken effect all the same.
    */
   readonly step: (
     state: State,
     input: Input,
     seen: Output | undefined,
+    isUnknown: boolean,
   ) => Transition<State, Output> | readonly Transition<State, Output>[];
   /** Names the independent part that a call concerns, such as its key. Each part has a state of its own. */
   readonly partition?: (input: Input) => string | number;

@@ -43,6 +43,8 @@ export class Orders<State, Input, Output> {
   farthest: Prefix<State, Input, Output>;
   /** The states of all prefixes with the same first open call as `farthest`. */
   readonly farthestStates = new Set<KeyedState<State>>();
+  /** The kinds of calls that the model has allowed in some state. */
+  readonly possibleKinds = new Set<number>();
   readonly #model: GuardedModel<State, Input, Output>;
   readonly #budget: Budget;
   readonly #states = new Map<string, NumberedState<State>>();
@@ -125,6 +127,7 @@ export class Orders<State, Input, Output> {
     const known = this.#steps.get(key);
     if (known !== undefined) return known;
     const states = this.#model.statesAfter(state, call).map((each) => this.#numbered(each));
+    if (states.length > 0) this.possibleKinds.add(call.kind);
     if (this.#steps.size >= this.#budget.limits.valuesMax) this.#steps.clear();
     this.#steps.set(key, states);
     return states;

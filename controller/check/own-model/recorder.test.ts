@@ -9,13 +9,21 @@ it("given overlapping calls, then each spans its own run, and a running one has 
   });
   const slow = record("slow", () => answer, "c1");
   expect(await record("quick", async () => 1)).toBe(1);
-  expect(calls[0]).toEqual({ process: "c1", input: "slow", outcome: "info", start: 1 });
+  const [{ start }] = calls;
+  expect(calls[0]).toEqual({ process: "c1", input: "slow", outcome: "info", start });
   finish(2);
   await slow;
   expect(calls).toEqual([
-    { process: "c1", input: "slow", outcome: "ok", output: 2, start: 1, end: 4 },
-    { input: "quick", outcome: "ok", output: 1, start: 2, end: 3 },
+    { process: "c1", input: "slow", outcome: "ok", output: 2, start, end: start + 3 },
+    { input: "quick", outcome: "ok", output: 1, start: start + 1, end: start + 2 },
   ]);
+});
+
+it("given two recorders, then their times can be compared", async () => {
+  const [one, other] = [createRecorder(), createRecorder()];
+  await one.record(1, () => 1);
+  await other.record(2, () => 2);
+  expect(other.calls[0].start).toBeGreaterThan(one.calls[0].end);
 });
 
 it("given errors, then they are passed on, and count as unknown unless they prove that nothing happened", async () => {

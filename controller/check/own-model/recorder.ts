@@ -27,10 +27,12 @@ export type RecorderOptions = {
   readonly hadNoEffect?: (error: unknown) => boolean;
 };
 
+/** Shared by all recorders, so that their calls can be checked together. */
+let events = 0;
+
 /** Creates a recorder. It numbers starts and ends instead of reading a clock, so fake timers do not affect it. */
 export function createRecorder<Input, Output = unknown>(options: RecorderOptions = {}): Recorder<Input, Output> {
   const calls: Call<Input, Output>[] = [];
-  let events = 0;
   return {
     calls,
     record(input, run, process) {
