@@ -25,6 +25,7 @@ export class InvariantViolation extends Error {
 export class LostEntries extends InvariantViolation {
   constructor(detail: string) {
     super("acknowledged entries are never lost", detail);
+    this.message += " The disk is empty or an older copy, so this member must join again under a new identity.";
   }
 }
 
