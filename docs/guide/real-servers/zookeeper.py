@@ -1,5 +1,6 @@
 """ZooKeeper, for the workload lin-kv. With the argument `local`, reads are ZooKeeper's usual ones, which no leader confirms."""
 
+import glob
 import json
 import os
 import socket
@@ -28,6 +29,10 @@ jars = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
 supervisor = ["bash", "-c", 'sed -u "/No space left on device/q" <("$@" 2>&1)', "zookeeper"]
 if "unsupervised" not in sys.argv:
     java = supervisor + java
+    # After a kill, it also builds on the end of its last log without flushing it. A later power cut would leave a gap there.
+    for path in glob.glob(f"{node.folder}/version-2/log.*"):
+        with open(path) as file:
+            os.fsync(file)
 node.start(*java, "-cp", jars, "org.apache.zookeeper.server.quorum.QuorumPeerMain", "zoo.cfg")
 # Reads have a session of their own: within one, they would wait behind the writes of other clients.
 client, reader = (KazooClient("127.0.0.1:2181", connection_retry={"max_tries": -1, "max_delay": 0.3}) for _ in range(2))
