@@ -29,8 +29,9 @@ import { createFirstMachines } from "../device/machine/first-machines.ts";
 import type { Random } from "../device/random.ts";
 import type { Status } from "../device/replica/host.ts";
 import type { ReadMode } from "../device/transport/protocol.ts";
+import { type MachineOptions, requireNames, requireOptions, withCheckedChance } from "./checks/machine-options.ts";
 import { decode, encode, OwnMachine, type StateMachine } from "./checks/own-machine.ts";
-import { BreakableBench, ScenarioFailure } from "./cluster/harness-faults.ts";
+import { BreakableBench, type NoiseSettings, ScenarioFailure } from "./cluster/harness-faults.ts";
 import { BenchWorld, currentOptions, type SimulateOptions } from "./cluster/harness-former.ts";
 import { type Duration, durationUs, worldSettings } from "./cluster/harness-settings.ts";
 import { agree, areMembers, describe, isReady, type LoggedEntry, logOf } from "./cluster/harness-views.ts";
@@ -41,6 +42,7 @@ import { lawful } from "./laws.ts";
 
 export type { ApplyContext } from "../device/machine/machine.ts";
 export type { Random } from "../device/random.ts";
+export type { MachineOptions } from "./checks/machine-options.ts";
 export type { StateMachine } from "./checks/own-machine.ts";
 export type { NoiseSettings } from "./cluster/harness-faults.ts";
 export { ScenarioFailure } from "./cluster/harness-faults.ts";
@@ -287,9 +289,6 @@ export class SimulatedBench extends BreakableBench {
   }
 }
 
-/** The options of `simulateMachine`. By default, its boards take a snapshot every 20 entries. */
-export type MachineOptions = Omit<SimulateOptions, "laws" | "workload">;
-
 /** A command for your machine's `apply`, or a query for its `query`. */
 export type MachineRequest<Command, Query> = { readonly command: Command } | { readonly query: Query };
 
@@ -302,7 +301,7 @@ export type MachineCall<Input, Answer> = { readonly process: string; readonly in
 /** A simulated bench whose clients use your machine. A wrong machine makes its verbs throw a `ScenarioFailure`. */
 export class MachineBench<Command, Query, Answer> extends SimulatedBench {
   /** Random numbers from the seed, for your choice of faults and requests. */
-  readonly random: Random = this.world.random;
+  readonly random: Random = withCheckedChance(this.world.random);
   readonly #calls: MachineCall<Command | Query, Answer>[] = [];
   readonly #reads: ReadMode;
   /** Raised by `startClients` and `rest`, which ends the clients' earlier loops. */
@@ -310,6 +309,8 @@ export class MachineBench<Command, Query, Answer> extends SimulatedBench {
   #pending = 0;
 
   constructor(create: () => StateMachine<Command, Query, Answer, unknown>, options: MachineOptions) {
+    if (typeof create !== "function") throw new TypeError("Pass the function that creates a machine, not a machine.");
+    requireOptions(options);
     const own = new OwnMachine(create, (what) => new ScenarioFailure(what, this.seed, this.nowUs));
     const laws = { ...lawful, machines: () => () => [...createFirstMachines(), own.forBoard()] };
     super({ ...options, laws, replica: { snapshotAfterEntries: 20, trailingEntries: 5, ...options.replica } });
@@ -342,6 +343,11 @@ export class MachineBench<Command, Query, Answer> extends SimulatedBench {
       });
     };
     for (const client of this.world.clients) loop(client);
+  }
+
+  override noise(settings: NoiseSettings): void {
+    requireNames(settings, ["lossPpm", "duplicationPpm", "delayPpm", "delayUsMax"]);
+    super.noise(settings);
   }
 
   /** Stops the clients and waits for all pending calls. */

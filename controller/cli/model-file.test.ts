@@ -39,7 +39,7 @@ it("given a model's file, then it judges Jepsen's histories, ours, and lists of 
   expect(JSON.parse(out)).toMatchObject([
     {
       verdict: "invalid",
-      diagram: expect.stringMatching(/✗ +line 3, process 1 +read → nothing +expected \[1,2\]/),
+      diagram: expect.stringMatching(/✗ +line 3, process 1 +read → null +expected \[1,2\]/),
       notes: [
         expect.stringContaining(
           "With --equal-times concurrent, such events count as concurrent, and the verdict is valid",

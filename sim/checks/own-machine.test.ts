@@ -60,6 +60,14 @@ describe("given a correct machine", () => {
     expect(bench.calls.map(({ outcome }) => outcome)).toEqual(["ok", "info", "fail"]);
   });
 
+  it("then mistyped settings are refused", () => {
+    expect(() => simulateMachine(counter())).toThrow("not a machine");
+    expect(() => simulateMachine(counter, { nodes: 3 })).toThrow('no setting "nodes"');
+    expect(() => simulateMachine(counter, { replica: { snapshotAfter: 3 } })).toThrow("snapshotAfterEntries");
+    expect(() => simulateMachine(counter).noise({ loss: 0.05 })).toThrow("lossPpm");
+    expect(() => simulateMachine(counter).random.chance(0.3)).toThrow("two whole numbers");
+  });
+
   it("then a malformed request is refused", () => {
     const bench = simulateMachine(counter);
     expect(() => bench.call({ command: 1, query: null })).toThrow("A request is either");
@@ -83,6 +91,19 @@ describe("given a wrong machine, then the error names the cause", () => {
       /^A restored.*\n.*answer to query/,
     ],
     ["a field that is not restored", () => ({ restore: () => undefined }), /^A restored.*\n.*after restore/],
+    [
+      "a restore that adds to the state",
+      (state) => ({ restore: ({ sum }) => (state.sum += sum) }),
+      /on a used machine/,
+    ],
+    [
+      "a cache that survives a restore",
+      (state) => ({
+        apply: () => void Object.assign(state, { sum: state.sum + 1, hidden: 0 }),
+        query: () => (state.hidden ||= state.sum),
+      }),
+      /such as a cache.*\n.*answer to query/,
+    ],
     ["a snapshot that is the live state", (state) => ({ snapshot: () => state }), /deep copy/],
     ["a query that changes the state", (state) => ({ query: () => state.sum++ }), /^query\(\) must not change/],
     [

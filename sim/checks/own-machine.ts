@@ -13,7 +13,7 @@ export type StateMachine<Command, Query, Answer, Snapshot, QueryAnswer = Answer>
   query(query: Query): QueryAnswer;
   /** Returns the whole state, as a value that later commands do not change. */
   snapshot(): Snapshot;
-  /** Gives a new machine the state of a snapshot. */
+  /** Replaces the whole state by that of a snapshot. The machine may have been used before. */
   restore(snapshot: Snapshot): void;
 };
 
@@ -29,7 +29,7 @@ const causes = {
   nondeterministic:
     "Two machines differ after the same commands. Look for a clock, a random number or a shared variable",
   restored:
-    "A restored machine differs from the original. snapshot() or restore() loses state, or the machine is random",
+    "A restored machine differs from the original. Look for state that snapshot() omits or restore() keeps, such as a cache",
   board:
     "A board's machine differs. Look for state that snapshot() omits or query() changes, a clock or a random number",
   shared: "A snapshot changed while its machine was idle. Machines share a variable, or snapshot() is not repeatable",
@@ -43,7 +43,9 @@ export class OwnMachine {
   readonly #failure: (what: string) => Error;
   /** Two copies that apply each command when the first board does. They are never queried or restored. */
   #originals: readonly [Copy, Copy] | undefined;
-  /** Their results, by the command's index. All are kept, since a board may replay its log. */
+  /** Is restored before each query, and so shows a cache that survives `restore`. */
+  #queried: Copy | undefined;
+  /** The originals' results, by the command's index. All are kept, since a board may replay its log. */
   readonly #expected = new Map<number, Result>();
 
   constructor(create: () => AnyMachine, failure: (what: string) => Error) {
@@ -77,9 +79,10 @@ export class OwnMachine {
         copy ??= this.#newCopy(state);
         const expected = { state: copy.state, answer: this.#run(copy, step).answer };
         this.#compare(causes.query, `snapshot after ${step.name}`, expected.state, copy.state);
-        const restored = this.#run(this.#newCopy(copy.state), step);
+        this.#queried = this.#restored((this.#queried ?? this.#newCopy()).machine, copy.state, "restore()");
+        const restored = [this.#newCopy(copy.state), this.#queried].map((each) => this.#run(each, step));
         this.#compareResults(causes.query, step, expected, this.#run(copy, step));
-        this.#compareResults(causes.restored, step, expected, restored);
+        for (const each of restored) this.#compareResults(causes.restored, step, expected, each);
         return { ok: true, value: expected.answer };
       },
     };
@@ -88,20 +91,26 @@ export class OwnMachine {
   #applyFirst(step: Step): Result {
     this.#originals ??= [this.#newCopy(), this.#newCopy()];
     const [first, second] = this.#originals;
-    const copy = this.#newCopy(first.state);
+    const before = first.state;
+    const copy = this.#newCopy(before);
     const expected = this.#run(first, step);
     // Between the originals, so that the tick of a clock is not blamed on the snapshot.
     const restored = this.#run(copy, { ...step, name: `${step.name} on a restored machine` });
     this.#compareResults(causes.nondeterministic, step, expected, this.#run(second, step));
     this.#compareResults(causes.restored, step, expected, restored);
+    const reused = this.#restored(copy.machine, before, "restore() on a used machine");
+    this.#compareResults(causes.restored, step, expected, this.#run(reused, step));
     return expected;
   }
 
   #newCopy(from?: string): Copy {
-    const machine = this.#guard("Creating the machine", this.#create);
-    if (from !== undefined) this.#guard("restore()", () => machine.restore(decode(from)));
+    return this.#restored(this.#guard("Creating the machine", this.#create), from, "restore()");
+  }
+
+  #restored(machine: AnyMachine, from: string | undefined, name: string): Copy {
+    if (from !== undefined) this.#guard(name, () => machine.restore(decode(from)));
     const { state } = this.#snapshot(machine);
-    this.#compare(causes.restored, "snapshot after restore()", from ?? state, state);
+    this.#compare(causes.restored, `snapshot after ${name}`, from ?? state, state);
     return { machine, state };
   }
 
@@ -128,7 +137,7 @@ export class OwnMachine {
 
   #compare(cause: string, what: string, expected: string, actual: string): void {
     if (expected === actual || isEqual(parseJson(expected), parseJson(actual))) return;
-    throw this.#failure(`${cause}.\nThe ${what}\n  should be ${expected}\n  but is    ${actual}`);
+    throw this.#failure(`${cause}.\nThe ${what}\n  was first ${expected}\n  and then  ${actual}`);
   }
 
   #guard<Value>(what: string, run: () => Value): Value {

@@ -30,10 +30,10 @@ describe("the verdict", () => {
       [Error: INVALID  No order of the calls gets past the answer of call 4: pop → "c". In the orders that get this far, the model expects "a" or "b". That holds whatever became of 1 call with an unknown outcome. The wrong answer may also be that of an overlapping call.
 
       The end of the longest such order, and the calls that cannot follow it (✗):
-      1  call 1      push a         state ["a"]      ├─────┤
-      2  call 2      push b         state ["a","b"]     ├─────┤
-      ✗  call 4, c2  pop → "c"      expected "a"                 ├─────┤
-      ✗  call 5      pop → nothing  expected "a"                    ├─────┤]
+      1  call 1      push a      state ["a"]      ├─────┤
+      2  call 2      push b      state ["a","b"]     ├─────┤
+      ✗  call 4, c2  pop → "c"   expected "a"                 ├─────┤
+      ✗  call 5      pop → null  expected "a"                    ├─────┤]
     `);
   });
 

@@ -161,6 +161,7 @@ function combine(results: ReadonlyMap<string | null, PartVerdict>, answers: numb
   if (worst.verdict === "invalid") return { ...worst, reason: `${name}${worst.reason}` };
   const limit = budget.isExhausted ? budget.reason : "the search reached its limit of memory";
   const others = undecided.length > 1 ? ` In all, ${undecided.length} of ${results.size} parts have no verdict.` : "";
-  const advice = "Try fewer concurrent or unanswered calls, a partition, a stateKey, or a higher time limit.";
+  const advice =
+    "Try fewer concurrent or unanswered calls, a higher time limit, or a model with a partition or stateKey.";
   return { ...worst, reason: `${name}No verdict, because ${limit}. ${worst.reason}${others} ${advice}` };
 }

@@ -93,8 +93,7 @@ function linesOf(rows: readonly Row[]): readonly string[] {
 /** The answer of a call beside the right ones. `expected` is empty if there is none. */
 function contrast(call: TimedCall<unknown, unknown>, right: readonly string[]): { got: string; expected: string } {
   const distinct = [...new Set(right)];
-  const texts = whereDifferent([call.answer ?? "?", ...distinct.slice(0, answersMax)]);
-  const [got = "", ...expected] = texts.map((text) => (text === "null" ? "nothing" : text));
+  const [got = "", ...expected] = whereDifferent([call.answer ?? "?", ...distinct.slice(0, answersMax)]);
   if (distinct.length > answersMax) expected.push(count(distinct.length - answersMax, "other"));
   return { got, expected: [...new Set(expected)].join(" or ") };
 }
