@@ -2,7 +2,7 @@
 // paths in the source, and the bundles of the board, the broker, the web page and a few clients.
 // `node scripts/build.mjs FOLDER` writes the package's files to another folder.
 import { execFileSync } from "node:child_process";
-import { cpSync, rmSync, statSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { bundlePage } from "./page.mjs";
@@ -17,6 +17,7 @@ const compiler = join(root, "node_modules/typescript/lib/tsc.js");
 execFileSync(process.execPath, [compiler, "-p", join(root, "scripts/tsconfig.build.json"), "--outDir", dist], {
   stdio: "inherit",
 });
+removeUnusedDeclarations();
 for (const room of ["device", "hardware", "sim", "controller"]) {
   cpSync(join(root, room), join(dist, room), { recursive: true, filter: isReadAtRunTime });
 }
@@ -28,6 +29,18 @@ await bundleClients(dist);
 await bundlePage(join(dist, "page"));
 if (folder !== resolve(root)) {
   for (const file of ["package.json", "bin"]) cpSync(join(root, file), join(folder, file), { recursive: true });
+}
+
+/** Keeps the declarations that the compiler reads for the entry points, and for the `tsconfig.json` of a learner's labs. */
+function removeUnusedDeclarations() {
+  const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const entries = [...Object.values(exports).flatMap(({ types }) => types ?? []), "dist/controller/labs/types.d.ts"];
+  const args = [compiler, "--ignoreConfig", "--listFilesOnly", "--module", "nodenext", ...entries];
+  const listed = execFileSync(process.execPath, args, { cwd: folder, encoding: "utf8" }).trim().split(/\r?\n/);
+  const used = new Set(listed.map((path) => realpathSync(path)));
+  for (const name of readdirSync(dist, { recursive: true, encoding: "utf8" })) {
+    if (/\.d\.[cm]?ts$/.test(name) && !used.has(realpathSync(join(dist, name)))) rmSync(join(dist, name));
+  }
 }
 
 /** @param {string} path a file or folder of a room */

@@ -21,6 +21,7 @@ const top = useTemporaryFolder();
 /** The project that has installed the tarball. */
 const folder = join(top, "tarball");
 const installed = join(folder, "node_modules/adrift-raft");
+const typesOfLabs = "dist/controller/labs/types.d.ts";
 const globalPrefix = join(top, "prefix");
 
 /** The environment of a user's shell, without what npm adds for the script that runs these tests. */
@@ -196,13 +197,22 @@ describe("given the package, packed and installed in an empty folder", () => {
     expect(names).not.toEqual([]);
   });
 
-  test("then its types are valid in a strict project", () => {
-    write("user.ts", 'export * as sim from "adrift-raft";\nexport * as raft from "adrift-raft/raft";\n');
-    write("user-check.ts", 'export * as check from "adrift-raft/check";\n');
-    write("user-client.ts", 'export * as client from "adrift-raft/client";\n');
-    const options = ["--noEmit", "--strict", "--module", "nodenext", "--target", "es2023", "--types", ""];
-    const tsc = join(root, "node_modules/typescript/lib/tsc.js");
-    expect(run(process.execPath, [tsc, ...options, "user.ts", "user-check.ts", "user-client.ts"])).toBe("");
+  test.each(["nodenext", "preserve"])(
+    "then its declarations are complete in a strict project with the module system %s, and none is unused",
+    (module) => {
+      write("user.ts", entrances.map((entrance, at) => `export * as entrance${at} from "${entrance}";\n`).join(""));
+      const options = ["--noEmit", "--strict", "--module", module, "--target", "es2023", "--types", ""];
+      const shipped = readdirSync(installed, { recursive: true, encoding: "utf8" })
+        .filter((file) => /\.d\.[cm]?ts$/.test(file))
+        .filter((file) => file !== typesOfLabs);
+      expect(checkTypes(...options, "user.ts")).toEqual(shipped.sort());
+    },
+  );
+
+  test("then an editor finds the types of a learner's labs", () => {
+    spawnSync("npx", ["adrift", "lab", "14"], { cwd: folder, env });
+    write("my-labs/user.ts", 'export type * from "adrift-raft/labs";\nexport * as node from "adrift-raft/node";\n');
+    expect(checkTypes("--project", "my-labs")).toContain(typesOfLabs);
   });
 });
 
@@ -248,6 +258,13 @@ function commitCheckout(): string {
   git("--work-tree", root, "add", "--all");
   git("--work-tree", root, "commit", "--message", "The checkout");
   return repository;
+}
+
+/** Throws on a type error, also in a declaration. Returns the files of the package that the compiler has read, sorted. */
+function checkTypes(...args: readonly string[]): readonly string[] {
+  const tsc = join(root, "node_modules/typescript/lib/tsc.js");
+  const listed = run(process.execPath, [tsc, "--listFiles", "--skipLibCheck", "false", ...args]);
+  return listed.match(/(?<=node_modules\/adrift-raft\/).+/g)?.sort() ?? [];
 }
 
 function write(file: string, text: string): void {
