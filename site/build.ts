@@ -6,6 +6,7 @@ import { build } from "vitepress";
 import { readSite } from "../controller/page/site.ts";
 import { root, sourceAt } from "./documents.ts";
 import { sourcePages } from "./source-pages.ts";
+import { writeReference } from "./typedoc/reference.ts";
 
 /** Replaces the content of a folder. Rejects if a link is dead. @param base the site's path on its server, such as `/adrift/` */
 export async function buildSite(folder: string, base: string): Promise<void> {
@@ -14,6 +15,7 @@ export async function buildSite(folder: string, base: string): Promise<void> {
     writeFileSync(join(folder, address), content);
   };
   rmSync(folder, { recursive: true, force: true });
+  await writeReference();
   await build(`${root}site`, { base, outDir: folder });
   for (const [address, html] of sourcePages(linkedSources(folder), base)) write(address, html);
   for (const [name, { content }] of await readSite(null)) {

@@ -6,7 +6,15 @@ import { fileURLToPath } from "node:url";
 export const root: string = fileURLToPath(new URL("..", import.meta.url));
 
 /** The files and folders with documents. Whatever else lies in a checkout is not published. */
-export const published: readonly string[] = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "docs", "hardware", "sim"];
+export const published: readonly string[] = [
+  "README.md",
+  "CHANGELOG.md",
+  "CONTRIBUTING.md",
+  "docs",
+  "hardware",
+  "sim",
+  "site",
+];
 
 export function read(path: string): string {
   return readFileSync(root + path, "utf8");

@@ -6,6 +6,7 @@ import type { MarkdownEnv, MarkdownOptions, MarkdownRenderer } from "vitepress";
 import { readCourse } from "../controller/labs/course/read-course.ts";
 import { links } from "../controller/page/links.ts";
 import { addressOf, root } from "./documents.ts";
+import { entryPoints, libraryPage } from "./entry-points.ts";
 
 const steps = readCourse().flatMap((chapter) => chapter.steps);
 
@@ -22,7 +23,8 @@ export const markdown: MarkdownOptions = {
   attrs: { disable: true },
   theme: { light: "github-light-high-contrast", dark: "github-dark-high-contrast" },
   languageAlias: { edn: "clojure" },
-  config: (renderer) => void renderer.use(rewriteLinks).use(linkCourse).use(openWithTable).use(demoteEmptyHeaders),
+  config: (renderer) =>
+    void renderer.use(linkEntryPoints).use(rewriteLinks).use(linkCourse).use(openWithTable).use(demoteEmptyHeaders),
 };
 
 /** Markdown requires a table's header, but a screen reader would announce an empty one with each cell. */
@@ -43,12 +45,21 @@ function openWithTable({ core }: MarkdownRenderer): void {
   });
 }
 
+/** Only the site has the generated reference, so the table of entry points gets its links here. */
+function linkEntryPoints({ core }: MarkdownRenderer): void {
+  core.ruler.before("block", "entry points", (state) => {
+    if (state.env.relativePath !== libraryPage) return;
+    for (const { name, page } of entryPoints)
+      state.src = state.src.replace(`| \`${name}\``, `| [\`${name}\`](/${page})`);
+  });
+}
+
 function rewriteLinks({ core }: MarkdownRenderer): void {
   core.ruler.push("links of a checkout", ({ tokens, env }) => {
     for (const token of tokens.flatMap(({ children }) => children ?? [])) {
       const [, target, section = ""] = /^([^:#]+)(#.*)?$/.exec(token.attrGet("href") ?? "") ?? [];
       if (target === undefined) continue;
-      const path = posix.join(posix.dirname(env.relativePath), decodeURI(target)).replace(/\/$/, "");
+      const path = posix.resolve("/", posix.dirname(env.relativePath), decodeURI(target)).slice(1);
       if (!existsSync(root + path)) throw new Error(`${env.relativePath} links to ${target}, which does not exist.`);
       token.attrSet("href", baseFrom(env) + addressOf(path) + section);
       // With a target, the browser loads the address. VitePress's router has only the documents.

@@ -19,6 +19,9 @@ export const search: DefaultTheme.LocalSearchOptions = {
         if (address.includes("/docs/glossary.")) return title.startsWith(word) ? 40 : 8;
         if (address.includes("/docs/guide/")) return 6;
         if (/\/(docs\/labs|hardware)\//.test(address)) return 3;
+        // In the generated reference, many types and members are named by common words, such as `term` or `leader`.
+        const isFunction = String(section?.["titles"]).endsWith("Functions") && title === `${word}()`;
+        if (address.includes("/site/api/")) return isFunction ? 3 : address.includes("/Related-types.") ? 0.02 : 0.1;
         return address.includes("/docs/reference/") ? 1 : 0.2;
       },
     },

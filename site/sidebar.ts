@@ -5,6 +5,7 @@ import type { DefaultTheme } from "vitepress";
 import { labsOf } from "../controller/labs/course/course.ts";
 import { readCourse } from "../controller/labs/course/read-course.ts";
 import { addressOf, documentsIn, read } from "./documents.ts";
+import { entryPoints, libraryPage } from "./entry-points.ts";
 
 type Item = DefaultTheme.SidebarItem;
 
@@ -23,6 +24,7 @@ export function readSidebar(): Item[] {
 
 function itemOf(text: string, path: string): Item {
   const item = path.endsWith(".md") ? { text, link: `/${addressOf(path)}` } : { text };
+  if (path === libraryPage) return { ...item, items: entryPoints.map(({ name, page }) => itemOf(name, page)) };
   const folder = path.replace("/README.md", "");
   if (!collections.includes(folder)) return item;
   const members = documentsIn(folder)

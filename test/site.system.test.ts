@@ -5,9 +5,11 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, BrowserContextOptions } from "playwright-core";
 import { afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { addressOf, documentsIn, root } from "../site/documents.ts";
+import { addressOf, documentsIn, read, root } from "../site/documents.ts";
+import { apiFolder, entryPoints } from "../site/entry-points.ts";
 import { serveSite } from "../site/serve.ts";
 import { button, headline, lacksBrowser, launchBrowser, visit } from "./browser.fixture.ts";
+import { Types } from "./names/types.ts";
 import { barrierFinder } from "./page/barriers.ts";
 
 const folder = `${root}site/dist`;
@@ -72,6 +74,31 @@ test("the navigation leads to every document", () => {
   expect(documents.filter((path) => !html.includes(`href="${base}${addressOf(path)}"`))).toEqual([]);
 });
 
+describe("the reference of the entry points", () => {
+  let types: Types;
+  beforeAll(() => {
+    types = new Types(root);
+    return () => types.close();
+  });
+
+  test.each(entryPoints)("$name is in the sidebar, and lists each export", ({ source, page }) => {
+    expect(readFileSync(join(folder, "docs/index.html"), "utf8")).toContain(`href="${base}${addressOf(page)}"`);
+    const listed = read(page).match(/(?<=^### ~*)\w+/gm);
+    const exported = types
+      .exportsOf(source)
+      .members()
+      .map(([name]) => name.replace("type ", ""));
+    expect(exported).not.toEqual([]);
+    expect(exported.filter((name) => !listed?.includes(name))).toEqual([]);
+  });
+
+  test("former names are struck out", () => {
+    const struck = entryPoints.flatMap(({ page }) => read(page).match(/(?<=^#+ ~~)\w+/gm));
+    const former = ["tell", "overhear", "snapshotChunkBytes", "snapshotBytesMax", "promoteLearners", "lastHeardAt"];
+    expect(struck).toEqual(expect.arrayContaining(former));
+  });
+});
+
 describe.skipIf(lacksBrowser)("in a browser", () => {
   const errors: string[] = [];
   let browser: Browser;
@@ -121,7 +148,13 @@ describe.skipIf(lacksBrowser)("in a browser", () => {
     { colorScheme: "dark", viewport: { width: 390, height: 844 } },
   ] as const)("given $colorScheme colours, then neither the pages nor the search have a barrier", async (options) => {
     const page = await open("", { ...options, reducedMotion: "reduce" });
-    for (const address of ["source/device/raft/rules.ts.html", "404.html", "", "docs/labs/05-votes/"]) {
+    for (const address of [
+      "source/device/raft/rules.ts.html",
+      "404.html",
+      "",
+      "docs/labs/05-votes/",
+      `${apiFolder}/adrift-raft/node/`,
+    ]) {
       await page.goto(home + address, { waitUntil: "networkidle" });
       await (await barrierFinder(page))(address);
     }
@@ -132,6 +165,18 @@ describe.skipIf(lacksBrowser)("in a browser", () => {
     await page.getByRole("searchbox").fill("quorum");
     await page.locator(".excerpt mark").first().waitFor();
     await findBarriers("the results");
+  });
+
+  test("the library's page leads to a function and its types, and a search finds a method", async () => {
+    const page = await open("docs/reference/library.html");
+    for (const name of ["adrift-raft/client", "ConnectOptions", "ClientLimits"]) {
+      await page.locator("main").getByRole("link", { name, exact: true }).first().click();
+    }
+    await page.waitForURL(/Related-types\.html#api-clientlimits$/);
+    await button(page, "Search").click();
+    await page.getByRole("searchbox").fill("expectNoLeader");
+    await page.getByRole("option", { name: /SimulatedBench.* expectNoLeader/ }).click();
+    await page.waitForURL(/api\/adrift-raft\/#expectnoleader/);
   });
 
   test("a search leads to a term of the glossary", async () => {
@@ -179,7 +224,7 @@ describe.skipIf(lacksBrowser)("in a browser", () => {
     await page.getByRole("link", { name: "The tour", exact: true }).first().click();
     await page.waitForURL(/tour\.html/);
     const still = await open("", { viewport, javaScriptEnabled: false });
-    for (const path of documents.filter((each) => !/decisions|labs\/\d/.test(each))) {
+    for (const path of [...documents, ...documentsIn(apiFolder)].filter((each) => !/decisions|labs\/\d/.test(each))) {
       await still.goto(home + addressOf(path));
       expect(await still.evaluate("document.documentElement.scrollWidth"), path).toBeLessThanOrEqual(viewport.width);
     }

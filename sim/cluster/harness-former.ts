@@ -11,7 +11,7 @@ import type { CurrentOptions } from "./harness-settings.ts";
 import { World } from "./world.ts";
 import type { WorldEvent } from "./world-settings.ts";
 
-/** Options for a simulated bench. All are optional. */
+/** Options for a simulated bench. All are optional. @interface */
 export type SimulateOptions = Omit<CurrentOptions, "raft" | "replica" | "laws"> & {
   /** Settings of Raft. Default: the timers of the bench. */
   readonly raft?: CurrentOptions["raft"] & {
@@ -22,7 +22,7 @@ export type SimulateOptions = Omit<CurrentOptions, "raft" | "replica" | "laws"> 
   };
   /** Other settings of a board: snapshots, sessions, the reaction to a damaged disk. */
   readonly replica?: CurrentOptions["replica"] & {
-    /** Whether a leader promotes learners that have caught up. Default: `true`. */
+    /** Whether a leader promotes learners that have caught up. Default: `true`. @deprecated Use `demoteMember`. */
     readonly promoteLearners?: boolean;
   };
   /** The rules that boards follow. Default: the correct ones. */
@@ -33,7 +33,7 @@ export type SimulateOptions = Omit<CurrentOptions, "raft" | "replica" | "laws"> 
   readonly overhear?: (message: Message | JoinRequest) => void;
 };
 
-/** `machines` replaces `treeRules`. The other two never had an effect, since these boards have no gateways. */
+/** `machines` replaces `treeRules`. The other two never had an effect, since these boards have no gateways. @deprecated Use `Laws`. */
 type LawsWithTreeRules = Omit<Laws, "machines"> &
   CoordinationRules & { readonly treeRules: (monotonicUs: () => number) => TreeRules };
 
@@ -45,7 +45,7 @@ export class BenchWorld extends World {
   readonly coordination = null;
 }
 
-/** Rules of consensus that keep no state, and rules of sessions. Missing rules are the correct ones. */
+/** Rules of consensus that keep no state, and rules of sessions. Missing rules are the correct ones. @deprecated Use `Laws`. */
 type FormerLaws = {
   readonly rules: Partial<Rules>;
   readonly sessionRules: Partial<Omit<SessionRules, "snapshotSessions">> & { readonly snapshotSessions?: unknown };

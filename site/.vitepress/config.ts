@@ -3,6 +3,7 @@ import { defineConfig, type Plugin } from "vitepress";
 import { licenceComment } from "../../scripts/licences.mjs";
 import { accessibleTheme } from "../accessible-theme.ts";
 import { published, root } from "../documents.ts";
+import { apiFolder } from "../entry-points.ts";
 import { markdown } from "../markdown.ts";
 import { search } from "../search.ts";
 import { readSidebar } from "../sidebar.ts";
@@ -22,8 +23,12 @@ export default defineConfig({
   srcExclude: readdirSync(root).flatMap((name) => (published.includes(name) ? [] : [name, `${name}/**`])),
   rewrites: (path) => path.replace(/README\.md$/, "index.md"),
   markdown,
-  transformPageData: ({ relativePath }) =>
-    relativePath === "index.md" ? { frontmatter: { sidebar: false, aside: false, pageClass: "first-page" } } : {},
+  transformPageData: ({ relativePath }) => {
+    if (relativePath.startsWith(apiFolder)) return { frontmatter: { pageClass: "api", prev: false, next: false } };
+    return relativePath === "index.md"
+      ? { frontmatter: { sidebar: false, aside: false, pageClass: "first-page" } }
+      : {};
+  },
   metaChunk: true,
   // The index of the search is large, but is loaded only for a search.
   vite: { publicDir: false, plugins: [licences, accessibleTheme], build: { chunkSizeWarningLimit: 2_000 } },

@@ -77,5 +77,8 @@ export type Effects = With<
   }
 >;
 
-/** A leader's view of another member. `lastHeardAt` is `lastContactAt`. */
-export type FollowerStatus = core.FollowerStatus & { readonly lastHeardAt: core.TimeUs };
+/** A leader's view of another member. */
+export type FollowerStatus = core.FollowerStatus & {
+  /** @deprecated Use `lastContactAt`. */
+  readonly lastHeardAt: core.TimeUs;
+};
