@@ -26,7 +26,12 @@ export function readDocuments(): readonly Document[] {
 }
 
 /** The pages whose examples need the installed package. `library.system.test.ts` runs them. */
-export const libraryGuides = ["check-your-system", "own-machine", "host-raft"].map((name) => `docs/guide/${name}.md`);
+export const libraryGuides = [
+  "docs/guide/check-your-system.md",
+  "docs/guide/own-machine.md",
+  "docs/guide/host-raft.md",
+  "docs/reference/library.md",
+];
 
 export function readDocument(path: string): Document {
   return { path, text: readFileSync(join(root, path), "utf8") };

@@ -45,7 +45,8 @@ describe.each(libraryGuides)("given the files of %s in a project that has instal
     const modules = ["--module", "nodenext", "--target", "es2023", "--types", "node", "--allowImportingTsExtensions"];
     // Vitest's own declarations do not pass these options.
     const skip = files.some(({ text }) => text.includes('from "vitest"')) ? ["--skipLibCheck"] : [];
-    expect(runIn(cwd, "npx", ["tsc", "--noEmit", ...strict, ...modules, ...skip, ...sources])).toBe("");
+    const options = ["--ignoreConfig", "--noEmit", ...strict, ...modules, ...skip];
+    expect(runIn(cwd, "npx", ["tsc", ...options, ...sources])).toBe("");
   });
 
   for (const [at, { language, notes, text, after }] of blocks.entries()) {
