@@ -32,6 +32,7 @@ const firstResults = {
   log: "glossary.html#log",
   G1c: "reference/transactions.html",
 };
+const pagesByFile = new Map<string, string>();
 let home = "";
 
 beforeAll(async () => {
@@ -49,7 +50,9 @@ function isDead(address: string): boolean {
   const file = join(folder, pathname.replace(/\/$/, "/index.html").slice(base.length));
   if (!pathname.startsWith(base) || !existsSync(file)) return true;
   if (hash === "" || pathname.startsWith(`${base}page/`)) return false;
-  return !readFileSync(file, "utf8").includes(` id="${decodeURIComponent(hash.slice(1))}"`);
+  const html = pagesByFile.get(file) ?? readFileSync(file, "utf8");
+  pagesByFile.set(file, html);
+  return !html.includes(` id="${decodeURIComponent(hash.slice(1))}"`);
 }
 
 test("every link and picture of every page has its target", () => {
