@@ -1,19 +1,20 @@
-import { execFileSync, spawn, spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
-import { beforeAll, describe, expect, inject, onTestFinished, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { rooms } from "../controller/base/compile.mjs";
 import { simavrParts } from "../controller/cutters/relay/avr-board.fixture.ts";
 import { fetchFirmata } from "../controller/cutters/relay/firmata.fixture.ts";
 import { plugInPanel } from "../controller/panel/panel.fixture.ts";
 import { cutCableAt, lacksBrowser } from "./browser.fixture.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";
+import { install, pack, runIn, userEnv } from "./npm.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -24,21 +25,13 @@ const installed = join(folder, "node_modules/adrift-raft");
 const typesOfLabs = "dist/controller/labs/types.d.ts";
 const globalPrefix = join(top, "prefix");
 
-/** The environment of a user's shell, without what npm adds for the script that runs these tests. */
-const env = {
-  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_(?!config_(?:reg|cache))/.test(name))),
-  PATH: [join(globalPrefix, "bin"), ...(process.env["PATH"] ?? "").split(delimiter)]
-    .filter((path) => !path.endsWith(".bin"))
-    .join(delimiter),
-  NODE_EXTRA_CA_CERTS: inject("extraCertificates"),
-};
+const env = { ...userEnv, PATH: [join(globalPrefix, "bin"), userEnv.PATH].join(delimiter) };
 
 beforeAll(() => {
-  run("npm", ["pack", "--pack-destination", top], root);
-  const tarball = join(top, readdirSync(top).find((file) => file.endsWith(".tgz")) ?? "no tarball");
-  install("tarball", tarball);
-  install("global", "--global", "--prefix", globalPrefix, tarball);
-  install("git", `git+${pathToFileURL(commitCheckout())}`);
+  const tarball = pack(root, top);
+  install(folder, tarball);
+  install(join(top, "global"), "--global", "--prefix", globalPrefix, tarball);
+  install(join(top, "git"), `git+${pathToFileURL(commitCheckout())}`);
 });
 
 describe.each([
@@ -242,13 +235,6 @@ describe.skipIf(lacksBrowser)("given the page of the installed package, in a bro
   });
 });
 
-/** Runs `npm install` in a new project. */
-function install(project: string, ...args: readonly string[]): void {
-  mkdirSync(join(top, project));
-  writeFileSync(join(top, project, "package.json"), JSON.stringify({ private: true, type: "module" }));
-  run("npm", ["install", "--prefer-offline", "--no-audit", "--no-fund", ...args], join(top, project));
-}
-
 /** Commits the checkout as it is now to a new repository, and returns its path. */
 function commitCheckout(): string {
   const repository = join(top, "adrift.git");
@@ -271,12 +257,6 @@ function write(file: string, text: string): void {
   writeFileSync(join(folder, file), text);
 }
 
-/** Runs a program and returns its standard output. If it fails, the error contains all output. */
 function run(command: string, options: readonly string[], cwd = folder): string {
-  try {
-    return execFileSync(command, options, { cwd, env, encoding: "utf8", stdio: "pipe" });
-  } catch (error) {
-    const { stdout = "", stderr = "" } = error as { stdout?: string; stderr?: string };
-    throw new Error(`${command} ${options.join(" ")} failed:\n${stdout}${stderr}`, { cause: error });
-  }
+  return runIn(cwd, command, options);
 }
