@@ -57,7 +57,7 @@ it.skipIf(lacks("pgrep", "ps")).each(["SIGTERM", "SIGKILL"])(
     const words = ["--import", terminal, command, "check", "hard.jsonl", "--time-limit", "1h"];
     const child = spawn(process.execPath, words, { cwd: shell.folder, env: { ...process.env, TERM: "xterm" } });
     for await (const [piece] of on(child.stderr, "data", { close: ["end"] })) if (piece.includes("0 of 8 keys")) break;
-    const checker = execFileSync("pgrep", ["-P", `${child.pid}`, "-f", "checker-entry"], { encoding: "utf8" }).trim();
+    const checker = execFileSync("pgrep", ["-P", `${child.pid}`, "-f", "checker-process"], { encoding: "utf8" }).trim();
     child.kill(signal);
     const stateOf = () => spawnSync("ps", ["-o", "stat=", "-p", checker], { encoding: "utf8" }).stdout;
     await expect.poll(stateOf, { timeout: 20_000 }).toMatch(/^Z|^$/);

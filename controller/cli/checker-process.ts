@@ -1,27 +1,24 @@
 /** The process that reads and checks histories for `checker.ts`, one after another. */
 
 import { on } from "node:events";
-import { Worker } from "node:worker_threads";
 import { stackOf } from "../../device/errors.ts";
+import { joinParent } from "../base/child/parent.mjs";
 import { UserError } from "../base/shell.ts";
 import { type AnyVerdict, judgeAny } from "../check/any-verdict.ts";
 import { type AnyHistory, readAnyHistory } from "../check/history/formats.ts";
 import { HistoryError } from "../check/history/history.ts";
 import { ChoiceError } from "../check/jepsen/choice.ts";
 import type { SearchProgress } from "../check/linearizability/budget.ts";
-import type { CheckerMessage, Job } from "./checker.ts";
+import type { CheckerMessage, Job, Piece } from "./checker.ts";
 
 const inbox = on(process, "message");
-process.on("disconnect", () => process.exit());
-// A check occupies this thread, so another one waits for the command's end of the input pipe to close.
-const guard = `new (require("node:net").Socket)({ fd: 0 }).on("error", () => {}).on("close", () => process.kill(process.pid, "SIGKILL")).resume()`;
-new Worker(guard, { eval: true, execArgv: [] }).unref();
+const send = joinParent<CheckerMessage>();
 
 const reportEveryMs = 200;
 let reportedMs = 0;
 
 for (;;) {
-  const job = await ask<Job>({ kind: "ready" });
+  const job = await receive<Job>();
   try {
     send({ kind: "verdict", verdict: await judge(job) });
   } catch (error) {
@@ -53,7 +50,8 @@ function readClock(progress: SearchProgress): number {
 
 async function* pieces(): AsyncGenerator<Uint8Array> {
   for (;;) {
-    const { piece } = await ask<{ piece: Uint8Array | null }>({ kind: "more" });
+    send({ kind: "more" });
+    const { piece } = await receive<Piece>();
     if (piece === null) return;
     yield piece;
   }
@@ -67,13 +65,6 @@ function explain(error: unknown): CheckerMessage {
   return isTooLarge ? { kind: "full" } : { kind: "fault", stack: stackOf(error) };
 }
 
-async function ask<Answer>(message: CheckerMessage): Promise<Answer> {
-  send(message);
-  const { value } = await inbox.next();
-  return value[0];
-}
-
-function send(message: CheckerMessage): void {
-  // Sending fails only if the command has ended, and then this process exits.
-  process.send?.(message, () => undefined);
+async function receive<Order>(): Promise<Order> {
+  return (await inbox.next()).value[0];
 }

@@ -3,9 +3,8 @@
  * give its verdict `unknown`.
  */
 
-import { type ChildProcess, fork } from "node:child_process";
-import { EventEmitter, on } from "node:events";
 import { getHeapStatistics } from "node:v8";
+import { Child, forkModule } from "../base/child/child.ts";
 import { UserError } from "../base/shell.ts";
 import { grouped } from "../base/words.ts";
 import { type AnyVerdict, type Question, undecided } from "../check/any-verdict.ts";
@@ -19,15 +18,18 @@ export type Job = {
   readonly modelPath?: string | undefined;
 };
 
-/** What the process sends. It waits for a `Job` after `ready`, and for the next piece after `more`. */
+/** The next bytes of a history; `null` at its end. */
+export type Piece = { readonly piece: Uint8Array | null };
+
+/** What the process sends. After `more`, it waits for a `Piece`. */
 export type CheckerMessage =
-  | { readonly kind: "ready" | "more" | "full" }
+  | { readonly kind: "more" | "full" }
   | { readonly kind: "progress"; readonly progress: SearchProgress }
   | { readonly kind: "verdict"; readonly verdict: AnyVerdict }
   | { readonly kind: "refusal"; readonly message: string }
   | { readonly kind: "fault"; readonly stack: string };
 
-type Running = { readonly child: ChildProcess; receive(): Promise<CheckerMessage> };
+type Running = { readonly child: Child<Job | Piece, CheckerMessage>; receive(): Promise<CheckerMessage> };
 
 /** Checks one history after another. Call `end` afterwards. */
 export class Checker {
@@ -60,7 +62,7 @@ export class Checker {
   }
 
   end(): void {
-    this.#running?.child.kill();
+    void this.#running?.child.end();
     this.#running = null;
   }
 
@@ -68,17 +70,13 @@ export class Checker {
     this.progress = null;
     this.#running ??= start(this.#onOutput);
     const { child, receive } = this.#running;
+    child.send(job);
     try {
       for (;;) {
         const message = await receive();
-        if (message.kind === "progress") {
-          this.progress = message.progress;
-          continue;
-        }
-        if (message.kind !== "ready" && message.kind !== "more") return message;
-        const answer = message.kind === "ready" ? job : { piece: (await pieces.next()).value ?? null };
-        // Sending fails only if the process has ended, which `receive` reports.
-        child.send(answer, () => undefined);
+        if (message.kind === "progress") this.progress = message.progress;
+        else if (message.kind === "more") child.send({ piece: (await pieces.next()).value ?? null });
+        else return message;
       }
     } catch (error) {
       this.end();
@@ -88,25 +86,19 @@ export class Checker {
 }
 
 function start(onOutput: (text: string) => void): Running {
-  const child = fork(new URL("./checker-entry.mjs", import.meta.url), {
-    serialization: "advanced",
-    stdio: ["pipe", "pipe", "pipe", "ipc"],
-  });
-  const events = new EventEmitter();
-  const inbox = on(events, "message");
-  const deliver = (message: CheckerMessage): void => void events.emit("message", message);
-  child.stdout?.setEncoding("utf8").on("data", onOutput);
+  const program = new URL("./checker-process.ts", import.meta.url);
+  const started = forkModule(program, { serialization: "advanced", stdio: ["ignore", "pipe", "pipe", "ipc"] });
+  started.stdout?.setEncoding("utf8").on("data", onOutput);
   let errors = "";
-  child.stderr?.on("data", (piece: Buffer) => {
+  started.stderr?.on("data", (piece: Buffer) => {
     errors += piece.toString();
   });
-  child.on("message", deliver);
-  child.on("error", (error) => deliver({ kind: "fault", stack: error.message }));
-  child.on("close", (status, signal) => {
-    // Linux ends a process with SIGKILL when the machine's memory is full.
-    const isFull =
-      signal === "SIGKILL" || /out of memory|Allocation failed|invalid (?:\w+ )?size|bad_alloc/i.test(errors);
-    deliver(isFull ? { kind: "full" } : { kind: "fault", stack: `The checker ended (${signal ?? status}). ${errors}` });
-  });
-  return { child, receive: async () => (await inbox.next()).value[0] };
+  const child: Running["child"] = new Child(started);
+  return { child, receive: async () => (await child.receive()) ?? explainEnd(child.endedWith, errors) };
+}
+
+function explainEnd(cause: string | null, errors: string): CheckerMessage {
+  // Linux ends a process with SIGKILL when the machine's memory is full.
+  const isFull = cause === "SIGKILL" || /out of memory|Allocation failed|invalid (?:\w+ )?size|bad_alloc/i.test(errors);
+  return isFull ? { kind: "full" } : { kind: "fault", stack: `The checker ended (${cause}). ${errors}` };
 }

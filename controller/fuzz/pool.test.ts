@@ -19,8 +19,10 @@ const worker = `
     parentPort.postMessage({ kind: job.kind, seed: job.seed, failure: null });
   });`;
 
+const entryOf = (program: string): URL => new URL(`data:text/javascript,${encodeURIComponent(program)}`);
+
 async function answersTo(jobs: readonly Job[], { program = worker, runMsMax = 60_000 } = {}): Promise<Answer[]> {
-  const pool = new WorkerPool(1, { entry: new URL(`data:text/javascript,${encodeURIComponent(program)}`), runMsMax });
+  const pool = new WorkerPool(1, { entry: entryOf(program), runMsMax });
   const left = [...jobs];
   const answers: Answer[] = [];
   try {
@@ -71,6 +73,19 @@ describe("the workers of a campaign", () => {
     expect(
       await answersTo([shrink, { kind: "hunt", mutant: "any", fromSeed: 6, seedsMax: 9, replication: "push" }]),
     ).toMatchObject([{ kind: "hunt", crashed: true, report: { seed: 7, by: found.by, detail: found.detail } }]);
+  });
+
+  it("given a pool that is closed during a job, then no seed is blamed, and no further job begins", async () => {
+    const pool = new WorkerPool(1, { entry: entryOf(worker), runMsMax: 60_000 });
+    const left = seeds(1, 4, 6);
+    const answers: Answer[] = [];
+    const working = pool.work(
+      () => left.shift() ?? null,
+      (answer) => answers.push(answer),
+    );
+    await expect.poll(() => left, { timeout: 60_000 }).toHaveLength(1);
+    await Promise.allSettled([working, pool.close()]);
+    expect({ answers, left }).toMatchObject({ answers: [{ seed: 1 }], left: [{ seed: 6 }] });
   });
 
   it("given code that cannot be loaded, then the campaign ends with that error and blames no seed", async () => {

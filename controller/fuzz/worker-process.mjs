@@ -2,10 +2,12 @@
 // The jobs run on a second thread, so that this one can pass on a request to stop, and notice an endless run.
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
+import { joinParent } from "../base/child/parent.mjs";
 
 // The profile is flat, so compiling takes much of a short campaign. With less inlining it ends about a sixth earlier.
 setFlagsFromString("--max-inlined-bytecode-size-cumulative=200");
 
+const send = joinParent();
 const [entry, runMsMax] = [new URL(process.argv[2]), Number(process.argv[3])];
 const stop = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
 // Simulations create much short-lived garbage; a large young generation avoids copying it.
@@ -14,9 +16,6 @@ const thread = new Worker(entry, { workerData: { stop }, resourceLimits: { maxYo
 let runBeganMs = null;
 
 process.on("message", (message) => (message === "stop" ? Atomics.store(stop, 0, 1) : thread.postMessage(message)));
-process.on("disconnect", () => process.exit());
-// Ctrl-C reaches all processes of a terminal. The pool decides what it means.
-process.on("SIGINT", () => undefined);
 
 thread.on("message", (message) => {
   runBeganMs = message.kind === "progress" ? processorMs() : null;
@@ -40,11 +39,6 @@ setInterval(() => {
 
 function crash(by, detail) {
   send({ kind: "crash", failure: { by, detail, atUs: null } });
-}
-
-function send(message) {
-  // Sending fails only if the pool is gone, and then this process exits.
-  process.send(message, () => undefined);
 }
 
 function processorMs() {

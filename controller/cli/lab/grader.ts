@@ -1,7 +1,7 @@
 /** Grades one submission in a process of its own, under limits of time, memory and disk space. */
 
 import { mkdirSync, readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { sourceEntry } from "../../base/child/child.ts";
 import { orElse, removePath } from "../../base/file-system.ts";
 import { entriesIn } from "../../benches/cards/files.ts";
 import type { CleanupProcess } from "../../benches/local/cleanup-process.ts";
@@ -39,7 +39,7 @@ export type Judged = { readonly result: Result | Trials; readonly checksPassed: 
 /** A stage is a check of a program in another language. On Linux, a wait for a processor does not count. */
 const secondsMax = { compiling: 20, check: 120, stage: 1_800 };
 
-const entry = fileURLToPath(new URL("./grader-entry.mjs", import.meta.url));
+const args = [sourceEntry, new URL("./grader-process.ts", import.meta.url).href];
 
 /** Grades one lab at a time. After a lab that exceeds a limit, the next gets a new process. */
 export class Grader {
@@ -76,7 +76,7 @@ export class Grader {
   }
 
   #start(): ProgramProcess {
-    const command = { file: process.execPath, args: [entry], folder: ".", environment: process.env };
+    const command = { file: process.execPath, args, folder: ".", environment: process.env };
     return new ProgramProcess("The grader", command, { follow: () => undefined }, this.#cleanup, {
       onLine: (line) => this.#receive(JSON.parse(line)),
       onFailure: ({ message, lastErrors }) => this.#fail([message, ...lastErrors].join(" ")),

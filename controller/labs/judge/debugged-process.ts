@@ -4,13 +4,13 @@ import { readFileSync } from "node:fs";
 import { open, Session, waitForDebugger } from "node:inspector";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { Worker } from "node:worker_threads";
+import { joinParent } from "../../base/child/parent.mjs";
 import { allChecks } from "../checks.ts";
 import { type Learner, loadLearner } from "../learner.ts";
 import { type Position, positionOf, scriptName } from "../places.ts";
 import type { DebuggedCase } from "./debugged-run.ts";
 
-new Worker(new URL("./lifeline.mjs", import.meta.url));
+const send = joinParent<"ready">();
 
 process.once("message", ({ bundle, folder, failure, places }: DebuggedCase) => {
   const { code, map } = bundle;
@@ -19,7 +19,7 @@ process.once("message", ({ bundle, folder, failure, places }: DebuggedCase) => {
   const lines = places.map((place) => positionOf(map, place)).filter((position) => position !== null);
   stopAt(url, lines.length > 0 ? lines : beginningsOf(learner, code));
   open(undefined, "127.0.0.1");
-  process.send?.("ready");
+  send("ready");
   waitForDebugger();
   const { repeat, runAgain = repeat } = allChecks[failure.check];
   try {

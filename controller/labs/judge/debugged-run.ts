@@ -1,7 +1,6 @@
 /** A failing run that is repeated in a process of its own, where a debugger can stop it. */
 
-import type { ChildProcess } from "node:child_process";
-import { platform } from "../../../device/board/platform.ts";
+import { Child } from "../../base/child/child.ts";
 import { portsFrom } from "../../benches/local/ports.ts";
 import type { EarlierFailure } from "../grade.ts";
 import type { Bundle } from "../learner.ts";
@@ -24,34 +23,29 @@ const usualPort = 9_229;
 export class DebuggedRun {
   /** Where debuggers can attach. */
   readonly address: string;
-  readonly #child: ChildProcess;
-  #hasEnded = false;
+  readonly #child: Child<DebuggedCase, "ready">;
 
   private constructor(given: DebuggedCase, port: number) {
     this.address = `127.0.0.1:${port}`;
     // Editors read the port from the command line. The process opens it when it is ready.
-    this.#child = startProcess("debugged-process", [`--inspect-port=${port}`]);
-    this.#child.once("exit", () => {
-      this.#hasEnded = true;
-      this.end();
-    });
+    this.#child = new Child(startProcess("debugged-process", [`--inspect-port=${port}`]), { hasOwnGroup: true });
     this.#child.send(given);
   }
 
   /** Resolves when a debugger can attach. */
   static async start(given: DebuggedCase): Promise<DebuggedRun> {
     const run = new DebuggedRun(given, await portsFrom(usualPort)());
-    await new Promise((resolve) => run.#child.once("message", resolve).once("exit", resolve));
+    await run.#child.receive();
     return run;
   }
 
   /** Whether the run is over, or was ended. */
   get hasEnded(): boolean {
-    return this.#hasEnded;
+    return this.#child.endedWith !== null;
   }
 
   /** Ends the run, even if it is paused in a debugger. */
   end(): void {
-    platform.killGroup(this.#child);
+    void this.#child.end();
   }
 }

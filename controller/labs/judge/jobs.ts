@@ -40,7 +40,6 @@ export type AnswerTo<Given extends Job> = Answers[Given["kind"]] | Mistake;
 
 /** What the judge's process sends. `fault` is an error in Adrift. */
 export type JudgeMessage =
-  | { readonly kind: "ready" }
   | { readonly kind: "answer"; readonly answer: AnswerTo<Job> }
   | { readonly kind: "fault"; readonly stack: string };
 

@@ -1,6 +1,7 @@
 /** The process that runs learners' code: it can be ended at any time. */
 
 import { Worker } from "node:worker_threads";
+import { joinParent } from "../../base/child/parent.mjs";
 import { allChecks } from "../checks.ts";
 import { useRealms } from "../learner.ts";
 import { scriptName } from "../places.ts";
@@ -17,7 +18,7 @@ watchPulse(() => Atomics.add(pulse, 0, 1));
 new Worker(new URL("./watchdog.mjs", import.meta.url), { workerData: { pulse, scriptName, ...limits } }).unref();
 useRealms(createRealm);
 
-process.on("disconnect", () => process.exit());
+const send = joinParent<JudgeMessage>();
 // Ignore rejections in the learner's code: a handler that returns a promise is reported as a mistake.
 process.on("unhandledRejection", () => undefined);
 process.on("message", (job: Job) => {
@@ -29,8 +30,3 @@ process.on("message", (job: Job) => {
     send(answer);
   });
 });
-send({ kind: "ready" });
-
-function send(message: JudgeMessage): void {
-  process.send?.(message);
-}

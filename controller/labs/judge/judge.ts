@@ -1,7 +1,7 @@
 /** Runs learners' code in a process of its own, which may hang, crash or use too much memory. */
 
 import type { ChildProcess } from "node:child_process";
-import { platform } from "../../../device/board/platform.ts";
+import { Child } from "../../base/child/child.ts";
 import type { Bundle, Mistake } from "../learner.ts";
 import { createPlaceFinder } from "../places.ts";
 import type { AnswerTo, Job, JudgeMessage, WatchdogReport } from "./jobs.ts";
@@ -30,7 +30,7 @@ export class Judge {
   /** Resolves with the result, or with the mistake that ended the process. */
   async ask<Given extends Job>(job: Given): Promise<AnswerTo<Given>> {
     const answer = await this.#process.ask(job);
-    if (this.#process.hasEnded) {
+    if (this.#process.child.endedWith !== null) {
       this.#process = this.#spare ?? new JudgeProcess(this.#start);
       this.#spare = null;
     }
@@ -40,52 +40,31 @@ export class Judge {
 
   /** Ends all processes, including those that the learner's code started. */
   close(): void {
-    this.#process.end();
-    this.#spare?.end();
+    void this.#process.child.end();
+    void this.#spare?.child.end();
   }
 }
 
 type Answer = Extract<JudgeMessage, { kind: "answer" }>["answer"];
 
 class JudgeProcess {
-  readonly #child: ChildProcess;
-  readonly #ready: Promise<unknown>;
+  readonly child: Child<Job, JudgeMessage>;
+  /** What the watchdog has written. */
   #report = "";
-  #onAnswer: (message: JudgeMessage | null) => void = () => undefined;
-  hasEnded = false;
 
   constructor(start: Start) {
-    this.#child = start([...hardening, `--max-old-space-size=${heapMaxMb}`]);
-    this.#child.stdio[3]?.on("data", (piece: Buffer) => {
+    this.child = new Child(start([...hardening, `--max-old-space-size=${heapMaxMb}`]), { hasOwnGroup: true });
+    this.child.process.stdio[3]?.on("data", (piece: Buffer) => {
       this.#report += piece.toString();
-    });
-    this.#ready = new Promise((resolve) => {
-      this.#onAnswer = resolve;
-    });
-    this.#child.on("message", (message: JudgeMessage) => this.#onAnswer(message));
-    this.#child.on("error", () => this.#onAnswer(null));
-    // "close" fires only after the watchdog's report has been read.
-    this.#child.on("close", () => {
-      this.hasEnded = true;
-      this.end();
-      this.#onAnswer(null);
     });
   }
 
   async ask(job: Job): Promise<Answer> {
-    await this.#ready;
-    const message = await new Promise<JudgeMessage | null>((resolve) => {
-      this.#onAnswer = resolve;
-      if (this.hasEnded) resolve(null);
-      else this.#child.send(job);
-    });
+    this.child.send(job);
+    const message = await this.child.receive();
     if (message?.kind === "answer") return message.answer;
     if (message?.kind === "fault") throw new Error(message.stack);
     return explainEnd(this.#report, job.bundle);
-  }
-
-  end(): void {
-    platform.killGroup(this.#child);
   }
 }
 

@@ -1,24 +1,23 @@
 /** Starts processes that run learners' code. */
 
-import { type ChildProcess, fork, type StdioOptions, spawn } from "node:child_process";
+import { type ChildProcess, type StdioOptions, spawn } from "node:child_process";
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { platform } from "../../../device/board/platform.ts";
+import { forkModule, parentEnvironment } from "../../base/child/child.ts";
 import { bundle, ownModule } from "../../benches/agents/bundle.ts";
 import { confine, inside, type View } from "./confinement.ts";
 
-const entry = fileURLToPath(new URL("./process-entry.mjs", import.meta.url));
 const stdio: StdioOptions = ["ignore", "ignore", "ignore", "pipe", "ipc"];
 
 /** Starts a process with a module of this folder. Its file descriptor 3 is a pipe to this process. */
 export function startProcess(module: string, nodeOptions: readonly string[]): ChildProcess {
   // The child has a process group of its own, so that `killGroup` reaches what the learner's code starts.
-  return fork(entry, [module], {
+  return forkModule(new URL(`./${module}.ts`, import.meta.url), {
     ...platform.ownGroup,
     execArgv: [...nodeOptions],
     // An editor's terminal may set NODE_OPTIONS to attach a debugger to every process.
-    env: { ...process.env, NODE_OPTIONS: "" },
+    env: { NODE_OPTIONS: "" },
     stdio,
   });
 }
@@ -28,7 +27,7 @@ export async function bundleJudge(file: string): Promise<void> {
   writeFileSync(file, await bundle({ entryPoints: [ownModule("./judge-process", import.meta.url)] }));
 }
 
-/** Starts a bundled judge that may read only its empty `folder`, and gets no environment. With a view, it is also confined. */
+/** Starts a bundled judge that may read only its empty `folder`, and inherits no environment. With a view, it is also confined. */
 export function startRestricted(
   bundled: string,
   folder: string,
@@ -37,6 +36,7 @@ export function startRestricted(
 ): ChildProcess {
   copyFileSync(bundled, join(folder, "judge.mjs"));
   copyFileSync(new URL("./watchdog.mjs", import.meta.url), join(folder, "watchdog.mjs"));
+  copyFileSync(new URL("../../base/child/lifeline.mjs", import.meta.url), join(folder, "lifeline.mjs"));
   const permission = process.allowedNodeEnvironmentFlags.has("--permission")
     ? "--permission"
     : "--experimental-permission";
@@ -49,7 +49,7 @@ export function startRestricted(
   ];
   const { file, args, environment } =
     view === null
-      ? { file: process.execPath, args: words, environment: {} }
+      ? { file: process.execPath, args: words, environment: parentEnvironment }
       : confine(["node", ...words], folder, view);
   return spawn(file, args, { ...platform.ownGroup, cwd: folder, env: environment, stdio });
 }

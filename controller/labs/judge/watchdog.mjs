@@ -9,9 +9,6 @@ const checkEveryMs = 50;
 /** If the main thread has not paused after this long, it is not running JavaScript. */
 const pauseMsMax = 3_000;
 
-/** It changes when the parent dies, which a busy main thread does not notice. */
-const parent = process.ppid;
-
 let run = 0;
 let beganMs = 0;
 
@@ -23,7 +20,6 @@ const timer = setInterval(() => {
     run = now;
     beganMs = usedMs;
   }
-  if (process.ppid !== parent) process.kill(process.pid, "SIGKILL");
   if (run === 0) return;
   if (process.memoryUsage.rss() > memoryMax) stop("memory");
   else if (usedMs - beganMs > cpuMsMax) stop("endless");

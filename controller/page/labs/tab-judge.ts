@@ -52,7 +52,7 @@ function answerOf(worker: Worker, job: Job): Promise<Answer> {
     };
     worker.onmessage = ({ data }: MessageEvent<FromJudge>) => {
       if (data.kind === "beat") ticks = 0;
-      else if (data.kind !== "ready") end(data);
+      else end(data);
     };
     worker.onerror = ({ message }) => end({ kind: "fault", stack: message || "labs-judge.js could not be loaded." });
     worker.postMessage(job);

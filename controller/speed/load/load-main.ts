@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../../../device/errors.ts";
+import { joinParent } from "../../base/child/parent.mjs";
 import { runLoop, write } from "./closed-loop.ts";
 import type { LoadClient, LoadTarget } from "./load-client.ts";
 import { type Acknowledgement, type LoadAnswer, type LoadOrder, monotonicUs } from "./orders.ts";
@@ -67,13 +68,7 @@ function connected(): LoadClient {
   return client;
 }
 
-function answer(message: LoadAnswer): void {
-  process.send?.(message);
-}
-
-// The parent process handles Ctrl-C, and then ends this one.
-process.on("SIGINT", () => undefined);
-process.on("disconnect", () => process.exit());
+const answer = joinParent<LoadAnswer>();
 process.on("message", (order: LoadOrder) => {
   carryOut(order).then(answer, (error: unknown) => answer({ type: "failed", error: messageOf(error) }));
 });

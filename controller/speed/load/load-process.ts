@@ -1,25 +1,17 @@
 /** Starts and controls the load process. */
 
-import { type ChildProcess, fork } from "node:child_process";
-import { once } from "node:events";
-import { fileURLToPath } from "node:url";
+import { Child, forkModule } from "../../base/child/child.ts";
 import type { LoopResult, LoopSettings } from "./closed-loop.ts";
 import type { LoadTarget } from "./load-client.ts";
 import type { Acknowledgement, LoadAnswer, LoadOrder } from "./orders.ts";
 
-const program = fileURLToPath(new URL("./load-entry.mjs", import.meta.url));
-
 /** A running load process: see `load-main.ts`. */
 export class LoadProcess {
-  readonly #child: ChildProcess;
-
-  private constructor(child: ChildProcess) {
-    this.#child = child;
-  }
+  readonly #child = new Child<LoadOrder, LoadAnswer>(forkModule(new URL("./load-main.ts", import.meta.url)));
 
   /** Starts the process, and connects it to the cluster. */
   static async start(target: LoadTarget, historyFile: string | null): Promise<LoadProcess> {
-    const load = new LoadProcess(fork(program, { serialization: "json" }));
+    const load = new LoadProcess();
     try {
       await load.#done({ type: "connect", target, historyFile });
     } catch (error) {
@@ -30,7 +22,7 @@ export class LoadProcess {
   }
 
   get pid(): number | null {
-    return this.#child.pid ?? null;
+    return this.#child.process.pid ?? null;
   }
 
   /** Runs a closed loop to its end. */
@@ -59,18 +51,12 @@ export class LoadProcess {
   /** Ends the process regularly, with a complete history file. */
   async close(): Promise<void> {
     await this.#done({ type: "close" });
-    const gone = once(this.#child, "exit");
-    this.#child.disconnect();
-    await gone;
+    await this.kill();
   }
 
   /** Kills the process. */
   async kill(): Promise<void> {
-    const child = this.#child;
-    if (child.exitCode !== null || child.signalCode !== null) return;
-    const gone = once(child, "exit");
-    child.kill("SIGKILL");
-    await gone;
+    await this.#child.end();
   }
 
   async #done(order: LoadOrder): Promise<void> {
@@ -78,24 +64,12 @@ export class LoadProcess {
     if (answer.type !== "done") throw unexpected(answer);
   }
 
-  #ask(order: LoadOrder): Promise<LoadAnswer> {
-    const child = this.#child;
-    return new Promise((resolve, reject) => {
-      const onMessage = (message: unknown): void => {
-        child.off("exit", onExit);
-        const answer = message as LoadAnswer;
-        if (answer.type === "failed") reject(new Error(`The load process: ${answer.error}`));
-        else resolve(answer);
-      };
-      const onExit = (): void => {
-        child.off("message", onMessage);
-        reject(new Error("The load process ended unexpectedly."));
-      };
-      child.once("message", onMessage);
-      child.once("exit", onExit);
-      if (child.exitCode !== null || !child.connected) onExit();
-      else child.send(order);
-    });
+  async #ask(order: LoadOrder): Promise<LoadAnswer> {
+    this.#child.send(order);
+    const answer = await this.#child.receive();
+    if (answer === null) throw new Error("The load process ended unexpectedly.");
+    if (answer.type === "failed") throw new Error(`The load process: ${answer.error}`);
+    return answer;
   }
 }
 
