@@ -9,8 +9,6 @@ import { createProgressBar, type ProgressBar } from "../base/progress.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
 import { count, grouped, isFileName, seconds } from "../base/words.ts";
 import type { AnyVerdict, Question } from "../check/any-verdict.ts";
-import { ChoiceError, modelNamed, requireConsistencyModels } from "../check/jepsen/choice.ts";
-import { models } from "../check/jepsen/models.ts";
 import { NotationError, parseValue } from "../check/jepsen/notation.ts";
 import type { SearchProgress } from "../check/linearizability/budget.ts";
 import type { JunitSuite } from "../report/junit.ts";
@@ -45,7 +43,7 @@ export async function check(shell: Shell, files: readonly string[], options: Che
     timeLimitMs: Math.round(timeLimit * 1_000),
     ...(initialValue !== undefined && { initialValue: initialValueOf(initialValue) }),
   };
-  requireAnswerable(shell, question);
+  await requireAnswerable(shell, question);
   if (files.indexOf("-") !== files.lastIndexOf("-"))
     throw new UserError("Standard input can be read once: give one -.");
   const checker = new Checker((text) => shell.err.write(text));
@@ -75,7 +73,7 @@ function initialValueOf(text: string): Json {
 }
 
 /** Refuses a model or a consistency model before any file is read. */
-function requireAnswerable(shell: Shell, question: Question): void {
+async function requireAnswerable(shell: Shell, question: Question): Promise<void> {
   const { model, consistencyModels, initialValue } = question;
   const path = modelPathOf(shell, question);
   if (path !== undefined) {
@@ -85,6 +83,10 @@ function requireAnswerable(shell: Shell, question: Question): void {
       "A model of your own has its initial state, and is checked for linearizability. Leave out --initial-value and --consistency-models.",
     );
   }
+  if (model === undefined && consistencyModels === undefined) return;
+  // The models are slow to load, and otherwise only the checker's process needs them.
+  const { ChoiceError, modelNamed, requireConsistencyModels } = await import("../check/jepsen/choice.ts");
+  const { models } = await import("../check/jepsen/models.ts");
   try {
     requireConsistencyModels(model === undefined ? models : [modelNamed(model)], consistencyModels);
   } catch (error) {

@@ -7,7 +7,7 @@ import { getHeapStatistics } from "node:v8";
 import { Child, forkModule } from "../base/child/child.ts";
 import { UserError } from "../base/shell.ts";
 import { grouped } from "../base/words.ts";
-import { type AnyVerdict, type Question, undecided } from "../check/any-verdict.ts";
+import type { AnyVerdict, Question } from "../check/any-verdict.ts";
 import type { SearchProgress } from "../check/linearizability/budget.ts";
 
 /** A history to check. Its bytes follow on request. `run` is the folder of the run that stored it. */
@@ -52,6 +52,7 @@ export class Checker {
       if (answer.kind === "refusal") throw new UserError(answer.message);
       this.end();
       if (answer.kind === "fault") throw new Error(answer.stack);
+      const { undecided } = await import("../check/any-verdict.ts");
       return undecided(
         `The check ran out of memory; Node's heap has ${grouped(getHeapStatistics().heap_size_limit / 2 ** 20)} MiB. ` +
           "Try a shorter history, or a larger heap: NODE_OPTIONS=--max-old-space-size=MIB.",

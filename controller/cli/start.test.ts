@@ -26,6 +26,8 @@ async function packagesOf(module: string): Promise<readonly string[]> {
 // Each of these packages adds 20 to 200 ms to the start of a command.
 test.each([
   ["command-line.ts", ["commander"]],
+  ["check.ts", []],
+  ["checker-process.ts", []],
   ["client/operate.ts", ["mqtt", "mqtt-packet"]],
   ["local/faults.ts", []],
 ])("%s loads only the packages that it always needs", async (module, packages) => {

@@ -15,8 +15,9 @@ import { drawLanes } from "./lanes.ts";
 import { markup, trusted } from "./markup.ts";
 import { painter } from "./paint.ts";
 import { withoutUnbroken } from "./report.fixture.ts";
+import { runText } from "./run-text.ts";
 import { storyOf } from "./story.ts";
-import { runText, wrapped } from "./text.ts";
+import { wrapped } from "./text.ts";
 
 const report: typeof renderReport = (...given) => withoutUnbroken(renderReport(...given));
 

@@ -3,7 +3,7 @@
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import type { JunitCase, JunitSuite } from "../report/junit.ts";
 import { painter } from "../report/paint.ts";
-import { runText } from "../report/text.ts";
+import { runText } from "../report/run-text.ts";
 import type { ReportedTrial } from "../report/trial/trial-figures.ts";
 import { trialText } from "../report/trial/trial-text.ts";
 

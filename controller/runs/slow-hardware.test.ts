@@ -8,7 +8,7 @@ import { problems, settingsProblem } from "../experiment/feasibility/problems.ts
 import type { Experiment } from "../experiment/model.ts";
 import { renderReport } from "../report/html.ts";
 import { painter } from "../report/paint.ts";
-import { runText } from "../report/text.ts";
+import { runText } from "../report/run-text.ts";
 import { verdictDocument } from "../report/verdict-document.ts";
 
 function rack(name: string, delays = "realistic"): Bench {

@@ -11,7 +11,7 @@ import { limitations, settingsProblem } from "../../experiment/feasibility/probl
 import { formatExperiment } from "../../experiment/file/format.ts";
 import { summaryOf } from "../../page/film/summary.ts";
 import { painter } from "../../report/paint.ts";
-import { runText } from "../../report/text.ts";
+import { runText } from "../../report/run-text.ts";
 import { timelineSvg } from "../../report/timeline-svg.ts";
 import { verdictDocument } from "../../report/verdict-document.ts";
 

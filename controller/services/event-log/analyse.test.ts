@@ -5,7 +5,7 @@ import { judgeAny } from "../../check/any-verdict.ts";
 import { readAnyHistory } from "../../check/history/formats.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { painter } from "../../report/paint.ts";
-import { runText } from "../../report/text.ts";
+import { runText } from "../../report/run-text.ts";
 import { verdictDocument } from "../../report/verdict-document.ts";
 import { figureOf, run } from "./run.fixture.ts";
 
