@@ -44,7 +44,7 @@ test.each([
   ["run short.yaml", "[cli/run.ts]", nothing],
   ["run short.yaml --open", "[cli/run.ts]", run],
   ["run own.yaml --open", "[cli/trial/run-file.ts]", () => user.type("run own.yaml", 0)],
-  ["replay latest", "of a real run [cli/replay.ts: 2]", storedWith({ kind: "local" })],
+  ["replay latest", "of a real run [cli/replay.ts]", storedWith({ kind: "local" })],
   ["replay latest", "of a changed run [cli/replay.ts]", storedWith({ fingerprint: "0123456789abcdef" })],
   ["replay latest", "of real nodes [cli/trial/replay.ts]", trial("--real -- python3 echo.py")],
   ["replay latest --node n0", "[cli/trial/replay.ts]", trial("echo.mjs")],
@@ -54,7 +54,7 @@ test.each([
   ["plan", "[cli/plan/plan.ts]", nothing],
   [
     "plan --help",
-    "[cli/plan/commands.ts: 4]",
+    "[cli/plan/commands.ts]",
     () => user.write("bench.yaml", "boards: 5\ncutters: [{ name: broker, driver: broker }]\n"),
   ],
   ["lab 99", "[labs/lab-folders.ts]", nothing],
@@ -79,14 +79,14 @@ test.each([
   expect(await user.follow(await user.type(command), start, {}, status)).toMatch(shown);
 });
 
-test("a mutant that no client observes is caught by the advised campaign [cli/run.ts: 2]", async () => {
+test("a mutant that no client observes is caught by the advised campaign [cli/run.ts]", async () => {
   const mutant = "--mutant forgets-its-term";
   const message = await user.type(`run ${mutant}`, 64);
   expect(commandsIn(await user.type(`run short.yaml --seed 1 ${mutant}`), "fuzz")).toEqual(commandsIn(message, "fuzz"));
   expect(await user.follow(message, "fuzz")).toMatch(/caught/i);
 });
 
-test("a caught mutant is shown again [cli/campaign/campaign.ts, cli/campaign/test-mutants.ts, cli/campaign/text.ts: 2, report/html.ts: 3]", async () => {
+test("a caught mutant is shown again [cli/campaign/campaign.ts, cli/campaign/test-mutants.ts, cli/campaign/text.ts, report/html.ts]", async () => {
   const message = await user.type("fuzz --mutant answers-before-commit --replication pull", 0);
   const report =
     user
@@ -111,7 +111,7 @@ test("the advised check accepts a history [check/linearizability/keys.ts]", asyn
   await user.follow(await user.type("check hard.jsonl --time-limit 0.1", 2), "", { FILE: "runs/latest/history.jsonl" });
 });
 
-test("after a local run without a leader, the advised commands show its boards [benches/first-leader.ts: 2]", async () => {
+test("after a local run without a leader, the advised commands show its boards [benches/first-leader.ts]", async () => {
   user.write("lab.yaml", "boards: [solo]\n");
   onTestFinished(noteCall(user.shell.folder, { bench: "local:lab.yaml" }));
   const message = await messageWithoutLeader({ kind: "local", bench: parseBench(user.read("lab.yaml"), "lab.yaml") });
@@ -146,7 +146,7 @@ test("the example grades a class [cli/lab/lab.ts]", async () => {
   expect(user.read("grades.csv")).toContain("14");
 });
 
-test("from init to a running bench, each step names the next [cli/keys/init.ts: 2, cli/local/up.ts: 6]", async () => {
+test("from init to a running bench, each step names the next [cli/keys/init.ts, cli/local/up.ts]", async () => {
   const next = await user.type("init 'my lab' --bench three-boards --client anna", 0);
   user.remove("my lab/keys/pi-2.pem");
   await user.follow(await user.type(commandsIn(next).join(), 64));
@@ -165,7 +165,7 @@ test("on the advised bench, both groups have a broker [cli/local/faults.ts]", as
   expect(await user.type(partition, 0)).not.toContain("isolated");
 });
 
-test("advice leads from a run to the rack's broker [runs/board-trials.ts, cluster/access.ts, benches/rack/open.ts, setup/doctor/brokers.ts: 2]", async () => {
+test("advice leads from a run to the rack's broker [runs/board-trials.ts, cluster/access.ts, benches/rack/open.ts, setup/doctor/brokers.ts]", async () => {
   const file = "my rack/lab.yaml";
   user.write(file, `boards: 1\nbrokers: [{ name: hub, address: "127.0.0.1:${await freePort()}" }]\n`);
   const own = `test -w echo --bench 'rack:${file}' -- python3 echo.py`;
@@ -183,7 +183,7 @@ test("advice leads from a run to the rack's broker [runs/board-trials.ts, cluste
 });
 
 test.skipIf(skipsCards)(
-  "a card is written after each advice [setup/cards/addresses.ts, setup/cards/board-card.ts: 3, cli/keys/init.ts]",
+  "a card is written after each advice [setup/cards/addresses.ts, setup/cards/board-card.ts, cli/keys/init.ts]",
   async () => {
     const file = "my rack/bench.yaml";
     user.write(file, "boards: 1\nbrokers: [{ name: hub, address: 192.0.2.0 }]\n");
@@ -214,7 +214,7 @@ test("a rack gets the keys that it lacks [setup/doctor/keys.ts]", async () => {
   expect(check()).toMatchObject([{ condition: "ok" }]);
 });
 
-test("a board gets the keys that it lacks [device/board/configuration/configuration-rules.ts: 3]", async () => {
+test("a board gets the keys that it lacks [device/board/configuration/configuration-rules.ts]", async () => {
   const text = `board: pi-1
 boards: [{ name: pi-1, inbox: hub }]
 brokers: [{ name: hub, url: "mqtt://192.0.2.1:1883" }]

@@ -80,7 +80,7 @@ describe("given a managed switch", () => {
     return () => router.dispose();
   });
 
-  test("when it fails at the end of a run and recovers, then the advised heal restores cable and power [cutters/leases/cutters.ts: 2, setup/doctor/cutters.ts]", async () => {
+  test("when it fails at the end of a run and recovers, then the advised heal restores cable and power [cutters/leases/cutters.ts, setup/doctor/cutters.ts]", async () => {
     const bench = readBench();
     const context = { ...contextFor(user.shell.folder, []), bench };
     const ledger = await Ledger.open(defaultLedgerFolder());

@@ -98,7 +98,7 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
     expect(await client("topics describe TOPIC")).toMatch(/retention\.ms +604800000/);
   });
 
-  test("when a board has another version, then the advised deploy updates it [setup/doctor/boards.ts: 3]", async () => {
+  test("when a board has another version, then the advised deploy updates it [setup/doctor/boards.ts]", async () => {
     const message = await makeOlder();
     withinCommand();
     const clocks = judgeCluster([reportOf("pi-1", {}, 3_600_000)]).find(({ where }) => where === "clocks");
@@ -145,7 +145,7 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
     expect(await user.follow(message)).toContain("unconfirmed");
   });
 
-  test("when the boards have another replication, then the advised deploy changes it [cluster/replication.ts: 2]", async () => {
+  test("when the boards have another replication, then the advised deploy changes it [cluster/replication.ts]", async () => {
     const message = await run("short.yaml --replication pull");
     user.edit(configurationOf("pi-1"), /^raft:.*\n( .*\n)*/m, "raft: { replication: pull }\n");
     await restart("pi-1");
@@ -155,7 +155,7 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
     expect(await run("short.yaml --replication pull")).toContain("Stored in");
   });
 
-  test("then the report's command repeats a run [report/html.ts: 2]", async () => {
+  test("then the report's command repeats a run [report/html.ts]", async () => {
     const [command = ""] = /<pre class="command">npx adrift run[^<]*/.exec(user.read("runs/latest/report.html")) ?? [];
     expect(await user.type(commandsIn(command).join())).toContain("Stored in");
   });
@@ -178,7 +178,7 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
     for (const message of messages) expect(await user.follow(message, "status", {}, 1)).toMatch(/pi-2 +offline/);
   });
 
-  test("when a run then finds no leader, then the advised commands show why [benches/first-leader.ts: 2]", async () => {
+  test("when a run then finds no leader, then the advised commands show why [benches/first-leader.ts]", async () => {
     withinCommand();
     const message = await messageWithoutLeader({ kind: "rack", bench: rack.bench });
     expect(await user.follow(message, "doctor", {}, 1)).toMatch(/pi-2.*offline/);

@@ -1,0 +1,59 @@
+/** Checks the advised commands that no test runs from their message: the command line must accept them. */
+
+import { readFileSync } from "node:fs";
+import { Command } from "commander";
+import { afterAll, afterEach, test, vi } from "vitest";
+import { commandsIn, User } from "./user.fixture.ts";
+
+/** Their commands are mere examples, or need a certain rack, a fixed port or options that only the owner knows. */
+const files = [
+  "controller/benches/local/init-cluster.ts",
+  "controller/cli/backup/founding.ts",
+  "controller/cli/command-line.ts",
+  "controller/cli/demo.ts",
+  "controller/cli/lab/lab.ts",
+  "controller/cli/local/ticker.ts",
+  "controller/cli/members/change.ts",
+  "controller/cli/members/members.ts",
+  "controller/cli/members/plan.ts",
+  "controller/cli/services/event-log/commands.ts",
+  "controller/cluster/cards.ts",
+  "controller/cutters/leases/cutters.ts",
+  "controller/cutters/open-cutter.ts",
+  "controller/labs/course/course-text.ts",
+  "controller/labs/course/read-course.ts",
+  "controller/labs/course/terminal-tasks.ts",
+  "controller/page/labs/lab-list.tsx",
+  "controller/page/tab/compare/choices.tsx",
+  "controller/page/tab/rules/rules.tsx",
+  "controller/page/tab/start/chapters.tsx",
+  "controller/page/tab/tools/editor.tsx",
+  "controller/planner/suggestions.ts",
+  "controller/programs/boards/board-trial.ts",
+  "controller/runs/real-time.ts",
+  "controller/setup/backup/rack-folder.ts",
+  "device/board/broker-main.ts",
+  "device/replica/cards/obstacles.ts",
+];
+
+const user = new User();
+afterAll(() => user.leave());
+afterEach(() => vi.restoreAllMocks());
+
+test.each(files)("the command line accepts the commands in %s", async (file) => {
+  const { action } = Command.prototype;
+  vi.spyOn(Command.prototype, "action").mockImplementation(function (this: Command) {
+    return action.call(this, () => undefined);
+  });
+  const text = readFileSync(file, "utf8")
+    .replaceAll(/^ *(\/\/|\/?\*).*/gm, "")
+    .replaceAll(
+      /\$\{(?:(?:bench|rack|client)Command|spell)\((.*?)\)\}/g,
+      (_, words) => `npx adrift ${words.replaceAll(/[",]/g, "")} --bench lab.yaml`,
+    )
+    .replaceAll(/\$\{adrift\}|(?<=>)adrift/g, "npx adrift")
+    .replaceAll(/\$\{`(.*?)`\.padEnd\(\d+\)\}/g, "$1  ")
+    .replaceAll(/\$?\{[\w.+ ()[\]]+\}/g, "1")
+    .replaceAll("\\n", "\n");
+  for (const command of commandsIn(text.replaceAll(/^import .*/gm, ""))) await user.type(command, 0);
+});
