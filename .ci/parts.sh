@@ -6,7 +6,7 @@ export CI=true
 
 # A name that `run_part` does not list is a group of system tests in test/groups.ts.
 gate=(static quick demo gate-computing gate-waiting gate-alone)
-rest=(alone clusters waiting computing thorough recommended-node newest-node campaign tester)
+rest=(alone clusters slow-boards waiting computing thorough recommended-node newest-node campaign tester)
 
 # Tests whose result can depend on the version of Node: those of rooms that use its processes, sockets and files, and the test
 # that each version runs a seed in the same way. Campaigns and labs run on the newest Node in the part `thorough`.

@@ -101,6 +101,8 @@ const rest: readonly Group[] = [
       "test/{documents-live,lab-on-real-bench}",
     ),
   },
+  // Its boards reserve their shares of the cores.
+  { name: "slow-boards", filesAtOnce: 1, files: system("test/speed/slow-boards") },
   {
     name: "thorough",
     filesAtOnce: 2,
