@@ -4,7 +4,6 @@ import { readFileSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { minifySync } from "oxc-minify";
 import subsetFont from "subset-font";
 import { licenceComment } from "./licences.mjs";
 import { renderManual } from "./manual.mjs";
@@ -12,8 +11,6 @@ import { replace } from "./programs.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const font = "node_modules/@fontsource-variable/atkinson-hyperlegible-next";
-/** The scripts that load before the first click. */
-const firstScripts = ["tab.js", "worker.js"];
 /** The range of weights in the style sheet. Without the others, the font is a third smaller. */
 const weights = { min: 420, max: 700 };
 /**
@@ -111,22 +108,9 @@ async function bundle(folder, entryPoints, plugins = []) {
   });
   const inputs = new Map(Object.entries(metafile.outputs).map(([path, each]) => [basename(path), each.inputs]));
   return outputFiles.map(({ path, text }) => {
-    const name = basename(path);
-    const code = firstScripts.includes(name) ? minifyAgain(path, text) : text;
-    return { path, contents: Buffer.from(code + licenceComment(Object.keys(inputs.get(name) ?? {}))) };
+    const licences = licenceComment(Object.keys(inputs.get(basename(path)) ?? {}));
+    return { path, contents: Buffer.from(text + licences) };
   });
-}
-
-/**
- * Makes a script another 3 % smaller.
- *
- * @param {string} path
- * @param {string} text
- */
-function minifyAgain(path, text) {
-  const { code, errors } = minifySync(path, text, { compress: { target: "es2022" } });
-  if (errors.length > 0) throw new Error(`${path} cannot be minified: ${errors[0]?.message}`);
-  return code;
 }
 
 /**
