@@ -162,6 +162,8 @@ function checkExample({ language, text }: Block, fileName: string): void {
       checkHistory(eventsIn(text, fileName));
       return;
     case "edn":
+    case "text":
+    case "js":
     case "py":
     case "go":
       // The commands after it run it, or the system test of adrift test.
