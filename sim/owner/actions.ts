@@ -81,9 +81,15 @@ export function replaceCard(owner: Owner): void {
   owner.mayInterrupt();
 }
 
-/** Tries a card from the drawer for a while. */
+/** Tries a card from the drawer for a while, and waits until the cluster has settled. */
 export function tryFormerCard(owner: Owner): void {
   if (owner.drawer.length > 0) tryCard(owner, owner.random.pick(owner.drawer));
+  owner.settle();
+  // An empty card in a free place joins as a new voter. Unless the owner removes that, the next lost card may cost the majority.
+  const voters = owner.leader?.board.replica?.raft?.configuration.voters ?? [];
+  if (voters.length <= owner.members.length) return;
+  owner.until(() => requestVoters(owner, owner.members));
+  owner.settle();
 }
 
 /** Takes all cards back to copies of them, without a new identity. Then tries one that has seen the later state. */

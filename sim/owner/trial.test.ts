@@ -6,6 +6,10 @@ test.each(["push", "pull"] as const)("given %s replication, then a cluster survi
   expect([1, 2, 3, 4].map((seed) => runOwnerTrial(seed, replication))).toEqual([null, null, null, null]);
 });
 
+test("given an empty card that has joined while it was tried, then the owner removes it before replacing another", () => {
+  expect(runOwnerTrial(584_469_421, "pull")).toBeNull();
+});
+
 test.each([
   ["takes-its-voters-from-a-file", "only the log changes who votes"],
   ["gives-up-on-one-cards-word", "data is given up only to a working majority"],

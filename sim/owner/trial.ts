@@ -56,8 +56,6 @@ function act(owner: Owner): void {
   for (let done = 0; done < actionsPerTrial; done += 1) {
     random.pick([changeMembers, editList, replaceCard, copyBack, backUp, restoreAny, recover])(owner);
     owner.settle();
-    if (random.chance(1, 2)) continue;
-    tryFormerCard(owner);
-    owner.settle();
+    if (!random.chance(1, 2)) tryFormerCard(owner);
   }
 }
