@@ -2,6 +2,7 @@
 
 import { hasSameItems } from "../../device/lists.ts";
 import { shuffled } from "../../device/random.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import { witnessUs } from "../checks/cards/bad-card.ts";
 import type { Owner } from "./owner.ts";
 import { type Card, places, second } from "./rack.ts";
@@ -88,6 +89,8 @@ export function tryFormerCard(owner: Owner): void {
   // An empty card in a free place joins as a new voter. Unless the owner removes that, the next lost card may cost the majority.
   const voters = owner.leader?.board.replica?.raft?.configuration.voters ?? [];
   if (voters.length <= owner.members.length) return;
+  // A removed board cannot join by itself again, so its place is no longer new.
+  for (const voter of voters) owner.used.add(boardOf(voter));
   owner.until(() => requestVoters(owner, owner.members));
   owner.settle();
 }

@@ -6,8 +6,8 @@ test.each(["push", "pull"] as const)("given %s replication, then a cluster survi
   expect([1, 2, 3, 4].map((seed) => runOwnerTrial(seed, replication))).toEqual([null, null, null, null]);
 });
 
-test("given an empty card that has joined while it was tried, then the owner removes it before replacing another", () => {
-  expect(runOwnerTrial(584_469_421, "pull")).toBeNull();
+test("given an empty card that has joined while it was tried, then the owner removes it before going on", () => {
+  expect([584_469_421, 291_984_767].map((seed) => runOwnerTrial(seed, "pull"))).toEqual([null, null]);
 });
 
 test.each([
