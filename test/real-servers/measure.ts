@@ -1,7 +1,7 @@
 /**
  * Measures `adrift test --nemesis all` with its default options: `npm run servers:measure [-- --at-once N --runs N NAME...]`. A name is
  * a bug, a correct server, or one of the groups `tuned`, `blind` and `correct`. Seed 1 must find each tuned bug in 4 of 5 runs, and each
- * correct server must be valid with 20 seeds, except where ZooKeeper reports one of its known faults. Needs root.
+ * correct server must be valid with 20 seeds. Needs root.
  */
 
 import { readdirSync, readFileSync } from "node:fs";
@@ -40,27 +40,18 @@ const outcomes = new Map<string, readonly boolean[]>();
 async function work(): Promise<void> {
   for (let job = jobs.shift(); job !== undefined; job = jobs.shift()) {
     const { group, name, words } = job;
-    const { verdict, seed, faults, promises, explanation, failure, logs } = await runWithServers(
+    const { verdict, seed, faults, promises, explanation, failure } = await runWithServers(
       `test --network --nemesis all ${words}`,
     );
     const problems = promises.filter((each) => each.verdict === verdict && verdict !== "valid");
     // A bug must show as a wrong answer, not as a crash of its server.
     const isFound = verdict === "invalid" && problems.some((each) => each.name === "linearizable");
-    const isAdmitted = name === "zookeeper.py" && isKnownFaultOfZooKeeper(verdict, problems, logs);
     const [row, isRight] =
-      group === "correct" ? [name, verdict === "valid" || isAdmitted] : [group === "blind" ? group : name, isFound];
+      group === "correct" ? [name, verdict === "valid"] : [group === "blind" ? group : name, isFound];
     outcomes.set(row, [...(outcomes.get(row) ?? []), isRight]);
     const details = isFound ? [explanation?.observed.text] : [problems[0]?.reason, ...(failure?.lastErrors ?? [])];
     process.stdout.write(`${name}, seed ${seed}: ${verdict} with ${faults.length} faults. ${details.join(" ")}\n`);
   }
-}
-
-/** ZooKeeper 3.8 may refuse a torn log, or let a follower diverge until it cannot answer. Neither excuses a wrong answer. */
-function isKnownFaultOfZooKeeper(verdict: string, problems: readonly { name: string }[], logs: readonly string[]) {
-  const isOnly = (promise: string) => problems.every(({ name }) => name === promise);
-  const isLogged = (pattern: RegExp) => logs.some((log) => pattern.test(log));
-  if (verdict === "invalid") return isOnly("program") && isLogged(/keeps a random.*CRC check failed/s);
-  return isOnly("recovery") && isLogged(/Truncating log.*First digest mismatch/s);
 }
 
 // Otherwise each worker would build the package.
