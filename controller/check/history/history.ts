@@ -124,10 +124,11 @@ export function show(value: Json | undefined, lengthMax = 40): string {
 
 /** The name of a key or a client, shortened likewise. */
 export function showName(name: string): string {
-  return excerpt(name, 40);
+  return excerpt(name);
 }
 
-function excerpt(text: string, lengthMax: number): string {
+/** Any text, shortened likewise. */
+export function excerpt(text: string, lengthMax = 40): string {
   return printable(shortened(text, lengthMax));
 }
 

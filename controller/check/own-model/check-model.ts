@@ -3,10 +3,10 @@
 import { groupBy } from "../../../device/lists.ts";
 import { count, grouped } from "../../base/words.ts";
 import type { VerdictName } from "../check.ts";
+import { excerpt } from "../history/history.ts";
 import { Budget, type CheckClock, type CheckLimits, limitsFor } from "../linearizability/budget.ts";
 import { checkInRounds } from "../linearizability/keys.ts";
 import { type TimedCall, timeCalls } from "./calls.ts";
-import { brief } from "./data.ts";
 import { explainDeadEnd } from "./dead-end.ts";
 import { GuardedModel, requireModel } from "./guarded-model.ts";
 import { type Call, type Model, ModelError } from "./model.ts";
@@ -157,7 +157,7 @@ function combine(results: ReadonlyMap<string | null, PartVerdict>, answers: numb
     const reason = `One order of the calls agrees with real time, and the model gives ${count(answers, "answer")} in it as recorded.`;
     return { verdict: "valid", reason, order };
   }
-  const name = part === null ? "" : `Part "${brief(part)}": `;
+  const name = part === null ? "" : `Part "${excerpt(part)}": `;
   if (worst.verdict === "invalid") return { ...worst, reason: `${name}${worst.reason}` };
   const limit = budget.isExhausted ? budget.reason : "the search reached its limit of memory";
   const others = undecided.length > 1 ? ` In all, ${undecided.length} of ${results.size} parts have no verdict.` : "";

@@ -1,8 +1,5 @@
 /** Texts of users' values, by which they are compared and shown. */
 
-import { printable } from "../../../device/printable.ts";
-import { shortened } from "../../base/words.ts";
-
 /** A value whose content cannot be seen. The message names the part, such as `a function`. */
 export class NotData extends Error {}
 
@@ -17,11 +14,6 @@ export function exactText(value: unknown): string {
 /** Equal for equal outputs: fields, maps and sets have no order, and `undefined` is treated as in JSON. @throws NotData */
 export function outputText(value: unknown): string {
   return encode(value, false, 0);
-}
-
-/** Shortens a text for a line of output. */
-export function brief(text: string, lengthMax = 40): string {
-  return printable(shortened(text, lengthMax));
 }
 
 /** Whether a value is an object literal, also one from another realm, as under Jest. */

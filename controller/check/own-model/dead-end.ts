@@ -2,8 +2,8 @@
 
 import { count } from "../../base/words.ts";
 import { barsOf } from "../explain.ts";
+import { excerpt } from "../history/history.ts";
 import type { TimedCall } from "./calls.ts";
-import { brief } from "./data.ts";
 import type { GuardedModel } from "./guarded-model.ts";
 import type { Orders } from "./orders.ts";
 import type { Placed } from "./replay.ts";
@@ -29,7 +29,7 @@ export function explainDeadEnd<State, Input, Output>(
   order: readonly Placed<State, Input, Output>[],
 ): { readonly reason: string; readonly diagram: string; readonly shown: readonly TimedCall<Input, Output>[] } {
   const words = (call: TimedCall<Input, Output>, answer: string): string =>
-    `${brief(model.describe(call), 60)}${answer === "" ? "" : ` → ${answer}`}`;
+    `${excerpt(model.describe(call), 60)}${answer === "" ? "" : ` → ${answer}`}`;
   // Many reads may follow the call that produced the last state.
   const lastChange = order.findLastIndex(({ state }, at) => state.key !== (order[at - 1]?.state ?? model.initial).key);
   const placed = [...order.entries()].filter(([at]) => at >= order.length - placedMax || at === lastChange);
@@ -37,7 +37,7 @@ export function explainDeadEnd<State, Input, Output>(
   const rows = placed.map(([at, { call }], row) => ({
     call,
     mark: String(at + 1),
-    text: words(call, call.output.value === undefined && call.answer !== null ? "" : brief(call.answer ?? "?")),
+    text: words(call, call.output.value === undefined && call.answer !== null ? "" : excerpt(call.answer ?? "?")),
     note: `state ${states[row]}`,
   }));
   for (const call of farthest.open.slice(0, blockedMax)) {
@@ -62,7 +62,7 @@ export function explainDeadEnd<State, Input, Output>(
   ];
   const heading =
     order.length === 0
-      ? `No call can come first (✗) in the initial state ${brief(model.initial.text ?? model.initial.key)}:`
+      ? `No call can come first (✗) in the initial state ${excerpt(model.initial.text ?? model.initial.key)}:`
       : "The end of the longest such order, and the calls that cannot follow it (✗):";
   const hidden = farthest.open.length - blockedMax;
   return {
@@ -80,7 +80,7 @@ function linesOf(rows: readonly Row[]): readonly string[] {
   );
   const table = rows.map(({ call: { name, process }, mark, text, note }, at) => [
     mark,
-    process === "" ? name : `${name}, ${/^\d+$/.test(process) ? "process " : ""}${brief(process)}`,
+    process === "" ? name : `${name}, ${/^\d+$/.test(process) ? "process " : ""}${excerpt(process)}`,
     text,
     note,
     bars[at] ?? "",
@@ -105,5 +105,5 @@ function whereDifferent(texts: readonly string[]): readonly string[] {
   while (common < first.length && texts.every((text) => text[common] === first[common])) common += 1;
   const longest = Math.max(...texts.map(({ length }) => length));
   const from = longest > lengthMax ? Math.min(common - lengthMax / 4, longest - lengthMax + 1) : 0;
-  return texts.map((text) => brief(from > 0 ? `…${text.slice(from)}` : text, lengthMax));
+  return texts.map((text) => excerpt(from > 0 ? `…${text.slice(from)}` : text, lengthMax));
 }

@@ -2,8 +2,9 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import { listed } from "../../base/words.ts";
+import { excerpt } from "../history/history.ts";
 import type { TimedCall } from "./calls.ts";
-import { brief, exactText, type Held, isPlain, NotData, outputText } from "./data.ts";
+import { exactText, type Held, isPlain, NotData, outputText } from "./data.ts";
 import { type Model, ModelError, type Transition } from "./model.ts";
 
 /** A state. Those with the same key count as one. */
@@ -17,7 +18,7 @@ export function requireModel(model: unknown): asserts model is Model<unknown, un
   if (!isPlain(model) || !("initial" in model) || model["step"] === undefined) throw new ModelError(shape);
   for (const [name, field] of Object.entries(model)) {
     if (name === "initial" || field === undefined) continue;
-    if (!functionNames.includes(name)) throw new ModelError(`The model has the field "${brief(name)}". ${shape}`);
+    if (!functionNames.includes(name)) throw new ModelError(`The model has the field "${excerpt(name)}". ${shape}`);
     if (typeof field !== "function") throw new ModelError(`The model's ${name} must be a function.`);
   }
   if (typeof model["initial"] === "function") throw new ModelError("The model's initial is a state, not a function.");
@@ -57,7 +58,7 @@ export class GuardedModel<State, Input, Output> {
   partOf({ input, name }: TimedCall<Input, Output>): string | null {
     const { partition } = this.#model;
     if (partition === undefined) return null;
-    const where = (): string => `for ${name}, ${brief(input.text ?? "", 100)}`;
+    const where = (): string => `for ${name}, ${excerpt(input.text ?? "", 100)}`;
     return runForText("partition", where, { input }, () => partition(input.value));
   }
 
@@ -71,8 +72,8 @@ export class GuardedModel<State, Input, Output> {
   #step(state: KeyedState<State>, call: TimedCall<Input, Output>): readonly Transition<State, Output>[] {
     const { input, output } = call;
     const where = (): string =>
-      `for ${call.name}, ${brief(input.text ?? "", 100)}${call.answer === null ? " with an unknown outcome" : ""}, ` +
-      `in the state ${brief(state.text ?? state.key, 100)}`;
+      `for ${call.name}, ${excerpt(input.text ?? "", 100)}${call.answer === null ? " with an unknown outcome" : ""}, ` +
+      `in the state ${excerpt(state.text ?? state.key, 100)}`;
     const result = run("step", where, { state, input, output }, () =>
       this.#model.step(state.value, input.value, output.value, call.answer === null),
     );
@@ -95,7 +96,7 @@ export class GuardedModel<State, Input, Output> {
       if (stateKey === undefined) throw new ModelError(`${problem} Use plain data, or add a stateKey.`);
       this.#seesStates = false;
     }
-    const where = (): string => `for the state ${brief(text ?? shapeOf(value), 100)}`;
+    const where = (): string => `for the state ${excerpt(text ?? shapeOf(value), 100)}`;
     const key = stateKey && runForText("stateKey", where, { state: { value, text } }, () => stateKey(value));
     return { value, text, key: key ?? text ?? "" };
   }
@@ -109,7 +110,7 @@ function run<Result>(name: string, where: () => string, given: Arguments, work: 
   try {
     result = work();
   } catch (cause) {
-    throw new ModelError(`The model's ${name} threw an error ${where()}: ${brief(messageOf(cause), 300)}`, { cause });
+    throw new ModelError(`The model's ${name} threw an error ${where()}: ${excerpt(messageOf(cause), 300)}`, { cause });
   }
   for (const [role, held] of Object.entries(given)) if (hasChanged(held)) throw changeOf(name, role, where());
   return result;
@@ -152,8 +153,8 @@ function isTransition(value: unknown): boolean {
 
 function shapeOf(value: unknown): string {
   if (Array.isArray(value)) return `a list with ${shapeOf(value.find((each) => !isTransition(each)))}`;
-  if (isPlain(value)) return `an object with ${brief(listed(Object.keys(value)) || "no fields")}`;
-  return typeof value === "object" && value !== null ? `a ${value.constructor.name}` : brief(String(value));
+  if (isPlain(value)) return `an object with ${excerpt(listed(Object.keys(value)) || "no fields")}`;
+  return typeof value === "object" && value !== null ? `a ${value.constructor.name}` : excerpt(String(value));
 }
 
 function wordsOf(input: unknown): string {
