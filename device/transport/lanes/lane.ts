@@ -54,6 +54,10 @@ export class Lane {
   #askedMs = Number.NEGATIVE_INFINITY;
   /** Since when parcels have waited without a receipt; `null` while none waits. */
   #blockedMs: number | null = null;
+  /** The marks that await their receipts, in order: when each was first sent, and the bytes that were then on their way. */
+  readonly #marks: { readonly mark: number; readonly atMs: number; readonly bytes: number }[] = [];
+  /** The speed of the last mark's round trip. */
+  #bytesPerMs = Number.POSITIVE_INFINITY;
   /** The receipts of the last `delayMsMax`, each with the value of `#confirmed` before it. */
   readonly #receipts: { readonly atMs: number; readonly before: number }[] = [];
 
@@ -80,6 +84,10 @@ export class Lane {
   /** Handles a receipt. */
   confirm(mark: number, nowMs: number): void {
     if (mark <= this.#confirmed || mark > this.#asked) return;
+    for (let first = this.#marks[0]; first !== undefined && first.mark <= mark; first = this.#marks[0]) {
+      this.#bytesPerMs = first.bytes / (nowMs - first.atMs);
+      this.#marks.shift();
+    }
     this.#receipts.push({ atMs: nowMs, before: this.#confirmed });
     this.#confirmed = mark;
     this.#blockedMs = null;
@@ -127,6 +135,8 @@ export class Lane {
   }
 
   #mark(nowMs: number): number {
+    const bytes = this.#sent - this.#confirmed;
+    if (this.#sent > this.#asked) this.#marks.push({ mark: this.#sent, atMs: nowMs, bytes });
     this.#asked = this.#sent;
     this.#askedMs = nowMs;
     return this.#sent;
@@ -140,7 +150,9 @@ export class Lane {
     const sinceMs = nowMs - this.#settings.delayMsMax;
     while ((this.#receipts[0]?.atMs ?? nowMs) < sinceMs) this.#receipts.shift();
     const arrivedBytes = this.#confirmed - (this.#receipts[0]?.before ?? this.#confirmed);
-    return Math.min(Math.max(arrivedBytes, this.windowBytesMin), windowBytesMax);
+    // Receipts that have waited behind data arrive in a burst, as if the link were fast. Their round trips show its speed.
+    const carriedBytes = Math.floor(this.#bytesPerMs * this.#settings.delayMsMax);
+    return Math.max(Math.min(arrivedBytes, carriedBytes, windowBytesMax), this.windowBytesMin);
   }
 
   #removeFirst(): void {
@@ -152,6 +164,7 @@ export class Lane {
 
   #startOver(): void {
     while (this.#waiting.length > 0) this.#removeFirst();
+    this.#marks.length = 0;
     this.#asked = this.#sent;
     this.#confirmed = this.#sent;
     this.#blockedMs = null;
