@@ -3,6 +3,7 @@
  * give its verdict `unknown`.
  */
 
+import { basename } from "node:path";
 import { getHeapStatistics } from "node:v8";
 import { Child, forkModule } from "../base/child/child.ts";
 import { UserError } from "../base/shell.ts";
@@ -29,14 +30,14 @@ export type CheckerMessage =
   | { readonly kind: "refusal"; readonly message: string }
   | { readonly kind: "fault"; readonly stack: string };
 
-type Running = { readonly child: Child<Job | Piece, CheckerMessage>; receive(): Promise<CheckerMessage> };
-
 /** Checks one history after another. Call `end` afterwards. */
 export class Checker {
   /** How far the search in the current history is; `null` until it reports, and for models without a search. */
   progress: SearchProgress | null = null;
   /** `null` before the first history, and after one that left the process in the middle of a job. */
-  #running: Running | null = null;
+  #child: Child<Job | Piece, CheckerMessage> | null = null;
+  /** What that process has written to standard error. */
+  #errors = "";
   readonly #onOutput: (text: string) => void;
 
   /** @param onOutput Receives what a user's model prints. */
@@ -63,18 +64,18 @@ export class Checker {
   }
 
   end(): void {
-    void this.#running?.child.end();
-    this.#running = null;
+    void this.#child?.end();
+    this.#child = null;
   }
 
   async #exchange(job: Job, pieces: AsyncGenerator<Uint8Array>): Promise<CheckerMessage> {
     this.progress = null;
-    this.#running ??= start(this.#onOutput);
-    const { child, receive } = this.#running;
+    this.#child ??= this.#start();
+    const child = this.#child;
     child.send(job);
     try {
       for (;;) {
-        const message = await receive();
+        const message = (await child.receive()) ?? explainEnd(child.endedWith, this.#errors, job);
         if (message.kind === "progress") this.progress = message.progress;
         else if (message.kind === "more") child.send({ piece: (await pieces.next()).value ?? null });
         else return message;
@@ -84,22 +85,26 @@ export class Checker {
       throw error;
     }
   }
+
+  #start(): Child<Job | Piece, CheckerMessage> {
+    const program = new URL("./checker-process.ts", import.meta.url);
+    const started = forkModule(program, { serialization: "advanced", stdio: ["ignore", "pipe", "pipe", "ipc"] });
+    started.stdout?.setEncoding("utf8").on("data", this.#onOutput);
+    this.#errors = "";
+    started.stderr?.setEncoding("utf8").on("data", (text: string) => {
+      this.#errors += text;
+    });
+    return new Child(started);
+  }
 }
 
-function start(onOutput: (text: string) => void): Running {
-  const program = new URL("./checker-process.ts", import.meta.url);
-  const started = forkModule(program, { serialization: "advanced", stdio: ["ignore", "pipe", "pipe", "ipc"] });
-  started.stdout?.setEncoding("utf8").on("data", onOutput);
-  let errors = "";
-  started.stderr?.on("data", (piece: Buffer) => {
-    errors += piece.toString();
-  });
-  const child: Running["child"] = new Child(started);
-  return { child, receive: async () => (await child.receive()) ?? explainEnd(child.endedWith, errors) };
-}
-
-function explainEnd(cause: string | null, errors: string): CheckerMessage {
+/** @throws UserError if a user's model has ended the process. Adrift's own errors arrive as messages. */
+function explainEnd(cause: string | null, errors: string, { modelPath }: Job): CheckerMessage {
   // Linux ends a process with SIGKILL when the machine's memory is full.
   const isFull = cause === "SIGKILL" || /out of memory|Allocation failed|invalid (?:\w+ )?size|bad_alloc/i.test(errors);
-  return isFull ? { kind: "full" } : { kind: "fault", stack: `The checker ended (${cause}). ${errors}` };
+  if (isFull) return { kind: "full" };
+  if (modelPath === undefined || !cause?.startsWith("status"))
+    return { kind: "fault", stack: `The checker ended (${cause}). ${errors}` };
+  const question = "Does it call process.exit, or throw in a timer or a promise?";
+  throw new UserError(`${basename(modelPath)} ended the check with ${cause}. ${question}\n${errors}`.trimEnd());
 }

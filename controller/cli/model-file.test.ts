@@ -57,6 +57,10 @@ it.each([
     /^throws.cjs:2: The model's step threw/,
   ],
   [["--model", file("named.mjs", "export const model = {};")], /^named.mjs has no default export/],
+  [
+    ["--model", file("exits.mjs", "export default { initial: 0, step: () => process.exit(0) };")],
+    /^exits.mjs ended the check with status 0/,
+  ],
   [["--model", "absent.ts"], /^--model: there is no file .*absent.ts/],
   [["--model", register, "--initial-value", "0"], /Leave out --initial-value/],
   [[], /^calls.json is a list of calls, which needs a model of your own/],
