@@ -9,7 +9,8 @@ import { trialDocument } from "../report/trial/trial-document.ts";
 import type { ReportedTrial } from "../report/trial/trial-figures.ts";
 import { renderTrialReport } from "../report/trial/trial-html.ts";
 import { registerHistory } from "../workload/registers.ts";
-import { isLaterCase } from "../workload/stages/schedule.ts";
+import { isLaterStage } from "../workload/stages/names.ts";
+import { laterVerbs, parseSchedule } from "../workload/stages/schedule.ts";
 import { finishFolder, openFolder, originOf } from "./keep.ts";
 import type { RunFolder, RunJournal } from "./run-folder.ts";
 import type { TrialRecord } from "./schemas.ts";
@@ -91,10 +92,11 @@ function recordOf({ result, seed, realTime }: ReportedTrial, inputs: TrialInputs
   };
 }
 
-function labelOf({ stage, events }: ReportedTrial["result"]): TrialRecord["format"] {
-  if (events.some((event) => event.kind === "report" && "snapshot" in event.report)) return 7;
-  if (stage === undefined) return 7;
-  const { stageCase } = stage;
-  if (isLaterCase(stageCase)) return 7;
-  return stageCase.stage === "hostile" || /\b(?:cas|swaps)\b/.test(stageCase.schedule) ? 4 : 1;
+/** A stage's run gets the oldest [format](../../docs/reference/formats.md) that has all its content. */
+function labelOf({ stage: record, events }: ReportedTrial["result"]): TrialRecord["format"] {
+  if (record === undefined || events.some((event) => event.kind === "report" && "snapshot" in event.report)) return 7;
+  const { stage, schedule } = record.stageCase;
+  const hasAny = (...verbs: readonly string[]) => parseSchedule(schedule).some(({ verb }) => verbs.includes(verb));
+  if (isLaterStage(stage) || hasAny("echo", "poll", ...laterVerbs.withNodes, ...laterVerbs.alone)) return 7;
+  return stage === "hostile" || hasAny("cas", "swaps") ? 4 : 1;
 }

@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
@@ -19,6 +19,16 @@ test("a stage fails with exit status 1, and with a command that repeats the run 
   expect([first.status, verdict, violation.property]).toEqual([1, "invalid", "the term survives a crash"]);
   const again = await adrift(["test", "--json", ...repeat.slice(repeat.indexOf("--stage")).split(" ")]);
   expect(JSON.parse(again.out)).toMatchObject({ violation, fingerprint });
+});
+
+test.each([
+  ["cut:A", 1],
+  ["cut:A,poll", 7],
+  ["cut:A,echo:A", 7],
+])("a run with the schedule %s is stored in format %i", async (schedule, format) => {
+  writeFileSync(join(folder, "raft.js"), forgetful);
+  const { out } = await adrift(["test", "--json", "--stage", "split", "--schedule", schedule, "raft.js"]);
+  expect(JSON.parse(readFileSync(join(JSON.parse(out).run, "run.json"), "utf8"))).toMatchObject({ format });
 });
 
 test.each([

@@ -1,7 +1,7 @@
 /** The schedule of one run of a stage: steps such as `cut:A`, whose letters stand for nodes. `A` is the first leader. */
 
 import type { RaftViolation } from "../../check/raft/violation.ts";
-import { isLaterStage, type StageName } from "./names.ts";
+import type { StageName } from "./names.ts";
 
 /** One run of a stage. Plain JSON, which determines a run in virtual time. */
 export type StageCase = {
@@ -21,7 +21,8 @@ export type StageRecord = {
   readonly stall: RaftViolation | null;
 };
 
-const laterVerbs = {
+/** The steps of the stages beyond Figure 2. */
+export const laterVerbs = {
   withNodes: ["resend", "stale", "tail", "rejoin"],
   alone: ["lose", "retry", "fill", "grow", "snap", "small"],
 } as const;
@@ -65,12 +66,6 @@ export type ScheduleStep = {
 
 /** A step that only the stages beyond Figure 2 need. */
 export type LaterVerb = (typeof laterVerbs)[keyof typeof laterVerbs][number];
-
-/** Whether a case has a stage or a step beyond Figure 2. */
-export function isLaterCase({ stage, schedule }: StageCase): boolean {
-  const verbs: readonly string[] = Object.values(laterVerbs).flat();
-  return isLaterStage(stage) || parseSchedule(schedule).some(({ verb }) => verbs.includes(verb));
-}
 
 /** The letters that stand for nodes. */
 export function lettersOf(nodeCount: number): readonly string[] {
