@@ -50,19 +50,14 @@ export async function bundleLua(folder) {
  * @param {string} dist the package's folder of JavaScript
  */
 export async function bundleClients(dist) {
-  // johnny-five loads these only to open a port itself.
-  await bundleModule(dist, "controller/panel/johnny-five", ["serialport", "browser-serialport", "firmata"]);
-  await bundleModule(dist, "controller/speed/load/etcd-client");
-  await bundleModule(dist, "controller/speed/load/zookeeper-client");
-}
-
-/**
- * @param {string} dist the package's folder of JavaScript
- * @param {string} module its path without an extension
- * @param {string[]} external the packages to leave out
- */
-async function bundleModule(dist, module, external = []) {
-  await bundle(`${module}.ts`, join(dist, `${module}.js`), { external });
+  const externals = {
+    // johnny-five loads these only to open a port itself.
+    "controller/panel/johnny-five": ["serialport", "browser-serialport", "firmata"],
+    "controller/speed/load/etcd-client": [],
+    "controller/speed/load/zookeeper-client": [],
+  };
+  for (const [module, external] of Object.entries(externals))
+    await bundle(`${module}.ts`, join(dist, `${module}.js`), { external });
 }
 
 /**

@@ -1,6 +1,6 @@
 /** How long an element of a growing set takes to be visible on all nodes, as Jepsen's checker `set-full` defines it. */
 
-import type { Call } from "../check/workloads/calls.ts";
+import { type Call, endOf } from "../check/workloads/calls.ts";
 import { identityOf, type SetHistory } from "../check/workloads/sets.ts";
 
 /** An element that all reads returned from some time on. */
@@ -52,8 +52,4 @@ const unread = { lastPresent: null, lastAbsent: null } as const;
 
 function byStart(one: { readonly call: Call }, other: { readonly call: Call }): number {
   return one.call.invokedAtUs - other.call.invokedAtUs;
-}
-
-function endOf({ completedAtUs }: Call): number {
-  return completedAtUs ?? Infinity;
 }

@@ -12,7 +12,7 @@ import { broken, type Call, type Judged, kept, keyOf } from "../check/workloads/
 import type { Losses } from "../check/workloads/losses.ts";
 import { linearizableStore } from "../workload/registers.ts";
 import { isLaterStage, stageNames } from "../workload/stages/names.ts";
-import type { ProgramFailure, TrialResult } from "../workload/trial-result.ts";
+import type { ProgramFailure, ServerSettings, TrialResult } from "../workload/trial-result.ts";
 import { extraField, settleUs, type Workload, type WorkloadSettings } from "../workload/workload.ts";
 import { endOfWait, MachineStalls } from "./machine-stalls.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
@@ -25,8 +25,7 @@ export type TrialDemands = AskedFaults & {
   readonly workloadSettings: WorkloadSettings;
   /** The fraction of requests that must succeed; `null` for any. */
   readonly availability: number | null;
-  /** Set for real servers. */
-  readonly network?: { readonly allowsLostWrites?: boolean | undefined } | undefined;
+  readonly network?: ServerSettings | undefined;
 };
 
 /** The judgement of a trial. */

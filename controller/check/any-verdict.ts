@@ -2,14 +2,14 @@
 
 import type { Json } from "../../device/json.ts";
 import { type FailureExplanation, unknownCause } from "../base/failure-explanation.ts";
-import { type CheckOptions, judge, type Verdict, type VerdictName } from "./check.ts";
+import { type CheckOptions, judge, type Verdict } from "./check.ts";
 import { judgeEpochs } from "./epochs.ts";
 import { withEvidence } from "./evidence.ts";
-import { concurrentOrder, firstTie, type Moment } from "./history/equal-times.ts";
+import { type Moves, momentsOfEnds, withEqualTimes } from "./history/equal-times.ts";
 import type { AnyHistory } from "./history/formats.ts";
 import { HistoryError } from "./history/history.ts";
 import { isOnLog } from "./history/log-operations.ts";
-import { type History, historyOf, type Operation } from "./history/operations.ts";
+import { countOutcomes, type History, historyOf, type Operation } from "./history/operations.ts";
 import { withInitialValue } from "./initial-value.ts";
 import { notesOnInitialValue, suspectedValues } from "./initial-value-note.ts";
 import { ChoiceError, inferModel, modelNamed, requireConsistencyModels, requireRegisters } from "./jepsen/choice.ts";
@@ -184,14 +184,10 @@ function judgeJepsen(
     question.initialValue === undefined ? suspectsOf(model, operations, result) : [],
     (initialValue) => judgeJepsen(history, file, { ...question, initialValue }, nowMs),
   );
-  const count = (outcome: JepsenOperation["outcome"]): number =>
-    operations.reduce((sum, each) => (each.outcome === outcome ? sum + 1 : sum), 0);
   const statistics = {
     events: history.events,
     operations: operations.length,
-    ok: count("ok"),
-    fail: count("fail"),
-    info: count("info"),
+    ...countOutcomes(operations),
     processes: new Set(operations.map(({ process }) => process)).size,
     keys: new Set(operations.map(({ key }) => key).filter((key) => key !== null)).size,
   };
@@ -252,52 +248,4 @@ function judgeByUserModel(
   const { order, statistics, ...finding } = result;
   const checks = [{ name: "linearizable", ...finding }];
   return { ...finding, checks, statistics, model: question.model ?? null, notes, order };
-}
-
-type Moves = ReadonlyMap<number, number>;
-type LinedMoment = Moment & { readonly line: number };
-type End = readonly [position: number | null, time: number | null, line: number | null];
-
-function momentsOfEnds(process: string, ...ends: readonly [invocation: End, completion: End]): readonly LinedMoment[] {
-  return ends
-    .map(([position, time, line], index) =>
-      position === null || line === null ? null : { process, isInvocation: index === 0, position, time, line },
-    )
-    .filter((moment) => moment !== null);
-}
-
-/** What differs between the formats when events change their places. */
-type Ordered<Op, Result> = {
-  readonly momentsOf: (operation: Op) => readonly LinedMoment[];
-  /** Checks the history after some of its events have moved. */
-  readonly check: (moved: Moves) => Result;
-};
-
-/** Checks a history in the order that the user asked for, and notes if equal times decide an `invalid`. */
-function withEqualTimes<Op, Result extends { readonly verdict: VerdictName; readonly operations: readonly Op[] }>(
-  operations: readonly Op[],
-  { equalTimes }: Question,
-  { momentsOf, check }: Ordered<Op, Result>,
-): { result: Result; notes: readonly string[] } {
-  if (equalTimes === "concurrent") {
-    const { moved, overlapsOwn } = concurrentOrder(operations.flatMap(momentsOf));
-    const result = check(moved);
-    const note =
-      "Several processes complete an operation and invoke their next one at the same time. " +
-      "Some of these operations of one process count as concurrent too.";
-    return { result, notes: overlapsOwn && result.verdict === "valid" ? [note] : [] };
-  }
-  const result = check(new Map());
-  if (result.verdict !== "invalid") return { result, notes: [] };
-  const moments: LinedMoment[] = [];
-  for (const operation of operations) moments.push(...momentsOf(operation));
-  const tie = firstTie(result.operations.flatMap(momentsOf)) ?? firstTie(moments);
-  const otherwise = tie === null ? "invalid" : check(concurrentOrder(moments).moved).verdict;
-  if (tie === null || otherwise === "invalid") return { result, notes: [] };
-  const [{ line: first }, { line: second }] = tie;
-  const note =
-    `The verdict ${otherwise === "valid" ? "depends" : "may depend"} on the order of events that have the same time, ` +
-    `such as ${first === second ? `two in line ${first}` : `those in lines ${first} and ${second}`}. ` +
-    `With --equal-times concurrent, such events count as concurrent, and the verdict is ${otherwise}.`;
-  return { result, notes: [note] };
 }

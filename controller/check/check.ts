@@ -5,7 +5,7 @@ import { findMiscounts, type Miscount } from "./exactly-once.ts";
 import { countOf, describe, diagramOf, lastAnswerOf } from "./explain.ts";
 import { showName } from "./history/history.ts";
 import { isOnLog } from "./history/log-operations.ts";
-import type { History, Operation } from "./history/operations.ts";
+import { countOutcomes, type History, type Operation } from "./history/operations.ts";
 import { withInitialValue } from "./initial-value.ts";
 import { contradictionBy, findLateWrites, hasTokens, type LateWrite } from "./late-writes.ts";
 import { Budget, type CheckClock, type CheckLimits, checkLimits } from "./linearizability/budget.ts";
@@ -80,8 +80,6 @@ export function judge(recorded: History, options: CheckOptions = {}): Verdict {
     ...(hasTokens(history) ? [checkLateWrites(lateWrites)] : []),
   ];
   const decisive = checks.find(({ verdict }) => verdict === "invalid") ?? linearizable;
-  const count = (outcome: Operation["outcome"]): number =>
-    history.operations.reduce((sum, each) => (each.outcome === outcome ? sum + 1 : sum), 0);
   return {
     verdict: decisive.verdict,
     reason: decisive.reason,
@@ -92,9 +90,7 @@ export function judge(recorded: History, options: CheckOptions = {}): Verdict {
     statistics: {
       events: history.events,
       operations: history.operations.length,
-      ok: count("ok"),
-      fail: count("fail"),
-      info: count("info"),
+      ...countOutcomes(history.operations),
       processes: history.processes,
       keys: history.byKey.size,
       durationUs: history.endUs - history.startUs,

@@ -6,6 +6,7 @@ import { defaultWorkload } from "../../sim/cluster/workload.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
 import { isRoleName } from "../services/services.ts";
 import { type WorkloadName, workloadNames } from "../workload/names.ts";
+import type { ServerSettings } from "../workload/trial-result.ts";
 import { checkSize, resolveHead } from "./experiment.ts";
 import { faultKinds, unknownRoles } from "./fault-kinds.ts";
 import { resolveFaults } from "./file/faults.ts";
@@ -28,11 +29,7 @@ export type ProgramExperiment = Pick<Experiment, "name" | "description" | "bench
     /** The mean travel time of a message between two nodes, in addition to that of a fast network. */
     readonly latencyUs: number;
     /** Set if the nodes may use the network. Missing limits have their defaults. */
-    readonly network?: {
-      readonly memoryMib: number | undefined;
-      readonly startSeconds: number | undefined;
-      readonly allowsLostWrites: boolean | undefined;
-    };
+    readonly network?: ServerSettings;
   };
 
 /** Whether the text of an `experiment.yaml` names a program. The text may be invalid. */

@@ -9,7 +9,7 @@ import type { ExperimentFile } from "../experiment/file/schema.ts";
 import type { ScheduledFault } from "../experiment/model.ts";
 import type { latencyDistributions } from "../workload/names.ts";
 import type { StageCase } from "../workload/stages/schedule.ts";
-import type { NodeFaultKind } from "../workload/trial-result.ts";
+import type { NodeFaultKind, ServerSettings } from "../workload/trial-result.ts";
 import type { Workload, WorkloadSettings } from "../workload/workload.ts";
 import type { Tried } from "./faults/exploration.ts";
 import { excerpt } from "./line-break.ts";
@@ -54,16 +54,13 @@ export type TrialSettings = {
   /** Replaces the load and the faults. The bench must have a cable between every two nodes. */
   readonly stageCase?: StageCase;
   /** Set if the nodes may use their boards' cables themselves. */
-  readonly network?: (NetworkLimits & { readonly allowsLostWrites?: boolean | undefined }) | undefined;
+  readonly network?: ServerSettings | undefined;
 };
 
 /** Whether the trial replays a run that was stored before this format. */
 export function predates(format: number, { storedFormat = format }: TrialSettings): boolean {
   return storedFormat < format;
 }
-
-/** The limits of a node that starts a server. Missing: the default. */
-export type NetworkLimits = { readonly memoryMib?: number | undefined; readonly startSeconds?: number | undefined };
 
 /** The travel time of messages between nodes, in addition to that of a fast network. */
 export type Latency = { readonly meanMs: number; readonly distribution: LatencyDistribution };

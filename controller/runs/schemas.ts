@@ -4,7 +4,7 @@ import { z } from "zod";
 import { defaultRaftOptions } from "../../device/raft/index.ts";
 import { trialNames } from "../../sim/hostile/steps.ts";
 import { consistencyModels } from "../check/isolation/levels.ts";
-import { type BroadcastPromise, broadcastPromises } from "../check/workloads/orders.ts";
+import { broadcastPromiseNames } from "../check/workloads/orders.ts";
 import { workloadNames } from "../workload/names.ts";
 
 /** The [labels](../../docs/reference/formats.md) of runs. Formats 1 to 3 all have the label 1. */
@@ -24,7 +24,7 @@ const trialRecord = anyRecord.extend({
   /** The program's command or file, and the options of `adrift test` (no options for an experiment file). */
   words: z.array(z.string()).readonly(),
   options: z.looseObject({
-    promise: z.custom<BroadcastPromise>((name) => Object.hasOwn(broadcastPromises, String(name))).exactOptional(),
+    promise: z.literal(broadcastPromiseNames).exactOptional(),
     // Format 2 has one name instead of a list.
     consistencyModels: z
       .preprocess((names) => [names].flat(), z.array(z.literal(consistencyModels)).min(1).readonly())

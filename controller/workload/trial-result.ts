@@ -43,6 +43,12 @@ export type DrawnEntry = Partial<Pick<NodeFault, "kind" | "text">> & {
   readonly fields: object;
 };
 
+/** The limits of a node that starts a server. Missing: the default. */
+export type NetworkLimits = { readonly memoryMib?: number | undefined; readonly startSeconds?: number | undefined };
+
+/** The settings of a trial with real servers. */
+export type ServerSettings = NetworkLimits & { readonly allowsLostWrites?: boolean | undefined };
+
 /** How the nodes answered after the last fault. */
 export type Recovery = {
   /** `every key` is read from at least one node, `every node` must show its state, and a `probe` reads no data. */

@@ -304,6 +304,7 @@ export class NodeWorld {
     this.#node(id).setClockDrift(driftPpm);
   }
 
+  /** The state of a node that would survive a crash now. */
   savedBy(id: string): Json {
     return this.#node(id).saved;
   }

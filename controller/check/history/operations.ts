@@ -289,3 +289,10 @@ function describe({ op, key, value }: Pick<HistoryEvent, "op" | "key" | "value">
 export function numberSeenBy({ result }: Operation): number {
   return typeof result === "number" ? result : 0;
 }
+
+/** How many operations or calls have each outcome. */
+export function countOutcomes(operations: readonly Pick<Operation, "outcome">[]): Record<Operation["outcome"], number> {
+  const counts = { ok: 0, fail: 0, info: 0 };
+  for (const { outcome } of operations) counts[outcome] += 1;
+  return counts;
+}

@@ -1,6 +1,7 @@
 /** Matches each read with the write that it saw, and finds the anomalies that need no search for a cycle. */
 
 import { keyOf } from "../workloads/calls.ts";
+import { identityOf } from "../workloads/sets.ts";
 import type { Level } from "./levels.ts";
 import type { Anomaly, Data, Transaction } from "./transaction.ts";
 
@@ -260,8 +261,3 @@ const readProblems = {
   G1b: (writer: string) => `, a value from the middle of ${writer}. Others may see only its last write of a key.`,
   "future-read": () => ", which it wrote only in a later step.",
 };
-
-/** A key of a map for a value of JSON. Numbers, which nearly all histories use, need no text. */
-function identityOf(value: unknown): unknown {
-  return typeof value === "number" ? value : keyOf(value);
-}

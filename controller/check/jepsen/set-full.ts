@@ -35,7 +35,7 @@ function check(operations: readonly JepsenOperation[], { linearizable = false }:
   return { name, verdict: "valid", reason: rule + remarkOnFailed(trace.elements), operations: [] };
 }
 
-/** The elements of the last read. A read that ended before an add began says nothing about its element. */
+/** The elements of the last read. A read that ended before an add began shows nothing about its element. */
 function stableOf({ elements, reads }: SetTrace): readonly Element[] {
   return elements.filter(
     ({ add, lastPresent }) =>

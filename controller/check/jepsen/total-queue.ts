@@ -21,10 +21,8 @@ export const totalQueue: Model = {
 };
 
 function check(operations: readonly JepsenOperation[]): Finding {
-  const {
-    tallies,
-    unexpected: [stray],
-  } = traceQueue(operations);
+  const { tallies, unexpected } = traceQueue(operations);
+  const [stray] = unexpected;
   if (stray !== undefined) {
     return anomaly(name, `unexpected: ${show(stray.value)} came out, but no client had enqueued it.`, stray.operations);
   }

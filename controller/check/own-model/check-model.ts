@@ -4,6 +4,7 @@ import { groupBy } from "../../../device/lists.ts";
 import { count, grouped } from "../../base/words.ts";
 import type { VerdictName } from "../check.ts";
 import { excerpt } from "../history/history.ts";
+import { countOutcomes } from "../history/operations.ts";
 import { Budget, type CheckClock, type CheckLimits, limitsFor } from "../linearizability/budget.ts";
 import { checkInRounds } from "../linearizability/keys.ts";
 import { type TimedCall, timeCalls } from "./calls.ts";
@@ -64,14 +65,9 @@ export function checkModel<State, Input, Output>(
   const parts = groupBy(effective, (call) => guarded.partOf(call));
   const budget = new Budget({ ...limitsFor(timeLimitMs), ...limits }, nowMs);
   const results = checkInRounds(parts, budget, (part) => checkPart(guarded, part, budget));
-  const ok = effective.filter(({ outcome }) => outcome === "ok").length;
-  const {
-    verdict,
-    reason,
-    diagram = "",
-    shown = [],
-    order = [],
-  } = ok === 0 ? noEvidence : combine(results, ok, budget);
+  const outcomes = countOutcomes(timed);
+  const combined = outcomes.ok === 0 ? noEvidence : combine(results, outcomes.ok, budget);
+  const { verdict, reason, diagram = "", shown = [], order = [] } = combined;
   return {
     verdict,
     reason: verdict === "valid" && overlapsOwn ? `${reason} ${coarseClock}` : reason,
@@ -80,9 +76,7 @@ export function checkModel<State, Input, Output>(
     order: order.flatMap(({ index }) => calls[index] ?? []),
     statistics: {
       operations: timed.length,
-      ok,
-      fail: timed.length - effective.length,
-      info: effective.length - ok,
+      ...outcomes,
       processes: new Set(timed.map(({ process, index }) => process || index)).size,
       keys: parts.has(null) ? 0 : parts.size,
     },

@@ -1,6 +1,6 @@
 /** Explains where every order ends, in words and as a picture. */
 
-import { count } from "../../base/words.ts";
+import { alignedRows, count } from "../../base/words.ts";
 import { barsOf } from "../explain.ts";
 import { excerpt } from "../history/history.ts";
 import type { TimedCall } from "./calls.ts";
@@ -85,9 +85,7 @@ function linesOf(rows: readonly Row[]): readonly string[] {
     note,
     bars[at] ?? "",
   ]);
-  const padded = (cell: string, column: number): string =>
-    cell.padEnd(Math.max(...table.map((row) => row[column]?.length ?? 0)));
-  return table.map((row) => row.map(padded).join("  ").trimEnd());
+  return alignedRows(table, () => false).map((line) => line.trimEnd());
 }
 
 /** The answer of a call beside the right ones. `expected` is empty if there is none. */

@@ -1,5 +1,6 @@
 /** Searches for a complete order. As for registers, several take turns: see decision 0009. */
 
+import type { VerdictName } from "../check.ts";
 import type { Budget } from "../linearizability/budget.ts";
 import type { Orders, Prefix } from "./orders.ts";
 
@@ -11,10 +12,7 @@ type AnyPrefix = Prefix<unknown, unknown, unknown>;
 const prefixesPerFrontier = 25;
 
 /** Extends `orders.farthest` until it is complete, no order is left, or a limit is reached. */
-export function search<State, Input, Output>(
-  orders: Orders<State, Input, Output>,
-  budget: Budget,
-): "valid" | "invalid" | "unknown" {
+export function search<State, Input, Output>(orders: Orders<State, Input, Output>, budget: Budget): VerdictName {
   const searches = new Set([
     depthFirst(orders, budget, "lazy"),
     depthFirst(orders, budget, "eager"),

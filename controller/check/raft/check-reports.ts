@@ -31,14 +31,8 @@ export type CheckedReports = {
 };
 
 /** Returns `null` if no node has reported anything. */
-export function checkReports({
-  nodes,
-  events,
-  calls,
-  slack,
-  allowsCounting,
-  hasRetries,
-}: ReportedRun): CheckedReports | null {
+export function checkReports(run: ReportedRun): CheckedReports | null {
+  const { nodes, events, calls, slack, allowsCounting, hasRetries } = run;
   if (!events.some(({ kind }) => kind === "report")) return null;
   const reports = reportsOf(nodes, events, slack);
   const earliest = new Earliest();

@@ -2,13 +2,10 @@
 
 import { errorCodes } from "../../../device/node/message.ts";
 import type { ReportedEntry } from "../../../device/node/raft-reports.ts";
-import { printable } from "../../../device/printable.ts";
-import { shortened } from "../../base/words.ts";
+import { excerpt } from "../history/history.ts";
 import type { Call } from "../workloads/calls.ts";
 
 type Command = ReportedEntry["command"];
-
-const textLengthMax = 40;
 
 /** What a command asks for. Its sender and its number may change when nodes forward or retry it. */
 export function operationOf(command: Command): unknown {
@@ -44,8 +41,4 @@ export function answerText({ request, answer }: Call): string {
   if (answer.type !== "error") return request.type === "read" ? excerpt(valueText(answer["value"])) : "ok";
   const code: unknown = answer["code"];
   return code === errorCodes.keyDoesNotExist ? '"no such key"' : `error ${valueText(code ?? errorCodes.timeout)}`;
-}
-
-function excerpt(text: string): string {
-  return printable(shortened(text, textLengthMax));
 }

@@ -5,6 +5,7 @@ import { isEqual } from "../../../device/machine/json-equal.ts";
 import type { Sentence } from "../../base/failure-explanation.ts";
 import { showName } from "../history/history.ts";
 import { isPair, type Operation } from "../history/operations.ts";
+import { endOf } from "../linearizability/window.ts";
 import { endUsOf, toldBefore, valueText } from "./words.ts";
 
 type Case = {
@@ -171,15 +172,11 @@ function mayChange({ op, result, outcome }: Operation): boolean {
 
 /** The line by which all these operations have taken effect. One with an unknown outcome may do so at any time. */
 function lastLineOf(operations: readonly Operation[]): number {
-  return operations.reduce((line, each) => Math.max(line, endLineOf(each)), 0);
-}
-
-function endLineOf({ outcome, completeLine }: Operation): number {
-  return outcome === "ok" && completeLine !== null ? completeLine : Number.POSITIVE_INFINITY;
+  return operations.reduce((line, each) => Math.max(line, endOf(each)), 0);
 }
 
 function isBefore(one: Operation, other: Operation): boolean {
-  return endLineOf(one) < other.invokeLine;
+  return endOf(one) < other.invokeLine;
 }
 
 function isSame(one: Json | undefined, other: Json): boolean {

@@ -22,7 +22,7 @@ export function toldBefore(operation: Operation, what: string): string {
 }
 
 /** When the client got its answer or gave up; for an open operation, when it began. */
-export function endUsOf({ completedAtUs, invokedAtUs }: Operation): number {
+export function endUsOf({ completedAtUs, invokedAtUs }: Pick<Operation, "completedAtUs" | "invokedAtUs">): number {
   return completedAtUs ?? invokedAtUs;
 }
 

@@ -11,6 +11,7 @@ import { withEvidence } from "../../check/evidence.ts";
 import type { CallLine } from "../../check/history/call-lines.ts";
 import type { AnyHistory, CallHistory } from "../../check/history/formats.ts";
 import { HistoryError } from "../../check/history/history.ts";
+import { countOutcomes } from "../../check/history/operations.ts";
 import { isConsistencyModel } from "../../check/isolation/levels.ts";
 import type { Call, Judged } from "../../check/workloads/calls.ts";
 import { parseProgramExperiment } from "../../experiment/program-experiment.ts";
@@ -127,10 +128,8 @@ function verdictOf(promises: readonly Judged[], calls: readonly CallLine[], note
     operations: [],
     diagram: shown.map(callText).join("\n"),
   });
-  const having = (outcome: Call["outcome"]) => calls.filter((call) => call.outcome === outcome).length;
-  const outcomes = { ok: having("ok"), fail: having("fail"), info: having("info") };
   const processes = new Set(calls.map(({ client }) => client)).size;
-  const statistics = { events: calls.length, operations: calls.length, ...outcomes, processes, keys: 0 };
+  const statistics = { events: calls.length, operations: calls.length, ...countOutcomes(calls), processes, keys: 0 };
   const checks = promises.map((each) => ({ name: each.name, ...partOf(each) }));
   return withEvidence({ ...partOf(worst), checks, statistics, model: null, notes });
 }

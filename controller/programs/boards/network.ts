@@ -8,8 +8,8 @@ import { addressOf, planNetwork } from "../../benches/netns/plan-network.ts";
 import type { Planner } from "../../experiment/separation.ts";
 import { faultActions, pairwise } from "../../planner/fault-actions.ts";
 import { brokerCutter } from "../../planner/means.ts";
+import type { NetworkLimits } from "../../workload/trial-result.ts";
 import { nodeBench } from "../node-bench.ts";
-import type { NetworkLimits } from "../trial-types.ts";
 import type { NetworkSetup } from "./protocol.ts";
 
 /** Why a netns bench or a rack cannot cut the nodes' own traffic, or must not carry it; `null` if it can. */

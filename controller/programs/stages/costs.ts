@@ -1,6 +1,7 @@
 /** The steps of a stage that limit what a long log may cost: round trips, and saved state. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
+import { isClient } from "../../analysis/trial-costs.ts";
 import { count, grouped } from "../../base/words.ts";
 import { rules } from "../../check/raft/rules.ts";
 import { agree, type Scene, Stall, until, type Waiting } from "./progress.ts";
@@ -74,9 +75,7 @@ function excessOf({ world, view }: Scene, node: string): string | null {
   const saved = world.savedBy(node);
   // The state of a process is kept as a text.
   const { length } = typeof saved === "string" ? saved : stringifyExact(saved);
-  const clients = new Set(
-    world.log.flatMap((each) => (each.kind === "message" && /^c\d/.test(each.by) ? each.by : [])),
-  );
+  const clients = new Set(world.log.flatMap((each) => (each.kind === "message" && isClient(each.by) ? each.by : [])));
   const lengthMax = savedLengthMax.base + savedLengthMax.perClient * clients.size;
   if (length <= lengthMax) return null;
   const limit = `With ${count(clients.size, "client")}, at most ${grouped(lengthMax)} are allowed.`;

@@ -5,6 +5,7 @@ import { seconds } from "../../base/words.ts";
 import { checkHistory } from "../../check/check-events.ts";
 import { historyOf } from "../../check/history/operations.ts";
 import type { Call } from "../../check/workloads/calls.ts";
+import { endUsOf } from "../../check/wrong-answer/words.ts";
 import { wrongAnswerOf } from "../../check/wrong-answer/wrong-answer.ts";
 import { registerHistory } from "../../workload/registers.ts";
 import { bodyText } from "../body-text.ts";
@@ -66,8 +67,4 @@ function causeOf({ judged, result }: ReportedTrial, sinceUs: number, failedUs: n
 
 function isAnswered({ outcome }: Call): boolean {
   return outcome === "ok";
-}
-
-function endUsOf({ completedAtUs, invokedAtUs }: Call): number {
-  return completedAtUs ?? invokedAtUs;
 }

@@ -9,6 +9,7 @@ const kept = { first: 200, last: 1_000 };
 const gap = "Many steps of this long run are left out here.";
 const lengthMax = { label: 20, line: 100, content: 600 };
 
+/** A trace under construction. */
 export class Recording {
   sides: TraceStep["sides"] = [];
   /** The learner's line for the following steps. */
@@ -98,6 +99,7 @@ export class Recording {
   }
 }
 
+/** The same cards, with a change to the one that has this name. */
 export function changed(cards: readonly Card[], name: string, change: Partial<Card>): readonly Card[] {
   return cards.map((card) => (card.name === name ? { ...card, ...change } : card));
 }

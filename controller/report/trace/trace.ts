@@ -1,4 +1,4 @@
-/** A run as plain data, which the page plays on the table. It knows no protocol. */
+/** A run as plain data, which the page plays on the table. It is the same for all protocols. */
 
 export type Trace = {
   readonly steps: readonly TraceStep[];

@@ -7,6 +7,7 @@ import type { TrialCosts } from "../../analysis/trial-costs.ts";
 import { idleSentence, kindsTried } from "../../analysis/trial-faults.ts";
 import { quantilesOf } from "../../base/quantiles.ts";
 import { count, grouped, shortened } from "../../base/words.ts";
+import { countOutcomes } from "../../check/history/operations.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
@@ -32,15 +33,13 @@ export function trialFigures({ result, costs }: Pick<ReportedTrial, "result" | "
   const { serverMessages, allMessages, operations, stable } = costs;
   const perOperation = (messages: number) =>
     operations === 0 ? null : Math.round((100 * messages) / operations) / 100;
-  const outcomes = { ok: 0, fail: 0, info: 0 };
-  for (const { outcome } of calls) outcomes[outcome] += 1;
   const between = events.filter(
     (event): event is Flight =>
       event.kind === "message" && nodes.includes(event.by) && nodes.includes(event.message.dest),
   );
   return {
     requests: calls.length,
-    ...outcomes,
+    ...countOutcomes(calls),
     unsentRequests,
     messagesBetweenNodes: between.length,
     lostAtCuts: countLostAtCuts(result),

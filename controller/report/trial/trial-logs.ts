@@ -1,7 +1,7 @@
 /** The logs of a trial's nodes in its report: on its time axis, and as text around the violation. */
 
-import { printable } from "../../../device/printable.ts";
-import { seconds, shortened } from "../../base/words.ts";
+import { seconds } from "../../base/words.ts";
+import { excerpt } from "../../check/history/history.ts";
 import type { TrialResult } from "../../workload/trial-result.ts";
 import { type Markup, markup } from "../markup.ts";
 import { faultLines } from "./reported-story.ts";
@@ -31,7 +31,7 @@ export function logsHtml(result: TrialResult, wrong: WrongMoment | null): Markup
       atUs,
       kind: "line",
       node,
-      text: printable(shortened(line, lineLengthMax)),
+      text: excerpt(line, lineLengthMax),
     })),
     ...faultLines(faults, toUs).flatMap((line) =>
       line.atUs >= fromUs && line.atUs <= toUs ? { ...line, node: "" } : [],

@@ -94,7 +94,7 @@ export class NodeFaults {
     if (line.startsWith("libfaketime: ")) this.#retriesWithoutClock();
   }
 
-  /** A server may also hang or exit because of libfaketime, without a word. Returns whether it begins again without it. */
+  /** A server may also hang or exit because of libfaketime, without a message. Returns whether it begins again without it. */
   #retriesWithoutClock(): boolean {
     const { workspace, node, start } = this.#parts;
     if (!this.#isFirstStart || workspace.clock?.giveUp() !== true) return false;
