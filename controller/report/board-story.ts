@@ -102,6 +102,7 @@ class BoardStory {
       case "stopped":
         return `${board} stops: ${event.reason.replace(/\.$/, "")}.`;
       case "transfer":
+        if (event.reason !== undefined) return `${board} hands over to ${boardOf(event.to)}, because ${event.reason}.`;
         return event.phase === "abandoned"
           ? `${board} gives up the transfer of its leadership to ${boardOf(event.to)}.`
           : null;

@@ -57,6 +57,9 @@ export interface Machine {
   /** The same for a snapshot of the current state. */
   stateFormat?(): number;
 
+  /** Whether clients are connected to Raft's leader for this machine, so that a needless election would disturb them. */
+  hasClientsAtLeader?(): boolean;
+
   /** What the machine needs from the leader as time passes. Left out: nothing. */
   readonly upkeep?: Upkeep;
 

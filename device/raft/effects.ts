@@ -64,7 +64,12 @@ export type RaftEvent =
   | { readonly type: "configuration"; readonly index: LogIndex; readonly configuration: Configuration }
   | { readonly type: "snapshotReceived"; readonly index: LogIndex }
   | { readonly type: "snapshotSent"; readonly to: MemberId; readonly index: LogIndex }
-  | { readonly type: "transfer"; readonly to: MemberId; readonly phase: "begun" | "asked" | "abandoned" };
+  | {
+      readonly type: "transfer";
+      readonly to: MemberId;
+      readonly phase: "begun" | "asked" | "abandoned";
+      readonly reason?: string;
+    };
 
 /**
  * The effects of one drain. The host sends `send` and `parts` first, so that other boards work while this board's disk

@@ -62,6 +62,7 @@ export function onMessage(running: Running, message: PeerMessage, life = 0): voi
       return;
     default:
       if ("commit" in message) running.announcedCommit = Math.max(running.announcedCommit, message.commit);
+      if (message.type === "timeoutNow") running.handover.chosen(message.term + 1);
       try {
         raft.step(message);
       } catch (error) {

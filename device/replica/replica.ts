@@ -17,6 +17,7 @@ import { DamagedCard } from "./cards/damaged-card.ts";
 import { Doubts } from "./cards/doubts.ts";
 import { Witness } from "./cards/witness.ts";
 import type { CommitNotices } from "./commit-notices.ts";
+import type { Handover } from "./handover.ts";
 import { HeldMessages } from "./held-messages.ts";
 import type { ReplicaEvent, Status, Via, Wire } from "./host.ts";
 import { type BoardId, createIncarnation } from "./identity.ts";
@@ -138,6 +139,11 @@ export class Replica {
   /** The quota that this board applies as the leader; `null` until the disk is open. */
   get quota(): Pick<Quota, "bytes"> | null {
     return this.#running?.quota ?? null;
+  }
+
+  /** Takes requests for Raft's leadership; `null` until the disk is open. */
+  get handover(): Pick<Handover, "requested"> | null {
+    return this.#running?.handover ?? null;
   }
 
   /** The size and the limits of the cluster, for gateways. */
@@ -310,6 +316,7 @@ export class Replica {
     this.#promote(raft);
     running.cards.identity.lead();
     if (running.cards.lacksVoters) raft.recordMembers();
+    running.handover.review();
     const effects = raft.drain();
     if (effects !== null) this.#execute(running, effects);
     this.#saveIdentity(running);

@@ -19,6 +19,7 @@ test.each([
     const raft = cluster.raft("a");
     const machines = createMachineHost({ machines: () => [createKeyValue()] });
     const requests = new Requests({
+      handover: { isRunning: false, chosen: () => undefined },
       raft,
       machines,
       cards: { whyNotServing: null },

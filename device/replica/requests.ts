@@ -5,6 +5,7 @@ import { encodeCommand, type LogCommand } from "../machine/log-command.ts";
 import type { Entry, Raft, ReadResult } from "../raft/index.ts";
 import type { Administration, Outcome, Reply, Request } from "../transport/protocol.ts";
 import type { Cards } from "./cards/cards.ts";
+import type { Handover } from "./handover.ts";
 import type { Via, Wire } from "./host.ts";
 import { setMembers } from "./members.ts";
 import { PendingRequests } from "./pending.ts";
@@ -17,6 +18,7 @@ export type RequestsSettings = {
   readonly raft: Raft;
   readonly machines: MachineHost;
   readonly quota: Quota;
+  readonly handover: Pick<Handover, "isRunning" | "chosen">;
   readonly cards: Pick<Cards, "whyNotServing">;
   readonly wire: Pick<Wire, "whyNotApplicable">;
   readonly reply: (via: Via, reply: Reply) => void;
@@ -49,7 +51,7 @@ export class Requests {
 
   /** Handles a request. Every board replies, but a board that cannot answer replies with `retry`. */
   handle(request: Request | Administration, via: Via): void {
-    const { machines, raft, cards } = this.#settings;
+    const { machines, raft, cards, handover } = this.#settings;
     const { whyNotServing } = cards;
     if (whyNotServing !== null) {
       this.#retry(request, via, whyNotServing);
@@ -74,7 +76,10 @@ export class Requests {
         return;
       case "transfer":
       case "changeMembers":
-        this.#answer(request, via, administer(raft, request));
+        if (request.type === "transfer") handover.chosen(raft.term);
+        // The cache's leader may be a candidate already, and would win against the operator's choice.
+        if (handover.isRunning) this.#retry(request, via, "leadership is moving to the cache's leader");
+        else this.#answer(request, via, administer(raft, request));
         return;
       default:
         request satisfies never;

@@ -10,6 +10,7 @@ import type { Witness } from "./cards/witness.ts";
 import { CommitNotices } from "./commit-notices.ts";
 import { Compaction } from "./compaction.ts";
 import { Forwarding } from "./forwarding.ts";
+import { Handover } from "./handover.ts";
 import type { BoardId } from "./identity.ts";
 import { Joining } from "./joining.ts";
 import { type MemberFormats, memberFormatsOf } from "./member-formats.ts";
@@ -35,6 +36,7 @@ export type Running = {
   readonly upkeep: Upkeep;
   readonly commitNotices: CommitNotices;
   readonly forwarding: Forwarding;
+  readonly handover: Handover;
   /** The highest commit index in a message of this boot. */
   announcedCommit: number;
 };
@@ -76,8 +78,10 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
   const cards = new Cards(raft, opened, formats, settings);
   const quota = new Quota(raft, machines, options, reportedQuotas);
   const forwarding = new Forwarding(raft, settings);
+  const handover = new Handover(raft, machines, settings);
   const requests = new Requests({
     raft,
+    handover,
     machines,
     quota,
     cards,
@@ -115,6 +119,7 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
     upkeep,
     commitNotices,
     forwarding,
+    handover,
     announcedCommit: 0,
   };
 }

@@ -10,6 +10,8 @@ export function consensusViewOf(replica: () => Replica | null) {
       const leader = replica()?.raft?.leader ?? null;
       return leader === null ? null : boardOf(leader);
     },
+    requestHandover: (board: string, token: number, reached: readonly string[]) =>
+      replica()?.handover?.requested(board, token, reached),
     founding: () => replica()?.founding ?? null,
     membersFormat: () => replica()?.formats?.common() ?? 1,
     members(): readonly string[] {

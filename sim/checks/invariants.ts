@@ -163,6 +163,7 @@ export class Invariants {
         if (event.phase === "begun") {
           this.#leadershipTransfers.begun(this.memberOf(board), board.clock.monotonicUs(this.#nowUs()));
         }
+        if (event.reason !== undefined) this.situations.add("a leader hands over to the cache's leader");
         if (event.phase === "asked" && this.#leaseReads) this.situations.add("a leader with a lease hands over");
         if (event.phase === "asked" && board.replica?.raft) {
           this.#reportIfBroken(board, this.#leadershipTransfers.asked(board.replica.raft));

@@ -18,6 +18,7 @@ export const situations = [
   "a power cut takes entries away",
   "a board restarts in a term in which it voted",
   "a leader with a lease hands over",
+  "a leader hands over to the cache's leader",
   "a read arrives before its entries are applied",
   "a repeated request gets its first answer",
   "a snapshot replaces a longer log",

@@ -10,6 +10,7 @@ import { parseExperiment } from "../../experiment/experiment.ts";
 import { limitations, settingsProblem } from "../../experiment/feasibility/problems.ts";
 import { formatExperiment } from "../../experiment/file/format.ts";
 import { summaryOf } from "../../page/film/summary.ts";
+import { boardStoryOf } from "../../report/board-story.ts";
 import { painter } from "../../report/paint.ts";
 import { runText } from "../../report/run-text.ts";
 import { timelineSvg } from "../../report/timeline-svg.ts";
@@ -129,5 +130,27 @@ describe("the workload in a file", () => {
     ["keys: 3", /does not apply/],
   ])("refuses %s", (keys, message) => {
     expect(() => parse(`duration: 5s\nworkload: { kind: cache, ${keys} }`)).toThrow(message);
+  });
+});
+
+describe("the two leaders in an experiment", () => {
+  const apart = run(`
+duration: 4s
+workload: { kind: cache, clients: 3, operationsPerSecond: 120 }
+faults:
+  - { fault: pause, target: leader, at: 500ms, for: 500ms }
+  - { fault: cut, target: cache-leader, at: 3500ms, for: 400ms }
+expect: [leader within 100ms of heal]`);
+
+  it("given the simulator, when a fault has parted them, then the loss of the cache's leader causes no election", () => {
+    expect([apart.judgement.verdict, apart.run.elections]).toEqual(["valid", 2]);
+  });
+
+  it("given a real board's handover, then the report explains it", () => {
+    const event = { type: "transfer", to: "pi-2", phase: "begun", reason: "that board leads the cache" } as const;
+    const boardEvents = [{ atUs: 1, kind: "board", board: "pi-1", event }] as const;
+    expect(boardStoryOf({ ...apart.chronicle, boardEvents }, "push")).toMatchObject([
+      { text: "pi-1 hands over to pi-2, because that board leads the cache." },
+    ]);
   });
 });

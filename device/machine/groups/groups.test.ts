@@ -186,3 +186,11 @@ describe("the machine groups", () => {
     );
   });
 });
+
+test("only a group with members has clients at Raft's leader", () => {
+  const machine = claimed();
+  write(machine, store("g", 1, member("a")));
+  expect(machine.hasClientsAtLeader()).toBe(true);
+  write(machine, store("g", 2));
+  expect(machine.hasClientsAtLeader()).toBe(false);
+});

@@ -93,6 +93,10 @@ export class GroupsMachine implements Machine {
     return this.#groups.get(id) ?? emptyGroup(id, this.#generationFloor);
   }
 
+  hasClientsAtLeader(): boolean {
+    return [...this.#groups.values()].some(({ membership }) => membership.members.length > 0);
+  }
+
   check(command: Json): string | null {
     return checkCommand(command);
   }

@@ -21,6 +21,8 @@ export type CampaignSettings = {
   readonly hasQuota: boolean;
   /** Whether the boards have trusted clocks. */
   readonly hasTimeServer?: boolean;
+  /** Whether Raft's leader hands over to the cache's. Never in an experiment, which may rely on their being apart. */
+  readonly handsOver?: boolean;
 };
 
 /** Only some seeds have these, so that most keep the earlier formats. */
@@ -52,7 +54,9 @@ export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: numbe
   const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), ...always]);
   const workers = random.fork("collections").chance(1, 4) ? [usesOfFormat5, usesOfFormat5] : [];
   const hasTimeServer = random.fork("time server").chance(1, 2);
-  return { cache, clients: [...writers, only, only, ["work"], ["work"], ...workers], hasQuota, hasTimeServer };
+  const handsOver = random.fork("handover").chance(3, 4);
+  const clients = [...writers, only, only, ["work"], ["work"], ...workers] as const;
+  return { cache, clients, hasQuota, hasTimeServer, handsOver };
 }
 
 /** The clients of a campaign. */

@@ -11,7 +11,6 @@ import type { CacheEvent } from "./events.ts";
 import { cacheMutants } from "./mutants.ts";
 import { type CacheServiceRules, cacheServiceRules } from "./rules.ts";
 import { cacheLeader, SimCache } from "./sim-cache.ts";
-import { TimeServer } from "./time-server.ts";
 
 /** Redis's port on the boards, with the clients of a campaign or of an experiment. */
 export const cache: SimService<"cache", CampaignSettings, CacheServiceRules, CacheEvent> = {
@@ -31,7 +30,7 @@ export const cache: SimService<"cache", CampaignSettings, CacheServiceRules, Cac
     const ofPort = portWorkloadOf<CountingSettings>(world, redis);
     const settings = campaign?.cache ?? (ofPort && portSettingsOf(world, redis));
     if (settings === undefined) return [{ createMachine: () => new CacheMachine() }];
-    const simulated = new SimCache(world, settings, rules, campaign?.hasTimeServer ? new TimeServer(world) : undefined);
+    const simulated = new SimCache(world, settings, rules, campaign);
     return [
       simulated,
       campaign && new Campaign(world, campaign, simulated),

@@ -16,12 +16,13 @@ import type { ServiceGateway } from "../../cluster/board-ports.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
 import type { BoardFault, ServicePart, ServiceWorld } from "../service.ts";
 import { AttemptChecks } from "./attempt-checks.ts";
+import type { CampaignSettings } from "./campaign.ts";
 import type { CacheEvent } from "./events.ts";
 import { ExpiryChecks, type Leading } from "./expiry-checks.ts";
 import { LeaderChecks } from "./leader-checks.ts";
 import { LogChecks } from "./log-checks.ts";
 import type { CacheServiceRules } from "./rules.ts";
-import type { TimeServer } from "./time-server.ts";
+import { TimeServer } from "./time-server.ts";
 
 /** The target of faults that means the cache's leader. */
 export const cacheLeader = "cache-leader";
@@ -44,8 +45,16 @@ export class SimCache implements ServicePart {
   #index = 0;
   #latestLeader: NodeName | null = null;
   #originRequests = 0;
+  #handsOver: boolean;
 
-  constructor(world: ServiceWorld<CacheEvent>, settings: CacheSettings, rules: CacheServiceRules, time?: TimeServer) {
+  constructor(
+    world: ServiceWorld<CacheEvent>,
+    settings: CacheSettings,
+    rules: CacheServiceRules,
+    campaign?: CampaignSettings,
+  ) {
+    const time = campaign?.hasTimeServer ? new TimeServer(world) : undefined;
+    this.#handsOver = campaign?.handsOver === true;
     this.#time = time;
     this.#world = world;
     this.#settings = settings;
@@ -55,10 +64,14 @@ export class SimCache implements ServicePart {
     this.gateway = {
       protocol: redis.name,
       create: (host) =>
-        createGateway({ ...host, ...(time && { trustedMs: time.read }) }, settings, {
-          rules: rules.gateway,
-          observer: this.#observerOf(host),
-        }),
+        createGateway(
+          { ...host, requestHandover: this.#handoverOf(host), ...(time && { trustedMs: time.read }) },
+          settings,
+          {
+            rules: rules.gateway,
+            observer: this.#observerOf(host),
+          },
+        ),
       get: (request, done) => this.#answerAsOrigin(request, done),
     };
   }
@@ -98,6 +111,11 @@ export class SimCache implements ServicePart {
     this.#time?.stop();
   }
 
+  /** The trials that follow demand that a leader keeps its term. */
+  rest(): void {
+    this.#handsOver = false;
+  }
+
   boardOf(target: string): NodeName | null {
     return target === cacheLeader ? this.#latestLeader : null;
   }
@@ -110,6 +128,10 @@ export class SimCache implements ServicePart {
   /** Whether a leader has executed that `SET`, and the log lacks it. */
   isUnlogged(value: string): boolean {
     return this.#safeWrites.has(value) && !this.isLogged(value);
+  }
+
+  #handoverOf(host: GatewayHost): GatewayHost["requestHandover"] {
+    return this.#handsOver ? (...request) => this.#handsOver && host.requestHandover?.(...request) : undefined;
   }
 
   /** Called at each start of a board. */

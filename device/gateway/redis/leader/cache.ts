@@ -14,6 +14,7 @@ import { Election } from "./election.ts";
 import { Leader, type LeaderLinks } from "./leader.ts";
 import { LeaderlessExecutor } from "./leaderless-executor.ts";
 import { Offsets } from "./offsets.ts";
+import { answerRollCall } from "./roll-call.ts";
 import { answerTime, TrueTime } from "./true-time.ts";
 import { confirmEntry } from "./waits.ts";
 
@@ -148,7 +149,9 @@ export class Cache implements Backend {
     this.#offsets.message(from, message, this.#nowUs);
     this.#trueTime?.message(from, message, this.#nowUs);
     const answer =
-      confirmEntry(machineOf(this.#context), from, message) ?? answerTime(this.#context.host, from, message);
+      confirmEntry(machineOf(this.#context), from, message) ??
+      answerTime(this.#context.host, from, message) ??
+      answerRollCall(this.#context.host, from, message);
     if (answer !== null) this.#effects.messages.push(answer);
   }
 

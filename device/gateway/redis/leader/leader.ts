@@ -21,6 +21,7 @@ import { Jobs } from "./jobs.ts";
 import { Memory } from "./memory.ts";
 import { HeldMessages } from "./messages.ts";
 import { OriginRequests, type StartGet } from "./origin-requests.ts";
+import { RollCall } from "./roll-call.ts";
 import { Uploads } from "./uploads.ts";
 import { Waits } from "./waits.ts";
 import { Watches } from "./watches.ts";
@@ -57,6 +58,7 @@ export class Leader {
   readonly #uploads: Uploads;
   readonly #memory: Memory;
   readonly #waits: Waits;
+  readonly #rollCall: RollCall;
   readonly #blocked: Blocked;
   readonly #scripts: Scripts;
   readonly #group = new GroupCommit();
@@ -100,6 +102,7 @@ export class Leader {
     this.#uploads = new Uploads(copy, this.#jobs);
     this.#memory = new Memory(context, copy);
     this.#waits = new Waits(context, token, copy);
+    this.#rollCall = new RollCall(host, token);
     this.#blocked = new Blocked(copy, this.#jobs, (caller, call) => this.executor.retry(caller, call));
     this.#scripts = new Scripts(host, copy, clock, new LoadedScripts(context, copy, this.#memory));
     this.#patienceUs = sessionsOfPatience * sessionUsOf(context);
@@ -174,6 +177,7 @@ export class Leader {
 
   message(from: string, message: GatewayMessage): void {
     this.#waits.message(from, message);
+    this.#rollCall.message(from, message);
   }
 
   /** Continues unfinished work, and sends what is due. */
@@ -197,6 +201,7 @@ export class Leader {
     this.#writer.send(nowUs);
     this.#held.ask(nowUs);
     this.#waits.settle(candidates, nowUs, messages);
+    this.#rollCall.drain(this.copy.machine.numberOf(this.node.token), candidates, nowUs, messages);
   }
 
   /** Frees what outlives the last reference to this leader. */

@@ -1,0 +1,74 @@
+/**
+ * Hands Raft's leadership to the board that leads the cache, whose entries then need no forwarding. This only saves time,
+ * so any doubt prevents it: see `docs/decisions/0054-raft-follows-the-cache.md`.
+ */
+
+import type { MachineHost } from "../machine/host.ts";
+import type { LogIndex, MemberId, Raft, Term } from "../raft/index.ts";
+import { boardOf, boardsOf } from "../transport/message-codec.ts";
+import type { BoardId } from "./identity.ts";
+import type { ReplicaSettings } from "./settings.ts";
+
+/** The transfer begins if all members have flushed the entry at `index` by `untilUs`. */
+type Trial = { readonly to: MemberId; readonly token: number; readonly index: LogIndex; readonly untilUs: number };
+
+/** The handovers of one board, during one boot. */
+export class Handover {
+  readonly #raft: Raft;
+  readonly #machines: MachineHost;
+  readonly #settings: ReplicaSettings;
+  #trial: Trial | null = null;
+  /** Up to this term, an operator or a predecessor has chosen the leader. Only grows. */
+  #chosenTerm: Term = 0;
+  /** The token for which this board last began a transfer. Only grows. */
+  #triedToken = 0;
+  #isRunning = false;
+
+  constructor(raft: Raft, machines: MachineHost, settings: ReplicaSettings) {
+    this.#raft = raft;
+    this.#machines = machines;
+    this.#settings = settings;
+  }
+
+  /** Whether its transfer has begun and not ended. */
+  get isRunning(): boolean {
+    return this.#isRunning;
+  }
+
+  /** Call when the leader of a term is chosen on purpose. It then stays. */
+  chosen(term: Term): void {
+    this.#chosenTerm = Math.max(this.#chosenTerm, term);
+  }
+
+  /** Handles the request of the cache's leader, which has just had answers from the boards `reached`. */
+  requested(board: BoardId, token: number, reached: readonly BoardId[]): void {
+    const { configuration, lastIndex } = this.#raft;
+    const { clock, options } = this.#settings;
+    const to = configuration.voters.find((voter) => boardOf(voter) === board);
+    if (to === undefined || token <= this.#triedToken) return;
+    if (!boardsOf(configuration).every((member) => member === board || reached.includes(member))) return;
+    // Writes pause for about three such rounds, which together must be shorter than a failover.
+    const untilUs = clock.monotonicUs() + options.raft.electionTimeoutMinUs / 3;
+    this.#trial ??= { to, token, index: lastIndex + 1, untilUs };
+  }
+
+  /** Call after each input, before the core is drained. */
+  review(): void {
+    const raft = this.#raft;
+    this.#isRunning &&= raft.pending.leadershipTransfers > 0;
+    if (this.#trial === null) return;
+    const { to, token, index, untilUs } = this.#trial;
+    const isOpen = raft.role === "leader" && this.#settings.clock.monotonicUs() <= untilUs;
+    if (isOpen && Math.min(raft.durableIndex, ...raft.followers().map(({ matchIndex }) => matchIndex)) < index) return;
+    this.#trial = null;
+    if (!isOpen || this.#mustStay()) return;
+    this.#triedToken = token;
+    this.#isRunning = raft.transfer(to, "that board leads the cache") === null;
+  }
+
+  #mustStay(): boolean {
+    const { term, pending, configuration } = this.#raft;
+    if (term <= this.#chosenTerm || pending.leadershipTransfers + configuration.votersOutgoing.length > 0) return true;
+    return [...this.#machines.machines.values()].some((machine) => machine.hasClientsAtLeader?.());
+  }
+}
