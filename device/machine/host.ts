@@ -84,8 +84,9 @@ export type MachineHost = {
   /**
    * Applies the committed command entry at `index`. Invalid `data` does not throw. Throws if `index` is not greater
    * than the last applied one, and `UnknownMachine` if a complete host lacks the entry's machine; the board must stop then.
+   * `kept`: the entry as this board has proposed it, by `Machine.keep`.
    */
-  apply(index: number, data: string): Applied;
+  apply(index: number, data: string, kept?: SessionCommand): Applied;
 
   /** Answers a client's query from the current state of one machine. */
   query(machine: string, question: Json, client?: string): MachineResult;
@@ -134,7 +135,7 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
     return { kind: "registered", session: index, outcome: { kind: "ok", value: index } };
   }
 
-  function applyCommand(index: number, entry: SessionCommand): Applied {
+  function applyCommand(index: number, entry: SessionCommand, isKept: boolean): Applied {
     const { session, request } = entry;
     const { sessions, nowMs } = state;
     const admission = sessions.admit(entry, nowMs);
@@ -146,19 +147,19 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
       case "repeated":
         return { kind: "repeated", session, request, outcome: outcomeOf(admission.answer) };
       case "new": {
-        const answer = execute(index, entry);
+        const answer = execute(index, entry, isKept);
         sessions.store(admission.session, request, answer);
         return { kind: "executed", session, request, outcome: outcomeOf(answer) };
       }
     }
   }
 
-  function execute(index: number, { machine: name, command, client }: SessionCommand): MachineResult {
+  function execute(index: number, { machine: name, command, client }: SessionCommand, isKept: boolean): MachineResult {
     if (name === refusalName) return refusedFor(command);
     const { machines, nowMs: timeMs } = state;
     const machine = machines.get(name);
     if (machine === undefined) return unknownMachine(name);
-    return refusedByFence(command, machines.get("tree")) ?? machine.apply(command, { index, timeMs, client });
+    return refusedByFence(command, machines.get("tree")) ?? machine.apply(command, { index, timeMs, client }, isKept);
   }
 
   function maintain(index: number, { machine, command }: LogCommand & { readonly kind: "upkeep" }): Applied {
@@ -173,11 +174,11 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
   const host: MachineHost & { machines: HostState["machines"] } = {
     machines: state.machines,
 
-    apply(index, data) {
+    apply(index, data, kept) {
       if (!(index > state.lastIndex))
         throw new Error(`Entry ${index} cannot be applied after entry ${state.lastIndex}.`);
       state.lastIndex = index;
-      const entry = decodeCommand(data, index);
+      const entry = kept ?? decodeCommand(data, index);
       if (entry === null) return undecodable;
       const machine = entry.kind === "register" || entry.machine === refusalName ? null : entry.machine;
       if (options.isComplete && machine !== null && !state.machines.has(machine)) {
@@ -189,7 +190,7 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
         case "register":
           return register(index, entry.client);
         case "command":
-          return applyCommand(index, entry);
+          return applyCommand(index, entry, entry === kept);
         case "upkeep":
           return maintain(index, entry);
       }

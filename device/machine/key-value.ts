@@ -5,7 +5,7 @@
  * `null` removes it. `append` and `add` treat an absent key as `""` and `0`.
  */
 
-import { type Json, objectOr, toAsciiJson } from "../json.ts";
+import { isText, type Json, objectOr, toAsciiJson } from "../json.ts";
 import { CopyOnWriteMap } from "./copy-on-write-map.ts";
 import { heapBytesOf } from "./heap-size.ts";
 import { isEqual } from "./json-equal.ts";
@@ -77,9 +77,15 @@ export function createKeyValue(limits: Partial<KeyValueLimits> = {}): Machine {
   return {
     name: "kv",
 
-    apply(command, { index }) {
-      const problem = checkCommand(command, bounds);
+    apply(command, { index }, isKept) {
+      const problem = isKept ? null : checkCommand(command, bounds);
       return problem === null ? execute(command as KeyValueCommand, index) : { ok: false, error: problem };
+    },
+
+    keep(command) {
+      // A list or an object may take many times its length in the heap, and a simulated client could still change it.
+      const fields = objectOr(command);
+      return Object.values(fields).every(isText) ? { ...fields } : null;
     },
 
     query(query) {

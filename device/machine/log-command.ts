@@ -50,6 +50,11 @@ export function encodeCommand(entry: LogCommand): string {
   }
 }
 
+/** Whether `decodeCommand` accepts the numbers of a command. A clock before 1970 gives a time that it does not. */
+export function hasValidNumbers({ session, request, firstPending, timeMs }: SessionCommand): boolean {
+  return [session, request, firstPending, timeMs].every(isCount) && firstPending <= request;
+}
+
 /** The machine that an encoded command addresses, if any. Reads only the beginning, as `encodeCommand` writes it. */
 export function machineOfCommand(data: string): string | undefined {
   return /^\{(?:"upkeep"|"client":"(?:[^"\\]|\\.)*",(?:"\w+":\d+,){3}"machine"):"([^"]*)"/.exec(data)?.[1];

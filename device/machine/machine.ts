@@ -26,7 +26,13 @@ export interface Machine {
   readonly name: string;
 
   /** Executes a command. The same commands in the same order must give the same results and state on every board. */
-  apply(command: Json, context: ApplyContext): MachineResult;
+  apply(command: Json, context: ApplyContext, isKept?: boolean): MachineResult;
+
+  /**
+   * Lets a leader apply a command that has passed `check` without parsing and checking its entry: `apply` gets the result,
+   * with `isKept`. It must act as the parsed entry would, and never change. `null` if that is not certain.
+   */
+  keep?(command: Json): Json;
 
   /** Answers a query from the current state, without changing it. `client` is its sender, if it matters. */
   query(question: Json, client?: string): MachineResult;

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { createMachineHost } from "../machine/host.ts";
 import { createKeyValue } from "../machine/key-value.ts";
 import { simpleConfiguration } from "../raft/index.ts";
@@ -49,4 +49,23 @@ test("given appends whose saves complete one after the other, then each is ackno
   expect(acknowledged()).toEqual([1]);
   disk.settle();
   expect(acknowledged()).toEqual([1, 2]);
+});
+
+test.each([
+  { value: "text", firstPending: 2, parses: 0, stored: "text" },
+  { value: [-0], firstPending: 2, parses: 1, stored: [0] },
+  { value: "text", firstPending: 3, parses: 1, stored: null },
+])("a leader parses its own entry only if the result could differ: %j", ({ value, firstPending, parses, stored }) => {
+  const { replica, disk } = startBoard("pi-1", ["pi-1"]);
+  replica.request({ type: "register", client: "alice", request: 1 }, 0);
+  const numbers = { session: replica.status.lastIndex, request: 2, firstPending };
+  disk.settle();
+  const parse = vi.spyOn(JSON, "parse");
+  onTestFinished(() => parse.mockRestore());
+  const command = { op: "write", key: "x", value };
+  replica.request({ type: "command", client: "alice", ...numbers, machine: "kv", command }, 0);
+  command.value = "changed by its sender";
+  disk.settle();
+  expect(parse).toHaveBeenCalledTimes(parses);
+  expect(replica.machines?.query("kv", { op: "read", key: "x" })).toEqual({ ok: true, value: stored });
 });

@@ -1,7 +1,7 @@
 /** Handles the requests of clients and operators. */
 
 import type { Applied, MachineHost } from "../machine/host.ts";
-import { encodeCommand, type LogCommand } from "../machine/log-command.ts";
+import { encodeCommand, hasValidNumbers, type LogCommand, type SessionCommand } from "../machine/log-command.ts";
 import type { Entry, Raft, ReadResult } from "../raft/index.ts";
 import type { Administration, Outcome, Reply, Request } from "../transport/protocol.ts";
 import type { Cards } from "./cards/cards.ts";
@@ -86,6 +86,11 @@ export class Requests {
     }
   }
 
+  /** The command of an entry, if this board has proposed and kept it. */
+  keptFor(entry: Entry): SessionCommand | undefined {
+    return this.#pending.keptFor(entry);
+  }
+
   /** Call after an entry was applied. Answers the request that waits for it. */
   applied(entry: Entry, applied: Applied | null): void {
     this.#settings.quota.applied(entry.index);
@@ -133,7 +138,13 @@ export class Requests {
       return;
     }
     quota.reserve(proposed.index, admitted.growthBytes);
-    this.#pending.addCommand(request, via, proposed, data.length);
+    this.#pending.addCommand(request, via, proposed, data.length, this.#keep(admitted.entry));
+  }
+
+  #keep(entry: LogCommand): SessionCommand | undefined {
+    if (entry.kind !== "command" || !hasValidNumbers(entry)) return undefined;
+    const command = this.#settings.machines.machines.get(entry.machine)?.keep?.(entry.command) ?? null;
+    return command === null ? undefined : { ...entry, command };
   }
 
   #read(query: Query, via: Via): void {

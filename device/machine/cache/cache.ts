@@ -174,9 +174,13 @@ export class CacheMachine implements Machine, Contents {
     return this.#rules.hasToken(fence.czxid, token) ? null : 'The "token" of an entry must be the czxid of its fence.';
   }
 
-  apply(command: Json, context?: ApplyContext): MachineResult {
+  keep(command: Json): Json {
+    return command;
+  }
+
+  apply(command: Json, context?: ApplyContext, isKept = false): MachineResult {
     const entry = command as CacheEntry;
-    const error = this.check(command) ?? this.#whyRefused(entry);
+    const error = (isKept ? null : this.check(command)) ?? this.#whyRefused(entry);
     if (error !== null) return { ok: false, error };
     if (entry.token !== this.#token) this.#draft = this.#newDraft();
     this.#setNumber(entry.token, entry.number);

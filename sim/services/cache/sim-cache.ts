@@ -187,8 +187,8 @@ class WatchedMachine extends CacheMachine {
   isNew = true;
   accepted: { readonly index: number; readonly entry: CacheEntry } | null = null;
 
-  override apply(command: Json, context?: ApplyContext): MachineResult {
-    const result = super.apply(command);
+  override apply(command: Json, context?: ApplyContext, isKept?: boolean): MachineResult {
+    const result = super.apply(command, undefined, isKept);
     // The machine has checked it.
     if (result.ok) this.accepted = { index: context?.index ?? 0, entry: command as CacheEntry };
     return result;
