@@ -391,7 +391,8 @@ export class Replica {
   };
 
   #apply({ requests, upkeep }: Running, entry: Entry): void {
-    const applied = entry.kind === "command" ? this.#machines.apply(entry.index, entry.data, requests.keptFor(entry)) : null;
+    const applied =
+      entry.kind === "command" ? this.#machines.apply(entry.index, entry.data, requests.keptFor(entry)) : null;
     this.#settings.observer.applied(entry, applied);
     upkeep.applied(entry.index);
     requests.applied(entry, applied);

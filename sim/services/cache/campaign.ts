@@ -8,21 +8,17 @@ import type { SimBoard } from "../../cluster/sim-board.ts";
 import { boardOfClient } from "../client.ts";
 import type { RunUntil, ServicePart, ServiceWorld } from "../service.ts";
 import { CampaignClient } from "./campaign-client.ts";
-import type { SimCache } from "./sim-cache.ts";
+import type { Extras, SimCache } from "./sim-cache.ts";
 import { Subscriber } from "./subscriber.ts";
 import { type UseName, useNames } from "./uses.ts";
 
 /** The cache of a campaign's world. Plain data. */
-export type CampaignSettings = {
+export type CampaignSettings = Extras & {
   readonly cache: CacheSettings;
   /** The uses of each client. */
   readonly clients: readonly (readonly UseName[])[];
   /** Whether the cluster's quota may leave no room for the nodes of the election. */
   readonly hasQuota: boolean;
-  /** Whether the boards have trusted clocks. */
-  readonly hasTimeServer?: boolean;
-  /** Whether Raft's leader hands over to the cache's. Never in an experiment, which may rely on their being apart. */
-  readonly handsOver?: boolean;
 };
 
 /** Only some seeds have these, so that most keep the earlier formats. */

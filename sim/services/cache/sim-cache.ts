@@ -16,7 +16,6 @@ import type { ServiceGateway } from "../../cluster/board-ports.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
 import type { BoardFault, ServicePart, ServiceWorld } from "../service.ts";
 import { AttemptChecks } from "./attempt-checks.ts";
-import type { CampaignSettings } from "./campaign.ts";
 import type { CacheEvent } from "./events.ts";
 import { ExpiryChecks, type Leading } from "./expiry-checks.ts";
 import { LeaderChecks } from "./leader-checks.ts";
@@ -26,6 +25,14 @@ import { TimeServer } from "./time-server.ts";
 
 /** The target of faults that means the cache's leader. */
 export const cacheLeader = "cache-leader";
+
+/** What only some seeds of a campaign have. */
+export type Extras = {
+  /** Whether the boards have trusted clocks. */
+  readonly hasTimeServer?: boolean;
+  /** Whether Raft's leader hands over to the cache's. An experiment may rely on their being apart. */
+  readonly handsOver?: boolean;
+};
 
 /** The cache of one world. */
 export class SimCache implements ServicePart {
@@ -47,12 +54,7 @@ export class SimCache implements ServicePart {
   #originRequests = 0;
   #handsOver: boolean;
 
-  constructor(
-    world: ServiceWorld<CacheEvent>,
-    settings: CacheSettings,
-    rules: CacheServiceRules,
-    campaign?: CampaignSettings,
-  ) {
+  constructor(world: ServiceWorld<CacheEvent>, settings: CacheSettings, rules: CacheServiceRules, campaign?: Extras) {
     const time = campaign?.hasTimeServer ? new TimeServer(world) : undefined;
     this.#handsOver = campaign?.handsOver === true;
     this.#time = time;
