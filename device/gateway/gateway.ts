@@ -140,8 +140,8 @@ export type GatewayHost = {
   /** The id of the cluster's founding; `null` until this board has stored it. */
   readonly founding?: () => string | null;
   readonly standing: () => Standing;
-  /** Passes on the request of the cache's leader for Raft's leadership. Absent in a simulated experiment. */
-  readonly requestHandover?: ((board: string, token: number, reached: readonly string[]) => void) | undefined;
+  /** Passes on the request of the cache's leader for Raft's leadership. */
+  readonly requestHandover?: (board: string, token: number, reached: readonly string[]) => void;
   /** What this board knows of the cluster. Call it only while the board has its machines. */
   readonly cluster: () => ClusterFigures;
   /** The memory of the board, or of its container. A simulated board has no limit. */

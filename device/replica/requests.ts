@@ -76,7 +76,7 @@ export class Requests {
         return;
       case "transfer":
       case "changeMembers":
-        if (request.type === "transfer") handover.chosen(raft.term);
+        if (request.type === "transfer" && raft.configuration.voters.includes(request.to)) handover.chosen(raft.term);
         // The cache's leader may be a candidate already, and would win against the operator's choice.
         if (handover.isRunning) this.#retry(request, via, "leadership is moving to the cache's leader");
         else this.#answer(request, via, administer(raft, request));

@@ -2,8 +2,8 @@
 
 import type { Gateway, GatewayHost, Protocol } from "../gateway.ts";
 import { RedisGateway } from "./gateway.ts";
-import type { CacheObserver } from "./observer.ts";
-import { type RedisRules, redisRules } from "./rules.ts";
+import type { Context } from "./leader/context.ts";
+import { redisRules } from "./rules.ts";
 import { type CacheSettings, cacheDefaults } from "./settings.ts";
 
 /** The entry in the list of protocols. */
@@ -22,11 +22,11 @@ export const redis: Protocol<CacheSettings, "redis"> = {
   create: createGateway,
 };
 
-/** Creates the gateway of a board. Only the simulator sets `rules` and `observer`. */
+/** Creates the gateway of a board. */
 export function createGateway(
   host: GatewayHost,
   settings: CacheSettings,
-  { rules = redisRules, observer }: { readonly rules?: RedisRules; readonly observer?: CacheObserver } = {},
+  simulated: Partial<Omit<Context, "host" | "settings">> = {},
 ): Gateway {
-  return new RedisGateway({ host, settings, rules, observer });
+  return new RedisGateway({ host, settings, rules: redisRules, observer: undefined, ...simulated });
 }

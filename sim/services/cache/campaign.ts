@@ -50,9 +50,9 @@ export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: numbe
   const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), ...always]);
   const workers = random.fork("collections").chance(1, 4) ? [usesOfFormat5, usesOfFormat5] : [];
   const hasTimeServer = random.fork("time server").chance(1, 2);
-  const handsOver = random.fork("handover").chance(3, 4);
+  const entriesPerRollCall = random.fork("handover").pick([3, 10, 100]);
   const clients = [...writers, only, only, ["work"], ["work"], ...workers] as const;
-  return { cache, clients, hasQuota, hasTimeServer, handsOver };
+  return { cache, clients, hasQuota, hasTimeServer, entriesPerRollCall };
 }
 
 /** The clients of a campaign. */

@@ -23,7 +23,9 @@ function start(replication: "push" | "pull", mode: CacheSettings["mode"] = "majo
   const world = new World({
     ...worldSettings({ boards: 3, raft: { replication }, onMessage: (message) => sent.push(message) }),
     services: [service],
-    serviceSettings: { cache: { cache: { ...cacheDefaults, mode }, clients: [], hasQuota: false, handsOver: true } },
+    serviceSettings: {
+      cache: { cache: { ...cacheDefaults, mode }, clients: [], hasQuota: false, entriesPerRollCall: 20 },
+    },
     onEvent(recorded) {
       if (recorded.kind !== "board") return;
       const { board, event } = recorded;
@@ -116,7 +118,7 @@ describe.each(replications)("given %s, and a cache's leader that does not lead R
     const scene = start(replication);
     obstruct(scene);
     scene.count(scene.second);
-    expect(scene.world.runUntilTrue(() => scene.replies.length > 110, 100_000_000)).toBe(true);
+    expect(scene.world.runUntilTrue(() => scene.replies.length > 45, 100_000_000)).toBe(true);
     scene.expectNoLoss();
     expect([scene.leaders, scene.handovers]).toEqual([[scene.first], []]);
   });
@@ -124,9 +126,9 @@ describe.each(replications)("given %s, and a cache's leader that does not lead R
   test("when its card is full, then it is not asked to take over", () => {
     const { world, second, handovers, replies, count } = start(replication);
     count(second);
-    world.runUntilTrue(() => replies.length === 99, 3_000_000);
+    world.runUntilTrue(() => replies.length === 19, 3_000_000);
     world.board(second).disk.setFull(true);
-    world.runFor(1_200_000);
+    world.runFor(600_000);
     expect(handovers).toEqual([]);
   });
 
@@ -143,7 +145,7 @@ describe.each(replications)("given %s, and a cache's leader that does not lead R
     const { world, first, second, third, leaders, count } = start(replication);
     world.operator.transferLeadership(third);
     count(second);
-    world.runFor(1_200_000);
+    world.runFor(600_000);
     expect(leaders).toEqual([first, third]);
   });
 
@@ -153,7 +155,7 @@ describe.each(replications)("given %s, and a cache's leader that does not lead R
     awaitHandover();
     const repeat = () => world.operator.transferLeadership(third);
     world.operator.transferLeadership(third, () => world.queue.at(world.nowUs + 50_000, repeat));
-    world.runFor(1_200_000);
+    world.runFor(600_000);
     expect(leaders).toEqual([first, second, third]);
   });
 
@@ -163,7 +165,7 @@ describe.each(replications)("given %s, and a cache's leader that does not lead R
     const step = raft.step.bind(raft);
     raft.step = (message) => message.type === "timeoutNow" || step(message);
     count(first);
-    world.runFor(2_800_000);
+    world.runFor(1_600_000);
     expectNoLoss();
     expect([leaders, handovers]).toEqual([[first], [second]]);
   });
@@ -180,7 +182,7 @@ describe.each(replications)("given %s, and a cache's leader that does not lead R
     world.runFor(700_000);
     world.network.setWithheld(second, first, false);
     world.resume(second);
-    world.runFor(1_200_000);
+    world.runFor(600_000);
     expectNoLoss();
     expect(leaders).toEqual([first, second, third]);
   });

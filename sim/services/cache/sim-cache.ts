@@ -30,8 +30,8 @@ export const cacheLeader = "cache-leader";
 export type Extras = {
   /** Whether the boards have trusted clocks. */
   readonly hasTimeServer?: boolean;
-  /** Whether Raft's leader hands over to the cache's. An experiment may rely on their being apart. */
-  readonly handsOver?: boolean;
+  /** Without it, Raft's leader never hands over to the cache's: an experiment may rely on their being apart. */
+  readonly entriesPerRollCall?: number;
 };
 
 /** The cache of one world. */
@@ -52,11 +52,10 @@ export class SimCache implements ServicePart {
   #index = 0;
   #latestLeader: NodeName | null = null;
   #originRequests = 0;
-  #handsOver: boolean;
+  #isAtRest = false;
 
   constructor(world: ServiceWorld<CacheEvent>, settings: CacheSettings, rules: CacheServiceRules, campaign?: Extras) {
     const time = campaign?.hasTimeServer ? new TimeServer(world) : undefined;
-    this.#handsOver = campaign?.handsOver === true;
     this.#time = time;
     this.#world = world;
     this.#settings = settings;
@@ -67,10 +66,15 @@ export class SimCache implements ServicePart {
       protocol: redis.name,
       create: (host) =>
         createGateway(
-          { ...host, requestHandover: this.#handoverOf(host), ...(time && { trustedMs: time.read }) },
+          {
+            ...host,
+            requestHandover: (...request) => this.#isAtRest || host.requestHandover?.(...request),
+            ...(time && { trustedMs: time.read }),
+          },
           settings,
           {
             rules: rules.gateway,
+            entriesPerRollCall: campaign?.entriesPerRollCall ?? Number.POSITIVE_INFINITY,
             observer: this.#observerOf(host),
           },
         ),
@@ -115,7 +119,7 @@ export class SimCache implements ServicePart {
 
   /** The trials that follow demand that a leader keeps its term. */
   rest(): void {
-    this.#handsOver = false;
+    this.#isAtRest = true;
   }
 
   boardOf(target: string): NodeName | null {
@@ -130,10 +134,6 @@ export class SimCache implements ServicePart {
   /** Whether a leader has executed that `SET`, and the log lacks it. */
   isUnlogged(value: string): boolean {
     return this.#safeWrites.has(value) && !this.isLogged(value);
-  }
-
-  #handoverOf(host: GatewayHost): GatewayHost["requestHandover"] {
-    return this.#handsOver ? (...request) => this.#handsOver && host.requestHandover?.(...request) : undefined;
   }
 
   /** Called at each start of a board. */

@@ -12,6 +12,8 @@ export type Context = {
   readonly settings: CacheSettings;
   readonly rules: RedisRules;
   readonly observer: CacheObserver | undefined;
+  /** Campaigns call more often than real boards, and simulated experiments never. */
+  readonly entriesPerRollCall?: number;
 };
 
 /** This board's machine; an empty one while its disk is being read. */

@@ -102,7 +102,7 @@ export class Leader {
     this.#uploads = new Uploads(copy, this.#jobs);
     this.#memory = new Memory(context, copy);
     this.#waits = new Waits(context, token, copy);
-    this.#rollCall = new RollCall(host, token);
+    this.#rollCall = new RollCall(host, token, context.entriesPerRollCall);
     this.#blocked = new Blocked(copy, this.#jobs, (caller, call) => this.executor.retry(caller, call));
     this.#scripts = new Scripts(host, copy, clock, new LoadedScripts(context, copy, this.#memory));
     this.#patienceUs = sessionsOfPatience * sessionUsOf(context);

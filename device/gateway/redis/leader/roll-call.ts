@@ -7,8 +7,8 @@ import { isCount, isText, type Json, listOr, objectOr } from "../../../json.ts";
 import type { AddressedMessage, GatewayHost, GatewayMessage } from "../../gateway.ts";
 import type { Candidate } from "../backend.ts";
 
-/** A cache with fewer entries is not worth an election, and calls in vain add under 1 % to its messages. */
-const entriesPerCall = 100;
+/** A cache with fewer entries is not worth an election, and calls in vain add about 1 % to its messages. */
+const entriesPerCallDefault = 100;
 
 /** Handles a message of the cache's leader on another board. Returns the answer, if it needs one. */
 export function answerRollCall(host: GatewayHost, from: string, { header }: GatewayMessage): AddressedMessage | null {
@@ -21,6 +21,7 @@ export function answerRollCall(host: GatewayHost, from: string, { header }: Gate
 export class RollCall {
   readonly #host: GatewayHost;
   readonly #token: number;
+  readonly #entriesPerCall: number;
   /** The number of entries at the last call. Infinite once a request has succeeded, so that there is no second move. */
   #entries = 0;
   /** The boards that have answered the last call. They count before `#untilUs`. */
@@ -28,7 +29,8 @@ export class RollCall {
   #untilUs = 0;
   #hasAsked = false;
 
-  constructor(host: GatewayHost, token: number) {
+  constructor(host: GatewayHost, token: number, entriesPerCall = entriesPerCallDefault) {
+    this.#entriesPerCall = entriesPerCall;
     this.#host = host;
     this.#token = token;
   }
@@ -47,7 +49,7 @@ export class RollCall {
       this.#hasAsked = true;
       const reached = [...this.#present];
       for (const board of reached) messages.push(messageTo(board, { wantsToLead: this.#token, reached }));
-    } else if (entries >= this.#entries + entriesPerCall) {
+    } else if (entries >= this.#entries + this.#entriesPerCall) {
       this.#entries = entries;
       this.#present.clear();
       this.#untilUs = nowUs + host.cluster().electionTimeoutMaxUs / 6;
