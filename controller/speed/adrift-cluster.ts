@@ -78,6 +78,7 @@ export async function startAdrift(settings: AdriftSettings): Promise<Contestant>
       load,
       target,
       folder: local.folder,
+      local,
       members: () => pidsOf(local),
       restart: () => restart(local, boards),
       messageRate: (forMs) => messageRate(local, forMs),

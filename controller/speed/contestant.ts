@@ -1,6 +1,7 @@
 /** A cluster that is measured: Adrift, or a peer for comparison. */
 
 import { BenchFailure } from "../base/bench.ts";
+import type { LocalBench } from "../benches/local/local-bench.ts";
 import type { LoadTarget } from "./load/load-client.ts";
 import type { LoadProcess } from "./load/load-process.ts";
 import type { LoadGenerator } from "./load/load-program.ts";
@@ -16,6 +17,8 @@ export type Contestant = {
   readonly target: LoadTarget;
   /** The folder of the members' data. */
   readonly folder: string;
+  /** The bench of Adrift's boards. */
+  readonly local?: LocalBench;
   /** The process ids of the members, by name. */
   members(): ReadonlyMap<string, number>;
   /** Kills all members and starts them again. Returns the time from their start until one leads, in microseconds. */

@@ -6,6 +6,7 @@ import { appendTo } from "../../device/lists.ts";
 import { BenchFailure } from "../base/bench.ts";
 import type { Layout } from "./choices.ts";
 import type { Contestant, FaultName } from "./contestant.ts";
+import { type Cost, withCost } from "./cost.ts";
 import { measureFailOver } from "./fail-over.ts";
 import type { LoopResult } from "./load/closed-loop.ts";
 import { type Metered, metered } from "./load/load-share.ts";
@@ -70,16 +71,20 @@ export async function measureThroughput(
       onStep(`${verb}, ${inFlight} in flight, warming up ${contestant.name}`);
       await runRound(contestant, operation, inFlight, settings.warmUpSeconds);
     }
-    const rounds = new Results<Round>();
+    const rounds = new Results<Round & { readonly cost: Cost | null }>();
     for (let round = 1; round <= settings.rounds; round += 1) {
       for (const contestant of contestantsOf(contest)) {
         onStep(`${verb}, ${inFlight} in flight, round ${round} of ${settings.rounds}: ${contestant.name}`);
-        rounds.add(contestant, await runRound(contestant, operation, inFlight, settings.seconds));
+        const run = () => runRound(contestant, operation, inFlight, settings.seconds);
+        // The operations in flight at the end of a round are completed too.
+        rounds.add(contestant, await withCost(contestant.local, run, ({ operations }) => operations + inFlight));
       }
     }
     const add = (what: string, unit: Unit, value: (round: Round) => number | null): void => {
-      const sampleOf = (round: Round): Sample => ({ value: value(round), loadShare: round.loadShare });
-      settings.onRows(rowsOf(contest, { what, inFlight, unit }, (contestant) => rounds.of(contestant).map(sampleOf)));
+      const isRate = unit === "operations a second";
+      const samplesOf = (contestant: Contestant): readonly Sample[] =>
+        rounds.of(contestant).map((round) => ({ ...round, value: value(round), cost: isRate ? round.cost : null }));
+      settings.onRows(rowsOf(contest, { what, inFlight, unit }, samplesOf));
     };
     add(`${verb} a second`, "operations a second", ({ perSecond }) => perSecond);
     add(`${operation} latency, p50`, "milliseconds", ({ p50Us }) => inMs(p50Us));

@@ -3,6 +3,7 @@
 import { grouped } from "../base/words.ts";
 import type { Paint } from "../report/paint.ts";
 import type { Layout } from "./choices.ts";
+import type { Cost } from "./cost.ts";
 import type { Figure } from "./figure.ts";
 import type { Row, Unit } from "./row.ts";
 
@@ -29,7 +30,7 @@ export function headText(shape: TableShape, paint: Paint): string {
   return `${paint("bold", title)}\n${paint("bold", lineOf(shape, "", names))}\n`;
 }
 
-/** One line. It ends with the row's layout and peer if the table has several. */
+/** One line, and another for a cost. The first ends with the row's layout and peer if the table has several. */
 export function rowText(shape: TableShape, row: Row): string {
   const { what, layout, inFlight, unit, ratio, loadShare, peerName = shape.peer } = row;
   const figures = (["adrift", "peer"] as const).flatMap((side) => [
@@ -39,7 +40,12 @@ export function rowText(shape: TableShape, row: Row): string {
   ]);
   const line = lineOf(shape, what, [inFlight === null ? "" : grouped(inFlight), ...figures, ratio?.toFixed(2) ?? ""]);
   const labels = [...(shape.layouts.length > 1 ? [layout] : []), ...(peerName === shape.peer ? [] : [peerName])];
-  return `${[line, ...labels].join("  ").trimEnd()}\n`;
+  return `${[line, ...labels].join("  ").trimEnd()}\n${row.cost === undefined ? "" : costText(row.cost)}`;
+}
+
+function costText({ payloads, bytes, processorUs }: Cost): string {
+  const shown = (value: number | null): string => (value === null ? "-" : withDecimals(value));
+  return `  each: ${shown(payloads)} payloads, ${shown(bytes)} bytes, ${shown(processorUs)} µs of processor time\n`;
 }
 
 type Column = readonly [name: string, widthMin: number];
@@ -84,6 +90,9 @@ const symbols: { readonly [Each in Unit]: string } = {
 };
 
 function rounded(value: number, unit: Unit): string {
-  if (unit !== "milliseconds" || value >= 100) return grouped(value);
-  return value.toFixed(value >= 10 ? 1 : 2);
+  return unit === "milliseconds" ? withDecimals(value) : grouped(value);
+}
+
+function withDecimals(value: number): string {
+  return value >= 100 ? grouped(value) : value.toFixed(value >= 10 ? 1 : 2);
 }

@@ -364,7 +364,7 @@ export class Board {
   #serve(request: AnyRequest, via: Via): number {
     switch (request.type) {
       case "status":
-        this.#reply(via, request, this.status);
+        this.#reply(via, request, { ...this.status, sent: this.#links.sent });
         break;
       case "flight":
         this.#reply(via, request, this.#settings.flight.after(request.after, flightBytesMax));

@@ -51,12 +51,13 @@ export function onMessage(running: Running, message: PeerMessage, life = 0): voi
       return;
     case "wentBack":
       return;
-    case "forward":
+    case "forward": {
+      const via = forwarding.viaOf(boardOf(message.from));
       // With pull, the leader answers every parked fetch when the commit index moves.
-      if (settings.options.raft.replication === "push")
-        commitNotices.requested(message.from, settings.clock.monotonicUs());
-      requests.handle(message.request, forwarding.viaOf(boardOf(message.from)));
+      if (settings.options.raft.replication === "push") commitNotices.requested(message.from, via, message.request);
+      requests.handle(message.request, via);
       return;
+    }
     case "forwardReply":
       settings.wire.forwardReply?.(message.reply);
       return;

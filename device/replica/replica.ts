@@ -16,7 +16,6 @@ import type { Stamp } from "../transport/stamp.ts";
 import { DamagedCard } from "./cards/damaged-card.ts";
 import { Doubts } from "./cards/doubts.ts";
 import { Witness } from "./cards/witness.ts";
-import type { CommitNotices } from "./commit-notices.ts";
 import type { Handover } from "./handover.ts";
 import { HeldMessages } from "./held-messages.ts";
 import type { ReplicaEvent, Status, Via, Wire } from "./host.ts";
@@ -320,7 +319,7 @@ export class Replica {
     const effects = raft.drain();
     if (effects !== null) this.#execute(running, effects);
     this.#saveIdentity(running);
-    if (commitNotices.areNeeded) this.#informFollowers(commitNotices, effects?.send ?? []);
+    for (const notice of commitNotices.due(effects?.send ?? [])) this.#settings.wire.send(boardOf(notice.to), notice);
     running.outgoingSnapshots.release();
     if (!raft.isReceivingSnapshot) this.#incomingSnapshot.abandon();
     const leads = raft.role === "leader";
@@ -358,11 +357,6 @@ export class Replica {
       (snapshot) => observer.compacted(snapshot),
       ({ index }) => this.#emit({ type: "compacted", index }),
     );
-  }
-
-  #informFollowers(commitNotices: CommitNotices, sending: Effects["send"]): void {
-    const nowUs = this.#settings.clock.monotonicUs();
-    for (const notice of commitNotices.due(sending, nowUs)) this.#settings.wire.send(boardOf(notice.to), notice);
   }
 
   #save(running: Running, save: Save): void {

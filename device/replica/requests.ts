@@ -2,7 +2,7 @@
 
 import type { Applied, MachineHost } from "../machine/host.ts";
 import { encodeCommand, hasValidNumbers, type LogCommand, type SessionCommand } from "../machine/log-command.ts";
-import type { Entry, Raft, ReadResult } from "../raft/index.ts";
+import type { Entry, LogIndex, Raft, ReadResult } from "../raft/index.ts";
 import type { Administration, Outcome, Reply, Request } from "../transport/protocol.ts";
 import type { Cards } from "./cards/cards.ts";
 import type { Handover } from "./handover.ts";
@@ -22,6 +22,7 @@ export type RequestsSettings = {
   readonly cards: Pick<Cards, "whyNotServing">;
   readonly wire: Pick<Wire, "whyNotApplicable">;
   readonly reply: (via: Via, reply: Reply) => void;
+  readonly onProposed: (request: Request, via: Via, index: LogIndex) => void;
   /** The wall clock in milliseconds, which a leader writes into the log. */
   readonly wallMs: () => number;
   /**
@@ -139,6 +140,7 @@ export class Requests {
     }
     quota.reserve(proposed.index, admitted.growthBytes);
     this.#pending.addCommand(request, via, proposed, data.length, this.#keep(admitted.entry));
+    this.#settings.onProposed(request, via, proposed.index);
   }
 
   #keep(entry: LogCommand): SessionCommand | undefined {

@@ -1,6 +1,7 @@
 /** Creates and connects the parts of a running replica. */
 
 import type { MachineHost } from "../machine/host.ts";
+import { sessionsIn } from "../machine/interest.ts";
 import { type MemberId, Raft, simpleConfiguration } from "../raft/index.ts";
 import type { BootRecord, Recovered, Storage } from "../storage/index.ts";
 import { boardOf } from "../transport/message-codec.ts";
@@ -79,6 +80,7 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
   const quota = new Quota(raft, machines, options, reportedQuotas);
   const forwarding = new Forwarding(raft, settings);
   const handover = new Handover(raft, machines, settings);
+  const commitNotices = new CommitNotices(raft, clock);
   const requests = new Requests({
     raft,
     handover,
@@ -86,7 +88,14 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
     quota,
     cards,
     wire,
-    reply: (via, reply) => forwarding.reply(via, reply),
+    reply: (via, reply) => {
+      if (via < 0) commitNotices.replied(via);
+      forwarding.reply(via, reply);
+    },
+    onProposed: (request, via, index) => {
+      commitNotices.proposed(request, via, index);
+      if (via < 0 && request.type === "command") upkeep.recordSessions(request.machine, sessionsIn(request));
+    },
     recordActivity: (query) => upkeep.recordActivity(query),
     wallMs: () => clock.wallMs(),
     pending: { requestsMax: options.pendingRequestsMax, bytesMax: options.raft.uncommittedBytesMax },
@@ -103,7 +112,6 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
     },
     clock.monotonicUs(),
   );
-  const commitNotices = new CommitNotices(raft);
   return {
     settings,
     raft,

@@ -104,7 +104,7 @@ export class Upkeep {
    * because only a leader may confirm it, or because one of the sessions is about to end, and the answer must show that.
    */
   recordActivity(query: Extract<Request, { readonly type: "query" }>): boolean {
-    const { raft, machines, clock } = this.#settings;
+    const { raft, machines } = this.#settings;
     const active = machines.machines.get(query.machine)?.upkeep?.activeIn(query.query, query.client) ?? null;
     if (active === null) return true;
     // A follower could answer by its leader's read index, but the leader would not learn of the sessions.
@@ -112,12 +112,18 @@ export class Upkeep {
     this.#startOverInNewTerm();
     const ending = this.#ending.get(query.machine);
     if (ending !== undefined && active.some((session) => ending.has(session))) return false;
-    const table = this.#tableOf(query.machine);
+    this.recordSessions(query.machine, active);
+    return true;
+  }
+
+  /** Notes active sessions on the leader. Call for a gateway's write when it is proposed: no later entry ends them early. */
+  recordSessions(machine: string, active: readonly number[]): void {
+    this.#startOverInNewTerm();
+    const table = this.#tableOf(machine);
     for (const session of active) {
-      table.set(session, clock.monotonicUs());
+      table.set(session, this.#settings.clock.monotonicUs());
       this.#settings.onActive?.(session, 0);
     }
-    return true;
   }
 
   #startOverInNewTerm(): void {

@@ -26,7 +26,10 @@ export type PeerEnvelope = Origin & {
   /** The time of sending on the sender's monotonic clock, in milliseconds. Used to detect delayed payloads. */
   readonly atMs: number;
   /** Omitted by releases before format 6. */
-  readonly stamp?: Stamp;
+  readonly stamp?: Stamp | undefined;
+  /** The mark of the sender's lane. The receiver returns it as `receipt` in its next payload: see `lanes/signals.ts`. */
+  readonly sent?: number | undefined;
+  readonly receipt?: number | undefined;
   readonly messages: readonly PeerMessage[];
 };
 
@@ -151,6 +154,8 @@ export type BoardStatus = {
   readonly replication?: ReplicationKind;
   /** When the certificate that it uses, or its authority's, expires. Omitted without keys, and by older versions. */
   readonly keysExpireAtMs?: number;
+  /** What this process has sent to other boards. Only in the reply to a request, and omitted before format 7. */
+  readonly sent?: { readonly payloads: number; readonly bytes: number };
   /** The version of the board's software. */
   readonly version: string;
   /** Whether its network interface has a carrier; `null` if unknown. */

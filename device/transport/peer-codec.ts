@@ -10,7 +10,7 @@
  */
 
 import { combineCrc32c, crc32cOfText } from "../crc32c.ts";
-import { toAsciiJson } from "../json.ts";
+import { type Json, toAsciiJson } from "../json.ts";
 import { beforeChecksum, beginningWith, coveredStart, hexOf } from "./checksum.ts";
 import { type Decoded, dropped } from "./decoded.ts";
 import { blockOf, EntryLines } from "./entry-lines.ts";
@@ -28,12 +28,25 @@ export const peerBytesMax: number = 1_560_000;
 export const messagesMax = 1_024;
 
 /** Encodes a payload in ASCII. It must have at least one message, and all messages must go to the same board. */
-export function encodePeer({ from, boot, connection, seq, atMs, stamp, messages }: PeerEnvelope): string {
+export function encodePeer({
+  from,
+  boot,
+  connection,
+  seq,
+  atMs,
+  stamp,
+  sent,
+  receipt,
+  messages,
+}: PeerEnvelope): string {
   const [first] = messages;
   if (first === undefined) throw new RangeError("A payload must contain a message, which determines its receiver.");
   const to = boardOf(first.to);
   const written = messages.map((message) => writeMessage(message, from, to));
-  const content = { from, boot, connection, seq, atMs, to, messages: written, ...(stamp && { stamp }) };
+  const content: Record<string, Json> = { from, boot, connection, seq, atMs, to, messages: written };
+  if (stamp !== undefined) content["stamp"] = stamp;
+  if (sent !== undefined) content["sent"] = sent;
+  if (receipt !== undefined) content["receipt"] = receipt;
   const head = toAsciiJson(content).slice(1);
   let checksum = crc32cOfText(head, 0);
   let lines = "";
@@ -89,7 +102,9 @@ function readMessages(
       return dropped("foreign", `a message from ${foreign.from} to ${foreign.to} in a payload from ${from} to ${to}`);
     }
   }
-  return validated(fields, { from, boot, connection, seq, atMs, messages, ...readStamp(fields) });
+  const sent = fields.has("sent") && { sent: fields.whole("sent") };
+  const receipt = fields.has("receipt") && { receipt: fields.whole("receipt") };
+  return validated(fields, { from, boot, connection, seq, atMs, messages, ...readStamp(fields), ...sent, ...receipt });
 }
 
 function withoutChecksum(text: string): Decoded<never> {

@@ -116,6 +116,7 @@ export function readStatus(fields: Fields): BoardStatus {
     ...(fields.has("space") ? { space: readSpace(fields.object("space")) } : {}),
     ...(fields.has("replication") ? { replication: fields.oneOf("replication", replicationKinds) } : {}),
     ...(fields.has("keysExpireAtMs") ? { keysExpireAtMs: fields.whole("keysExpireAtMs") } : {}),
+    ...(fields.has("sent") ? { sent: readSent(fields.object("sent")) } : {}),
     version: fields.text("version", 64),
     carrier: fields.isNull("carrier") ? null : fields.boolean("carrier"),
   };
@@ -125,6 +126,10 @@ const placePattern = /^[ -~]{1,200}$/;
 
 function readClosed(fields: Fields): NonNullable<BoardStatus["closed"]> {
   return { protocol: fields.name("protocol"), cause: fields.matching("cause", /^\w{1,40}$/, "a word") };
+}
+
+function readSent(fields: Fields): NonNullable<BoardStatus["sent"]> {
+  return { payloads: fields.whole("payloads"), bytes: fields.whole("bytes") };
 }
 
 function readTwin(fields: Fields): TwinNotice {

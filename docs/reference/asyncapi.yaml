@@ -329,6 +329,10 @@ components:
           maxItems: 1024
           items: { $ref: "#/components/schemas/raftMessage" }
         stamp: { $ref: "#/components/schemas/stamp" }
+        sent:
+          description: The bytes of data sent to this receiver so far. It returns the number as `receipt` in its next payload.
+          $ref: "#/components/schemas/whole"
+        receipt: { $ref: "#/components/schemas/whole" }
 
     stamp:
       description: The sender's cluster and card. device/transport/stamp.ts explains the fields. Missing before format 6.
@@ -870,6 +874,14 @@ components:
       additionalProperties: false
       required: [member, role, term, leader, commitIndex, appliedIndex, lastIndex, voters, learners, version, carrier]
       properties:
+        sent:
+          description: What this process has sent to other boards. Only in the reply to a request.
+          type: object
+          additionalProperties: false
+          required: [payloads, bytes]
+          properties:
+            payloads: { $ref: "#/components/schemas/whole" }
+            bytes: { $ref: "#/components/schemas/whole" }
         member: { $ref: "#/components/schemas/member" }
         role: { enum: [opening, joining, follower, preCandidate, candidate, leader, stopped] }
         term: { $ref: "#/components/schemas/whole" }

@@ -25,6 +25,7 @@ describe("adrift bench", () => {
     expect(status).toBe(0);
     expect(out).toMatch(/^writes a second +1,000 +[\d,]+\/s/m);
     expect(out).toMatch(/^fail-over, leader cut off +1 +[\d,.]+ ms/m);
+    expect(out.match(/^ {2}each: [\d.,]+ payloads, [\d.,]+ bytes, /gm)).toHaveLength(3);
     expect(out.match(/^VALID/gm)).toHaveLength(2);
     expect(out.split("\n").every((line) => line.length <= 100 || line.startsWith("VALID"))).toBe(true);
   });
@@ -112,6 +113,7 @@ describe.skipIf(lacks("/usr/share/zookeeper/bin/zkServer.sh", "javac"))("with Zo
     expect(status).toBe(0);
     const { peer, rows, notes } = JSON.parse(out);
     expect(notes).toContain("Rates and latencies are measured with ZooKeeper's own Java client.");
+    expect(rows[0].cost).toMatchObject({ payloads: expect.any(Number), bytes: expect.any(Number) });
     expect(peer).toMatch(/^ZooKeeper \d/);
     expect(rows.map(({ what }: { what: string }) => what)).toContain("fail-over, leader killed");
     expect(rows.every(({ ratio }: { ratio: number | null }) => ratio !== null && ratio > 0)).toBe(true);
@@ -129,6 +131,7 @@ describe.skipIf(lacks("redis-server", "redis-benchmark"))("with Redis", () => {
     const rows = out.split("\n").filter((line) => /^(?:best-effort [GS]ET|majority [GS]ET|fail-over, )/.test(line));
     const withoutRatio = rows.filter((line) => !/ \d+\.\d\d(?: +\w+ [\d.]+)?$/.test(line));
     expect(rows).toHaveLength(15);
+    expect(out.match(/^ {2}each: \d/gm)).toHaveLength(14);
     if (process.platform === "linux") expect(rows.filter((line) => !/ \d+ %/.test(line))).toEqual([]);
     expect(rows.at(-1)).toMatch(/^fail-over, leader cut off/);
     for (const line of withoutRatio)

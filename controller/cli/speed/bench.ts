@@ -164,6 +164,8 @@ function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | OwnCompar
       ? `Load: the share of the machine's processor time that the load generator took; one core is ${Math.round(100 / availableParallelism())} %.`
       : "Load: the load generator's share of processor time is measured only on Linux.",
   ];
+  if (ownLoad === undefined)
+    all.push("Each: an operation's share of all payloads between boards, and of the time of boards and brokers.");
   if (peer === null || !("measure" in peer)) {
     all.push(
       "Data is flushed to disk before it is acknowledged.",

@@ -20,7 +20,7 @@ export async function metered<Value>(pid: number | null, work: () => Promise<Val
 }
 
 /** The sum of `utime`, `stime`, `cutime` and `cstime`: see proc(5). */
-function processorMs(pid: number | null): number | null {
+export function processorMs(pid: number | null): number | null {
   if (pid === null) return null;
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, "latin1");

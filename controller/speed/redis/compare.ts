@@ -6,11 +6,13 @@ import type { CacheSettings } from "../../../device/gateway/redis/settings.ts";
 import { controllerNode } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { UserError } from "../../base/shell.ts";
+import type { LocalBench } from "../../benches/local/local-bench.ts";
 import { type AtEnd, withCleanup } from "../../benches/start-cleanly.ts";
 import { startBoards } from "../adrift-cluster.ts";
 import type { Layout, PartName } from "../choices.ts";
 import type { ComparisonSettings, OwnComparison } from "../comparison.ts";
 import { until } from "../contestant.ts";
+import { withCost } from "../cost.ts";
 import { type Metered, metered } from "../load/load-share.ts";
 import { type OnStep, peerFaultsMax } from "../measure.ts";
 import { type Row, rowOf } from "../row.ts";
@@ -122,32 +124,36 @@ async function measureGroup(group: Group, products: readonly Product[], settings
   const cases = group.cases.filter(({ part }) => parts.includes(part));
   if (cases.length === 0) return;
   await withCleanup(async (atEnd) => {
-    const systems: { name: string; isOurs: boolean; leader: number; standby: number }[] = [];
+    const systems: { name: string; local?: LocalBench; leader: number; standby: number }[] = [];
     for (const layout of layouts) {
       onStep(`starting three boards, ${group.mode}, ${layout}`);
-      const { leader, sentinels } = await (await startCache(layout, group.mode, false, atEnd)).find();
-      systems.push({ name: layout, isOurs: true, leader, standby: sentinels[0] ?? leader });
+      const { local, find } = await startCache(layout, group.mode, false, atEnd);
+      const { leader, sentinels } = await find();
+      systems.push({ name: layout, local, leader, standby: sentinels[0] ?? leader });
     }
     for (const product of products.filter(({ hasWaitAof }) => hasWaitAof || cases[0]?.theirs === undefined)) {
       onStep(`starting ${product.title}`);
       const master = await startServers(product, group, atEnd);
-      systems.push({ name: product.title, isOurs: false, leader: master, standby: master });
+      systems.push({ name: product.title, leader: master, standby: master });
     }
     // Reads must find values.
     for (const { leader } of systems) await benchmark("SET", clients, pipeline)(leader, 10_000);
 
     for (const { what, inFlight, load, theirs = load, viaStandby = false } of cases) {
-      const series: (Series & { readonly run: () => Promise<number> })[] = [];
-      for (const { name, isOurs, leader, standby } of systems) {
+      const series: (Series & { readonly run: () => Promise<Metered> })[] = [];
+      for (const { name, local, leader, standby } of systems) {
+        const isOurs = local !== undefined;
         onStep(`${what}, ${inFlight} in flight, warming up ${name}`);
         const run = (count: number) => (isOurs ? load : theirs)(viaStandby ? standby : leader, count);
         const perSecond = await warmUp(run, inFlight, isOurs ? warmUpSeconds : Math.min(warmUpSeconds, 0.5));
-        series.push({ name, values: [], run: () => run(Math.ceil(inFlight + perSecond * seconds)) });
+        const count = Math.ceil(inFlight + perSecond * seconds);
+        const round = () => metered(process.pid, () => run(count));
+        series.push({ name, values: [], run: () => withCost(local, round, () => count) });
       }
       for (let round = 1; round <= settings.rounds; round += 1) {
         for (const { name, values, run } of series) {
           onStep(`${what}, ${inFlight} in flight, round ${round} of ${settings.rounds}: ${name}`);
-          values.push(await metered(process.pid, run));
+          values.push(await run());
         }
       }
       settings.onRows(rowsOf({ what, inFlight, unit: "operations a second" }, layouts, series));
@@ -238,7 +244,7 @@ async function startCache(layout: Layout, mode: CacheSettings["mode"], cables: b
     };
   }
 
-  return { find };
+  return { local, find };
 }
 
 /** One row for each layout. The series of the products follow those of the layouts. */

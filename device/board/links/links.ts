@@ -103,6 +103,8 @@ type Link = {
 export class Links {
   readonly olderBoards: OlderBoards;
   readonly twins: Twins;
+  /** What this process has sent to other boards. */
+  readonly sent = { payloads: 0, bytes: 0 };
   readonly #settings: LinksSettings;
   readonly #topics: Topics;
   readonly #links: readonly Link[];
@@ -320,6 +322,8 @@ export class Links {
       publish: (topic, to, { text, body }) => {
         const head = Buffer.from(text, "latin1");
         const payload = body === undefined ? head : Buffer.concat([head, body]);
+        this.sent.payloads += 1;
+        this.sent.bytes += payload.length;
         const { connection } = this.#linkToPeer.get(to) ?? {};
         this.#count(connection?.publish(this.#topics[topic](to, configuration.board), payload) ?? "notConnected");
       },

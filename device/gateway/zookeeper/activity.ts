@@ -2,10 +2,12 @@
  * Reports active sessions to the leader, which alone decides that a session has expired. Pings are not logged.
  *
  * One report is in flight at a time. The leader confirms it only after a majority has confirmed its leadership.
+ * A write needs no report: the leader notes its session, and the commit confirms that. See decision 0055.
  */
 
 import type { Client, FinishedCall } from "../../client/client.ts";
 import { isCount, isList } from "../../json.ts";
+import type { GatewayLimits } from "./settings.ts";
 
 /** The fields of a connection that this file uses. */
 export type ActiveSession = {
@@ -24,24 +26,34 @@ export type Confirmed<Connection> = {
   readonly lost: ReadonlySet<number>;
 };
 
+/** While clients watch, writes replace reports only for this long, since the leader forgets a watch that is not renewed. */
+const renewalUs = 5_000_000;
+
 /** The activity of the sessions of one gateway. */
 export class Activity<Connection extends ActiveSession> {
   readonly #client: Client;
-  readonly #everyUs: number;
+  readonly #limits: GatewayLimits;
+  readonly #hasWatches: () => boolean;
+  /** The connections with unconfirmed writes: when each needs a report after all, in this order, and when it last wrote. */
+  readonly #writing = new Map<Connection, { readonly dueUs: number; readonly lastUs: number }>();
+  /** Whether a client has connected or read since the last report. Its next read should see recent writes of others. */
+  #hasReaders = false;
+  #renewAtUs = 0;
   #active = new Set<Connection>();
   #isUrgent = false;
   #report: Report<Connection> | null = null;
   #nextAtUs = 0;
 
-  /** `everyUs`: the interval between reports, unless a client waits for one. */
-  constructor(client: Client, everyUs: number) {
+  constructor(client: Client, limits: GatewayLimits, hasWatches: () => boolean) {
     this.#client = client;
-    this.#everyUs = everyUs;
+    this.#limits = limits;
+    this.#hasWatches = hasWatches;
   }
 
   /** When `send` must next be called. */
   get nextAtUs(): number {
-    return this.#active.size === 0 || this.#report !== null ? Number.POSITIVE_INFINITY : this.#nextAtUs;
+    const dueUs = this.#writing.values().next().value?.dueUs ?? Number.POSITIVE_INFINITY;
+    return this.#active.size === 0 || this.#report !== null ? dueUs : Math.min(dueUs, this.#nextAtUs);
   }
 
   /** When the report in flight was sent; `null` if there is none. */
@@ -56,20 +68,53 @@ export class Activity<Connection extends ActiveSession> {
     this.#isUrgent ||= nowUs - connection.confirmedUs > connection.timeoutUs / 4;
   }
 
+  recordRead(connection: Connection, nowUs: number): void {
+    this.#hasReaders = true;
+    this.record(connection, nowUs);
+  }
+
+  /** Notes a write, which is reported only if it takes long. The leader must be of a release that notes writes. */
+  recordWrite(connection: Connection, nowUs: number): void {
+    const dueUs = this.#writing.get(connection)?.dueUs ?? nowUs + (1_000 * this.#limits.sessionTimeoutMsMin) / 20;
+    if (nowUs >= this.#renewAtUs && this.#hasWatches()) this.record(connection, nowUs);
+    else this.#writing.set(connection, { dueUs, lastUs: nowUs });
+  }
+
+  /** Call when this board has applied a write of an open connection, which it first sent at `sentUs`. */
+  written(connection: Connection, sentUs: number): void {
+    const writing = this.#writing.get(connection);
+    if (writing === undefined) return;
+    connection.confirmedUs = Math.max(connection.confirmedUs, sentUs);
+    if (writing.lastUs <= sentUs) this.#writing.delete(connection);
+  }
+
+  leaderChanged(): void {
+    this.#renewAtUs = 0;
+  }
+
   closed(connection: Connection): void {
+    this.#writing.delete(connection);
     this.#active.delete(connection);
   }
 
   /** Sends a report if one is due. */
   send(nowUs: number): void {
+    for (const [connection, { dueUs }] of this.#writing) {
+      if (dueUs > nowUs) break;
+      this.#writing.delete(connection);
+      this.record(connection, nowUs);
+    }
     if (this.#report !== null || this.#active.size === 0 || (nowUs < this.#nextAtUs && !this.#isUrgent)) return;
     const connections = this.#active;
-    const query = { op: "active", sessions: Array.from(connections, ({ session }) => session) };
+    const watches = this.#hasReaders || this.#hasWatches() ? ["tree"] : [];
+    const query = { op: "active", sessions: Array.from(connections, ({ session }) => session), watches };
     const handle = this.#client.submit({ kind: "query", machine: "tree", query, mode: "linearizable" }, nowUs);
     this.#report = { handle, sentUs: nowUs, connections };
     this.#active = new Set();
     this.#isUrgent = false;
-    this.#nextAtUs = nowUs + this.#everyUs;
+    this.#nextAtUs = nowUs + this.#limits.reportEveryUs;
+    this.#hasReaders = false;
+    this.#renewAtUs = nowUs + renewalUs;
   }
 
   /** Handles the leader's answer; `null` if it is not the answer to a report. */

@@ -46,6 +46,9 @@ export class TestCluster {
   answersCommands = true;
   /** While `false`, queries to the leader are lost, including reports of active sessions. */
   answersQueries = true;
+  membersFormat = 7;
+  /** The number of queries that the gateways have sent. */
+  queries = 0;
   readonly log: string[] = [];
   /** Executes the effects of the gateway on `a` for clients with sockets. */
   port: { execute(effects: PortEffects): void } | null = null;
@@ -73,6 +76,7 @@ export class TestCluster {
         standing: () => (name === boards[0] ? "leader" : "follower"),
         linearizableReads,
         hasTime,
+        membersFormat: () => this.membersFormat,
         ...(rules === undefined ? {} : { rules }),
         ...(isCongested === undefined ? {} : { isCongested }),
       });
@@ -152,6 +156,7 @@ export class TestCluster {
   }
 
   #handle({ gateway }: FixtureBoard, request: Request): void {
+    if (request.type === "query") this.queries += 1;
     if (!this.hasLeader || (request.type === "query" && !this.answersQueries)) return;
     if (request.type === "command" && !this.answersCommands) return;
     const { client, request: number } = request;

@@ -17,11 +17,11 @@ import { Connections } from "./connections.ts";
 import { type Handshake, handshakeOf, writeHandshake } from "./handshake.ts";
 import { RequestProcessor } from "./processor.ts";
 import { isReadable } from "./reads.ts";
-import { type ConnectRequest, decodeConnect, decodeRequest } from "./request.ts";
+import { type ConnectRequest, decodeConnect, decodeRequest, type RequestBody } from "./request.ts";
 import { pingXid, writeEvent, writeResponse } from "./response.ts";
 import { type GatewayRules, gatewayRules } from "./rules.ts";
 import { type GatewayLimits, type GatewaySettings, gatewayLimits } from "./settings.ts";
-import { isTooLong, sizeOf } from "./steps.ts";
+import { isTooLong, isWrite, sizeOf } from "./steps.ts";
 import { Syncs } from "./syncs.ts";
 import type { WatchEvent, Watches } from "./watches.ts";
 import { answerWord } from "./words.ts";
@@ -60,7 +60,7 @@ export class ZooKeeperGateway implements Gateway {
     this.#writer = createClient({ name, random: random.fork("writes"), options });
     this.#reader = createClient({ name, random: random.fork("reads"), firstRequest: readerRequestMin, options });
     this.#writes = new Writes(this.#writer, this.#limits, rules);
-    this.#activity = new Activity(this.#reader, this.#limits.reportEveryUs);
+    this.#activity = new Activity(this.#reader, this.#limits, () => this.#watches.paths.size > 0);
     this.#syncs = new Syncs(this.#reader, rules);
     this.#processor = new RequestProcessor({
       settings,
@@ -117,7 +117,7 @@ export class ZooKeeperGateway implements Gateway {
   applied(index: number, applied: Applied): void {
     const { latest } = this.#settings.tree();
     if (latest.index !== index) return;
-    const writes = this.#writes.take(applied) ?? [];
+    const { writes = [], sentUs = 0 } = this.#writes.take(applied) ?? {};
     const touched = new Set<Connection>();
     for (const [position, step] of latest.steps.entries()) {
       const write = writes[position];
@@ -130,7 +130,10 @@ export class ZooKeeperGateway implements Gateway {
       // The session has expired, or continues on another board.
       else if (step.sessionChange !== null) this.#connections.close(connection, "sessionEnded");
     }
-    for (const connection of touched) this.#processor.resume(connection);
+    for (const connection of touched) {
+      if (this.#writesAreNoted()) this.#activity.written(connection, sentUs);
+      this.#processor.resume(connection);
+    }
     this.#processor.resumeSynced();
     this.#warnOfQuotas(latest.steps);
   }
@@ -142,6 +145,7 @@ export class ZooKeeperGateway implements Gateway {
   }
 
   leaderChanged(nowUs: number): void {
+    this.#activity.leaderChanged();
     this.#writer.retrySoon(nowUs);
     this.#reader.retrySoon(nowUs);
   }
@@ -202,12 +206,23 @@ export class ZooKeeperGateway implements Gateway {
       this.#connections.close(connection, "malformed");
       return;
     }
-    if (connection.state === "open") this.#activity.record(connection, nowUs);
+    if (connection.state === "open") this.#recordActivity(connection, request.body, nowUs);
     if (request.body.kind !== "ping") {
       connection.requests.add(request);
       connection.arrivalsUs.add(nowUs);
     } else if (this.#rules.answersPing(false)) this.#answerPing(connection);
     else connection.pingsUs.push(nowUs);
+  }
+
+  #recordActivity(connection: Connection, body: RequestBody, nowUs: number): void {
+    if (isWrite(body) && this.#writesAreNoted()) this.#activity.recordWrite(connection, nowUs);
+    else if (isWrite(body) || body.kind === "ping") this.#activity.record(connection, nowUs);
+    else this.#activity.recordRead(connection, nowUs);
+  }
+
+  /** Whether any leader counts a write as activity of its session. Releases before format 7 count only reports. */
+  #writesAreNoted(): boolean {
+    return (this.#settings.membersFormat?.() ?? 7) >= 7;
   }
 
   /** Opens a session, or takes over an existing one. */
@@ -225,7 +240,7 @@ export class ZooKeeperGateway implements Gateway {
       applied: (applied) => {
         this.#onConnected(connection, handshake, applied);
         // The handshake may have taken so long that the leader must confirm a new session too before anything is sent.
-        if (connection.state === "open") this.#activity.record(connection, nowUs);
+        if (connection.state === "open") this.#activity.recordRead(connection, nowUs);
       },
       lost: () => this.#connections.close(connection, "missedChanges"),
     });

@@ -31,6 +31,7 @@ type Command = {
   readonly parts: readonly SessionWrites[];
   readonly json: TreeCommand;
   readonly bytes: number;
+  readonly sentUs: number;
   /** The session and number of its request; `null` until it is sent. */
   key: string | null;
   /** The zxid of the first step, if the leader has answered before this board applied the command. */
@@ -74,7 +75,7 @@ export class Writes {
     while (this.#waiting.length > 0 && this.#hasRoom()) {
       const parts = this.#takeParts();
       const json = { steps: parts.flatMap(({ writes }) => writes.map(({ step }) => step)) };
-      const command: Command = { parts, json, bytes: sum(parts.map(sizeOf)), key: null, zxid: null };
+      const command: Command = { parts, json, bytes: sum(parts.map(sizeOf)), sentUs: nowUs, key: null, zxid: null };
       this.#commands.add(command);
       this.#unsent.set(json, command);
       this.#byHandle.set(this.#client.submit({ kind: "command", machine: "tree", command: json }, nowUs), command);
@@ -93,10 +94,10 @@ export class Writes {
   }
 
   /** If the entry contained a command of this gateway, returns its steps in order and ends it; otherwise `null`. */
-  take(applied: Applied): readonly Write[] | null {
+  take(applied: Applied): { readonly writes: readonly Write[]; readonly sentUs: number } | null {
     if (applied.kind !== "executed") return null;
     const command = this.#byKey.get(keyOf(applied.session, applied.request));
-    return command === undefined ? null : this.#end(command);
+    return command === undefined ? null : { writes: this.#end(command), sentUs: command.sentUs };
   }
 
   /** Handles the leader's answer. The result counts only when this board applies the entry. */

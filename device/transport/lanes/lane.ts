@@ -81,9 +81,15 @@ export class Lane {
     return true;
   }
 
+  /** The mark for a payload that follows all bytes counted so far; `undefined` if all are confirmed or asked for. */
+  get unaskedMark(): number | undefined {
+    return this.#sent > this.#asked ? this.#sent : undefined;
+  }
+
   /** Handles a receipt. */
   confirm(mark: number, nowMs: number): void {
-    if (mark <= this.#confirmed || mark > this.#asked) return;
+    if (mark <= this.#confirmed || mark > this.#sent) return;
+    this.#asked = Math.max(this.#asked, mark);
     for (let first = this.#marks[0]; first !== undefined && first.mark <= mark; first = this.#marks[0]) {
       this.#bytesPerMs = first.bytes / (nowMs - first.atMs);
       this.#marks.shift();

@@ -65,8 +65,12 @@ export class PeerInbox {
     if (!decoded.ok) return decoded.reason;
     // Later payloads have overtaken the pieces, which take as long as the link needs.
     const refused = wasInPieces ? null : this.#gates.raft.accept(decoded.value, nowMs(), payload.length);
-    if (refused === null) handlers.peer(decoded.value.messages, from, decoded.value.stamp ?? null);
-    return refused;
+    if (refused !== null) return refused;
+    const { messages, stamp = null, sent, receipt } = decoded.value;
+    if (sent !== undefined) handlers.signal?.(topic, from, { sent });
+    if (receipt !== undefined) handlers.signal?.(topic, from, { receipt });
+    handlers.peer(messages, from, stamp);
+    return null;
   }
 
   /** Gateways have their own deadlines, so no payload is dropped for its delay. */

@@ -51,7 +51,7 @@ function connect(isPaced = true) {
     }
     return link.received.splice(0);
   };
-  return { link, outbox: a.outbox, send, deliver };
+  return { link, outbox: a.outbox, other: b.outbox, send, deliver };
 }
 
 test("given small messages of one turn, then they share one payload, in order", () => {
@@ -59,6 +59,24 @@ test("given small messages of one turn, then they share one payload, in order", 
   send(append(10), heartbeat);
   expect(link.cable).toHaveLength(1);
   expect(deliver()).toEqual([append(10), heartbeat]);
+});
+
+test.each([
+  ["answers", 0],
+  ["is silent", 10],
+])("given small appends to a board that %s, then %i payloads ask for a receipt", (behaviour, expected) => {
+  const { link, other, send, deliver } = connect();
+  let signals = 0;
+  for (let count = 0; count < 30; count += 1) {
+    link.nowMs += 100;
+    send(append(1_000));
+    signals += link.cable.length - 1;
+    expect(deliver()).toHaveLength(1);
+    if (behaviour === "answers")
+      other.send("a", { type: "appendAccepted", from: "b", to: "a", term: 1, matchIndex: 1 });
+    deliver();
+  }
+  expect(signals).toBe(expected);
 });
 
 test("given a large append, then little of it is ahead of a heartbeat", () => {

@@ -41,6 +41,8 @@ type Peer = Readonly<Record<PeerTopic, Lane>> & {
   readonly repetitions: Repetitions;
   /** The messages of this turn that need not wait. */
   ready: PeerMessage[];
+  /** That board's last `sent`, until a payload has returned it. */
+  receipt?: number | undefined;
 };
 
 /** A smaller reply to a forwarded request overtakes the lane, since it may confirm a session. */
@@ -92,10 +94,12 @@ export class PeerOutbox {
   signal(topic: PeerTopic, from: string, signal: Signal): void {
     if ("mark" in signal) {
       this.#settings.publish(topic, from, { text: encodeSignal({ receipt: signal.mark }) });
-      return;
+    } else if ("sent" in signal) {
+      this.#peerOf(from).receipt = signal.sent;
+    } else {
+      this.#peerOf(from)[topic].confirm(signal.receipt, this.#settings.nowMs());
+      this.#schedule();
     }
-    this.#peerOf(from)[topic].confirm(signal.receipt, this.#settings.nowMs());
-    this.#schedule();
   }
 
   #queue(to: string, { raft, repetitions, ready }: Peer, message: PeerMessage, bytes: number): void {
@@ -111,11 +115,11 @@ export class PeerOutbox {
     this.#settings.onCongested();
   }
 
-  #encode(to: string, messages: readonly PeerMessage[]): Payload {
+  #encode(to: string, messages: readonly PeerMessage[], sent?: number, receipt?: number): Payload {
     const { from, boot, seq, connection } = this.#settings.originFor(to);
-    const envelope = { from, boot, seq, connection, atMs: this.#settings.nowMs(), messages };
+    const atMs = this.#settings.nowMs();
     const stamp = this.#settings.stamp();
-    return { text: encodePeer(stamp === undefined ? envelope : Object.assign(envelope, { stamp })) };
+    return { text: encodePeer({ from, boot, seq, connection, atMs, stamp, sent, receipt, messages }) };
   }
 
   #schedule(): void {
@@ -126,10 +130,15 @@ export class PeerOutbox {
   readonly #flush = (): void => {
     this.#isScheduled = false;
     for (const [to, peer] of this.#peers) {
-      const { ready } = peer;
+      const { ready, raft, receipt } = peer;
       if (ready.length === 0) continue;
       peer.ready = [];
-      for (const part of splitMessages(ready)) this.#settings.publish("raft", to, this.#encode(to, part));
+      peer.receipt = undefined;
+      const mark = raft.unaskedMark;
+      for (const part of splitMessages(ready)) {
+        const sent = part.at(-1) === ready.at(-1) ? mark : undefined;
+        this.#settings.publish("raft", to, this.#encode(to, part, sent, receipt));
+      }
     }
     const nowMs = this.#settings.nowMs();
     for (const { raft } of this.#peers.values()) raft.advance(nowMs);

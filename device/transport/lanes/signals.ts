@@ -6,6 +6,8 @@
  *     {"v":6,"receipt":98304}                           all that was sent up to this mark has arrived, or is lost
  *
  * A mark counts the bytes that the lane has sent. The checksum of the larger payload covers its pieces.
+ *
+ * Marks and receipts also ride on Raft's payloads, as `sent` and `receipt`. While those suffice, a lane sends no signal.
  */
 
 import { joinBytes } from "../../bytes.ts";
@@ -18,8 +20,8 @@ import { peerBytesMax } from "../peer-codec.ts";
 /** The first format with signals. */
 export const signalsFormat = 6;
 
-/** The first line of such a payload. */
-export type Signal = { readonly receipt: number } | { readonly mark: number } | PieceHead;
+/** The first line of such a payload, or a field of another one. */
+export type Signal = { readonly receipt: number } | { readonly mark: number } | { readonly sent: number } | PieceHead;
 
 /** The place of a piece in its payload, and the size of that. */
 type PieceHead = { readonly mark: number; readonly at: number; readonly size: number };

@@ -16,7 +16,7 @@ import { LeaderlessExecutor } from "./leaderless-executor.ts";
 import { Offsets } from "./offsets.ts";
 import { answerRollCall } from "./roll-call.ts";
 import { answerTime, TrueTime } from "./true-time.ts";
-import { confirmEntry } from "./waits.ts";
+import { Confirmations } from "./waits.ts";
 
 /** What the cache needs from its board. */
 export type CacheEffects = { requests: Request[]; messages: AddressedMessage[]; gets: HttpGet[] };
@@ -34,6 +34,7 @@ export class Cache implements Backend {
   readonly #election: Election;
   readonly #leaderless: LeaderlessExecutor;
   readonly #offsets: Offsets;
+  readonly #confirmations: Confirmations;
   /** Follows the log, also while this board leads. A leader has its own. */
   readonly #clock: Clock;
   #leader: Leader | null = null;
@@ -73,6 +74,7 @@ export class Cache implements Backend {
     this.#clock = new Clock(context);
     this.#leaderless = new LeaderlessExecutor(context, this.#clock, this.#links.startGet);
     this.#offsets = new Offsets(context);
+    this.#confirmations = new Confirmations(this.#links.queries);
   }
 
   /** The leader that should get this board's clients; `null` if there is none. */
@@ -148,10 +150,8 @@ export class Cache implements Backend {
     this.#leader?.message(from, message);
     this.#offsets.message(from, message, this.#nowUs);
     this.#trueTime?.message(from, message, this.#nowUs);
-    const answer =
-      confirmEntry(machineOf(this.#context), from, message) ??
-      answerTime(this.#context.host, from, message) ??
-      answerRollCall(this.#context.host, from, message);
+    this.#confirmations.message(from, message, this.#nowUs);
+    const answer = answerTime(this.#context.host, from, message) ?? answerRollCall(this.#context.host, from, message);
     if (answer !== null) this.#effects.messages.push(answer);
   }
 
@@ -206,6 +206,7 @@ export class Cache implements Backend {
     this.#leaderless.jobs.continue();
     const bounds = this.#askTime(nowUs);
     this.#leader?.drain(this.#election.candidates, bounds, nowUs, this.#effects.messages);
+    this.#confirmations.drain(machineOf(this.#context), this.#effects.messages);
     this.#offsets.drain(this.#election.candidates[0], nowUs, this.#effects.messages);
     this.#takeClientEffects(nowUs);
     const effects = this.#effects;
@@ -265,6 +266,7 @@ export class Cache implements Backend {
       const { requests, finished } = this.#links.queries.drain();
       this.#effects.requests.push(...requests);
       for (const call of finished) {
+        this.#confirmations.finished(call);
         this.#election.finished(call, nowUs);
         if (this.#leader?.queryFinished(call) === false) this.#resign(null);
       }

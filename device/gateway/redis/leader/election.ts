@@ -177,13 +177,13 @@ export class Election {
     for (let count = 1; this.#session === session && (this.place !== -1 || !this.#hasApplied()); count += 1) {
       const sentUs = this.#nowUs;
       this.#reportSentUs = sentUs;
-      const report = yield treeQuery({ op: "active", sessions: [session] });
+      const report = yield treeQuery({ op: "active", sessions: [session], watches: [] });
       this.#reportSentUs = Number.POSITIVE_INFINITY;
       if (this.#session !== session || (report.type === "ok" && listOr(report.result).length > 0)) return;
       if (count % reportsPerCheck === 0) {
         // A board that cannot apply the log, as with a full disk, would never notice that it leads.
         if (!this.#hasApplied()) return;
-        const last = yield treeQuery({ op: "last" });
+        const last = yield treeQuery({ op: "last", watches: [] });
         if (last.type === "ok") this.#wantedZxid = Number(last.result);
       }
       yield { kind: "pause", durationUs: Math.max(0, Math.floor(sentUs + everyUs - this.#nowUs)) };

@@ -3,6 +3,8 @@
  * The commit shows that a majority has them. For more, the leader asks the standbys.
  */
 
+import type { Client, FinishedCall } from "../../../client/client.ts";
+import { treeQuery } from "../../../client/coordination/tree-call.ts";
 import { isCount, objectOr } from "../../../json.ts";
 import type { CacheMachine } from "../../../machine/cache/index.ts";
 import type { AddressedMessage, GatewayMessage } from "../../gateway.ts";
@@ -15,17 +17,47 @@ import type { Copy } from "./copy.ts";
 type Wait = { readonly pending: Deferred; readonly replicas: number; readonly deadlineUs: number };
 
 const askEveryUs = 20_000;
+const watchEveryUs = 1_000_000;
 const noBody = new Uint8Array(0);
 
 const nothingToConfirm = error(
   "ERR WAIT cannot confirm the writes of another connection, and this one has used no key; repeat the write, then WAIT",
 );
 
-/** A standby's answer to the leader's question whether it has an entry; `null` for any other message, or if it has not. */
-export function confirmEntry(machine: CacheMachine, to: string, { header }: GatewayMessage): AddressedMessage | null {
-  const { asks, token, batch } = objectOr(header);
-  if (!isCount(asks) || !isCount(token) || !isCount(batch) || machine.numberOf(token) < asks) return null;
-  return { to, header: { has: batch, token }, body: noBody };
+/** A standby's answers to the leader's questions whether it has an entry. */
+export class Confirmations {
+  readonly #client: Client;
+  /** The latest question, until this board has applied its entry. */
+  #open: { readonly from: string; readonly asks: number; readonly token: number; readonly batch: number } | null = null;
+  #watchAtUs = 0;
+  /** The unanswered query that renews the watch. */
+  #handle: number | null = null;
+
+  constructor(client: Client) {
+    this.#client = client;
+  }
+
+  /** While clients use `WAIT`, this board watches the cache, so that Raft's leader sends it each commit at once. */
+  message(from: string, { header }: GatewayMessage, nowUs: number): void {
+    const { asks, token, batch } = objectOr(header);
+    if (!isCount(asks) || !isCount(token) || !isCount(batch)) return;
+    this.#open = { from, asks, token, batch };
+    if (nowUs < this.#watchAtUs || this.#handle !== null) return;
+    this.#watchAtUs = nowUs + watchEveryUs;
+    this.#handle = this.#client.submit(treeQuery({ op: "last", watches: ["cache"] }, "stale"), nowUs);
+  }
+
+  finished({ handle }: FinishedCall): void {
+    if (handle === this.#handle) this.#handle = null;
+  }
+
+  /** Appends the answer if it is due. */
+  drain(machine: CacheMachine, messages: AddressedMessage[]): void {
+    const open = this.#open;
+    if (open === null || machine.numberOf(open.token) < open.asks) return;
+    this.#open = null;
+    messages.push({ to: open.from, header: { has: open.batch, token: open.token }, body: noBody });
+  }
 }
 
 /** The waiting commands at one leader. */
