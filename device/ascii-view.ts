@@ -2,6 +2,7 @@
 
 /** Declared here because this file uses neither Node's nor the browser's types. */
 declare class TextEncoder {
+  encode(text: string): Uint8Array;
   encodeInto(text: string, bytes: Uint8Array): { readonly read: number; readonly written: number };
 }
 
@@ -15,6 +16,11 @@ export function asciiViewOf(text: string): Uint8Array | null {
   const bytes = text.length <= scratch.length ? scratch : new Uint8Array(text.length);
   const { read, written } = encoder.encodeInto(text, bytes);
   return read === text.length && written === read ? bytes : null;
+}
+
+/** Returns the text's bytes for the caller to keep. */
+export function bytesOfText(text: string): Uint8Array {
+  return encoder.encode(text);
 }
 
 /** Whether all characters are ASCII. */

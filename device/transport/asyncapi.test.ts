@@ -10,7 +10,8 @@ import { eventEnvelope, peerEnvelope, replyEnvelope, requestEnvelope, statusEnve
 import { decodeEvent, encodeEvent } from "./event-codec.ts";
 import { memberPattern } from "./fields.ts";
 import { decodeGateway, encodeGatewayHead } from "./gateway-codec.ts";
-import { decodePeer, encodePeer } from "./peer-codec.ts";
+import { decodePeer } from "./peer-codec.ts";
+import { peerText } from "./peer-text.fixture.ts";
 import { encodeReplies } from "./replies.fixture.ts";
 import { decodeReplies } from "./reply-codec.ts";
 import { decodeRequests, encodeRequests, machineNamePattern } from "./request-codec.ts";
@@ -144,13 +145,13 @@ describe("payloads of raft", () => {
   test("encoded payloads match the schema", () => {
     for (const { envelope } of envelopes) {
       // Commands in these samples are any text in braces. In a real log they are JSON.
-      expectLinesAsDescribed(encodePeer(envelope).replaceAll(/"command":.*/g, '"command":{}}'));
+      expectLinesAsDescribed(peerText(envelope).replaceAll(/"command":.*/g, '"command":{}}'));
     }
   });
 
   test("the schema and the code accept the same payloads", () => {
     const disagreements: Json[] = [];
-    for (const text of varied(envelopes.map(({ envelope }) => encodePeer(envelope)))) {
+    for (const text of varied(envelopes.map(({ envelope }) => peerText(envelope)))) {
       const [head = "", ...lines] = text.split("\n");
       const { v, crc, ...rest }: JsonObject = JSON.parse(head);
       const addressed = { from: String(rest["from"]), to: String(rest["to"]) };

@@ -5,7 +5,8 @@ import type { Decoded } from "./decoded.ts";
 import type { PeerEnvelope } from "./envelope.ts";
 import { eventEnvelope, peerEnvelope, replyEnvelope, requestEnvelope, statusEnvelope } from "./envelopes.suite.ts";
 import { decodeEvent, encodeEvent } from "./event-codec.ts";
-import { decodePeer, encodePeer, peerBytesMax } from "./peer-codec.ts";
+import { decodePeer, peerBytesMax } from "./peer-codec.ts";
+import { peerText } from "./peer-text.fixture.ts";
 import { encodeReplies } from "./replies.fixture.ts";
 import { decodeReplies } from "./reply-codec.ts";
 import { decodeRequests, encodeRequests, requestBytesMax } from "./request-codec.ts";
@@ -17,7 +18,7 @@ describe("encoded payloads are ASCII and decode to the same value", () => {
   test("between boards", () => {
     fc.assert(
       fc.property(peerEnvelope, ({ envelope, to }) => {
-        const text = encodePeer(envelope);
+        const text = peerText(envelope);
         expectAscii(text);
         expect(decodePeer(text, { from: envelope.from, to })).toEqual({ ok: true, value: envelope });
       }),
@@ -79,7 +80,7 @@ describe("a payload between boards", () => {
   const sent = payloadOf("pi-2", entries);
 
   test("consists of readable lines of JSON, with commands as in the log", () => {
-    expect(encodePeer(sent).split("\n")).toEqual([
+    expect(peerText(sent).split("\n")).toEqual([
       '{"v":1,"crc":"34121009","from":"pi-1","boot":3,"connection":1,"seq":7,"atMs":5120.5,"to":"pi-2","messages":' +
         '[{"type":"append","term":3,"prevIndex":7,"prevTerm":2,"entries":3,"commit":7}]}',
       '{"term":2,"empty":true}',
@@ -91,12 +92,12 @@ describe("a payload between boards", () => {
   test("carries the same entries to every follower, each with the checksum of its own payload", () => {
     for (const to of ["pi-2", "pi-3", "pi-4", "pi-5"]) {
       const envelope = payloadOf(to, entries);
-      expect(decodePeer(encodePeer(envelope), { from: "pi-1", to })).toEqual({ ok: true, value: envelope });
+      expect(decodePeer(peerText(envelope), { from: "pi-1", to })).toEqual({ ok: true, value: envelope });
     }
   });
 
   test("with any changed character, or truncated anywhere, is dropped", () => {
-    const text = encodePeer(sent);
+    const text = peerText(sent);
     for (let at = 0; at < text.length; at += 1) {
       for (const bit of [1, 2, 4, 8, 16, 32, 64, 128]) {
         const flipped = String.fromCharCode(text.charCodeAt(at) ^ bit);
@@ -107,37 +108,37 @@ describe("a payload between boards", () => {
   });
 
   test("of another version is distinguished from malformed ones", () => {
-    expectDropped(encodePeer(sent).replace('"v":1', '"v":2'), ["version"]);
-    expectDropped(encodePeer(sent).replace('"v":1', '"v":"x"'), ["malformed"]);
+    expectDropped(peerText(sent).replace('"v":1', '"v":2'), ["version"]);
+    expectDropped(peerText(sent).replace('"v":1', '"v":"x"'), ["malformed"]);
   });
 
   test("with another sender or receiver than its topic is foreign, and so is one with such a message", () => {
-    const text = encodePeer(sent);
+    const text = peerText(sent);
     expect(decodePeer(text, { from: "pi-2", to: "pi-1" })).toMatchObject({ reason: "foreign" });
     expect(decodePeer(text, { from: "pi-1", to: "pi-3" })).toMatchObject({ reason: "foreign" });
     const forged = { ...sent, messages: sent.messages.map((message) => ({ ...message, from: "pi-3" })) };
-    expectDropped(encodePeer(forged), ["foreign"]);
+    expectDropped(peerText(forged), ["foreign"]);
     const misdirected = { ...sent, messages: [...sent.messages, ...payloadOf("pi-3", []).messages] };
-    expectDropped(encodePeer(misdirected), ["foreign"]);
+    expectDropped(peerText(misdirected), ["foreign"]);
   });
 
   test("whose entries have decreasing terms, or later ones than the leader's, is malformed", () => {
     const late = entries.map((entry) => ({ ...entry, term: 1 }));
-    expectDropped(encodePeer(payloadOf("pi-2", late)), ["malformed"]);
+    expectDropped(peerText(payloadOf("pi-2", late)), ["malformed"]);
     const early = entries.map((entry) => ({ ...entry, term: 4 }));
-    expectDropped(encodePeer(payloadOf("pi-2", early)), ["malformed"]);
+    expectDropped(peerText(payloadOf("pi-2", early)), ["malformed"]);
   });
 
   test("can contain the largest entry, and has a limit", () => {
     const largest = `{"x":"${"y".repeat(256 * 1024 - 8)}"}`;
     const envelope = payloadOf("pi-2", [{ kind: "command", index: 8, term: 3, data: largest }]);
-    expect(decodePeer(encodePeer(envelope), { from: "pi-1", to: "pi-2" })).toEqual({ ok: true, value: envelope });
-    expectDropped(`${encodePeer(sent)}${" ".repeat(peerBytesMax)}`, ["oversized"]);
+    expect(decodePeer(peerText(envelope), { from: "pi-1", to: "pi-2" })).toEqual({ ok: true, value: envelope });
+    expectDropped(`${peerText(sent)}${" ".repeat(peerBytesMax)}`, ["oversized"]);
   });
 
   test("is not encoded without a message, or with a gap between entries", () => {
-    expect(() => encodePeer({ ...sent, messages: [] })).toThrow("must contain a message");
-    expect(() => encodePeer(payloadOf("pi-2", entries.slice(1)))).toThrow("without a gap");
+    expect(() => peerText({ ...sent, messages: [] })).toThrow("must contain a message");
+    expect(() => peerText(payloadOf("pi-2", entries.slice(1)))).toThrow("without a gap");
   });
 
   function expectDropped(text: string, reasons: readonly string[]): void {

@@ -10,13 +10,14 @@
  * it. Commands that are not a JSON object in one line are encoded as `text`.
  */
 
-import { crc32cOfText } from "../crc32c.ts";
+import { bytesOfText } from "../ascii-view.ts";
+import { crc32c } from "../crc32c.ts";
 import { toAsciiJson } from "../json.ts";
 import type { Append, Entry, LogIndex, Term } from "../raft/types.ts";
 import { Fields, parseObject } from "./fields.ts";
 
 /** Encoded entries: their lines, each preceded by a line feed, and the checksum of these. */
-export type EntryBlock = { readonly lines: string; readonly checksum: number };
+export type EntryBlock = { readonly lines: Uint8Array; readonly checksum: number };
 
 /** Encodes the entries of a message, which must have at least one. */
 export function blockOf({ entries, prevIndex }: Pick<Append, "entries" | "prevIndex">): EntryBlock {
@@ -27,9 +28,8 @@ export function blockOf({ entries, prevIndex }: Pick<Append, "entries" | "prevIn
   }
   const known = recent.find((block) => block.first === first && block.last === last && block.count === entries.length);
   if (known !== undefined) return known;
-  // `join` instead of `+=`, because a flat string is read faster.
-  const lines = entries.map(lineOf).join("");
-  const block = { first, last, count: entries.length, lines, checksum: crc32cOfText(lines, 0) };
+  const lines = bytesOfText(entries.map(lineOf).join(""));
+  const block = { first, last, count: entries.length, lines, checksum: crc32c(lines, 0, lines.length) };
   recent.push(block);
   if (recent.length > recentMax) recent.shift();
   return block;

@@ -6,7 +6,8 @@ import { createRandom, type Random } from "../random.ts";
 import { DropCounters } from "./drop-counters.ts";
 import type { PeerEnvelope } from "./envelope.ts";
 import { peerEnvelope, requestEnvelope } from "./envelopes.suite.ts";
-import { decodePeer, encodePeer } from "./peer-codec.ts";
+import { decodePeer } from "./peer-codec.ts";
+import { peerText } from "./peer-text.fixture.ts";
 import { decodeRequests, encodeRequests } from "./request-codec.ts";
 
 /** How many payloads each test tries. */
@@ -104,9 +105,9 @@ describe("given invalid payloads with a correct checksum", () => {
       const decoded = decodePeer(sealed(mutated(random, real)), { from: "pi-1", to: me });
       if (!decoded.ok) continue;
       passed += 1;
-      const text = encodePeer(decoded.value);
+      const text = peerText(decoded.value);
       const again = decodePeer(text, { from: "pi-1", to: me });
-      expect(again.ok && encodePeer(again.value)).toBe(text);
+      expect(again.ok && peerText(again.value)).toBe(text);
     }
     // Some are accepted, since a number may replace another number.
     expect(passed).toBeGreaterThan(rounds / 100);
@@ -160,9 +161,9 @@ function realPayloads(): readonly string[] {
   const samples = fc.sample(peerEnvelope, { numRuns: 400 });
   return samples
     .filter(({ envelope, to }) => envelope.from === "pi-1" && to === me)
-    .filter(({ envelope }) => encodePeer(envelope).length < 700)
+    .filter(({ envelope }) => peerText(envelope).length < 700)
     .map(({ envelope }, at): PeerEnvelope => ({ ...envelope, boot: 3, connection: 1, seq: at, atMs: 990 + at / 100 }))
-    .map(encodePeer);
+    .map(peerText);
 }
 
 /** Changes one of these texts in one to three places. */

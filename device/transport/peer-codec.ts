@@ -9,6 +9,7 @@
  * `entry-lines.ts`). `crc` is the CRC-32C of everything after it, up to the end of the payload.
  */
 
+import { joinBytes } from "../bytes.ts";
 import { combineCrc32c, crc32cOfText } from "../crc32c.ts";
 import { type Json, toAsciiJson } from "../json.ts";
 import { beforeChecksum, beginningWith, coveredStart, hexOf } from "./checksum.ts";
@@ -16,6 +17,7 @@ import { type Decoded, dropped } from "./decoded.ts";
 import { blockOf, EntryLines } from "./entry-lines.ts";
 import type { PeerEnvelope } from "./envelope.ts";
 import { Fields, parseObject } from "./fields.ts";
+import type { Payload } from "./lanes/lane.ts";
 import { boardOf, entriesIn, readMessage, writeMessage } from "./message-codec.ts";
 import { tooLong, validated, wrongSender } from "./payload.ts";
 import { readStamp } from "./stamp.ts";
@@ -28,17 +30,8 @@ export const peerBytesMax: number = 1_560_000;
 export const messagesMax = 1_024;
 
 /** Encodes a payload in ASCII. It must have at least one message, and all messages must go to the same board. */
-export function encodePeer({
-  from,
-  boot,
-  connection,
-  seq,
-  atMs,
-  stamp,
-  sent,
-  receipt,
-  messages,
-}: PeerEnvelope): string {
+export function encodePeer(envelope: PeerEnvelope): Payload {
+  const { from, boot, connection, seq, atMs, stamp, sent, receipt, messages } = envelope;
   const [first] = messages;
   if (first === undefined) throw new RangeError("A payload must contain a message, which determines its receiver.");
   const to = boardOf(first.to);
@@ -49,15 +42,15 @@ export function encodePeer({
   if (receipt !== undefined) content["receipt"] = receipt;
   const head = toAsciiJson(content).slice(1);
   let checksum = crc32cOfText(head, 0);
-  let lines = "";
+  const blocks: Uint8Array[] = [];
   for (const message of messages) {
     const carried = entriesIn(message);
     if (carried === null || carried.entries.length === 0) continue;
     const block = blockOf(carried);
     checksum = combineCrc32c(checksum, block.checksum, block.lines.length);
-    lines += block.lines;
+    blocks.push(block.lines);
   }
-  return beginningWith(checksum) + head + lines;
+  return { text: beginningWith(checksum) + head, body: blocks.length > 1 ? joinBytes(blocks) : blocks[0] };
 }
 
 /** Decodes a payload from the topic on which `expected.from` sends to `expected.to`. Validates every field. */

@@ -8,7 +8,8 @@ import { simpleConfiguration } from "../../device/raft/index.ts";
 import { startBoard } from "../../device/replica/board.fixture.ts";
 import type { Decoded } from "../../device/transport/decoded.ts";
 import { isSignal, SignalReader } from "../../device/transport/lanes/signals.ts";
-import { decodePeer, encodePeer } from "../../device/transport/peer-codec.ts";
+import { decodePeer } from "../../device/transport/peer-codec.ts";
+import { peerText } from "../../device/transport/peer-text.fixture.ts";
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 import { decodeStatus } from "../../device/transport/status-codec.ts";
 import { parseTopic } from "../../device/transport/topics.ts";
@@ -109,7 +110,7 @@ describe("given pi-1 with format 1", () => {
       new Set(texts.flatMap((text) => /"snapshotReply".*?"offset":(\d+)/.exec(text)?.[1] ?? []));
     const messages = receiveSnapshot("22ce4df").sent.flatMap((message) => older.adapt("pi-1", message) ?? []);
     const texts = messages.map((message) =>
-      encodePeer({ from: "pi-3", boot: 1, connection: 1, seq: 1, atMs: 0, messages: [message] }),
+      peerText({ from: "pi-3", boot: 1, connection: 1, seq: 1, atMs: 0, messages: [message] }),
     );
     expect(offsetsIn(texts).size).toBeGreaterThan(2);
     expect(offsetsIn(texts)).toEqual(offsetsIn(payloadsOf("22ce4df").texts));

@@ -3,7 +3,8 @@ import { createMachineHost } from "../../machine/host.ts";
 import { encodeCommand } from "../../machine/log-command.ts";
 import { createMachines } from "../../machine/machines.ts";
 import { simpleConfiguration } from "../../raft/index.ts";
-import { encodePeer, peerBytesMax } from "../../transport/peer-codec.ts";
+import { peerBytesMax } from "../../transport/peer-codec.ts";
+import { peerText } from "../../transport/peer-text.fixture.ts";
 import type { WriteBody } from "./request.ts";
 import { isTooLong, stepOf } from "./steps.ts";
 
@@ -23,7 +24,7 @@ function largestMessageBytes(path: string): number {
   for (let next = parts.next(); next.done !== true; next = parts.next()) {
     const place = { snapshotIndex: 2, snapshotTerm: 1, configuration: simpleConfiguration(["a", "b"]), part: 0 };
     const message = { type: "snapshot", from: "a", to: "b", term: 1, ...place, ...next.value } as const;
-    sizes.push(encodePeer({ from: "a", boot: 1, connection: 1, seq: 1, atMs: 1, messages: [message] }).length);
+    sizes.push(peerText({ from: "a", boot: 1, connection: 1, seq: 1, atMs: 1, messages: [message] }).length);
   }
   return Math.max(...sizes);
 }

@@ -119,7 +119,7 @@ export class PeerOutbox {
     const { from, boot, seq, connection } = this.#settings.originFor(to);
     const atMs = this.#settings.nowMs();
     const stamp = this.#settings.stamp();
-    return { text: encodePeer({ from, boot, seq, connection, atMs, stamp, sent, receipt, messages }) };
+    return encodePeer({ from, boot, seq, connection, atMs, stamp, sent, receipt, messages });
   }
 
   #schedule(): void {

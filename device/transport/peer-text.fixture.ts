@@ -1,0 +1,8 @@
+import type { PeerEnvelope } from "./envelope.ts";
+import { encodePeer } from "./peer-codec.ts";
+
+/** A payload between boards as the text that its receiver decodes. */
+export function peerText(envelope: PeerEnvelope): string {
+  const { text, body = [] } = encodePeer(envelope);
+  return text + Buffer.from(body).toString("latin1");
+}
