@@ -112,7 +112,9 @@ type RunEnding = {
   readonly shell: Pick<Shell, "commandLine" | "err">;
 };
 
-function formatOf({ experiment, bench, run, chronicle }: ConcludedRun): RunRecord["format"] {
+/** The lowest label that covers a run's content. */
+export function formatOf({ experiment, bench, run, chronicle }: ConcludedRun): RunRecord["format"] {
+  if (chronicle.boardEvents.some(({ event }) => event.type === "transfer" && event.reason !== undefined)) return 7;
   if (chronicle.underVoltages.length > 0) return 6;
   const hasNewSetting = "allowNetwork" in bench || "paper" in experiment.raft;
   return hasNewSetting || "clientsOnBoards" in run || chronicle.targetWaits.length > 0 ? 4 : 1;

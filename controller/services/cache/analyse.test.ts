@@ -15,6 +15,7 @@ import { painter } from "../../report/paint.ts";
 import { runText } from "../../report/run-text.ts";
 import { timelineSvg } from "../../report/timeline-svg.ts";
 import { verdictDocument } from "../../report/verdict-document.ts";
+import { formatOf } from "../../runs/keep.ts";
 
 /** A ready experiment with fewer clients and a shorter schedule. The leader's own client adds about 27 times a second. */
 function shortened(name: string): string {
@@ -146,11 +147,12 @@ expect: [leader within 100ms of heal]`);
     expect([apart.judgement.verdict, apart.run.elections]).toEqual(["valid", 2]);
   });
 
-  it("given a real board's handover, then the report explains it", () => {
+  it("given a real board's handover, then the report explains it, and the run has format 7", () => {
     const event = { type: "transfer", to: "pi-2", phase: "begun", reason: "that board leads the cache" } as const;
     const boardEvents = [{ atUs: 1, kind: "board", board: "pi-1", event }] as const;
     expect(boardStoryOf({ ...apart.chronicle, boardEvents }, "push")).toMatchObject([
       { text: "pi-1 hands over to pi-2, because that board leads the cache." },
     ]);
+    expect([apart, { ...apart, chronicle: { ...apart.chronicle, boardEvents } }].map(formatOf)).toEqual([1, 7]);
   });
 });
