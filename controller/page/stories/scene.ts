@@ -7,6 +7,7 @@ import type { FilmOperation } from "../film/operation-list.ts";
 import { type BoardNow, boardAt } from "../tab/bench/board-state.ts";
 import type { Branch } from "../tab/branch.ts";
 import { logAt, type ShownLog } from "../tab/logs.ts";
+import { leaderAt } from "../tab/sandbox/split.ts";
 
 /** A message whose boards are given by their names. */
 export type NamedMessage = Omit<FilmMessage, "from" | "to"> & { readonly from: string; readonly to: string };
@@ -52,8 +53,7 @@ export class Scene {
 
   /** The leader with the highest term. */
   get leader(): string {
-    const leaders = this.boardsThatAre("leader").toSorted((a, b) => this.board(b).term - this.board(a).term);
-    return required(leaders[0], `leader at ${this.nowUs} µs`);
+    return required(leaderAt(this.film, this.nowUs)?.name, `leader at ${this.nowUs} µs`);
   }
 
   /** A board's whole log. */

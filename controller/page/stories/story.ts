@@ -37,16 +37,16 @@ export type Found<Value> = Value | ((scene: Scene) => Value);
 
 /**
  * What a picture can show. `table`: the present, with the named parts on its cards. `client` puts the reader on it. `rows`: the past,
- * small if it is below the table; `clients` adds a row with all operations. `logs`: the aligned logs. `detail`: all lines of a service's cards.
+ * small if it is below the table. `logs`: the aligned logs. `detail`: all lines of a service's cards.
  */
-export type Part = "table" | Exclude<CardPart, "roles"> | "client" | "rows" | "clients" | "logs" | "detail";
+export type Part = "table" | Exclude<CardPart, "roles"> | "client" | "rows" | "logs" | "detail";
 
 /** One idea. A step that names no `run` or `show` keeps that of the step before. Nothing else is kept. */
 export type Step = {
   /** A few words for the list of steps. They must not give a prediction's answer away. */
   readonly title: string;
   readonly run?: string;
-  /** A second run, shown below the first at the same moment. `Scene.beside` has its facts. */
+  /** A second run, whose rows stand below those of the first. `Scene.beside` has its facts. */
   readonly beside?: string;
   /**
    * Finds the step's moment. `before` is at the moment of the step before, or at 0 after a change of the run. By default, the
@@ -63,11 +63,11 @@ export type Step = {
   /** How much time the rows show. By default a little more than was played. */
   readonly spanUs?: Found<number>;
   /**
-   * The kinds of messages that travel, and that large rows draw. By default, all messages with news travel: no repeated ones, and no
+   * The kinds of messages that travel. By default, all messages with news travel: no repeated ones, and no
    * votes unless `terms` are shown.
    */
   readonly messages?: readonly MessageKind[];
-  /** Without it, rows draw replies only close up. */
+  /** Lets only requests travel. */
   readonly hidesReplies?: boolean;
   /** For a reader who does not know leaders yet. */
   readonly hidesRoles?: boolean;

@@ -2,7 +2,8 @@
 
 import { messageOf } from "../../../device/errors.ts";
 import type { Act } from "../../experiment/acts.ts";
-import type { Film, MessageKind } from "../film/film.ts";
+import type { Film } from "../film/film.ts";
+import { isVote } from "../film/film-message.ts";
 import { usualAddress } from "../tab/address.ts";
 import { benchFlights } from "../tab/bench/bench-flights.ts";
 import type { Branch } from "../tab/branch.ts";
@@ -27,10 +28,8 @@ export type ToldStep = StepWords & {
   readonly spanUs: number;
   readonly service: ServiceTable | undefined;
   readonly show: readonly Part[];
-  readonly messages: readonly MessageKind[];
-  /** What travels while the step plays, in `branch` and in `beside`. */
-  readonly flights: ReadonlyMap<Film, readonly Flight[]>;
-  readonly hidesReplies: boolean;
+  /** What travels while the step plays. */
+  readonly flights: readonly Flight[];
   readonly hidesRoles: boolean;
   readonly indexes: readonly number[];
   readonly act: Act | null;
@@ -106,24 +105,13 @@ function tellStep(
   const playedUs = atUs - fromUs;
   const spanUs = find(step.spanUs ?? (spanFactor * playedUs || (last?.spanUs ?? usualSpanUs)), scene);
   const show = required(step.show ?? last?.show, "picture: the first step needs `show`");
-  const isWanted = filterOf(step, show);
-  // Time cannot slow down for heartbeats while the reader watches the timers.
-  const betweenBoards = (film: Film): readonly Flight[] =>
-    show.includes("timers")
-      ? benchFlights(film, fromUs, atUs, { isWanted, isSlow: ({ kind }) => kind !== "heartbeat", stretchUs: 0 })
-      : boardFlights(film, fromUs, atUs, isWanted);
-  const flightsIn = ({ run, film }: Branch): readonly [Film, readonly Flight[]] => [
-    film,
-    service
-      ?.flights(sourceOf(service, { run, film }), fromUs, atUs)
-      .filter(({ startUs, endUs }) => startUs < atUs && endUs > fromUs) ?? [
-      ...(show.includes("client") ? clientFlights(film, fromUs, atUs) : []),
-      ...(show.includes("table") ? betweenBoards(film) : []),
-    ],
-  ];
   const text = find(step.text, scene);
-  const flights = new Map((beside === null ? [branch] : [branch, beside]).map(flightsIn));
-  if ([...flights.values()].flat().some(({ fate }) => fate === "dropped") && !/\bdrop/.test(text)) {
+  const flights =
+    service
+      ?.flights(sourceOf(service, branch), fromUs, atUs)
+      .filter(({ startUs, endUs }) => startUs < atUs && endUs > fromUs) ??
+    raftFlights(branch.film, fromUs, atUs, step, show);
+  if (flights.some(({ fate }) => fate === "dropped") && !/\bdrop/.test(text)) {
     throw new Error("The story drops a message, and the text does not explain that.");
   }
   return {
@@ -136,9 +124,7 @@ function tellStep(
     spanUs,
     service,
     show,
-    messages: step.messages ?? [],
     flights,
-    hidesReplies: step.hidesReplies ?? false,
     hidesRoles: step.hidesRoles ?? false,
     focus: find(step.focus ?? [], scene),
     indexes: find(step.indexes ?? [], scene),
@@ -147,17 +133,23 @@ function tellStep(
   };
 }
 
+function raftFlights(film: Film, fromUs: number, toUs: number, step: Step, show: readonly Part[]): readonly Flight[] {
+  if (!show.includes("table")) return [];
+  const isWanted = filterOf(step, show);
+  // Time cannot slow down for heartbeats while the reader watches the timers.
+  const betweenBoards = show.includes("timers")
+    ? benchFlights(film, fromUs, toUs, { isWanted, isSlow: ({ kind }) => kind !== "heartbeat", stretchUs: 0 })
+    : boardFlights(film, fromUs, toUs, isWanted);
+  return [...(show.includes("client") ? clientFlights(film, fromUs, toUs) : []), ...betweenBoards];
+}
+
 function filterOf({ messages, hidesReplies, hidesRoles }: Step, show: readonly Part[]): MessageFilter {
-  const hasVotes = show.includes("terms");
-  return ({ kind, isReply }, isNews) => {
+  return (message, isNews) => {
+    const { kind, isReply } = message;
     if (isReply && hidesReplies) return false;
-    return (
-      messages?.includes(kind) ??
-      (isNews &&
-        kind !== "other" &&
-        (kind !== "heartbeat" || !hidesRoles) &&
-        (hasVotes || (kind !== "vote" && kind !== "preVote")))
-    );
+    if (messages !== undefined) return messages.includes(kind);
+    if (!isNews || kind === "other") return false;
+    return isVote(message) ? show.includes("terms") : kind !== "heartbeat" || !hidesRoles;
   };
 }
 

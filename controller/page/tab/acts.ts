@@ -2,11 +2,11 @@
 
 import { computed, type ReadonlySignal, signal } from "@preact/signals-core";
 import type { ActName } from "../../experiment/acts.ts";
-import type { FilmSummary } from "../film/film.ts";
+import { type Film, outagesAt } from "../film/film.ts";
 import { spanAt } from "./bench/board-state.ts";
 import type { Branch } from "./branch.ts";
 import type { LiveBench } from "./live.ts";
-import { previewCut } from "./sandbox/preview.ts";
+import { previewCuts } from "./sandbox/preview.ts";
 import type { SidePlan } from "./sandbox/sides.ts";
 import { leaderAt } from "./sandbox/split.ts";
 import type { UiState } from "./ui-state.ts";
@@ -37,7 +37,7 @@ export class Acts {
     const { revision, nowUs, branch, live } = this.#player;
     // The film grows without a new branch.
     void revision.value;
-    const cables = cutCablesAt(branch.value?.film.summary, nowUs.value);
+    const cables = cutCablesAt(branch.value?.film, nowUs.value);
     if (live?.isPresent.value === false) return cables;
     for (const [target, { name, untilUs }] of this.#pending.value) {
       if (nowUs.value >= untilUs) continue;
@@ -132,7 +132,7 @@ export class Acts {
     const isCut = cut.has(cable);
     const effect = isCut
       ? `Cable ${cable} would be plugged in again.`
-      : previewCut(bench, cut, cable, this.stoppedBoards, branch.value?.run.mutant === null);
+      : previewCuts(bench, cut, new Set([...cut, cable]), this.stoppedBoards, branch.value?.run.mutant === null);
     ui.hint.value = live?.refusalOf(isCut ? "heal" : "cut", cable) ?? effect;
   }
 
@@ -159,13 +159,11 @@ export class Acts {
 }
 
 /** The cables that a film shows as cut at a moment. On a real bench, a requested or an observed cut counts. */
-function cutCablesAt(summary: FilmSummary | undefined, atUs: number): Set<string> {
-  const { outages = [], cables: known = [] } = summary ?? {};
-  const cut = outages.filter(
-    ({ kind, fromUs, toUs }) => kind === "cable" && fromUs <= atUs && (toUs === null || toUs > atUs),
-  );
+function cutCablesAt(film: Film | undefined, atUs: number): Set<string> {
+  if (film === undefined) return new Set();
+  const cut = outagesAt(film, atUs).filter(({ kind }) => kind === "cable");
   const cables = new Set(cut.map(({ name }) => name));
-  for (const { cable, fromUs, requested, observed } of known) {
+  for (const { cable, fromUs, requested, observed } of film.summary.cables) {
     if (fromUs > atUs) continue;
     if (requested === "cut" || observed === "cut") cables.add(cable);
     else cables.delete(cable);

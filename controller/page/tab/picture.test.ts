@@ -5,7 +5,7 @@ import { parseExperiment } from "../../experiment/experiment.ts";
 import type { FilmOutage } from "../film/film.ts";
 import { formatAddress, parseAddress, viewOf } from "./address.ts";
 import { findRun, hasRunOf } from "./found-run.ts";
-import { previewCut } from "./sandbox/preview.ts";
+import { previewCuts } from "./sandbox/preview.ts";
 import { planSide } from "./sandbox/sides.ts";
 import { slitsOf } from "./strip/disconnections.ts";
 import { layOut } from "./strip/layout.ts";
@@ -75,9 +75,9 @@ test("given two boards that are off, then a plan to separate a third says that n
 test("the preview of a cut says who would be alone, and whether a majority remains", () => {
   const bench = ready("five-boards");
   const cut = (...cables: readonly string[]) => new Set(cables);
-  expect(previewCut(bench, cut(), "pi-3", [])).toBe("pi-3 would be alone; the other 4 boards would carry on.");
-  expect(previewCut(bench, cut("pi-1", "pi-2"), "pi-3", [])).toMatch(/^No majority/);
-  expect(previewCut(ready("two-switches"), cut(), "trunk", [])).toBe(
+  expect(previewCuts(bench, cut(), cut("pi-3"), [])).toBe("pi-3 would be alone; the other 4 boards would carry on.");
+  expect(previewCuts(bench, cut("pi-1", "pi-2"), cut("pi-1", "pi-2", "pi-3"), [])).toMatch(/^No majority/);
+  expect(previewCuts(ready("two-switches"), cut(), cut("trunk"), [])).toBe(
     "pi-1 and pi-2 would be cut off; the other 3 boards would carry on.",
   );
 });

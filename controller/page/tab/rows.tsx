@@ -1,12 +1,12 @@
 /** A row for each board, with its past, its log, or both. */
 
-import { useEffect, useMemo, useRef } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { extras } from "./extras.ts";
 import type { RunProps } from "./props.ts";
 import { reducedMotion } from "./reduced-motion.ts";
 import { type Size, useSize } from "./size.ts";
 import { Canvas } from "./strip/canvas.tsx";
-import { handleStrip, type ShownStrip, zoomByWheel } from "./strip/drag.ts";
+import { useStripPointer } from "./strip/drag.ts";
 import { Histories } from "./strip/histories.tsx";
 import { layOut } from "./strip/layout.ts";
 import type { OverviewView } from "./strip/overview.ts";
@@ -33,15 +33,11 @@ export function Rows({ player, branch, boards, slits, theme }: RowsProps) {
     [bench, isStacked, stripSize.height],
   );
   const view = { film, slits, theme, nowUs: nowUs.value, spanUs: spanUs.value };
-  useEffect(() => zoomByWheel(strip.current, player), [strip, player]);
   const paper =
     player.isPlaying.value && reducedMotion.matches ? stillPaper(view, stripSize) : { ...view, ...stripSize };
   const explained = player.explained.value;
   const stripView = { ...paper, rows, fontSize: isStacked ? 14 : 16, isExplained: explained !== null };
-  const present: ShownStrip = { view: stripView, branch, aheadUs: 0 };
-  const shown = useRef(present);
-  shown.current = present;
-  const pointer = useMemo(() => handleStrip(player, shown), [player]);
+  const pointer = useStripPointer(player, strip, { view: stripView, branch, aheadUs: 0 });
   const shows = player.ui.view.value;
   const { LogView } = extras.value ?? {};
   return (

@@ -3,7 +3,7 @@
 import { inTerm } from "../tab/theme.ts";
 import type { Cell, Dial, Line, Machine } from "./model.ts";
 
-/** The heights in `table.css`, in sixteenths of an em. */
+/** The heights in `card.css`, in sixteenths of an em. */
 const heights = { padding: 12, title: 24, line: 20, dial: 64, uprightDial: 44, log: 28, uprightCell: 22 } as const;
 const uprightCells = 3;
 
@@ -44,7 +44,7 @@ export function Card({ machine: { name, title = name, dial, value, lines = [], l
   );
 }
 
-export function DialShape({ text, look, timer }: Dial) {
+function DialShape({ text, look, timer }: Dial) {
   return (
     <svg class={`dial ${look}`} viewBox="-32 -32 64 64" role="img" aria-label={text || "dial"}>
       <circle class="face" r={21} />
@@ -73,7 +73,7 @@ function CardLine({ text, look = "plain", tally }: Line) {
   );
 }
 
-export function LogCell({ index, text, tone = 0, state }: Cell) {
+function LogCell({ index, text, tone = 0, state }: Cell) {
   return (
     <span
       {...inTerm(tone, `cell ${state}`)}

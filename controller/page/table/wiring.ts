@@ -6,7 +6,7 @@ import { type Cable, isOut, type Machine, type TableData } from "./model.ts";
 export type Wiring = Omit<TableData, "messages">;
 
 /** The names of the cut cables between the sides of a split begin with this. */
-export const splitCable = "between the sides";
+const splitCable = "between the sides";
 
 /**
  * Plugs each machine into a switch, by a cable of its own name. In a split, each side has a switch, and the cables between the

@@ -3,7 +3,7 @@
 import type { Json } from "../../json.ts";
 import { errorCodes, type Handlers, type Node, type Program, Refusal } from "../../node/index.ts";
 
-/** One node's access to shared values, each with a key. A call ends when a quorum has answered. */
+/** One node's access to shared values, each with a key. */
 export type Register = {
   /** `null` if there is no value. */
   readonly read: (key: string, then: (value: Json) => void) => void;

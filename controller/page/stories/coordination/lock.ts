@@ -138,13 +138,9 @@ function allEvents(scene: Scene): readonly CoordinationEvent[] {
   return eventsOf<CoordinationEvent>(scene, "coordination");
 }
 
-function lockOf(scene: Scene) {
-  const state = stateAfter(allEvents(scene).filter(({ atUs }) => atUs <= scene.nowUs));
-  return locksOf(state)[0] ?? { folder: "", contenders: [] };
-}
-
 function clientOf(scene: Scene, name: string): Contender | undefined {
-  return lockOf(scene).contenders.find(({ client }) => client === name);
+  const state = stateAfter(allEvents(scene).filter(({ atUs }) => atUs <= scene.nowUs));
+  return locksOf(state)[0]?.find(({ client }) => client === name);
 }
 
 function sessionOf(scene: Scene, client: string) {

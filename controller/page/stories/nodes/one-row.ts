@@ -25,7 +25,6 @@ function* inTurn(): Iterable<NodeStep> {
     claims: { "A has its answer": shop.answerTo("A")?.type === "write_ok" },
   });
   shop.read("B");
-  shop.settle();
   yield step(shop, {
     title: "A read",
     text: "Then a customer opens the teapot's page, and B reads 5. A read has its moment too: it gets what the row holds at its dot. Reads and writes are called operations.",
@@ -42,8 +41,6 @@ function* overlapping(): Iterable<NodeStep> {
     text: "Once more, from a stock of 0. This time the network is slow. A has sent “write 5”, and its bar has begun, but the request is still on its way.",
   });
   shop.read("B");
-  shop.deliver({ from: "B" });
-  shop.deliver({ to: "B" });
   yield step(shop, {
     title: "Two at once",
     predict: {
@@ -57,8 +54,6 @@ function* overlapping(): Iterable<NodeStep> {
   });
   shop.deliver({ from: "A" });
   shop.read("B");
-  shop.deliver({ from: "B" });
-  shop.deliver({ to: "B" });
   shop.settle();
   yield step(shop, {
     title: "The dots decide",
@@ -85,8 +80,6 @@ function* withReplica(): Iterable<NodeStep> {
     focus: ["replica"],
   });
   shop.read("B", "replica");
-  shop.deliver({ from: "B" });
-  shop.deliver({ to: "B" });
   yield step(shop, {
     title: "A read at the replica",
     text: "Only now does B begin to read. It asks the replica, and gets 0. The customer sees “sold out”.",

@@ -29,8 +29,11 @@ export class Shop extends Script {
     this.request(client, "database", { type: "write", key, value });
   }
 
+  /** The request and its answer overtake all other messages. */
   read(client: string, node = "database"): void {
     this.request(client, node, { type: "read", key });
+    this.deliver({ from: client });
+    this.deliver({ to: client });
   }
 
   hasRead(client: string, value: number): boolean {

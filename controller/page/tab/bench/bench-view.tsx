@@ -33,17 +33,15 @@ const partsBeside = ["roles", "terms", "timers", "votes"] as const;
 type BenchViewProps = RunProps & {
   /** What the boards' cards show. Default: all that the run records. */
   readonly parts?: readonly CardPart[];
-  /** Replaces the sentence below the table; `null` for none. */
-  readonly note?: string | null;
   /** What stands beside the table. */
   readonly view?: View;
   /** Lets the run's service supply the table. Its code is not part of the first load. */
   readonly supply?: typeof serviceAt | undefined;
-  /** Limits what can be clicked, for a task of the course. */
+  /** Limits what can be clicked, for a task of the course, which has its own sentence. */
   readonly allows?: "cables" | "nothing";
 };
 
-export function BenchView({ player, branch, parts, note, supply, view = "bench", allows }: BenchViewProps) {
+export function BenchView({ player, branch, parts, supply, view = "bench", allows }: BenchViewProps) {
   const [element, { width }] = useSize<HTMLDivElement>();
   const { live, acts, ui } = player;
   const { film } = branch;
@@ -81,6 +79,7 @@ export function BenchView({ player, branch, parts, note, supply, view = "bench",
   const click =
     ofSplit.length > 0 ? "Click the cut to heal the split." : "Click a cable to cut it, or a board for its menu.";
   const dial = !isNarrow && cards[0]?.dial ? "The number is a board's term, and the ring its timer. " : "";
+  const legend = service ? `${service.legend} ` : dial;
   return (
     <div class="bench" ref={element}>
       <Table
@@ -97,10 +96,7 @@ export function BenchView({ player, branch, parts, note, supply, view = "bench",
             cardAction: (card) => (card.kind === "board" && !allows ? boardAction({ player, branch }, card) : null),
           })}
       />
-      {note !== null &&
-        (withheldNote(film, nowUs) ?? (
-          <p>{note ?? `${service ? `${service.legend} ` : dial}${hasUser ? click : ""}`}</p>
-        ))}
+      {!allows && (withheldNote(film, nowUs) ?? <p>{`${legend}${hasUser ? click : ""}`}</p>)}
     </div>
   );
 }
@@ -142,11 +138,8 @@ function withheldNote(film: Film, nowUs: number) {
   if (withheld.length === 0 || withheldSidesAt(film, nowUs).length > 0) return null;
   const ways = withheld.flatMap((way) => {
     const [from = "", to = ""] = way.split(">");
-    return !withheld.includes(`${to}>${from}`)
-      ? [`from ${from} to ${to}`]
-      : from < to
-        ? [`between ${from} and ${to}`]
-        : [];
+    if (!withheld.includes(`${to}>${from}`)) return [`from ${from} to ${to}`];
+    return from < to ? [`between ${from} and ${to}`] : [];
   });
   return (
     <p class="withheld">Messages are lost {ways.length > waysMax ? `on ${ways.length} connections` : listed(ways)}.</p>

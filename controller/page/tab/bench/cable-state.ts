@@ -1,6 +1,6 @@
 /** Describes a cable at one moment of a film. */
 
-import { type Film, type FilmOutage, silentAfterUs } from "../../film/film.ts";
+import { type Film, type FilmOutage, outagesAt, silentAfterUs } from "../../film/film.ts";
 import type { Cable } from "../../table/model.ts";
 import type { LiveBench } from "../live.ts";
 
@@ -8,18 +8,10 @@ import type { LiveBench } from "../live.ts";
 export type CableNow = Required<Pick<Cable, "look" | "words" | "leaseLeft">>;
 
 /** @param isCut Whether the cable is cut or about to be, including by a request that the user has just made. */
-export function cableAt(
-  { summary }: Film,
-  name: string,
-  atUs: number,
-  isCut: boolean,
-  live: LiveBench | null,
-): CableNow {
-  const leaseLeft = leaseLeftOf(
-    summary.outages.find((each) => each.name === name && each.fromUs <= atUs && (each.toUs ?? atUs + 1) > atUs),
-    atUs,
-  );
-  const known = summary.cables.findLast(({ cable, fromUs }) => cable === name && fromUs <= atUs);
+export function cableAt(film: Film, name: string, atUs: number, isCut: boolean, live: LiveBench | null): CableNow {
+  const outage = outagesAt(film, atUs).find((each) => each.name === name);
+  const leaseLeft = leaseLeftOf(outage, atUs);
+  const known = film.summary.cables.findLast(({ cable, fromUs }) => cable === name && fromUs <= atUs);
   if (known === undefined) return { look: isCut ? "cut" : "whole", words: "", leaseLeft };
   const { requested, observed, lastSeenUs } = known;
   const task = live?.request.value?.task;

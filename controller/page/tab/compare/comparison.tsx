@@ -1,16 +1,12 @@
 /** Two runs, A above B, over one time axis. */
 
-import { useMemo } from "preact/hooks";
 import { seconds } from "../../../base/words.ts";
-import type { Branch } from "../branch.ts";
 import type { ComparisonProps } from "../extras.ts";
 import { Foot } from "../frame/foot.tsx";
 import { HelpButtons } from "../frame/help-buttons.tsx";
 import { Moments } from "../frame/moments.tsx";
 import { HomeLink } from "../start/screen.tsx";
-import { slitsOf } from "../strip/disconnections.ts";
-import { boardsOf } from "../strip/layout.ts";
-import { readTheme } from "../theme.ts";
+import { useSlits, useTheme } from "../strip/hooks.ts";
 import { align } from "./align.ts";
 import { describeDifference } from "./difference.ts";
 import { Figures } from "./figures.tsx";
@@ -22,8 +18,8 @@ export function Comparison({ player, runs }: ComparisonProps) {
   const { branches, current, nowUs, spanUs } = player;
   const { zeroUs, zeroName, recoveries } = align(runs);
   const titles = titlesOf([run, lower.run]);
-  const theme = useMemo(() => readTheme(document.documentElement), [player.ui.theme.value]);
-  const slits = [useSlits(runs[0]), useSlits(runs[1])] as const;
+  const theme = useTheme(player);
+  const slits = [useSlits(film), useSlits(lower.film)] as const;
   const sinceZeroUs = nowUs.value - zeroUs[0];
   const view = { theme, nowUs: nowUs.value, spanUs: spanUs.value };
   const explained = player.explained.value;
@@ -63,12 +59,6 @@ export function Comparison({ player, runs }: ComparisonProps) {
       <Foot player={player} view={{ ...view, ...slits[0], film, branches: branches.value, current: current.value }} />
     </>
   );
-}
-
-/** The boards of a run in the order of their rows, and the slits between them. */
-function useSlits({ film: { bench, summary } }: Branch) {
-  const boards = useMemo(() => boardsOf(bench), [bench]);
-  return { boards, slits: useMemo(() => slitsOf(bench, boards, summary.outages), [bench, boards, summary]) };
 }
 
 function signed(us: number): string {

@@ -1,6 +1,6 @@
 /** One of two compared runs: its rows, and its table beside them. */
 
-import { useEffect, useMemo, useRef } from "preact/hooks";
+import { useMemo } from "preact/hooks";
 import { Table } from "../../table/table.tsx";
 import { filmWiring } from "../bench/film-table.ts";
 import { runCards } from "../bench/run-cards.ts";
@@ -11,7 +11,7 @@ import type { Player } from "../player.ts";
 import { serviceAt } from "../services/shown-service.ts";
 import { type Size, useSize } from "../size.ts";
 import { Canvas } from "../strip/canvas.tsx";
-import { handleStrip, type ShownStrip, zoomByWheel } from "../strip/drag.ts";
+import { useStripPointer } from "../strip/drag.ts";
 import type { StripView } from "../strip/drawing.ts";
 import { layOut } from "../strip/layout.ts";
 import { drawMessageTexts } from "../strip/message-texts.ts";
@@ -45,11 +45,7 @@ export function Half({ player, name, title, branch, view }: HalfProps) {
   const explained = player.explained.value;
   const isExplained = explained?.film === film;
   const paper = { ...until(summary.endUs, { ...view, ...size }), film, rows, fontSize: 14, isExplained };
-  const present: ShownStrip = { view: paper, branch, aheadUs: player.nowUs.value - view.nowUs };
-  const shown = useRef(present);
-  shown.current = present;
-  const pointer = useMemo(() => handleStrip(player, shown), [player]);
-  useEffect(() => zoomByWheel(strip.current, player), [strip, player]);
+  const pointer = useStripPointer(player, strip, { view: paper, branch, aheadUs: player.nowUs.value - view.nowUs });
   return (
     <section class={`half ${name}`} aria-label={`${name}: ${title}`}>
       <header>

@@ -1,11 +1,11 @@
 /** The view of logs and state: a row for each board, a column for each index, and the board's values at the end. */
 
-import { useMemo, useState } from "preact/hooks";
+import { useState } from "preact/hooks";
 import type { Film } from "../../film/film.ts";
 import { boardAt } from "../bench/board-state.ts";
 import { useSize } from "../size.ts";
-import { slitsOf } from "../strip/disconnections.ts";
-import { boardsOf, type Row } from "../strip/layout.ts";
+import { useSlits } from "../strip/hooks.ts";
+import type { Row } from "../strip/layout.ts";
 import { inTerm } from "../theme.ts";
 import type { LogFocus } from "../ui-state.ts";
 import { Cell, stateWords } from "./cell.tsx";
@@ -49,10 +49,8 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
   const [element, { width }] = useSize<HTMLElement>();
   /** The last column, if the user has left the end. */
   const [until, setUntil] = useState<number | null>(null);
-  const { bench, summary } = film;
   const { boards: marked = [], indexes = [], hidesProgress } = focus;
-  const names = useMemo(() => boardsOf(bench), [bench]);
-  const slits = useMemo(() => slitsOf(bench, names, summary.outages), [bench, names, summary]);
+  const { boards: names, slits } = useSlits(film);
   const logs = logsAt(film, nowUs, 20).toSorted((one, other) => names.indexOf(one.board) - names.indexOf(other.board));
 
   const isNarrow = rows === undefined && width < narrowBelow;

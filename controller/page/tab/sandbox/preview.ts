@@ -4,17 +4,6 @@ import { reachability } from "../../../../hardware/graph.ts";
 import type { Bench, NodeName } from "../../../../hardware/model.ts";
 import { count, listed } from "../../../base/words.ts";
 
-/** One sentence about a cable that could be cut next. */
-export function previewCut(
-  bench: Bench,
-  cutCables: ReadonlySet<string>,
-  cable: string,
-  stopped: readonly NodeName[],
-  isLawful = true,
-): string {
-  return previewCuts(bench, cutCables, new Set([...cutCables, cable]), stopped, isLawful);
-}
-
 /**
  * One sentence about the effect on the boards if the set of cut cables changed from `before` to `after`.
  *
@@ -46,11 +35,16 @@ export function previewCuts(
 /** The boards that can exchange messages with each other, the largest group first. */
 export function groupsOf(bench: Bench, cutCables: ReadonlySet<string>): readonly (readonly NodeName[])[] {
   const { receives } = reachability(bench, { cutCables });
+  return connectedGroups(bench, receives).toSorted((one, other) => other.length - one.length);
+}
+
+/** Groups the boards that receive each other's messages. */
+export function connectedGroups(bench: Bench, receives: (to: NodeName, from: NodeName) => boolean): NodeName[][] {
   const groups: NodeName[][] = [];
   for (const { name } of bench.boards) {
     const group = groups.find(([first = ""]) => receives(first, name) && receives(name, first));
     if (group === undefined) groups.push([name]);
     else group.push(name);
   }
-  return groups.toSorted((one, other) => other.length - one.length);
+  return groups;
 }

@@ -4,10 +4,9 @@ import { reachability } from "../../../../hardware/graph.ts";
 import type { Bench, NodeName } from "../../../../hardware/model.ts";
 import { cablesToSplit } from "../../../../hardware/split.ts";
 import { splitsByBrokers } from "../../../experiment/acts.ts";
-import type { Film } from "../../film/film.ts";
-import { outagesAt } from "../../film/film.ts";
+import { type Film, outagesAt } from "../../film/film.ts";
 import { spanAt } from "../bench/board-state.ts";
-import { groupsOf } from "./preview.ts";
+import { connectedGroups, groupsOf } from "./preview.ts";
 
 /** With this seed, pi-1 is the first leader of `boards-5` without other clients, so one line separates the two sides. */
 export const sandboxSeed = 4;
@@ -45,14 +44,7 @@ export function sidesAt({ bench, summary }: Film, atUs: number): readonly (reado
   const names = (kind: string) => new Set(present.filter((each) => each.kind === kind).map(({ name }) => name));
   const { receives } = reachability(bench, { cutCables: names("cable"), downNodes: names("node") });
   const withheld = names("messages");
-  const delivers = (from: NodeName, to: NodeName): boolean => receives(to, from) && !withheld.has(`${from}>${to}`);
-  const sides: NodeName[][] = [];
-  for (const { name } of bench.boards) {
-    const side = sides.find(([first = ""]) => delivers(first, name) && delivers(name, first));
-    if (side === undefined) sides.push([name]);
-    else side.push(name);
-  }
-  return sides;
+  return connectedGroups(bench, (to, from) => receives(to, from) && !withheld.has(`${from}>${to}`));
 }
 
 /** Whether each of a learner's nodes has a cable to every other. So many would cover each other, so a switch stands for them. */

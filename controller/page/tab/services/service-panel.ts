@@ -11,7 +11,7 @@ export type ServicePanel<Event extends AnyEvent = AnyEvent> = Forgetting<Event> 
   ServiceTable<Event> & {
     /** Names the service. */
     readonly title: string;
-    /** The text of the button that opens the panel. */
+    /** Names its records, if they are damaged. */
     readonly subject: string;
     /** Draws what the table cannot show, at the player's moment. By default, the panel has the sections of the report. */
     Content?(props: ContentProps<Event>): JSX.Element;

@@ -1,6 +1,5 @@
 /** The reading of a story that runs a bench: it plays each step's period of the film. */
 
-import type { Film } from "../../film/film.ts";
 import { outagesAt } from "../../film/film.ts";
 import type { ToldStep } from "../../stories/tell.ts";
 import type { Engine } from "../engine.ts";
@@ -14,7 +13,7 @@ import { Reading } from "./reading.ts";
 type Move = { readonly to: Period; readonly durationMs: number; readonly isGlide: boolean };
 
 const glideMs = 600;
-/** Timers, and messages in the strip, need more time to be followed than changes of boards and logs. */
+/** Timers and rows need more time to be followed than changes of boards and logs. */
 const playMs = { withStrip: 2_800, without: 1_400 } as const;
 /** The time to follow one message. It is shorter in a step whose messages would take more than `travelMsMax` in all. */
 const flightMs = 1_300;
@@ -40,13 +39,13 @@ export class FilmReading extends Reading<ToldStep> {
     return this.step.fromUs < this.step.atUs;
   }
 
-  /** The messages to draw in a run of the step: those under way and, at its end, the last ones that have arrived or were lost. */
-  flightsIn(film: Film): readonly Flight[] {
-    const [all, nowUs] = [this.step.flights.get(film) ?? [], this.player.nowUs.value];
+  /** The messages to draw: those under way and, at its end, the last ones that have arrived or were lost. */
+  get flights(): readonly Flight[] {
+    const [all, nowUs] = [this.step.flights, this.player.nowUs.value];
     const moving = all.filter((flight) => isUnderWay(flight, nowUs));
     if (this.phase.value !== "done") return moving;
     // A lost message stays at its end only as long as the cut does.
-    const hasCut = outagesAt(film, nowUs).length > 0;
+    const hasCut = outagesAt(this.step.branch.film, nowUs).length > 0;
     const ended = all.filter(({ endUs, fate }) => endUs <= nowUs && (hasCut || fate !== "lost"));
     const recent = ended.filter(({ endUs, from, to }) =>
       this.step.service ? endUs > nowUs - serviceKeptUs : !moving.some((each) => each.to === to && each.from === from),
@@ -60,7 +59,7 @@ export class FilmReading extends Reading<ToldStep> {
     const hasStrip = !show.includes("table");
     const startUs = hasStrip ? Math.max(fromUs, atUs - spanUs) : fromUs;
     const glide = { to: { nowUs: startUs, spanUs }, durationMs: hasStrip ? glideMs : 0, isGlide: true };
-    const stretches = startUs < atUs ? stretchesOf([...flights.values()].flat(), startUs, atUs) : [];
+    const stretches = startUs < atUs ? stretchesOf(flights, startUs, atUs) : [];
     const usualMsPerUs = (hasStrip || show.includes("timers") ? playMs.withStrip : playMs.without) / (atUs - startUs);
     const travelMs = stretches.map((each) => (each.flights === 0 ? pauseMs : each.flights * flightMs));
     const haste = Math.max(1, travelMs.reduce((sum, each) => sum + each, 0) / travelMsMax);

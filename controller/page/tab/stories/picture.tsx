@@ -26,12 +26,12 @@ export function Picture({ reading, page }: PictureProps) {
   const titles = beside === null ? [] : titlesOf([branch.run, beside.run]);
   const marks = isOutcomeHidden ? {} : { boards: step.focus, indexes: step.indexes };
   return (
-    <div class={`step-picture ${show.map((part) => `with-${part}`).join(" ")}`} ref={element}>
+    <div class={has("logs") ? "step-picture with-logs" : "step-picture"} ref={element}>
       {(beside === null ? [branch] : [branch, beside]).map(({ film }, at) => (
         <div key={at} class="step-run">
           {beside !== null && <h2>{titles[at]?.replace(/:.*/, "")}</h2>}
-          {has("table") && <StepTable {...{ reading, film, show }} />}
-          {has("rows") && <StepRows {...{ reading, page, film }} isSmall={has("table")} />}
+          {has("table") && at === 0 && <StepTable {...{ reading, show }} />}
+          {has("rows") && <StepRows {...{ reading, page, film }} />}
           {has("logs") && (
             <LogView
               film={film}

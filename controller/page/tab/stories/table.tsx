@@ -1,6 +1,5 @@
-/** One run of a step on the table. The cards show what the step is about. */
+/** The run of a step on the table. The cards show what the step is about. */
 
-import type { Film } from "../../film/film.ts";
 import type { Part } from "../../stories/story.ts";
 import { type Action, Table } from "../../table/table.tsx";
 import { clientCard } from "../bench/client-card.ts";
@@ -10,10 +9,11 @@ import { serviceWiring } from "../services/service-table.ts";
 import { arrives, progressOf } from "../travel/flight.ts";
 import type { FilmReading } from "./film-reading.ts";
 
-type StepTableProps = { readonly reading: FilmReading; readonly film: Film; readonly show: readonly Part[] };
+type StepTableProps = { readonly reading: FilmReading; readonly show: readonly Part[] };
 
-export function StepTable({ reading, film, show }: StepTableProps) {
+export function StepTable({ reading, show }: StepTableProps) {
   const { step, player, isOutcomeHidden } = reading;
+  const { film } = step.branch;
   const nowUs = player.nowUs.value;
   const parts = cardParts.filter((part) => (part === "roles" ? !step.hidesRoles : show.includes(part)));
   const requests = film.operations.between(step.fromUs, step.atUs).length > 1 ? 2 : 1;
@@ -21,7 +21,7 @@ export function StepTable({ reading, film, show }: StepTableProps) {
     ...film.bench.boards.map(({ name }) => raftCard(film, name, nowUs, parts)),
     ...(show.includes("client") ? [clientCard(film, "you", nowUs, requests)] : []),
   ];
-  const messages = reading.flightsIn(film).map((flight) => {
+  const messages = reading.flights.map((flight) => {
     const detail = flight.hasIndex && !show.includes("log") && !show.includes("logs") ? "" : flight.detail;
     const progress = reading.phase.value !== "play" && !arrives(flight) ? 1 : progressOf(flight, nowUs);
     return messageOf(film.bench, { ...flight, detail, ...(step.service && { term: 1 }) }, progress);
@@ -30,14 +30,9 @@ export function StepTable({ reading, film, show }: StepTableProps) {
   const toned = <Each extends { readonly tone?: number }>(each: Each): Each =>
     show.includes("terms") || !each.tone ? each : { ...each, tone: 1 };
   const wiring = step.service
-    ? serviceWiring(
-        step.service,
-        film === step.beside?.film ? step.beside : step.branch,
-        nowUs,
-        show.includes("detail"),
-      )
+    ? serviceWiring(step.service, step.branch, nowUs, show.includes("detail"))
     : filmWiring(film, nowUs, cards.map(toned), false);
-  const act = reading.phase.value === "act" && film === step.branch.film ? step.act : null;
+  const act = reading.phase.value === "act" ? step.act : null;
   const isOfCable = act?.name === "cut" || act?.name === "heal";
   const asked: Action = { isAsked: true, run: () => reading.play() };
   return (

@@ -1,5 +1,7 @@
 /** Pans and zooms the time axis with the pointer and the wheel, and selects events. */
 
+import type { RefObject } from "preact";
+import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Branch } from "../branch.ts";
 import type { FilmEvent } from "../cause/film-event.ts";
 import { type Extras, extras, withExtras } from "../extras.ts";
@@ -12,15 +14,22 @@ const dragFromPx = 4;
 const reachPx = { mouse: 10, finger: 24 } as const;
 
 /** What a strip shows. */
-export type ShownStrip = {
+type ShownStrip = {
   readonly view: StripView;
   readonly branch: Branch;
   /** How far the player's time is ahead of the run's. Non-zero only for the lower of two compared runs. */
   readonly aheadUs: number;
 };
 
-/** The strip's handlers: a drag pans, and a click explains an event. @param shown what the strip currently shows */
-export function handleStrip(player: Player, shown: { readonly current: ShownStrip }) {
+/** Returns the strip's pointer handlers: a drag pans, and a click explains an event. Also handles its wheel. */
+export function useStripPointer(player: Player, strip: RefObject<HTMLElement | null>, present: ShownStrip) {
+  const shown = useRef(present);
+  shown.current = present;
+  useEffect(() => zoomByWheel(strip.current, player), [strip, player]);
+  return useMemo(() => handleStrip(player, shown), [player]);
+}
+
+function handleStrip(player: Player, shown: { readonly current: ShownStrip }) {
   let firstX = 0;
   /** Where the pointer was last; `null` while it is not pressed. */
   let lastX: number | null = null;
@@ -87,7 +96,7 @@ export function pickTime(player: Player, { fromUs, toUs }: { readonly fromUs: nu
 }
 
 /** Makes the wheel zoom, or pan with Shift. Returns a function that removes the listener. */
-export function zoomByWheel(element: HTMLElement | null, player: Player): (() => void) | undefined {
+function zoomByWheel(element: HTMLElement | null, player: Player): (() => void) | undefined {
   const onWheel = (event: WheelEvent): void => {
     event.preventDefault();
     const distance = event.deltaY + event.deltaX;

@@ -1,6 +1,6 @@
 /** What the parts of the strip have in common. */
 
-import type { Film, MessageKind } from "../../film/film.ts";
+import type { Film } from "../../film/film.ts";
 import type { Point } from "../../table/geometry.ts";
 import type { Theme } from "../theme.ts";
 import type { Slit } from "./disconnections.ts";
@@ -21,12 +21,8 @@ export type StripView = {
   readonly isExplained: boolean;
   /** The moment from which the time axis counts, and its name. Default: the start of the run. */
   readonly zero?: { readonly us: number; readonly name: string };
-  /** What a step of a story shows. Default: everything. */
-  readonly only?: {
-    readonly messages: readonly MessageKind[];
-    readonly hasReplies: boolean;
-    readonly hasTerms: boolean;
-  };
+  /** For stories: only the boards' roles, or those with their terms. Default: also messages and commits. */
+  readonly only?: "roles" | "terms";
   /** The size of text in pixels. */
   readonly fontSize: number;
 };
@@ -75,7 +71,6 @@ export function font(size: number, weight: number): string {
   return `${weight} ${size}px "Atkinson Hyperlegible Next", system-ui, sans-serif`;
 }
 
-/** A point on the canvas, in pixels. */
 export function strokeLine(canvas: CanvasRenderingContext2D, from: Point, to: Point): void {
   canvas.beginPath();
   canvas.moveTo(from.x, from.y);

@@ -19,15 +19,15 @@ export function layOut(bench: Bench, top: number, bottom: number): readonly Row[
   const boards = boardsOf(bench);
   const units = boards.length + clientsShare;
   const height = Math.min(heightMax, (bottom - top) / units);
+  const y = top + (units - clientsShare / 2) * height;
   return [
-    ...boards.map((name, at): Row => ({ kind: "board", name, y: top + (at + 0.5) * height, height })),
-    {
-      kind: "clients",
-      name: controllerNode,
-      y: top + (units - clientsShare / 2) * height,
-      height: clientsShare * height,
-    },
+    ...boardRows(boards, top, height),
+    { kind: "clients", name: controllerNode, y, height: clientsShare * height },
   ];
+}
+
+export function boardRows(boards: readonly NodeName[], top: number, height: number): readonly Row[] {
+  return boards.map((name, at) => ({ kind: "board", name, y: top + (at + 0.5) * height, height }));
 }
 
 /** The boards of one switch are neighbours, so that a cut trunk is one slit. */

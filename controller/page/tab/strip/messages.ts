@@ -13,8 +13,6 @@ import { type Line, routeOf } from "./message-route.ts";
 const drawnMax = 4_000;
 /** Heartbeats further apart than this are drawn as arrows. */
 const arrowsFromPx = 100;
-/** A story shows few messages, so there is room for arrows sooner. */
-const storyArrowsFromPx = 40;
 const lineAlphaMax = 0.75;
 const lossRadiusMax = 4;
 /** In lower rows, words would cover the row above. */
@@ -37,16 +35,12 @@ const repeatedWithinUs = 200_000;
 
 export function drawMessages(drawing: Drawing): void {
   const { first, end } = visibleRows(drawing);
-  if (end - first > drawnMax && drawing.only === undefined) {
+  if (end - first > drawnMax) {
     drawTint(drawing);
     return;
   }
   const alpha = Math.min(lineAlphaMax, 0.12 + heartbeatPx(drawing) / 40);
-  const { only } = drawing;
-  const shown = messagesOf(drawing, first, end).filter(
-    ({ kind, isReply }) => only === undefined || (only.messages.includes(kind) && (only.hasReplies || !isReply)),
-  );
-  drawEach(drawing, shown, { alpha, widthOf: () => (only === undefined ? 1 : 1.5) });
+  drawEach(drawing, messagesOf(drawing, first, end), { alpha, widthOf: () => 1 });
 }
 
 /** Draws only the given messages, highlighted. @param widths Line widths, by row in the film. */
@@ -103,7 +97,7 @@ function heartbeatPx({ film, spanUs, width }: PlacedView): number {
 
 /** Whether messages are drawn as arrows. */
 export function isClose(view: PlacedView): boolean {
-  return heartbeatPx(view) > (view.only === undefined ? arrowsFromPx : storyArrowsFromPx);
+  return heartbeatPx(view) > arrowsFromPx;
 }
 
 function messagesOf({ film, boards, nowUs }: PlacedView, first: number, end: number): readonly Message[] {

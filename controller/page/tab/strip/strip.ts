@@ -41,10 +41,10 @@ export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): vo
   canvas.clearRect(0, 0, width, height);
   canvas.lineCap = "butt";
   drawGrid(drawing);
-  drawMessages(drawing);
+  if (view.only === undefined) drawMessages(drawing);
   for (const row of drawing.boards) drawBoard(drawing, row, spansOf(drawing, row));
   for (const row of drawing.boards) if (row.height >= 2 * questionRadius) drawQuestions(drawing, row);
-  if (hasCommits(view)) drawCommits(drawing);
+  if (view.only === undefined) drawCommits(drawing);
   for (const slit of drawing.slits) drawSlit(drawing, slit);
   drawHeldMessages(drawing);
   const clients = rows.find(({ kind }) => kind === "clients");
@@ -54,10 +54,6 @@ export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): vo
   if (contradiction !== null && contradiction.atUs <= nowUs && !view.isExplained) {
     drawContradiction(drawing, contradiction, clients);
   }
-}
-
-function hasCommits({ only }: StripView): boolean {
-  return only?.messages.some((kind) => kind === "append" || kind === "fetch") !== false;
 }
 
 function drawGrid({ canvas, theme, nowUs, spanUs, zero, x, height, rows, fontSize, width }: Drawing): void {
@@ -165,12 +161,12 @@ function drawBar(drawing: Drawing, span: FilmSpan, { from, to, y, barHeight }: B
   canvas.fillStyle = colour;
   canvas.fillRect(from, top, to - from, barHeight);
   const leads = film.summary.boardRoles?.length ? "leads Raft" : "leads";
-  const text = only?.hasTerms === false || span.term === 0 ? "leads" : `${leads} in term ${span.term}`;
+  const text = only === "roles" || span.term === 0 ? "leads" : `${leads} in term ${span.term}`;
   canvas.font = font(fontSize, 700);
   const { width } = canvas.measureText(text);
   // The words take the first gap between the numbers of commits.
   let left = Math.max(from, 0) + 18;
-  for (const { term, atUs } of hasCommits(drawing) ? commitsIn(drawing) : []) {
+  for (const { term, atUs } of only === undefined ? commitsIn(drawing) : []) {
     const x = drawing.x(atUs);
     if (term === span.term && x - commitHalf < left + width) left = Math.max(left, x + commitHalf);
   }

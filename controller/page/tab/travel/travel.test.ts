@@ -7,7 +7,7 @@ import { pacedUs } from "./pace.ts";
 const write = await told(stories.write);
 
 describe("given the story of one write", () => {
-  const flights = write.slice(1, 5).flatMap((step) => [...step.flights.values()].flat());
+  const flights = write.slice(1, 5).flatMap((step) => step.flights);
 
   test("then the request, the copies, their confirmations and the answer travel in this order", () => {
     const names = flights.toSorted((one, other) => one.startUs - other.startUs).map(({ name }) => name);
@@ -16,7 +16,7 @@ describe("given the story of one write", () => {
 
   test("then the slow copies are under way while the step says so", () => {
     const { flights, atUs } = write[2] ?? expect.unreachable();
-    const slow = [...flights.values()].flat().filter((flight) => isUnderWay(flight, atUs));
+    const slow = flights.filter((flight) => isUnderWay(flight, atUs));
     expect(slow).toMatchObject([3, 4].map((to) => ({ to, name: "append", fate: "delayed" })));
   });
 

@@ -65,7 +65,6 @@ export function TryView({ step, plan, ...page }: ScreenProps & { readonly step: 
               supply={serviceAt}
               {...{ player, branch }}
               parts={plan.parts ?? ["roles"]}
-              note={null}
               allows={isDone || choices.length > 0 ? "nothing" : "cables"}
             />
           ))}

@@ -1,7 +1,7 @@
 /**
  * Multi-Paxos, after section 3 of "Paxos Made Simple": one decision for each slot of a log, and one promise for all slots.
  *
- * This page is the acceptor, and the timeout after which it tries to lead. Two leaders at once cost time, but not safety.
+ * This file is the acceptor, and the timeout after which it tries to lead. Two leaders at once cost time, but not safety.
  */
 
 import type { Json } from "../../../json.ts";

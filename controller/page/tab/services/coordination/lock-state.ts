@@ -24,20 +24,19 @@ export type Contender = {
   readonly isWatching: boolean;
 };
 
-export type LockNow = { readonly folder: string; readonly contenders: readonly Contender[] };
-
 /** How our clients, kazoo and Curator name their nodes. */
 export const contenderPath = /(?:__lock__|-lock-)\d{10}$/;
 
-export function locksOf(state: CoordinationState): readonly LockNow[] {
+/** The contenders for each lock, in the order of its queue. */
+export function locksOf(state: CoordinationState): readonly (readonly Contender[])[] {
   const { claims, sessions } = state;
   const queued = queuedNodes(state);
   const isGone = (path: string): boolean => !queued.has(path) && (state.lost !== null || state.deleted.has(path));
   const gone = [...claims].flatMap(([client, { path }]) => (isGone(path) ? [[path, client] as const] : []));
   const byFolder = groupBy([...queued, ...gone], ([path]) => path.slice(0, path.lastIndexOf("/")));
   const latest = new Map([...sessions.values()].map((session) => [session.client, session]));
-  return [...byFolder].map(([folder, nodes]) => {
-    const contenders = nodes.map(([path, client], place): Contender => {
+  return [...byFolder.values()].map((nodes) =>
+    nodes.map(([path, client], place): Contender => {
       const role = queued.has(path) ? (place === 0 ? "holds" : "waits") : "believes";
       const claim = claims.get(client);
       return {
@@ -48,9 +47,8 @@ export function locksOf(state: CoordinationState): readonly LockNow[] {
         session: latest.get(client) ?? null,
         isWatching: state.watches.has(client),
       };
-    });
-    return { folder, contenders };
-  });
+    }),
+  );
 }
 
 /** The owners of the contenders' nodes, by path, in the order of the queues. Without a tree, only the latest claim is known. */

@@ -42,8 +42,6 @@ test("given stock clients, which report nothing, then their queue is read from t
   const events = paths.map((path, index): CoordinationEvent => {
     return { atUs: 0, kind: "tree", index, path, node: { data: "", owner: `client ${index}` } };
   });
-  const words = locksOf(stateAfter(events)).map(({ contenders }) =>
-    contenders.map(({ role, behind }) => behind ?? role),
-  );
+  const words = locksOf(stateAfter(events)).map((contenders) => contenders.map(({ role, behind }) => behind ?? role));
   expect(words).toEqual([["holds", "client 1"]]);
 });

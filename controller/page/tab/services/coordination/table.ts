@@ -13,6 +13,7 @@ import { spanAt } from "../../bench/board-state.ts";
 import { cutOffWords } from "../../bench/raft-card.ts";
 import { boardLogAt } from "../../log-view/state.ts";
 import { logAt } from "../../logs.ts";
+import { leaderAt } from "../../sandbox/split.ts";
 import { resultOf } from "../answers.ts";
 import { copyFlights, exchangeFlights } from "../flights.ts";
 import { boardCard, isOfWorkload, type ServiceTable, type Source } from "../service-table.ts";
@@ -34,7 +35,7 @@ export const lockTable: ServiceTable<CoordinationEvent> = {
   cards(source, nowUs, hasDetail) {
     const { film, events } = source;
     const state = latest.to(events, nowUs);
-    const contenders = locksOf(state)[0]?.contenders ?? [];
+    const contenders = locksOf(state)[0] ?? [];
     const sessions = new Map([...state.sessions.values()].map((session) => [session.client, session]));
     const names = new Set([...[...sessions.keys()].filter(isOfWorkload), ...contenders.map(({ client }) => client)]);
     const writes = writesUntil(film, events, nowUs);
@@ -61,11 +62,8 @@ export const lockTable: ServiceTable<CoordinationEvent> = {
       const token = tokenOf(source, client, operation.fromUs);
       const request = { name: `write ${value}`, detail: token };
       const answer = { name: outcome, detail: outcome === "refused" ? "old token" : "" };
-      return exchangeFlights(
-        source,
-        { ...operation, board: leaderAt(film, operation.toUs ?? toUs) },
-        { request, answer },
-      );
+      const board = leaderAt(film, operation.toUs ?? toUs)?.name ?? null;
+      return exchangeFlights(source, { ...operation, board }, { request, answer });
     });
     const accepted = writes.filter(({ outcome }) => outcome === "accepted");
     const copies = copyFlights(
@@ -82,14 +80,14 @@ function storeCard({ film, events }: LockSource, name: string, place: number, no
   const { committed, values } = boardLogAt(film, name, nowUs, 0);
   onBoards[place] ??= new Replay();
   const state = onBoards[place].to(events, nowUs, committed);
-  const holder = locksOf(state)[0]?.contenders.find(({ role }) => role === "holds")?.client ?? "free";
+  const holder = locksOf(state)[0]?.find(({ role }) => role === "holds")?.client ?? "free";
   const isBehind = film.logs.some((_, other) => logAt(film, other, nowUs - promptUs, 0).committed > committed);
   const trouble = spanAt(film.spansOf(name), nowUs).isCutOff
     ? cutOffWords(film, name, nowUs)
     : isBehind
       ? "is out of date"
       : null;
-  const leads = name === leaderAt(film, nowUs);
+  const leads = name === leaderAt(film, nowUs)?.name;
   const role: Line = trouble === null ? { text: leads ? "leads" : "has a copy" } : { text: trouble, look: "wrong" };
   const lock = events.find((event) => event.kind === "lock")?.lock;
   // A stored run of real boards has no values, but its leader has the last write that was accepted.
@@ -104,12 +102,6 @@ function storeCard({ film, events }: LockSource, name: string, place: number, no
     }),
     value: lock === undefined || number === undefined ? "" : `number: ${number}`,
   };
-}
-
-/** Raft's latest leader, which decides on each write. */
-function leaderAt(film: Film, atUs: number): string | null {
-  const boards = film.bench.boards.map(({ name }) => ({ name, ...spanAt(film.spansOf(name), atUs) }));
-  return boards.sort((one, other) => other.term - one.term).find(({ state }) => state === "leader")?.name ?? null;
 }
 
 function isFenced({ run }: LockSource): boolean {
