@@ -5,8 +5,10 @@ import { allParts } from "../experiment/parts.ts";
 import { Film } from "./film/film.ts";
 import { messagesBefore } from "./film/film-message.ts";
 import { readOffered, readQuietExperiment } from "./site.ts";
+import { clientCard } from "./tab/bench/client-card.ts";
 import { ownOperations } from "./tab/sandbox/own-operations.ts";
 import { leaderAt, planSplit, sandboxSeed } from "./tab/sandbox/split.ts";
+import { clientFlights } from "./tab/travel/client-flights.ts";
 import { InteractiveRun } from "./worker/interactive-run.ts";
 
 const { benches } = readOffered();
@@ -54,6 +56,36 @@ describe("the acts of the sandbox", () => {
     expect(answers.map(([, outcome]) => outcome)).toEqual(["ok", "ok"]);
     expect(answers[1]).toEqual(['"1"', "ok", `pi-${count}`]);
     expect(world.leader?.status?.lastIndex).toBe(before + 1);
+  });
+
+  test("given reads during a write, then only a right answer for the same key is explained by the overlap", () => {
+    const written: Written[] = [
+      [2, "write", "x=1"],
+      [2.0001, "read", "x"],
+      [2.0002, "read", "y"],
+    ];
+    const branch = play("boards-3", written, { untilUs: 3_000_000 });
+    const remarks = () => ownOperations(branch, 3_000_000).map(({ answer }) => answer.includes("either value"));
+    expect(remarks()).toEqual([false, true, false]);
+    Object.assign(branch.film.summary, { contradiction: { atUs: [...branch.film.operations][1]?.toUs } });
+    expect(remarks()).toEqual([false, false, false]);
+  });
+
+  test.each([
+    ["x", "null"],
+    ["a b", "1"],
+    ["x", "1 → 2"],
+  ])("given the key %j and the value %j, then the table shows both as typed", (key, value) => {
+    const written: Written[] = [
+      [2, "write", `${key}=${value}`],
+      [2.5, "read", key],
+    ];
+    const branch = play("boards-3", written, { untilUs: 3_000_000 });
+    const words = `${key} = ${value}`;
+    const lines = clientCard(branch.film, "you", 3_000_000, 2).lines?.map(({ text }) => text);
+    expect(lines).toEqual([`write ${words}`, "pi-1: done", `read ${key}`, `pi-1: ${words}`]);
+    expect(clientFlights(branch.film, 0, 3_000_000).map(({ detail }) => detail)).toEqual([words, "", key, words]);
+    expect(ownOperations(branch, 3_000_000)[0]?.request).toBe(`write ${key} = "${value}":`);
   });
 
   test("given minutes between two writes, then the second is one entry too", () => {

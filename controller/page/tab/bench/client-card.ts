@@ -1,6 +1,7 @@
 /** Describes a client as a card for the table: its latest request, and the answer or the wait for it. */
 
 import { count as counted, seconds } from "../../../base/words.ts";
+import { accessOf } from "../../film/access.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import type { Line, Machine } from "../../table/model.ts";
@@ -37,7 +38,8 @@ export function clientsCard({ operations }: Film, names: readonly string[], nowU
 }
 
 function requestOf({ text }: FilmOperation): string {
-  const whole = text.replace(/ → .*|"/g, "").replace(/^write (\S+) /, "write $1 = ");
+  const access = accessOf({ text });
+  const whole = access?.isWrite ? `write ${access.words}` : text.replace(/ → .*|"/g, "");
   return firstThatFits(whole, whole.split(" ", 2).join(" ")) ?? whole.replace(/ .*/s, "");
 }
 
@@ -49,15 +51,9 @@ function answerOf({ text, fromUs, toUs, outcome, board }: FilmOperation, nowUs: 
   if (toUs === null || toUs > nowUs)
     return { text: nowUs - fromUs < noticedUs ? "waits" : `waits ${seconds(nowUs - fromUs)}` };
   if (outcome === "unknown") return { text: "no answer", look: "wrong" };
-  const [asked = "", result = "done"] = text.replaceAll('"', "").split(" → ");
-  const [, key] = /^read (\S+)$/.exec(asked) ?? [];
-  const words =
-    outcome === "failed"
-      ? "refused"
-      : key === undefined
-        ? result.replace(/^null$/, "done")
-        : result === "null"
-          ? `no ${key}`
-          : `${key} = ${result}`;
+  const access = accessOf({ text });
+  const [, result = "done"] = access === null ? text.replaceAll('"', "").split(" → ") : [];
+  const found = access?.isWrite === false ? access.words : result.replace(/^null$/, "done");
+  const words = outcome === "failed" ? "refused" : found;
   return { text: firstThatFits(board === null ? words : `${board}: ${words}`, words) ?? "answered", look: "strong" };
 }

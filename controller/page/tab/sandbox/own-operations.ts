@@ -2,6 +2,7 @@
 
 import { seconds } from "../../../base/words.ts";
 import { type Act, effectOf } from "../../../experiment/acts.ts";
+import { accessOf } from "../../film/access.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import { spanAt } from "../bench/board-state.ts";
@@ -40,14 +41,10 @@ export function ownOperations(branch: Branch, nowUs: number): readonly OwnOperat
     const isOpen = toUs === null || toUs > nowUs;
     const whole = { ...operation, asked, isWrite };
     const copies = isWrite && (isOpen || operation.outcome !== "ok") ? copiesOf(film, whole, nowUs) : null;
-    const request = text.replace(/ → .*$/, "").replace(/^(write (?:"(?:[^"\\]|\\.)*"|\S+)) /, "$1 = ");
+    const request = isWrite ? text.replace(/ → \?$/, "").replace(' "', ' = "') : text.replace(/ → .*$/, "");
     const subject = `${request}${asked === null ? "" : ` at ${asked}`}`;
-    const overlaps = (each: FilmOperation): boolean =>
-      each.text.startsWith("write") && each.outcome === "ok" && each.fromUs <= (toUs ?? 0) && fromUs < (each.toUs ?? 0);
     const remark =
-      !isWrite && operation.outcome === "ok" && own.some(overlaps)
-        ? " It overlapped a write, so either value is right."
-        : "";
+      !isOpen && overlapsWrite(film, operation, own) ? " It overlapped a write, so either value is right." : "";
     const answer = isOpen ? waitOf(film, whole, nowUs, copies) : endOf(film, whole, copies) + remark;
     const joint = isOpen ? "" : /^(?:done|refused)/.test(answer) ? " is" : ":";
     const lastAttemptUs = Math.max(fromUs, (toUs ?? 0) - attemptUs);
@@ -72,6 +69,17 @@ function waitOf(film: Film, { asked, isWrite }: Asked, nowUs: number, copies: st
   if (copies !== null) return `waits. ${copies}`;
   if (isCutOff) return `waits. ${asked} reaches no majority${isWrite ? "" : ", so its value may be out of date"}.`;
   return asked === null && leaderAt(film, nowUs) === null ? "waits for a leader." : "waits for the answer.";
+}
+
+/** Whether a successful read overlapped a write of its key. From the first wrong answer on, no read counts as right. */
+function overlapsWrite({ summary }: Film, read: FilmOperation, all: readonly FilmOperation[]): boolean {
+  const [access, endUs] = [accessOf(read), read.toUs ?? 0];
+  if (access?.isWrite !== false || read.outcome !== "ok") return false;
+  if (summary.contradiction !== null && summary.contradiction.atUs <= endUs) return false;
+  return all
+    .filter(({ outcome, fromUs, toUs }) => outcome === "ok" && fromUs <= endUs && read.fromUs < (toUs ?? 0))
+    .map(accessOf)
+    .some((other) => other?.isWrite && other.key === access.key);
 }
 
 function endOf(film: Film, operation: Asked, copies: string | null): string {

@@ -3,6 +3,7 @@
  * write arrives when its entry appears, and its answer leaves when that entry is committed.
  */
 
+import { accessOf } from "../../film/access.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import { type Flight, isUnderWay, usualFlightUs } from "./flight.ts";
@@ -57,25 +58,32 @@ export function stretchedClientFlights(
 }
 
 function flightsOf(film: Film, operation: FilmOperation): readonly Flight[] {
-  const { text, fromUs, toUs, outcome, board } = operation;
-  const [asked = "", result] = text.replaceAll('"', "").split(" → ");
-  const [name = "", key = "", ...value] = asked.split(" ");
-  const written = name === "write" ? `${key} = ${value.join(" ")}` : null;
-  const entry = written === null ? undefined : findEntry(film, operation, written);
+  const { fromUs, toUs, outcome, board } = operation;
+  const access = accessOf(operation);
+  if (access === null) return [];
+  const { isWrite, key, words } = access;
+  const entry = isWrite ? findEntry(film, operation, words) : undefined;
   const place = entry?.place ?? film.placeOf(board);
   if (place === -1) return [];
   const common = { term: 0, fate: "arrived" } as const;
   const arrivalUs = entry?.addedUs ?? fromUs + shortestUs;
   const request: Flight = {
-    ...{ ...common, from: "you", to: place, isReply: false, name, detail: written ?? key },
+    ...{
+      ...common,
+      from: "you",
+      to: place,
+      isReply: false,
+      name: isWrite ? "write" : "read",
+      detail: isWrite ? words : key,
+    },
     ...{ startUs: Math.max(fromUs, arrivalUs - longestUs), endUs: arrivalUs },
   };
   if (toUs === null || board === null) return [request];
   const leftUs = Math.min(toUs - shortestUs, entry?.committedUs ?? toUs);
   const answer: Flight = {
     ...{ ...common, from: film.placeOf(board), to: "you", isReply: true },
-    name: outcome !== "ok" ? "refused" : written === null ? "answer" : "done",
-    detail: outcome !== "ok" || written !== null ? "" : result === "null" ? `no ${key}` : `${key} = ${result}`,
+    name: outcome !== "ok" ? "refused" : isWrite ? "done" : "answer",
+    detail: outcome !== "ok" || isWrite ? "" : words,
     ...{ startUs: Math.max(leftUs, toUs - longestUs), endUs: toUs },
   };
   return [request, answer];
