@@ -1,6 +1,6 @@
 /** Small operations on files that Node lacks. */
 
-import { closeSync, openSync, readSync, realpathSync, rmSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readSync, realpathSync, rmSync, statSync } from "node:fs";
 import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 
 /** The result of `read`, or `other` if it throws. */
@@ -21,6 +21,11 @@ export function readBytes(path: string, from: number, length: number): Buffer {
   } finally {
     closeSync(file);
   }
+}
+
+/** The names in a folder; none if it does not exist. */
+export function namesIn(folder: string): readonly string[] {
+  return statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(folder).sort() : [];
 }
 
 /** Resolves links, such as those in /dev/disk/by-id. Returns a path that cannot be resolved unchanged. */

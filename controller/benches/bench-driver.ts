@@ -27,6 +27,7 @@ export type DrivenRun = {
   record?(event: RunEvent): void;
 };
 
+/** What a person can do to a cable. */
 export type CableAction = Extract<BenchAction, { readonly kind: "cut" | "heal" }>;
 
 /** An action that the bench has confirmed. Times are those of the run. */

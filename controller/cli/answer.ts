@@ -1,9 +1,15 @@
 /** Reads the user's answer to a question. */
 
-import { UserError } from "../base/shell.ts";
+import { type Shell, UserError } from "../base/shell.ts";
 
 /** Input without a line break may have no end. */
 const charactersMax = 4_096;
+
+/** Asks whether to continue. Throws as `readAnswer` does. */
+export async function confirms({ err, input }: Shell): Promise<boolean> {
+  err.write('Type "yes" to continue: ');
+  return (await readAnswer(input)) === "yes";
+}
 
 /** The first line of input, trimmed. @throws {UserError} if the input is empty */
 export async function readAnswer(input: AsyncIterable<Uint8Array>): Promise<string> {

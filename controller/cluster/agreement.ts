@@ -12,6 +12,11 @@ export function leaderOf(statuses: BoardStatuses): BoardStatus | null {
   return leaders.toSorted((one, other) => other.term - one.term)[0] ?? null;
 }
 
+/** The boards that an operator has removed from the members. */
+export function removedBoards({ voters, learners, pinned = [] }: BoardStatus): readonly string[] {
+  return pinned.filter((board) => ![...voters, ...learners].map(boardOf).includes(board));
+}
+
 /** Whether a board is the leader, or follows it in its term. */
 export function isInAgreement(board: string, statuses: BoardStatuses): boolean {
   const leader = leaderOf(statuses);

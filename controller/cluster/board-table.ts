@@ -22,7 +22,7 @@ export type BoardRow = {
   readonly brokers: readonly string[];
   /** Its latest status, with its role, term, indexes and carrier; `null` if there is none. */
   readonly status: BoardStatus | null;
-  /** Why it has stopped itself, if its latest report says so. */
+  /** Why it has stopped itself, according to its latest report. */
   readonly failure?: string;
 };
 

@@ -1,18 +1,13 @@
 /** Which running boards have a card that does not belong on the bench, according to their statuses. */
 
-import { strangersOf } from "../../device/replica/cards/obstacles.ts";
+import { type Obstacle, strangersOf } from "../../device/replica/cards/obstacles.ts";
 import { benchCommand } from "../base/advice.ts";
 import { listed } from "../base/words.ts";
 import type { BoardStatuses } from "./agreement.ts";
 import type { BoardRow } from "./board-table.ts";
 
 /** What is wrong with a board's card, and the remedy. */
-export type CardProblem = {
-  readonly board: string;
-  readonly kind: "foreign" | "copied";
-  readonly what: string;
-  readonly cure: string;
-};
+export type CardProblem = Omit<Obstacle, "kind"> & { readonly kind: "foreign" | "copied" };
 
 type Rows = readonly Pick<BoardRow, "board" | "presence" | "status">[];
 

@@ -1,10 +1,9 @@
 /** Finds the panel's serial port, if neither the command nor the bench names it. */
 
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Bench } from "../../hardware/bench.ts";
 import { BenchFailure } from "../base/bench.ts";
-import { realPath } from "../base/file-system.ts";
+import { namesIn, orElse, realPath } from "../base/file-system.ts";
 import { listed } from "../base/words.ts";
 
 /** The names of USB serial ports on Linux and macOS. */
@@ -18,7 +17,7 @@ const usbPort = /^(?:ttyACM|ttyUSB|cu\.usb|cu\.wchusb)/;
 export function findPanelPort({ cutters, boards }: Bench, devices = "/dev"): string {
   const ofCutters = cutters.flatMap((cutter) => ("serialPort" in cutter ? [cutter.serialPort] : []));
   const taken = [...ofCutters, ...boards.flatMap(({ console }) => console ?? [])].map(realPath);
-  const free = namesIn(devices)
+  const free = orElse(() => namesIn(devices), [])
     .filter((name) => usbPort.test(name))
     .map((name) => join(devices, name))
     .filter((path) => !taken.includes(realPath(path)));
@@ -30,12 +29,4 @@ export function findPanelPort({ cutters, boards }: Bench, devices = "/dev"): str
       ? `No Arduino is plugged in. Plug it in, or ${advice}.`
       : `The panel may be at ${listed(free)}. Unplug the others, or ${advice}.`,
   );
-}
-
-function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).toSorted();
-  } catch {
-    return [];
-  }
 }

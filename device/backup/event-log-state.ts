@@ -39,7 +39,7 @@ export function partitionsOf({ machines }: Pick<MachineHost, "machines">): reado
 
 /** What becomes of the items of both machines. The ids of the cluster and its topics stay, since clients compare them. */
 export function eventLogRenewals({ ends }: Backup, next: NewCluster, leap: number) {
-  const boards = boardsOf(next);
+  const boards = fencedBoards(next);
   let turn = 0;
   const place = ({ replicas: { length }, leaderEpoch, partitionEpoch }: Partition): Partition => {
     const numbers = (names: readonly string[]) => {
@@ -65,7 +65,7 @@ export function eventLogRenewals({ ends }: Backup, next: NewCluster, leap: numbe
 }
 
 /** The boards as after a power cut. One that registers with another disk than its new card's counts as empty. */
-function boardsOf({ founders, absent, founding: disk, index: epoch }: NewCluster): readonly Board[] {
+function fencedBoards({ founders, absent, founding: disk, index: epoch }: NewCluster): readonly Board[] {
   const common = { epoch, isFenced: true, boot: "", disk, timeoutMs: boardTimeoutMsMax };
   return [...founders, ...absent].sort().map((name, place) => ({ name, number: place + 1, ...common }));
 }

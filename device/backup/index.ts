@@ -6,7 +6,7 @@
 export type { Backup, CardDisks, NewCluster, Origin, Records } from "./backup.ts";
 export { recordsFolder } from "./event-log-records.ts";
 export { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
-export { backupOfCards, type Card, inspectCard, type UsedCard } from "./read-card.ts";
+export { backupOfCards, type Card, inspectCard, inspectFormatted, type UsedCard } from "./read-card.ts";
 export { renew } from "./renew.ts";
 export { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
 export { chooseSurvivor, hasMajority } from "./survivors.ts";

@@ -15,7 +15,7 @@ import { readOnly } from "./read-only.ts";
 /** What a card holds. `name` is the caller's, for messages. */
 export type Card = UsedCard | (Place & ({ readonly kind: "blank" } | Unreadable));
 
-/** A card whose log has entries. */
+/** A card with an intact log. */
 export type UsedCard = Place & {
   readonly kind: "used";
   readonly boot: BootRecord;
@@ -37,6 +37,12 @@ type Unreadable = { readonly kind: "damaged" | "refused"; readonly reason: strin
 
 /** Verifies a card's log and snapshot, and describes them. */
 export function* inspectCard(name: string, disks: CardDisks): Task<Card> {
+  const card = yield* inspectFormatted(name, disks);
+  return card.kind === "used" && card.lastIndex === 0 ? { name, disks, kind: "blank" } : card;
+}
+
+/** Likewise, but a formatted log without entries counts as used: it has no data, but may have a vote. */
+export function* inspectFormatted(name: string, disks: CardDisks): Task<Card> {
   const { found, isIncomplete } = yield* readLog(disks.log, () => {});
   switch (found.kind) {
     case "empty":
@@ -50,7 +56,6 @@ export function* inspectCard(name: string, disks: CardDisks): Task<Card> {
     case "valid": {
       const { boot, log, snapshot } = found;
       const { entries, founding, lastIndex, lastTerm } = log.replay;
-      if (lastIndex === 0) return { name, disks, kind: "blank" };
       const latest = entries.findLast((entry) => entry.kind === "configuration") ?? snapshot?.snapshot;
       const configuration = latest?.configuration ?? (boot.founders ? simpleConfiguration(boot.founders) : null);
       const { progress } = log;

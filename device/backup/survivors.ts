@@ -1,7 +1,8 @@
 /** Chooses the card from which a cluster continues. */
 
 import { settledIdOf } from "../founding.ts";
-import type { Configuration, MemberId } from "../raft/index.ts";
+import { isQuorum } from "../raft/configuration.ts";
+import { type Configuration, type MemberId, rules as raftRules } from "../raft/index.ts";
 import type { Card, UsedCard } from "./read-card.ts";
 import { type RestoreRules, restoreRules } from "./rules.ts";
 
@@ -26,10 +27,8 @@ export function chooseSurvivor(all: readonly Card[], from?: string, rules: Resto
 }
 
 /** Whether these members can elect a leader, so that their cluster needs no recovery. */
-export function hasMajority({ voters, votersOutgoing }: Configuration, members: readonly MemberId[]): boolean {
-  const isMost = (side: readonly MemberId[]) =>
-    2 * side.filter((voter) => members.includes(voter)).length > side.length;
-  return isMost(voters) && (votersOutgoing.length === 0 || isMost(votersOutgoing));
+export function hasMajority(configuration: Configuration, members: readonly MemberId[]): boolean {
+  return isQuorum(configuration, raftRules, (voter) => members.includes(voter));
 }
 
 function isSameFounding(one: UsedCard, other: UsedCard): boolean {

@@ -18,7 +18,7 @@ export type BootRecord = {
 };
 
 /** The first format with `founders`. */
-export const foundersFormat = 7;
+const foundersFormat = 7;
 
 /**
  * `formatting`: not completely formatted, so the member cannot have voted or acknowledged anything. `incomplete`: the

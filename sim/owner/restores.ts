@@ -47,16 +47,10 @@ export function restore(owner: Owner, saved: Saved): void {
   const usedIndex = Math.max(0, ...inspect(owner, former).map((card) => (card.kind === "used" ? card.lastIndex : 0)));
   const write = (durationUs: number): readonly Card[] => {
     const rules = owner.laws.restoreRules ?? restoreRules;
-    const { index, term } = saved.backup.origin;
+    const { origin } = saved.backup;
     const founding = rules.identityOf(random.between(0, Number.MAX_SAFE_INTEGER).toString(16), saved.founding);
-    const next = {
-      cluster: clusterName,
-      founding,
-      index: rules.firstIndex(index, usedIndex, 0),
-      term,
-      founders,
-      absent: [],
-    };
+    const index = rules.firstIndex(origin.index, usedIndex, 0);
+    const next = { cluster: clusterName, founding, index, term: origin.term, founders, absent: [] };
     const state = renew(saved.backup, next, emptyMachines(), rules);
     const cards = founders.map((place) => rack.createCard(place, founders));
     for (const card of cards) run(writeCard(disksOf(card), card.board.name, next, state), () => undefined);

@@ -1,14 +1,12 @@
 /** Reads the members of a stopped cluster from its boards' logs. */
 
 import { join } from "node:path";
-import { hasMajority } from "../../../device/backup/index.ts";
-import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
-import { openFileDisk } from "../../../device/board/disk/file-disk.ts";
+import { hasMajority, inspectFormatted, restoreRules } from "../../../device/backup/index.ts";
+import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { settledIdOf } from "../../../device/founding.ts";
 import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";
-import { type RecoveryResult, recover } from "../../../device/storage/recovery.ts";
 import { boardsOf } from "../../../device/transport/message-codec.ts";
-import { isOlderCopy, readProgress } from "../../cluster/card-progress.ts";
+import { isOlderCopy, readProgress, viewOf } from "../../cluster/stopped-cards.ts";
 
 /** The members according to the most recent log. All lists have the names of boards. */
 export type StoredMembers = {
@@ -26,7 +24,7 @@ type StoredLog = NonNullable<Awaited<ReturnType<typeof readLog>>>;
 export async function readMembers(folder: string, known: Cluster, boards: readonly string[]): Promise<StoredMembers> {
   const intact = (await Promise.all(boards.map((board) => readLog(folder, known, board))))
     .filter((log) => log !== null)
-    .toSorted((one, other) => other.lastTerm - one.lastTerm || other.lastIndex - one.lastIndex);
+    .toSorted((one, other) => restoreRules.compareLogs(other, one));
   const logs = ofCommonestFounding(intact);
   const latest = logs[0]?.configuration ?? simpleConfiguration(known.founders);
   const agreeing = logs.filter(({ configuration }) => `${boardsOf(configuration)}` === `${boardsOf(latest)}`);
@@ -37,7 +35,7 @@ export async function readMembers(folder: string, known: Cluster, boards: readon
     members,
     removed: latest.pinned.filter((board) => !members.includes(board)),
     hasMajorityWithout(absent) {
-      const left = logs.filter(({ board }) => !absent.includes(board));
+      const left = logs.filter(({ name }) => !absent.includes(name));
       const voting = left.filter((log) => !isOlderCopy(log, left));
       return possible.every((configuration) => isMajority(voting, configuration));
     },
@@ -57,23 +55,9 @@ function ofCommonestFounding(logs: readonly StoredLog[]): readonly StoredLog[] {
 
 /** Returns `null` for a log that its board cannot use. The board reports why when it starts. */
 async function readLog(folder: string, { cluster, founders }: Cluster, board: string) {
-  const disk = await openFileDisk(join(folder, board, "log")).catch((error: unknown) => {
-    if (error instanceof DataFolderError) return null;
-    throw error;
-  });
-  if (disk === null) return null;
-  const read = await new Promise<RecoveryResult>((done) => recover(disk, { cluster, board }, () => undefined, done));
-  if (read.kind !== "valid") return await disk.close().then(() => null);
-  const { entries, founding, lastTerm, lastIndex } = read.log.replay;
-  const progress = await readProgress(disk, { boot: read.boot, founding, progress: read.log.progress });
-  await disk.close();
-  const stored = entries.findLast((entry) => entry.kind === "configuration") ?? read.snapshot?.snapshot;
-  return {
-    board,
-    ...progress,
-    founding: settledIdOf(founding),
-    lastTerm,
-    lastIndex,
-    configuration: stored?.configuration ?? simpleConfiguration(read.boot.founders ?? founders),
-  };
+  const card = await finishTask(inspectFormatted(board, { log: viewOf(join(folder, board, "log")), records: null }));
+  if (card.kind !== "used" || card.isIncomplete) return null;
+  if (card.boot.cluster !== cluster || card.boot.board !== board) return null;
+  const configuration = card.configuration ?? simpleConfiguration(founders);
+  return { ...card, ...(await readProgress(card)), founding: settledIdOf(card.founding), configuration };
 }

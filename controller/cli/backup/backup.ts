@@ -44,10 +44,9 @@ export async function backup(shell: Shell, file: string, options: BackupOptions)
     removePath(unfinished);
     writeFileSync(unfinished, "", { mode, flag: "wx" });
     if (!options.json) shell.err.write(`Copying the state of ${cluster}, then its records, to ${file} …\n`);
-    const access = target.keys === null ? options : { ...options, as: controllerName };
     // On a slow link, early repetitions would only add to the queue.
     const connection = { name: controllerName, retryAfterMs: options.timeout / 3 };
-    await withClient(target, access, (client) => download({ ...settings, client }), connection);
+    await withClient(target, options, (client) => download({ ...settings, client }), connection);
     const saved = readBackupFile(unfinished);
     requireFree(path);
     publishNew(unfinished, path, mode);

@@ -6,7 +6,8 @@ import { type Card, chooseSurvivor } from "../../../device/backup/index.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
-import { dataFoldersIn, readCard } from "../../setup/backup/folders.ts";
+import { readCard } from "../../cluster/stopped-cards.ts";
+import { dataFoldersIn } from "../../setup/backup/folders.ts";
 import { cardText } from "./plan-text.ts";
 
 /** Reads the cards in these data folders, or in the data folders directly inside them. */

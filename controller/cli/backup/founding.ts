@@ -18,13 +18,13 @@ import { BenchFailure } from "../../base/bench.ts";
 import type { Shell } from "../../base/shell.ts";
 import { grouped, listed } from "../../base/words.ts";
 import type { BoardStatuses } from "../../cluster/agreement.ts";
+import { readCard } from "../../cluster/stopped-cards.ts";
 import { emptyMachines } from "../../setup/backup/backup-file.ts";
 import { stopIfRequested } from "../../setup/backup/download.ts";
-import { readCard } from "../../setup/backup/folders.ts";
 import { discardStaged, findUnfinished, stage, switchOver } from "../../setup/backup/install.ts";
 import { foldersOf, type Site, whileStopped } from "../../setup/backup/site.ts";
 import { readUsedIndex, recordUsedIndex, usedIndexFile } from "../../setup/backup/used-indexes.ts";
-import { readAnswer } from "../answer.ts";
+import { confirms } from "../answer.ts";
 import type { RestoreOptions } from "./find-site.ts";
 import { planText } from "./plan-text.ts";
 
@@ -123,8 +123,7 @@ function requireNoSecondCluster(call: Call, statuses: BoardStatuses): void {
 async function confirm({ shell, site, options }: Call): Promise<void> {
   const logs = await Promise.all(foldersOf(site).map((folder) => folder.list("log")));
   if (options.yes || logs.flat().length === 0) return;
-  shell.err.write('Type "yes" to continue: ');
-  if ((await readAnswer(shell.input)) !== "yes") throw new BenchFailure("Nothing was changed.");
+  if (!(await confirms(shell))) throw new BenchFailure("Nothing was changed.");
 }
 
 /** Draws the identity, and starts above all indexes and terms that are known to be used. */

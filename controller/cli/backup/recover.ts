@@ -9,9 +9,8 @@ import { BenchFailure } from "../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { grouped, listed } from "../../base/words.ts";
 import { type BoardStatuses, leaderOf } from "../../cluster/agreement.ts";
-import { isOlderCopy, readProgress } from "../../cluster/card-progress.ts";
+import { isOlderCopy, readCard, readProgress } from "../../cluster/stopped-cards.ts";
 import { emptyMachines } from "../../setup/backup/backup-file.ts";
-import { readCard } from "../../setup/backup/folders.ts";
 import { cardFolders } from "../../setup/backup/install.ts";
 import { foldersOf, whileStopped } from "../../setup/backup/site.ts";
 import { choose, readCopies } from "./cards.ts";
@@ -46,12 +45,8 @@ async function recoverFrom(call: Call, copies: readonly Card[]): Promise<void> {
       `The card of ${best.name} belongs to ${best.boot.cluster}, not to ${site.cluster}. Check --bench or --config. To use it anyway, add --from ${best.boot.board}.`,
     );
   }
-  await requireLostMajority(
-    call,
-    best,
-    own.filter((card) => cards.includes(card)),
-    statuses,
-  );
+  const ofCluster = own.filter((card) => cards.includes(card));
+  await requireLostMajority(call, best, ofCluster, statuses);
   const backup = await finishTask(backupOfCards(best, cards, emptyMachines()));
   shell.out.write(
     `The cluster continues from ${best.name}, at entry ${grouped(best.lastIndex)}.\n` +
@@ -86,7 +81,7 @@ async function requireLostMajority(
   const inPlace = cards.flatMap((card) =>
     card.kind === "used" && !card.isIncomplete && card.boot.board === card.name ? [card] : [],
   );
-  const stopped = await Promise.all(inPlace.map((card) => readProgress(card.disks.log, card)));
+  const stopped = await Promise.all(inPlace.map(readProgress));
   const older = stopped.filter((card) => isOlderCopy(card, stopped)).map(({ member }) => member);
   const members = [...stopped, ...running].map(({ member }) => member);
   const intact = members.filter((member) => !older.includes(member));
@@ -104,12 +99,8 @@ async function requireLostMajority(
     );
   }
   const unknown = unknownBoards(call, statuses);
-  if (
-    hasMajority(configuration, [
-      ...intact,
-      ...membersOf(configuration).filter((each) => unknown.includes(boardOf(each))),
-    ])
-  ) {
+  const unseen = membersOf(configuration).filter((member) => unknown.includes(boardOf(member)));
+  if (hasMajority(configuration, [...intact, ...unseen])) {
     throw new BenchFailure(`A majority may still have its data, so nothing was changed. ${withoutAdvice(unknown)}`);
   }
   const better = running.find(({ lastIndex }) => lastIndex > best.lastIndex);

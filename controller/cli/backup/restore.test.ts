@@ -8,10 +8,12 @@ import { startBroker } from "../../../device/broker/embedded-broker.ts";
 import { sealText } from "../../../device/storage/sealed-text.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { readStored, unpack } from "../../../test/upgrades/stored.fixture.ts";
+import { namesIn } from "../../base/file-system.ts";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 import { initCluster } from "../../benches/local/init-cluster.ts";
+import { readCard } from "../../cluster/stopped-cards.ts";
 import { emptyMachines, firstLines, lastLine } from "../../setup/backup/backup-file.ts";
-import { LocalFolder, namesIn, readCard } from "../../setup/backup/folders.ts";
+import { LocalFolder } from "../../setup/backup/folders.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 let shell: TestShell;

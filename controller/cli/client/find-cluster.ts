@@ -68,7 +68,7 @@ async function rackIn(base: string, given: string, keys: string | null): Promise
 }
 
 /**
- * Connects to it for the time of `use`.
+ * Connects to it for the time of `use`. A `name` also chooses the keys, unless `--as` does.
  *
  * @throws {UserError} if the options are wrong.
  * @throws {BenchFailure} if no broker answers.
@@ -79,7 +79,7 @@ export async function withClient<Result>(
   use: (client: ConnectedClient) => Promise<Result>,
   settings: Pick<ConnectOptions, "name" | "retryAfterMs"> = {},
 ): Promise<Result> {
-  const keys = keysOf(target, as);
+  const keys = keysOf(target, as, settings.name);
   const client = await connect({
     cluster: target.cluster,
     brokers: target.brokers.map(({ url }) => url),
@@ -95,12 +95,16 @@ export async function withClient<Result>(
 }
 
 /** The keys of the name that `--as` gives; `null` for a cluster without keys. */
-export function keysOf({ keys, boards }: RunningCluster, as: string | undefined): Keys | null {
+export function keysOf(
+  { keys, boards }: RunningCluster,
+  as: string | undefined,
+  byDefault = defaultKeyName,
+): Keys | null {
   if (keys === null) {
     if (as === undefined) return null;
     throw new UserError("--as needs --keys, the folder of the keys.");
   }
-  const name = as ?? defaultKeyName;
+  const name = as ?? byDefault;
   return readKeys(keys, name, initCommand(keys, [controllerName, ...boards].includes(name) ? undefined : name));
 }
 

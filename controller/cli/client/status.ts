@@ -7,6 +7,7 @@ import { patient } from "../../base/patience.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../cluster/access.ts";
 import { type BoardRow, BoardTable } from "../../cluster/board-table.ts";
+import { onlineStatuses } from "../../cluster/cards.ts";
 import { type Problem, problemsOf } from "../../cluster/problems.ts";
 import { mixedReplication } from "../../cluster/replication.ts";
 import { painter } from "../../report/paint.ts";
@@ -45,7 +46,7 @@ function print(
   { out, err }: Shell,
   options: ClientOptions,
 ): void {
-  const statuses = rows.flatMap(({ presence, status }) => (presence === "online" ? (status ?? []) : []));
+  const statuses = [...onlineStatuses(rows).values()];
   const mixed = mixedReplication(statuses);
   const warning = mixed === null ? "" : `The boards differ in their replication: ${mixed.what}.\n${mixed.cure}\n`;
   const problems = problemsOf(rows);

@@ -12,10 +12,11 @@ import { alignedRows } from "../../base/words.ts";
 import type { RunningCluster } from "../../cluster/access.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import { BoardTable } from "../../cluster/board-table.ts";
+import { onlineStatuses } from "../../cluster/cards.ts";
 import { Operator } from "../../cluster/operator.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { askBoards as askMachine } from "../../services/poller.ts";
-import { readAnswer } from "../answer.ts";
+import { confirms } from "../answer.ts";
 import { findCluster, withClient } from "../client/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
 import { askBoards } from "../client/status.ts";
@@ -62,15 +63,11 @@ export async function members(
     };
     return await changeMembers(shell, change, options).finally(() => rack?.hosts.close());
   };
-  const identity = target.keys === null ? {} : { as: controllerName };
-  return await withClient(target, { ...options, ...identity }, use, { name: controllerName });
+  return await withClient(target, options, use, { name: controllerName });
 }
 
 async function list({ out, err }: Shell, target: RunningCluster, options: MembersOptions): Promise<ExitStatus> {
-  const rows = await askBoards(target, options);
-  const statuses = new Map(
-    rows.flatMap(({ board, presence, status }) => (presence === "online" && status ? [[board, status]] : [])),
-  );
+  const statuses = onlineStatuses(await askBoards(target, options));
   const leading = leaderOf(statuses);
   const source = leading ?? [...statuses.values()].toSorted((one, other) => other.lastIndex - one.lastIndex)[0];
   if (source === undefined) throw new BenchFailure(`No board of ${target.cluster} answers. Start the boards.`);
@@ -105,10 +102,7 @@ async function changeMembers(shell: Shell, change: Change, options: MembersOptio
 
   if (plan.obstacles.length > 0) return end("refused", ...plan.obstacles, "Nothing was changed.");
   if (options.dryRun === true) return end("planned", "Nothing was changed (--dry-run).");
-  if (options.yes !== true) {
-    shell.err.write('Type "yes" to continue: ');
-    if ((await readAnswer(shell.input)) !== "yes") return end("refused", "Nothing was changed.");
-  }
+  if (options.yes !== true && !(await confirms(shell))) return end("refused", "Nothing was changed.");
   const interruption = shell.noteInterruption();
   try {
     await carryOut(change, () => interruption.isRequested);

@@ -7,7 +7,7 @@ import { clientCommand } from "../../base/advice.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
 import { count, listed } from "../../base/words.ts";
-import { type BoardStatuses, isInAgreement } from "../../cluster/agreement.ts";
+import { type BoardStatuses, isInAgreement, removedBoards } from "../../cluster/agreement.ts";
 
 /** The boards that answer now, and the one whose configuration counts. */
 export type Survey = { readonly statuses: BoardStatuses; readonly leader: BoardStatus };
@@ -28,13 +28,14 @@ export type Member = {
 };
 
 /** The members, and then the removed boards. */
-export function membersIn({ statuses, leader: { voters, learners, pinned = [] } }: Survey): readonly Member[] {
+export function membersIn({ statuses, leader }: Survey): readonly Member[] {
+  const { voters, learners, pinned = [] } = leader;
   const members = [...voters, ...learners].map((member): Member => {
     const board = boardOf(member);
     const role = voters.includes(member) ? "voter" : pinned.includes(board) ? "learner" : "joining";
     return { board, member, role, isUp: statuses.get(board)?.member === member && isInAgreement(board, statuses) };
   });
-  const removed = pinned.filter((board) => members.every((each) => each.board !== board));
+  const removed = removedBoards(leader);
   return [...members, ...removed.map((board): Member => ({ board, member: null, role: "removed", isUp: false }))];
 }
 
@@ -53,7 +54,7 @@ export function votersText(voters: readonly string[]): string {
 /** @param rack the bench of a rack, whose boards the command can configure; otherwise `null` */
 export function planAddition(survey: Survey, boards: readonly string[], rack: Bench | null): Plan {
   const after = [...new Set([...boardsIn(survey, willVote), ...boards])].sort();
-  const plan = planVoters(survey, after, [...boardsIn(survey, ({ isUp }) => isUp), ...boards]);
+  const plan = planVoters(survey, after, boards);
   const unfit = boards.flatMap((board) => whyUnfit(survey, board, rack) ?? []);
   if (rack !== null) {
     const known = [...boards, ...membersIn(survey).map(({ board }) => board)];
@@ -90,11 +91,7 @@ export function planRemoval(survey: Survey, boards: readonly string[], rack: Ben
   if (unknown !== undefined)
     throw new UserError(`${unknown} is not a member. The members are ${listed(boardsIn(survey))}.`);
   const stays = (board: string) => !boards.includes(board);
-  const plan = planVoters(
-    survey,
-    boardsIn(survey, willVote).filter(stays),
-    boardsIn(survey, ({ isUp }) => isUp),
-  );
+  const plan = planVoters(survey, boardsIn(survey, willVote).filter(stays));
   const stuck = boardsIn(survey, ({ role, isUp }) => role === "joining" && !isUp).filter(stays);
   const notes = (rack?.brokers ?? []).flatMap(({ name, node }) => {
     const users = boardsIn(survey).filter((board) => stays(board) && inboxOf(rack, board)?.name === name);
@@ -117,7 +114,8 @@ function willVote({ role }: Member): boolean {
   return role !== "learner";
 }
 
-function planVoters(survey: Survey, after: readonly string[], up: readonly string[]): Plan {
+function planVoters(survey: Survey, after: readonly string[], added: readonly string[] = []): Plan {
+  const up = [...boardsIn(survey, ({ isUp }) => isUp), ...added];
   const before = survey.leader.voters.map(boardOf);
   const downIn = (voters: readonly string[]) => voters.filter((board) => !up.includes(board));
   const plan = { before, after, notes: [], obstacles: [] };

@@ -2,14 +2,13 @@
 
 import { dirname, resolve } from "node:path";
 import { ConnectError } from "../../../device/mqtt/client.ts";
-import { boardOf } from "../../../device/transport/message-codec.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import type { Replication } from "../../../hardware/model.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { findPrograms } from "../../benches/local/programs.ts";
 import { type RackAccess, rackAccess } from "../../cluster/access.ts";
-import { type BoardStatuses, leaderOf } from "../../cluster/agreement.ts";
+import { type BoardStatuses, leaderOf, removedBoards } from "../../cluster/agreement.ts";
 import { ClusterObserver } from "../../cluster/observer.ts";
 import { replicationIn } from "../../cluster/replication.ts";
 import { type Hosts, rackHosts } from "../../cutters/hosts/command-host.ts";
@@ -19,7 +18,7 @@ import { type BoardOutcome, deploy, switchReplication } from "../../setup/deploy
 import { inOrder, isLeader, whyNotWithout } from "../../setup/deploy/order.ts";
 import { type Program, readProgram } from "../../setup/deploy/program.ts";
 import { withSettingsOf } from "../../setup/deploy/settings.ts";
-import { readAnswer } from "../answer.ts";
+import { confirms } from "../answer.ts";
 import { findBench } from "../files.ts";
 
 /** The options of the command line. */
@@ -126,15 +125,13 @@ function replicationToSwitchTo({ bench, boards }: Rack, statuses: BoardStatuses)
 
 /** A removed board follows no leader, so its update would count as failed. @throws {BenchFailure} if no board is left */
 function withoutRemoved({ err }: Shell, rack: Rack, statuses: BoardStatuses): Rack {
-  const { voters = [], learners = [], pinned = [] } = leaderOf(statuses) ?? {};
-  const members = [...voters, ...learners].map(boardOf);
-  const removed = rack.boards.filter((board) => pinned.includes(board) && !members.includes(board));
-  const notice = `Left out, since removed from the cluster: ${removed.join(", ")}.`;
-  if (removed.length === rack.boards.length) throw new BenchFailure(notice);
-  if (removed.length > 0) err.write(`${notice}\n`);
-  const gone = pinned.filter(
-    (board) => !members.includes(board) && rack.bench.boards.every(({ name }) => name !== board),
-  );
+  const leader = leaderOf(statuses);
+  const removed = leader === null ? [] : removedBoards(leader);
+  const skipped = rack.boards.filter((board) => removed.includes(board));
+  const notice = `Left out, since removed from the cluster: ${skipped.join(", ")}.`;
+  if (skipped.length === rack.boards.length) throw new BenchFailure(notice);
+  if (skipped.length > 0) err.write(`${notice}\n`);
+  const gone = removed.filter((board) => rack.bench.boards.every(({ name }) => name !== board));
   return { ...rack, gone, boards: rack.boards.filter((board) => !removed.includes(board)) };
 }
 
@@ -213,11 +210,8 @@ function wordsFor(key: string): string {
 }
 
 async function isConfirmed(shell: Shell, { boards }: Rack, { version, sha256 }: Program): Promise<boolean> {
-  shell.err.write(
-    `${boards.join(", ")} will change to ${version} (${sha256.slice(0, 12)}), one after the other. Type "yes" to continue: `,
-  );
-  const answer = await readAnswer(shell.input);
-  return answer === "yes";
+  shell.err.write(`${boards.join(", ")} will change to ${version} (${sha256.slice(0, 12)}), one after the other. `);
+  return await confirms(shell);
 }
 
 function report(

@@ -1,35 +1,18 @@
-/** Data folders on this machine: copies that are only read, and those of boards that get new data. */
+/** Finds the data folders on this machine, and changes those of boards that get new data. */
 
-import { existsSync, readdirSync, statSync } from "node:fs";
-import { readFile, rename } from "node:fs/promises";
+import { existsSync, readdirSync } from "node:fs";
+import { rename } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type Card, inspectCard, recordsFolder } from "../../../device/backup/index.ts";
-import { readOnly } from "../../../device/backup/read-only.ts";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
-import { diskFailure } from "../../../device/board/disk/disk-failure.ts";
-import { finishTask } from "../../../device/board/disk/finish-task.ts";
-import { Folder, makeFolder, unfinishedSuffix } from "../../../device/board/disk/folder.ts";
+import { Folder, makeFolder } from "../../../device/board/disk/folder.ts";
 import { type FolderLock, holderOf, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
 import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
 import { bootFile } from "../../../device/storage/boot-record.ts";
-import type { Done, SegmentDisk } from "../../../device/storage/index.ts";
 import { parseSegmentFile } from "../../../device/storage/segment.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { readBytes, removePath } from "../../base/file-system.ts";
+import { namesIn, removePath } from "../../base/file-system.ts";
 import { leaveToOwner } from "../../base/whole-file.ts";
 import type { BoardFolder } from "./site.ts";
-
-/** Reads the card in a data folder, which may be missing or on a read-only medium. */
-export function readCard(name: string, folder: string): Promise<Card> {
-  const records = join(folder, recordsFolder);
-  const disks = { log: viewOf(join(folder, "log")), records: namesIn(records).length > 0 ? viewOf(records) : null };
-  return finishTask(inspectCard(name, disks));
-}
-
-/** The names in a folder; none if it does not exist. */
-export function namesIn(folder: string): readonly string[] {
-  return statSync(folder, { throwIfNoEntry: false })?.isDirectory() ? readdirSync(folder).sort() : [];
-}
 
 /** The names of the data folders in a folder. Another program's `log/` does not count. */
 export function dataFoldersIn(folder: string): readonly string[] {
@@ -107,21 +90,4 @@ export class LocalFolder implements BoardFolder {
 export async function flushFolderOf(path: string): Promise<void> {
   const folder = await Folder.open(dirname(path));
   await folder.flush().finally(() => folder.close());
-}
-
-function viewOf(folder: string): SegmentDisk {
-  const complete = <Value>(file: string, read: (path: string) => Value | Promise<Value>, done: Done<Value>): void => {
-    const path = join(folder, file);
-    void Promise.resolve(path)
-      .then(read)
-      .then(
-        (value) => done({ ok: true, value }),
-        (error) => done({ ok: false, error: diskFailure(path, "read", error) }),
-      );
-  };
-  return readOnly({
-    list: (done) => complete("", (path) => namesIn(path).filter((name) => !name.endsWith(unfinishedSuffix)), done),
-    read: (file, done) => complete(file, (path) => readFile(path), done),
-    readPart: (file, position, length, done) => complete(file, (path) => readBytes(path, position, length), done),
-  });
 }

@@ -42,12 +42,8 @@ export async function discardStaged({ founders }: Site): Promise<void> {
 /** The id of a replacement that was interrupted after step 1; otherwise `null`. */
 export async function findUnfinished({ founders }: Site): Promise<string | null> {
   const names = await Promise.all(founders.map((folder) => folder.list(".")));
-  return (
-    names
-      .flat()
-      .find((name) => name.startsWith(incomingPrefix))
-      ?.slice(incomingPrefix.length) ?? null
-  );
+  const incoming = names.flat().find((name) => name.startsWith(incomingPrefix));
+  return incoming?.slice(incomingPrefix.length) ?? null;
 }
 
 /** Steps 2 to 4, as far as they are not done. */

@@ -83,8 +83,8 @@ async function pipe(host: CommandHost, cwd: string, from: readonly string[], to:
   const [sender, receiver] = [start(from), start(to)];
   sender.stdin.end();
   const problems = [sender, receiver].map(async (child) => {
-    const [said] = await Promise.all([text(child.stderr), once(child, "close")]).catch((error) => [messageOf(error)]);
-    return child.exitCode === 0 ? [] : [said?.trim().split("\n")[0] || `${child.spawnfile} failed`];
+    const [errors] = await Promise.all([text(child.stderr), once(child, "close")]).catch((error) => [messageOf(error)]);
+    return child.exitCode === 0 ? [] : [errors?.trim().split("\n")[0] || `${child.spawnfile} failed`];
   });
   // The exit statuses show whether a broken pipe matters.
   await pipeline(sender.stdout, receiver.stdin).catch(() => undefined);

@@ -11,11 +11,11 @@ import { access, constants, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCode } from "../../errors.ts";
 import { type BootRecord, bootFile, decodeBootRecord } from "../../storage/boot-record.ts";
-import type { DiskResult } from "../../storage/disk.ts";
 import { formatStorage } from "../../storage/index.ts";
 import { sealText, unsealText } from "../../storage/sealed-text.ts";
 import { DataFolderError, folderError } from "./data-folder-error.ts";
 import { openFileDisk } from "./file-disk.ts";
+import { resultOf } from "./finish-task.ts";
 import { Folder, makeFolder, unfinishedSuffix } from "./folder.ts";
 import { takeFolderLock } from "./folder-lock.ts";
 
@@ -81,10 +81,7 @@ export async function provision(path: string, owner: Omit<BootRecord, "member">)
   }
   const disk = await openFileDisk(join(path, logName));
   try {
-    const formatted = await new Promise<DiskResult<null>>((resolve) => {
-      formatStorage(disk, { ...owner, member: owner.board }, resolve);
-    });
-    if (!formatted.ok) throw new DataFolderError(formatted.error.message);
+    await resultOf<null>((done) => formatStorage(disk, { ...owner, member: owner.board }, done));
   } finally {
     await disk.close();
   }

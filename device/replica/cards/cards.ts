@@ -98,7 +98,7 @@ export class Cards {
     if (stamp?.isBlank !== true || (message.type !== "voteReply" && message.type !== "preVoteReply")) return true;
     // Empty cards must not found a second cluster beside one that has data.
     if (this.#raft.lastIndex === 0) return this.#founded.size === 0 || settledIdOf(this.identity.founding) !== null;
-    // A card from a later release than this cluster is no founder of it, whatever an edited `board.yaml` says.
+    // A card from a later release than this cluster is no founder of it, even if an edited `board.yaml` lists it.
     return !(this.lacksVoters && stamp.isNewFounder);
   }
 

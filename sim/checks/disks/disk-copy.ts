@@ -60,15 +60,8 @@ export class DiskCopy {
             },
             ready({ founding, progress }, boot, { hardState, snapshot, entries }) {
               verdict ??= "opens";
-              contents = {
-                boot,
-                founding,
-                progress,
-                hardState,
-                snapshot,
-                entries,
-                state: snapshot === null ? "" : state,
-              };
+              if (snapshot === null) state = "";
+              contents = { boot, founding, progress, hardState, snapshot, entries, state };
             },
             failed(message) {
               verdict ??= "refused";
