@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type Card, chooseSurvivor } from "../../../device/backup/index.ts";
+import { plainWord } from "../../../device/spelling/words.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
@@ -50,8 +51,10 @@ export function choose({ out }: Shell, cards: readonly Card[], from: string | un
 function nameOfCard(cards: readonly Card[], from: string): string | undefined {
   const used = cards.filter((card) => card.kind === "used");
   if (used.length === 0) return undefined;
-  if (used.some(({ name }) => name === from)) return from;
-  const ofBoard = chooseSurvivor(used.filter(({ boot }) => boot.board === from));
+  const board = plainWord(from);
+  const named = [from, board].find((each) => used.some(({ name }) => name === each));
+  if (named !== undefined) return named;
+  const ofBoard = chooseSurvivor(used.filter(({ boot }) => boot.board === board));
   if (ofBoard.kind === "chosen") return ofBoard.best.name;
   const problem = ofBoard.kind === "none" ? "no readable card" : "cards of different clusters";
   throw new UserError(`--from: ${from} has ${problem}. Choose among ${listed(used.map(({ name }) => name))}.`);

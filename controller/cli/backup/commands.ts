@@ -3,7 +3,7 @@
 import { type Command, Option } from "commander";
 import type { Shell } from "../../base/shell.ts";
 import { addOptions as addClientOptions } from "../client/commands.ts";
-import { folderOption, nameOption, namesOption, repeatedOption, wholeNumber } from "../options.ts";
+import { folderOption, namesOption, repeatedOption, wholeNumber } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BackupOptions } from "./backup.ts";
 import type { RestoreOptions } from "./find-site.ts";
@@ -47,7 +47,7 @@ function addRestoreOptions(command: Command): Command {
         .argParser(namesOption)
         .conflicts("data"),
     )
-    .option("--from <board>", "if the cards belong to several clusters, continue that of this board's card", nameOption)
+    .option("--from <board>", "if the cards belong to several clusters, continue that of this board's card")
     .option(
       "--above <token>",
       "a fencing token or zxid that all new ones must exceed",

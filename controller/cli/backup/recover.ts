@@ -4,6 +4,7 @@ import { backupOfCards, type Card, hasMajority, type UsedCard } from "../../../d
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { settledIdOf } from "../../../device/founding.ts";
 import { membersOf, simpleConfiguration } from "../../../device/raft/configuration.ts";
+import { plainWord } from "../../../device/spelling/words.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
@@ -30,10 +31,12 @@ export async function recover(shell: Shell, paths: readonly string[], options: R
   }
 }
 
-async function recoverFrom(call: Call, copies: readonly Card[]): Promise<void> {
+/** Recovers from the site's own cards and these copies. @throws {BenchFailure} if it refuses */
+export async function recoverFrom(call: Call, copies: readonly Card[]): Promise<void> {
   const { shell, site, options } = call;
   const statuses = await site.statuses();
-  requireNoLeader(statuses, options);
+  const from = knownFrom(call, copies);
+  requireNoLeader(statuses, from);
   const own = await whileStopped(site, async () => {
     const cards: Card[] = [];
     for (const folder of foldersOf(site)) cards.push(await readCard(folder.board, await folder.fetch(cardFolders)));
@@ -52,11 +55,18 @@ async function recoverFrom(call: Call, copies: readonly Card[]): Promise<void> {
     `The cluster continues from ${best.name}, at entry ${grouped(best.lastIndex)}.\n` +
       "Writes and records that only the lost boards had are lost, even acknowledged ones. Unacknowledged ones may take effect.\n",
   );
-  await foundCluster(call, backup, statuses, async () => requireNoLeader(await site.statuses(), options));
+  await foundCluster(call, backup, statuses, async () => requireNoLeader(await site.statuses(), from));
+}
+
+/** `--from`, unless it is mistyped: reading the cards would stop the boards of a working cluster. */
+function knownFrom({ site, options: { from = "" } }: Call, copies: readonly Card[]): string | undefined {
+  const ofCopies = copies.flatMap((card) => (card.kind === "used" ? [card.name, card.boot.board] : []));
+  const names = [...foldersOf(site).map(({ board }) => board), ...ofCopies];
+  return [from, plainWord(from)].find((name) => names.includes(name));
 }
 
 /** With `--from`, a leader of another founding is no obstacle: new cards may have founded an empty cluster. */
-function requireNoLeader(statuses: BoardStatuses, { from }: RestoreOptions): void {
+function requireNoLeader(statuses: BoardStatuses, from: string | undefined): void {
   const leader = leaderOf(statuses);
   if (leader === null || (from !== undefined && statuses.get(from)?.founding !== leader.founding)) return;
   const advice =

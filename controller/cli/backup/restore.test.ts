@@ -14,6 +14,7 @@ import { initCluster } from "../../benches/local/init-cluster.ts";
 import { readCard } from "../../cluster/stopped-cards.ts";
 import { emptyMachines, firstLines, lastLine } from "../../setup/backup/backup-file.ts";
 import { LocalFolder } from "../../setup/backup/folders.ts";
+import { recoverFrom } from "./recover.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 let shell: TestShell;
@@ -118,6 +119,22 @@ test("--from does not guess between one board's cards of two clusters", async ()
   await adrift("restore data --data other");
   expect((await adrift("restore data other --data new --from pi-1")).err).toContain("pi-1 has cards of different");
   expect(await adrift(`restore data other --data new --from ${join("other", "pi-1")}`)).toMatchObject({ status: 0 });
+});
+
+test("--from takes a card's path as it is printed", async () => {
+  await adrift("restore data --data Old_Cards");
+  const from = join("Old_Cards", "pi-1");
+  expect(await adrift(`restore data Old_Cards --data new --from ${from}`)).toMatchObject({ status: 0 });
+  expect(await adrift("restore data --data new --from PI-1")).toMatchObject({ status: 0 });
+});
+
+test("a mistyped --from stops no board of a cluster that has a leader", async () => {
+  const stop = vi.fn().mockRejectedValue(new Error("is being stopped"));
+  const statuses = async () => new Map([["pi-2", { member: "pi-2", role: "leader", term: 1, founding: "a" }]]);
+  const site = { founders: [{ board: "pi-1", stop, start: vi.fn() }], former: [], statuses };
+  await expect(recoverFrom({ site, options: { from: "pi1" } }, [])).rejects.toThrow("pi-2 leads a working majority");
+  expect(stop).not.toHaveBeenCalled();
+  await expect(recoverFrom({ site, options: { from: "pi-1" } }, [])).rejects.toThrow("is being stopped");
 });
 
 test("another program's log stays in its place", async () => {
