@@ -185,7 +185,7 @@ export type RunRecord = SimulatedRecord | RealRecord;
 
 type AnyRecord = {
   /** The [label](../../docs/reference/formats.md) of its newest content. */
-  readonly format: 1 | 4 | 6;
+  readonly format: 1 | 4 | 6 | 7;
   readonly experiment: string;
   readonly bench: string;
   /** The original names of the two copied files. */

@@ -36,7 +36,7 @@ export type TrialSettings = {
   /** Whether drawn faults always leave a majority running and connected. */
   readonly sparesMajority?: boolean;
   /** For a replay: the label of the stored run. Earlier formats had other faults and fewer final requests. */
-  readonly storedFormat?: number;
+  readonly storedFormat?: number | undefined;
   /** In real time, what the command's earlier runs have tried. The run adds its own faults. */
   readonly tried?: Tried | undefined;
   /** Set for processes off boards: they get only the time since their start. */

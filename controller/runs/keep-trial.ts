@@ -9,8 +9,6 @@ import { trialDocument } from "../report/trial/trial-document.ts";
 import type { ReportedTrial } from "../report/trial/trial-figures.ts";
 import { renderTrialReport } from "../report/trial/trial-html.ts";
 import { registerHistory } from "../workload/registers.ts";
-import { isLaterStage } from "../workload/stages/names.ts";
-import { laterVerbs, parseSchedule } from "../workload/stages/schedule.ts";
 import { finishFolder, openFolder, originOf } from "./keep.ts";
 import type { RunFolder, RunJournal } from "./run-folder.ts";
 import type { TrialRecord } from "./schemas.ts";
@@ -80,7 +78,7 @@ export function keepTrial(
 function recordOf({ result, seed, realTime }: ReportedTrial, inputs: TrialInputs, shell: Shell): TrialRecord {
   const { workload, words, options, startedAt, experiment } = inputs;
   return {
-    format: labelOf(result),
+    format: 7,
     kind: "program",
     workload,
     words,
@@ -90,13 +88,4 @@ function recordOf({ result, seed, realTime }: ReportedTrial, inputs: TrialInputs
     fingerprint: realTime === null ? result.fingerprint : null,
     ...originOf(startedAt, shell),
   };
-}
-
-/** A stage's run gets the oldest [format](../../docs/reference/formats.md) that has all its content. */
-function labelOf({ stage: record, events }: ReportedTrial["result"]): TrialRecord["format"] {
-  if (record === undefined || events.some((event) => event.kind === "report" && "snapshot" in event.report)) return 7;
-  const { stage, schedule } = record.stageCase;
-  const hasAny = (...verbs: readonly string[]) => parseSchedule(schedule).some(({ verb }) => verbs.includes(verb));
-  if (isLaterStage(stage) || hasAny("echo", "poll", ...laterVerbs.withNodes, ...laterVerbs.alone)) return 7;
-  return stage === "hostile" || hasAny("cas", "swaps") ? 4 : 1;
 }

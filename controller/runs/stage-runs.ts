@@ -17,7 +17,7 @@ import type { TrialResult } from "../workload/trial-result.ts";
 import { logsIn } from "./run-folder.ts";
 
 /** A stage, and what the user has fixed of its cases. */
-export type StagePlan = {
+export type StagePlan = Pick<TrialSettings, "storedFormat"> & {
   readonly name: StageName;
   /** Default: as many nodes as each schedule needs. */
   readonly nodes: readonly string[] | undefined;
@@ -47,7 +47,11 @@ export async function runStage(
   const logsOf = new WeakMap<StageRun, readonly (readonly [string, Buffer])[]>();
   const runCase = async (stageCase: StageCase, onMessage?: MessageLog): Promise<StageRun> => {
     for (const log of logsIn(folder)) rmSync(log);
-    const settings = { ...stageSettings(stageCase, isRealTime, plan.nodes), onMessage };
+    const settings = {
+      ...stageSettings(stageCase, isRealTime, plan.nodes),
+      storedFormat: plan.storedFormat,
+      onMessage,
+    };
     const result = await (program.kind === "module"
       ? runModule(settings, program.program, tools)
       : runTrial(settings, program, tools));

@@ -114,7 +114,8 @@ async function runHere(
   const { stage, demands } = plan;
   if (stage === undefined)
     return runSeeds(plan, (settings) => runTrial(settings, program, tools), realTime, watcher, tools);
-  const { run, runs, again } = await runStage(stage, program, tools, watcher);
+  const { storedFormat } = plan.settings;
+  const { run, runs, again } = await runStage({ ...stage, storedFormat }, program, tools, watcher);
   const { result, judged, stageCase } = run;
   const costs = measureTrial(result, demands.workload);
   const difference = again === null ? null : firstDifference(result, again);

@@ -20,7 +20,7 @@ import type { NodeFault } from "../../workload/trial-result.ts";
 import type { Clients } from "../clients.ts";
 import type { Load } from "../load.ts";
 import type { Traffic } from "../traffic.ts";
-import type { TrialSettings } from "../trial-types.ts";
+import { predates, type TrialSettings } from "../trial-types.ts";
 import { ClusterView } from "./cluster-view.ts";
 import { rejoin, staySmall, uncompactedMax } from "./costs.ts";
 import { StageNetwork } from "./network.ts";
@@ -83,15 +83,17 @@ export class Director {
   /** `null` before the start and after the end. */
   #script: Waiting | null = null;
   #wake: Ticket = noTicket;
-  /** The last value that a client has tried to store. No two are the same. A first write has 0, which is falsy. */
-  #value = -1;
+  /** The last value that a client has tried to store. No two are the same. Since format 7, the first is 0, which is falsy. */
+  #value: number;
   /** The last value of key 2 that was acknowledged in time; `null` before the first. */
   #swapped: number | null = null;
 
-  constructor({ bench, isRealTime }: TrialSettings, stageCase: StageCase, parts: DirectorParts) {
+  constructor(settings: TrialSettings, stageCase: StageCase, parts: DirectorParts) {
+    const { bench, isRealTime } = settings;
     const { world, random } = parts;
     this.#stageCase = stageCase;
     this.#parts = parts;
+    this.#value = predates(7, settings) ? 0 : -1;
     this.#slackUs = slackOf(!isRealTime).reportUs;
     this.#hasPatientClients = stageCase.stage === "hostile" || isLaterStage(stageCase.stage);
     this.#cast = bench.boards.map(({ name }) => name);

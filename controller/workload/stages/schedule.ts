@@ -22,7 +22,7 @@ export type StageRecord = {
 };
 
 /** The steps of the stages beyond Figure 2. */
-export const laterVerbs = {
+const laterVerbs = {
   withNodes: ["resend", "stale", "tail", "rejoin"],
   alone: ["lose", "retry", "fill", "grow", "snap", "small"],
 } as const;
