@@ -37,7 +37,7 @@ export class Forwarding {
   /** Sends a reply over its route: to a client, or to the board that forwarded the request. */
   reply(via: Via, reply: Reply): void {
     const { board, boards, wire } = this.#settings;
-    if (via >= 0) {
+    if (!isForwarded(via)) {
       wire.reply(via, reply);
       return;
     }
@@ -46,4 +46,9 @@ export class Forwarding {
     if (to === board) wire.forwardReply?.(reply);
     else wire.send(to, { type: "forwardReply", from: this.#raft.id, to, reply });
   }
+}
+
+/** Whether a route leads to a board's gateways, which may be this board's own. */
+export function isForwarded(via: Via): boolean {
+  return via < 0;
 }

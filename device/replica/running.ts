@@ -10,7 +10,7 @@ import type { Doubts } from "./cards/doubts.ts";
 import type { Witness } from "./cards/witness.ts";
 import { CommitNotices } from "./commit-notices.ts";
 import { Compaction } from "./compaction.ts";
-import { Forwarding } from "./forwarding.ts";
+import { Forwarding, isForwarded } from "./forwarding.ts";
 import { Handover } from "./handover.ts";
 import type { BoardId } from "./identity.ts";
 import { Joining } from "./joining.ts";
@@ -89,12 +89,12 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
     cards,
     wire,
     reply: (via, reply) => {
-      if (via < 0) commitNotices.replied(via);
+      if (isForwarded(via)) commitNotices.replied(via);
       forwarding.reply(via, reply);
     },
     onProposed: (request, via, index) => {
       commitNotices.proposed(request, via, index);
-      if (via < 0 && request.type === "command") upkeep.recordSessions(request.machine, sessionsIn(request));
+      if (isForwarded(via) && request.type === "command") upkeep.recordSessions(request.machine, sessionsIn(request));
     },
     recordActivity: (query) => upkeep.recordActivity(query),
     wallMs: () => clock.wallMs(),

@@ -68,7 +68,9 @@ export class SimCache implements ServicePart {
         createGateway(
           {
             ...host,
-            requestHandover: (...request) => this.#isAtRest || host.requestHandover?.(...request),
+            requestHandover: (...request) => {
+              if (!this.#isAtRest) host.requestHandover?.(...request);
+            },
             ...(time && { trustedMs: time.read }),
           },
           settings,
