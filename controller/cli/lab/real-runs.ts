@@ -1,32 +1,33 @@
 /** Finds the learner's runs of real servers, for lab 20. */
 
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { orElse } from "../../base/file-system.ts";
 import type { RealRun } from "../../labs/real-servers.ts";
-import type { trialDocument } from "../../report/trial/trial-document.ts";
 import { runFiles } from "../../runs/run-folder.ts";
-import { readRecord } from "../../runs/stored-run.ts";
+import { trialVerdictSchema } from "../../runs/schemas.ts";
+import { readJson, readRecord } from "../../runs/stored-run.ts";
 
 /** The finished runs of the lab's adapters, the oldest first. @param folder The folder that contains `runs/`. */
 export function findRealRuns(folder: string): readonly RealRun[] {
   const runs = join(folder, "runs");
   // The names begin with the time.
   const names = readdirSync(runs).filter((name) => /^\d/.test(name));
-  return names.sort().flatMap((name) => realRunIn(join(runs, name)) ?? []);
+  return names.sort().flatMap((name) => orElse(() => realRunIn(join(runs, name)), null) ?? []);
 }
 
+/** @throws if the run is unfinished or damaged. */
 function realRunIn(path: string): RealRun | null {
-  const read = (file: string) => (existsSync(join(path, file)) ? readFileSync(join(path, file), "utf8") : null);
-  const [record, verdictText] = [orElse(() => readRecord(path), null), read(runFiles.verdict)];
-  const words = record?.kind === "program" ? record.words : [];
-  if (verdictText === null || !words.some((word) => /(?:sentinel|zookeeper)\.py/.test(word))) return null;
-  const { verdict, promises, interrupted }: ReturnType<typeof trialDocument> = JSON.parse(verdictText);
+  const record = readRecord(path);
+  const words = record.kind === "program" ? record.words : [];
+  if (!words.some((word) => /(?:sentinel|zookeeper)\.py/.test(word))) return null;
+  const { verdict, promises, interrupted } = readJson(path, runFiles.verdict, trialVerdictSchema);
   const decisive = promises.find((each) => each.verdict !== "valid") ?? promises[0];
   if (interrupted || decisive === undefined) return null;
   const adapter = words
     .slice(1)
     .map((word) => basename(word))
     .join(" ");
-  return { adapter, text: read(runFiles.experiment), verdict, promise: decisive.name, reason: decisive.reason };
+  const text = orElse(() => readFileSync(join(path, runFiles.experiment), "utf8"), null);
+  return { adapter, text, verdict, promise: decisive.name, reason: decisive.reason };
 }

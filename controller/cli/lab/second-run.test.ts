@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
@@ -7,6 +7,7 @@ import { grade } from "../../labs/grade.ts";
 import { findLab } from "../../labs/lab-folders.ts";
 import { Workspace } from "../../labs/workspace.ts";
 import { storeStandInRun } from "../../runs/stand-in-run.fixture.ts";
+import { findRealRuns } from "./real-runs.ts";
 import { createRunWatch } from "./second-run.ts";
 
 const shell = createTestShell();
@@ -40,4 +41,28 @@ test("given runs of a lab's experiment, then only one on a real bench, of the fi
 
   writeFileSync(join(workspace.path, lab.file), `${text}# Changed since.\n`);
   expect(await comparison()).toBeNull();
+});
+
+test("given a run of a real server whose verdict is cut short, then the other runs still count", () => {
+  const record = {
+    format: 1,
+    startedAt: "",
+    commandLine: "",
+    versions: { adrift: "", node: "" },
+    seed: 1,
+    kind: "program",
+    workload: "lin-kv",
+    words: ["python3", "sentinel.py"],
+    options: {},
+    fingerprint: null,
+  };
+  const promises = [{ name: "linearizable", verdict: "valid", reason: "" }];
+  const verdict = JSON.stringify({ verdict: "valid", promises, interrupted: false });
+  for (const [name, text] of [verdict.slice(0, 20), verdict].entries()) {
+    const path = join(folder, "servers", "runs", `${name}`);
+    mkdirSync(path, { recursive: true });
+    writeFileSync(join(path, "run.json"), JSON.stringify(record));
+    writeFileSync(join(path, "verdict.json"), text);
+  }
+  expect(findRealRuns(join(folder, "servers"))).toMatchObject([{ adapter: "sentinel.py", verdict: "valid" }]);
 });
