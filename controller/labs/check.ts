@@ -39,7 +39,7 @@ export type Failure = {
   readonly problem: string;
   /** The promise that is broken, if it is not the check's own. */
   readonly promise?: string;
-  /** In lab 19: the rule of the paper that the code probably breaks. */
+  /** In labs 19 and 23: the rule of the paper that the code probably breaks. */
   readonly rule?: string;
   /** How it was found. Example: `1 surprise, found in the 4th run`. */
   readonly found: string;
@@ -58,6 +58,11 @@ export type Failure = {
 
 /** Something that happened, and the learner's line that did it, such as `tell.ts:12`. */
 export type Sentence = { readonly text: string; readonly place: string | null };
+
+/** A story that names none of the learner's lines. */
+export function plainStory(texts: readonly string[]): readonly Sentence[] {
+  return texts.map((text) => ({ text, place: null }));
+}
 
 /** Tries cases in their order, up to the first that fails; `null` if none does. @param what what a case is called */
 export function firstFailure<Case>(

@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
+import { bundleOfLab } from "./bundle.ts";
 import { allChecks } from "./checks.ts";
-import { grade, request } from "./grade.ts";
+import { grade, trySeeds } from "./grade.ts";
+import { findLab } from "./lab-folders.ts";
 
 const map = '{"version":3,"sources":[],"names":[],"mappings":""}';
 
@@ -34,7 +36,7 @@ test("given code that fails only in a larger random case, then its mistake is re
   };`;
   const bundle = { code, map };
   expect(grade(allChecks, bundle, ["lease-ends"], null)).toMatchObject({ failure: null });
-  expect(request(allChecks, bundle, ["lease-ends"], 1, (seeds) => seeds < 10)).toEqual({
+  expect(trySeeds(allChecks, bundle, ["lease-ends"], 1, (seeds) => seeds < 10)).toEqual({
     problem: expect.stringContaining("`leaseUntil` returned soon"),
     place: null,
   });
@@ -70,3 +72,23 @@ test("given two nodes that answer each other endlessly, then the run ends and na
     failure: { problem: expect.stringContaining("never stop sending") },
   });
 });
+
+test.each([
+  ["1", "all-orders", "default", "true", "(function* () {})()"],
+  ["15", "lamport", "lamport", "true", "{ tick: () => 0, receive: () => 0 }"],
+  ["17", "counter", "counter", "given[0].ids.length === 12", "{ ...right(...given), value: () => -1 }"],
+  ["18", "consistent", "default", "true", "{ broadcast() {}, receive() {} }"],
+] as const)(
+  "given code for lab %s that fails only once, then it does not pass",
+  async (number, check, name, when, wrong) => {
+    const lab = findLab(number);
+    const answer = await bundleOfLab(lab, `answer/${lab.file}`);
+    if ("problem" in answer) throw new Error(answer.problem);
+    // All instances share `Math`, so a counter there stands for bad luck with `crypto`.
+    const code = `${answer.code}
+    const right = module.exports.${name};
+    Math.calls ??= 0;
+    module.exports = { ${name}: (...given) => (${when} && Math.calls++ < 2 ? ${wrong} : right(...given)) };`;
+    expect(grade(allChecks, { code, map }, [check], null)).toMatchObject({ failure: { check } });
+  },
+);

@@ -1,7 +1,6 @@
 /** Runs the checks of a lab, up to the first that fails. */
 
 import type { Json } from "../../device/json.ts";
-import type { Figure } from "../report/labs/figure.ts";
 import type { Check, Failure, Outcome } from "./check.ts";
 import type { CheckName } from "./checks.ts";
 import { beat } from "./judge/pulse.ts";
@@ -17,15 +16,7 @@ export type Grade = {
 };
 
 /** The result of one check. */
-export type CheckResult = {
-  readonly check: CheckName;
-  readonly isPassed: boolean;
-  readonly summary: string;
-  /** A text diagram of the passing result; most checks have none. */
-  readonly picture?: readonly string[];
-  /** The same for the page. */
-  readonly figures?: readonly Figure[];
-};
+export type CheckResult = Omit<Outcome, "failure"> & { readonly check: CheckName; readonly isPassed: boolean };
 
 /** A failure, and the check that found it. */
 export type LabFailure = Failure & {
@@ -113,7 +104,7 @@ function labFailureOf(checks: Checks, learner: Learner, check: CheckName, failur
 export type Trials = { readonly seeds: number; readonly failure: LabFailure | null };
 
 /** Tries the larger random cases of all checks, while `shouldContinue` returns true. */
-export function request(
+export function trySeeds(
   checks: Checks,
   bundle: Bundle,
   names: readonly CheckName[],

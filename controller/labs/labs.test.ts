@@ -7,7 +7,7 @@ import { bundleOfLab } from "./bundle.ts";
 import type { CheckName } from "./checks.ts";
 import { allChecks } from "./checks.ts";
 import { isExperiment } from "./experiment-bundle.ts";
-import { type Grade, grade, type LabFailure, request } from "./grade.ts";
+import { type Grade, grade, type LabFailure, trySeeds } from "./grade.ts";
 import { hintsFor } from "./hint.ts";
 import type { Lab } from "./lab.ts";
 import { readLabs } from "./lab-folders.ts";
@@ -56,7 +56,9 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       const answer = await bundled(lab, file);
       const tried = checks.filter((check) => isThorough || isQuick(check));
       expect(gradeOf(tried, answer).failure).toBeNull();
-      expect(withoutMistake(request(allChecks, answer, checks, 1, (seeds) => seeds < limits.seeds)).failure).toBeNull();
+      expect(
+        withoutMistake(trySeeds(allChecks, answer, checks, 1, (seeds) => seeds < limits.seeds)).failure,
+      ).toBeNull();
     },
   );
 
@@ -84,7 +86,7 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       const began = cpuSecondsOfThread();
       const failure: LabFailure | null =
         (needsLargerCase ? null : gradeOf(checks, code).failure) ??
-        withoutMistake(request(allChecks, code, checks, 1, (seeds) => seeds < 1_000)).failure;
+        withoutMistake(trySeeds(allChecks, code, checks, 1, (seeds) => seeds < 1_000)).failure;
       const cpuSeconds = cpuSecondsOfThread() - began;
       expect(failure?.check).toBe(check);
       expect(failure && hintsFor(lab, failure, source)[0]?.name, failure?.problem).toBe(hint);

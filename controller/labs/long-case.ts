@@ -6,7 +6,7 @@
 import type { Json } from "../../device/json.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import { count } from "../base/words.ts";
-import type { Check, Failure } from "./check.ts";
+import { type Check, type Failure, plainStory } from "./check.ts";
 import type { Learner } from "./learner.ts";
 
 /** One schedule that repeats something many times. */
@@ -24,6 +24,9 @@ export type Finding = Pick<Failure, "problem" | "story"> & Partial<Pick<Failure,
 
 /** The data needed to repeat a long case: its index and its size. */
 type Again = { readonly long: number; readonly size: number };
+
+/** How long a fault of a long case lasts. */
+export const yearMs = 365 * 24 * 3_600_000;
 
 /** The usual sizes: each is a little above a bound that people choose. */
 export function sizesUpTo(max: number): readonly number[] {
@@ -98,14 +101,9 @@ export function withUnusualTexts(run: (learner: Learner, one: string, other: str
       const pair = textPairs[place];
       const finding = pair && run(learner, ...pair);
       if (!finding) return null;
-      const story = [{ text: "People may write any text.", place: null }, ...finding.story];
-      const shortStory = story.map((sentence) => ({ ...sentence, text: short(sentence.text) }));
-      return {
-        problem: short(finding.problem),
-        story: shortStory,
-        recording: finding.recording,
-        found: "with unusual texts",
-      };
+      const sentences = [{ text: "People may write any text.", place: null }, ...finding.story];
+      const story = sentences.map(({ text, place }) => ({ text: short(text), place }));
+      return { problem: short(finding.problem), story, recording: finding.recording, found: "with unusual texts" };
     },
   };
 }
@@ -139,7 +137,7 @@ export function withRandomSteps<Step>(
 
 /** A problem with a story that names none of the learner's lines. `null` if there is no problem. */
 export function findingOf(problem: string | null, sentences: readonly string[]): Finding | null {
-  return problem === null ? null : { problem, story: sentences.map((text) => ({ text, place: null })) };
+  return problem === null ? null : { problem, story: plainStory(sentences) };
 }
 
 function isLong(again: Json): again is Again {

@@ -177,7 +177,7 @@ class Loop {
     this.#hintsShown = 0;
     this.#picture = failure === null ? null : this.#pictureOf(failure);
     this.#isPassed = "results" in result && failure === null;
-    const hasLargerCases = session.request !== undefined && haveLargerCases(lab.checks.map(({ check }) => check));
+    const hasLargerCases = session.trySeeds !== undefined && haveLargerCases(lab.checks.map(({ check }) => check));
     this.#trials = this.#isPassed && hasLargerCases ? { seeds: 0, ms: 0 } : null;
     this.#clear();
     this.#write("problem" in result ? mistakeText(result, page) : gradeText(lab, result, page));
@@ -200,7 +200,7 @@ class Loop {
   async #tryMore({ seeds, ms }: { readonly seeds: number; readonly ms: number }): Promise<void> {
     const { lab, page, session } = this.#setting;
     const began = performance.now();
-    const result = await session.request?.(seeds + 1, Number.MAX_SAFE_INTEGER, seedsStepMs);
+    const result = await session.trySeeds?.(seeds + 1, Number.MAX_SAFE_INTEGER, seedsStepMs);
     if (result === undefined) return;
     if ("problem" in result) return this.#show(result);
     const { failure } = result;

@@ -37,8 +37,8 @@ export type Follower = {
   readonly isImpatient: boolean;
 };
 
-/** Grades a learner's program. Only some kinds of program are quick enough for `request`. */
-export type Session = Pick<LabSession, "grade" | "hintsFor" | "answerQuestion"> & Partial<Pick<LabSession, "request">>;
+/** Grades a learner's program. Only some kinds of program are quick enough for `trySeeds`. */
+export type Session = Pick<LabSession, "grade" | "hintsFor" | "answerQuestion"> & Partial<Pick<LabSession, "trySeeds">>;
 
 /** The learner's code and its judge. */
 export class LabSession {
@@ -67,7 +67,7 @@ export class LabSession {
   }
 
   /** Tries larger random cases of code that has passed. */
-  async request(fromSeed: number, seedsMax: number, forMs: number): Promise<Trials | Mistake> {
+  async trySeeds(fromSeed: number, seedsMax: number, forMs: number): Promise<Trials | Mistake> {
     const code = await this.#desk.bundle();
     if ("problem" in code) return code;
     const job = { kind: "seeds", bundle: code, checks: this.#checks, fromSeed, seedsMax, forMs } as const;

@@ -4,10 +4,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Option, program } from "commander";
-import { seedsMax } from "../../controller/cli/lab/verdicts.ts";
+import { seedsMax } from "../../controller/cli/lab/grader.ts";
 import { allChecks } from "../../controller/labs/checks.ts";
 import { bundleExperiment, isExperiment } from "../../controller/labs/experiment-bundle.ts";
-import { grade, request } from "../../controller/labs/grade.ts";
+import { grade, trySeeds } from "../../controller/labs/grade.ts";
 import { watchPulse } from "../../controller/labs/judge/pulse.ts";
 import type { Lab } from "../../controller/labs/lab.ts";
 import { findLab, readLabs } from "../../controller/labs/lab-folders.ts";
@@ -106,7 +106,7 @@ function gradeOf(lab: Lab, { text }: Source): Outcome {
   const checks = lab.checks.map(({ check }) => check).filter((check) => !/^(?:second-bench|real-)/.test(check));
   const result = grade(allChecks, code, checks, null);
   if ("problem" in result || result.failure !== null) return "caught";
-  const trials = request(allChecks, code, checks, 1, (tried) => tried < seeds);
+  const trials = trySeeds(allChecks, code, checks, 1, (tried) => tried < seeds);
   return "problem" in trials || trials.failure !== null ? "caught only by a seed" : "survived";
 }
 

@@ -1,4 +1,4 @@
-/** `adrift lab --grade`: grades a whole class, with the same checks that learners see, plus new seeds. */
+/** `adrift lab --grade`: grades a whole class, and prints the results. */
 
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,9 +9,10 @@ import { removePath } from "../../base/file-system.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { readLabs } from "../../labs/lab-folders.ts";
 import { type Paint, painter } from "../../report/paint.ts";
+import { seedsMax } from "./grader.ts";
 import { csvOf, type Graded, gradedOf } from "./grades.ts";
 import { findSubmissions } from "./submissions.ts";
-import { judgeSubmissions, seedsMax } from "./verdicts.ts";
+import { judgeSubmissions } from "./verdicts.ts";
 
 type ClassOptions = { readonly json?: true; readonly csv?: string; readonly seed: number };
 

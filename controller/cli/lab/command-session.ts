@@ -1,4 +1,4 @@
-/** Lab 19 for a program in any language: runs its stages as `adrift test --stage` does. */
+/** Labs 19 and 23 for a program in any language: runs their stages as `adrift test --stage` does. */
 
 import { existsSync, readFileSync } from "node:fs";
 import { join, sep } from "node:path";

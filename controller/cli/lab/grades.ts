@@ -52,16 +52,8 @@ export function csvOf(learners: readonly Graded[]): string {
     ];
   });
   const details = numbers.flatMap((lab) => [`result ${lab}`, `checks ${lab}`, `reason ${lab}`]);
-  const head = [
-    "name",
-    "passed",
-    ...numbers.map((lab) => `lab ${lab}`),
-    "source",
-    "problem",
-    "id",
-    "notes",
-    ...details,
-  ];
+  const labColumns = numbers.map((lab) => `lab ${lab}`);
+  const head = ["name", "passed", ...labColumns, "source", "problem", "id", "notes", ...details];
   return `\ufeff${[head, ...rows].map((row) => `${row.join(",")}\r\n`).join("")}`;
 }
 

@@ -77,12 +77,9 @@ function hasSeveralLearners(item: Item): boolean {
   const overlap = (a: Item, b: Item) => stemOf(a) !== stemOf(b) && labsOf(a).some((lab) => labsOf(b).includes(lab));
   const entries = entriesOf(item).filter((each) => hasWork(each) && !isNameless(each));
   const unsigned = entries.filter((each) => each.kind === "saved" && typedNameOf(each) === "");
+  const typedNames = entriesOf(item).map((each) => typedNameOf(each).toLowerCase());
   return (
-    new Set(
-      entriesOf(item)
-        .map((each) => typedNameOf(each).toLowerCase())
-        .filter(Boolean),
-    ).size > 1 ||
+    new Set(typedNames.filter(Boolean)).size > 1 ||
     new Set(unsigned.map(({ name }) => name.replace(/ ?\(\d+\)/, ""))).size > 1 ||
     new Set(entries.filter(({ kind }) => kind === "folder").map(stemOf)).size > 1 ||
     folders.some((folder) => hasSeveralLearners(folder) || folders.some((other) => overlap(folder, other)))

@@ -1,4 +1,4 @@
-/** Runs `adrift test` on the Raft of lab 19: to draw a failure, or on a real bench. */
+/** Runs `adrift test` on the Raft of lab 19 or 23: to draw a failure, or on a real bench. */
 
 import { join, relative, resolve } from "node:path";
 import { printable } from "../../../device/printable.ts";

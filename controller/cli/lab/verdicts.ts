@@ -13,8 +13,6 @@ import { bundleJudge } from "../../labs/judge/processes.ts";
 import type { Lab } from "../../labs/lab.ts";
 import { Grader, type GraderSetup, type Judged } from "./grader.ts";
 
-export { seedsMax } from "./grader.ts";
-
 /** One learner's result in one lab. */
 export type Verdict = {
   readonly lab: number;
@@ -120,14 +118,8 @@ function severalAtATime<Item, Done>(
 }
 
 function verdictOf({ number, title, checks }: Lab, { result, checksPassed }: Judged): Verdict {
-  const passed = {
-    lab: number,
-    isPassed: true,
-    text: title,
-    checksPassed: checks.length,
-    checks: checks.length,
-    reason: null,
-  };
+  const total = checks.length;
+  const passed = { lab: number, isPassed: true, text: title, checksPassed: total, checks: total, reason: null };
   const failed = (heading: string, why: string): Verdict => {
     const reason = why.trim().slice(0, reasonLengthMax);
     return { ...passed, isPassed: false, text: heading + reason, checksPassed, reason: reason.replaceAll(/\s+/g, " ") };

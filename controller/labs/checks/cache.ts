@@ -5,7 +5,7 @@ import { createRandom } from "../../../device/random.ts";
 import { count, grouped, seconds } from "../../base/words.ts";
 import { type Pictured, pictured } from "../../report/labs/figure.ts";
 import { lined, Recording, sidesWithout } from "../../report/trace/recording.ts";
-import { type Check, type Failure, firstFailure } from "../check.ts";
+import { type Check, type Failure, firstFailure, plainStory } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { printed } from "../printed.ts";
 import { type Rule, roundUs, runShop, type Sent, type ShopCase, type ShopRun } from "../scenes/cache-shop.ts";
@@ -55,7 +55,7 @@ export function cacheCheck(promise: keyof typeof judges): Check {
     const run = runOf(learner, shopCase);
     const problem = judges[promise](run);
     if (problem === null) return null;
-    const story = storyOf(shopCase, run).map((text) => ({ text, place: null }));
+    const story = plainStory(storyOf(shopCase, run));
     const recording = learner.tracedLines && record(shopCase, run);
     return { problem, found: "the same case as before", ...tableOf(shopCase, run), story, recording, again };
   };

@@ -2,7 +2,7 @@
 
 import { type Pictured, pictured, picturedLogs } from "../../report/labs/figure.ts";
 import { lined, type Recording } from "../../report/trace/recording.ts";
-import type { Check, Failure } from "../check.ts";
+import { type Check, type Failure, plainStory } from "../check.ts";
 import { type Learner, LearnerMistake } from "../learner.ts";
 import { printed } from "../printed.ts";
 import { type Cell, type FaultStep, type PlayedFault, playFault, quoted, replicas } from "../scenes/event-log-bench.ts";
@@ -152,10 +152,10 @@ function failureOf(cell: Cell, fault: Fault, problem: string): Failure {
 
 /** Omits the steps of the run, which would give the answer away. */
 function unsafeFailure(cell: Cell, { lost }: PlayedFault): Failure {
-  const story = [
+  const story = plainStory([
     "The lab tries a fault of its own, with the same steps that you may use.",
     `The producer counts ${quoted(lost.slice(-1))} as written, but in the end no board has it.`,
-  ].map((text) => ({ text, place: null }));
+  ]);
   const problem = 'This cell is not safe. Replace "safe" by a fault that loses a record.';
   return { problem, found: nameOf(cell), picture: [], story, again: null };
 }

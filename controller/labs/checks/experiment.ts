@@ -10,7 +10,7 @@ import { capitalized, count, ordinal, seconds } from "../../base/words.ts";
 import { faultSentence, healSentence } from "../../report/fault-words.ts";
 import { drawLanes } from "../../report/lanes.ts";
 import { painter } from "../../report/paint.ts";
-import type { Check, Failure, Sentence } from "../check.ts";
+import { type Check, type Failure, plainStory, type Sentence } from "../check.ts";
 import { drawGaps, gapOf, waitOf } from "../gap.ts";
 import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../learner.ts";
@@ -56,7 +56,7 @@ export const secondBenchCheck: Check = {
       problem: "So far, this version of the experiment has run only in the simulator.",
       found: "no run on a real bench",
       picture: drawGaps(simulated),
-      story: secondRunSteps.map((text) => ({ text, place: null })),
+      story: plainStory(secondRunSteps),
       again: null,
     };
     return { summary: failure.found, failure };

@@ -17,6 +17,13 @@ import type { Store } from "../types.ts";
 /** The clients, in the order in which they get the lock, and their tokens. */
 const holders = ["Anna", "Ben", "Cleo"];
 const usualTokens = [33, 34, 100];
+/** These are out of order as texts, and do not fit into 32 bits. */
+const unusualTokens = [9, 5_000_000_000, 10_000_000_000];
+const unusualPayments = [
+  [10, -10],
+  [0, 2.5],
+  [-7, 1],
+];
 
 /** A client that is silent this long loses the lock to the next one. */
 const silenceMaxMs = 20_000;
@@ -62,17 +69,7 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
       { ...lateWrite, surprisesMax: isSumChecked ? 0 : 1 },
       { ...caseOf([[10, 20], [5]]), surprisesMax: 3 },
       { ...caseOf([[10], [5], [7]]), surprisesMax: 3 },
-      {
-        ...caseOf(
-          [
-            [10, -10],
-            [0, 2.5],
-            [-7, 1],
-          ],
-          [9, 5_000_000_000, 10_000_000_000],
-        ),
-        surprisesMax: 2,
-      },
+      { ...caseOf(unusualPayments, unusualTokens), surprisesMax: 2 },
     ],
     draw: (random) => caseOf(holders.map(() => drawPayments(random))),
     judge: (run) => judge(run, isSumChecked),

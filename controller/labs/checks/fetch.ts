@@ -4,12 +4,11 @@ import type { Json } from "../../../device/json.ts";
 import { rules } from "../../../device/raft/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import { count } from "../../base/words.ts";
-import { picturedLogs } from "../../report/labs/figure.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { type Finding, findingOf, withLongCases } from "../long-case.ts";
 import { type CommitRules, PullScene } from "../scenes/pull-scene.ts";
-import { play } from "../scenes/scene.ts";
+import { failureOfScene, play } from "../scenes/scene.ts";
 
 type Scenario = {
   readonly logs: readonly (readonly number[])[];
@@ -91,16 +90,8 @@ export function fetchCheck(isComplete: boolean): Check {
       return pulling.problem;
     });
     const found = isRandom ? `a random run, seed ${again}` : "the same scenario as before";
-    return problem === null
-      ? null
-      : {
-          problem,
-          found,
-          ...picturedLogs(pulling.logs),
-          story: pulling.scene.story,
-          recording: pulling.scene.recording,
-          again,
-        };
+    const { story, recording } = pulling.scene;
+    return failureOfScene({ story, recording, logs: pulling.logs }, problem, found, again);
   }
   const small: Check = {
     repeat,

@@ -5,7 +5,7 @@ import { createRandom } from "../../../device/random.ts";
 import { count, grouped } from "../../base/words.ts";
 import { type Pictured, pictured } from "../../report/labs/figure.ts";
 import { lined, type Recording } from "../../report/trace/recording.ts";
-import { type Check, type Failure, firstFailure } from "../check.ts";
+import { type Check, type Failure, firstFailure, plainStory } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { recordingOf } from "../scenes/tracing.ts";
@@ -90,7 +90,7 @@ function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Fail
     ...(isLongest
       ? rowsOf(["n1", "asks"], ["n1", "lease ends"], ["n2", "can lead"])
       : rowsOf(["n1", "asks"], ["n2", 'leads, writes "new"'], ["n1", 'answers "old"'])),
-    story: sentences.map((text) => ({ text, place: null })),
+    story: plainStory(sentences),
     recording,
     again,
   };

@@ -8,7 +8,7 @@ import { findLie, type HonestViews, type Lie, type LyingCase, viewsAfter } from 
 import { count } from "../../base/words.ts";
 import { type Pictured, pictured } from "../../report/labs/figure.ts";
 import { lined } from "../../report/trace/recording.ts";
-import type { Check, Failure } from "../check.ts";
+import { type Check, type Failure, plainStory } from "../check.ts";
 import { Delivery } from "../delivery.ts";
 import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, withFunctions } from "../learner.ts";
@@ -72,7 +72,10 @@ export function lieCheck(all: boolean): Check {
         lies += search.lies;
         if (search.failure === null) continue;
         const found = "the smallest lie that does this";
-        return { summary: found, failure: failureOfLie(learner, lying, search.failure.lie, found) };
+        const { lie, problem } = search.failure;
+        // If the code uses `crypto`, it may not fail again.
+        const failure = failureOfLie(learner, lying, lie, found) ?? failureOf(lying, lie, new Map(), problem, found);
+        return { summary: found, failure };
       }
       for (const lie of boldLies) {
         const failure = failureOfLie(learner, honestSender("B", []), lie, "the same lie to all nodes");
@@ -206,7 +209,7 @@ function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: stri
     problem,
     found,
     ...tableOf(views),
-    story: story.map((text) => ({ text, place: null })),
+    story: plainStory(story),
     again: { lying, lie: [...lie] },
   };
 }

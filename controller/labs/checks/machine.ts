@@ -4,7 +4,7 @@ import type { Json } from "../../../device/json.ts";
 import type { Machine, MachineResult } from "../../../device/machine/machine.ts";
 import { createRandom } from "../../../device/random.ts";
 import { count, grouped, ordinal, shortened } from "../../base/words.ts";
-import { type EventsFigure, type FigureEvent, pictured } from "../../report/labs/figure.ts";
+import { type FigureEvent, pictured } from "../../report/labs/figure.ts";
 import { excerptOf, lined } from "../../report/trace/recording.ts";
 import type { TracedMessage } from "../../report/trace/trace.ts";
 import type { Check, Failure, Sentence } from "../check.ts";
@@ -63,16 +63,12 @@ type Again = Variation & { readonly places: readonly number[]; readonly before: 
 
 /** Creates the check of a bank whose second board gets its state as `start` specifies. */
 export function machineCheck(start: Start): Check {
-  function failureOf(learner: Learner, again: Again, found: string): Failure | null {
-    const { problem, story, figure, recording } = runBank(learner, start, again);
-    return problem === null ? null : { problem, found, ...pictured(figure), story, recording, again };
-  }
   const small: Check = {
     search(learner) {
       const cases = casesOf(start);
       for (const [place, each] of cases.entries()) {
         const found = `${count(each.places.length, "payment")}, found in the ${ordinal(place + 1)} run`;
-        const failure = failureOf(learner, each, found);
+        const failure = failureOf(learner, start, each, found);
         if (failure !== null) return { summary: found, failure };
       }
       return {
@@ -80,7 +76,7 @@ export function machineCheck(start: Start): Check {
         failure: null,
       };
     },
-    repeat: (learner, again) => failureOf(learner, again as Again, "the same case as before"),
+    repeat: (learner, again) => failureOf(learner, start, again as Again, "the same case as before"),
   };
   return withLongCases(small, [manyAccounts(start), ...(start === "empty" ? [manyPayments] : [])]);
 }
@@ -148,15 +144,8 @@ function manyAccounts(start: Start): LongCase {
   };
 }
 
-type Run = {
-  readonly problem: string | null;
-  readonly story: readonly Sentence[];
-  readonly figure: EventsFigure;
-  readonly recording: Failure["recording"];
-};
-
 /** Two boards apply the same payments. */
-function runBank(learner: Learner, start: Start, again: Again): Run {
+function failureOf(learner: Learner, start: Start, again: Again, found: string): Failure | null {
   beat();
   const { places, before, accounts = ["Ada", "Bob"], factor = 1, distance, hasMoreSnapshots } = again;
   const paid = places
@@ -234,7 +223,8 @@ function runBank(learner: Learner, start: Start, again: Again): Run {
   }
 
   const problem = execute();
-  return { problem, story, recording, figure: { kind: "events", nodes: ids, events } };
+  if (problem === null) return null;
+  return { problem, found, ...pictured({ kind: "events", nodes: ids, events }), story, recording, again };
 }
 
 function snapshotOf(board: Board, start: Start): Iterable<Json> {

@@ -66,7 +66,6 @@ export function clockCheck(name: string, promise: ClockPromise, isSmaller: (one:
         lists = lists.flatMap((list) => sendings.map((sending) => [...list, sending]));
         for (const list of lists) {
           runs += 1;
-          if (checkClocks(promise, runEvents(learner, name, list).stamped, isSmaller) === null) continue;
           const failure = repeat(learner, list as Json);
           const found = `${count(length, "message")}, found in the ${ordinal(runs)} run`;
           if (failure !== null) return { summary: found, failure: { ...failure, found } };

@@ -8,6 +8,7 @@ import type { Learner } from "../learner.ts";
 import { neededOf } from "../long-case.ts";
 import { Adversary, type Faults, plots, type Requests } from "../scenes/decision-adversary.ts";
 import { DecisionRun, type Step } from "../scenes/decision-run.ts";
+import { boardsOf } from "../scenes/scene.ts";
 
 /** All that is needed to repeat a run. With `calm`, the network is calm after the steps, and the nodes must decide. */
 type Schedule = {
@@ -30,17 +31,13 @@ export function agreementCheck(faults: Faults): Check {
   const fixed = [3, 4, 5, 2, 1, 11].flatMap((size) =>
     ["A", ""].map((value): Schedule => ({ size, steps: [proposal(`n${size}`, value)], calm: { losesOld: false } })),
   );
-  return checkOf(
-    faults.repeats ? [] : fixed,
-    faults.repeats && !faults.restarts ? plainLaps : sizes.length,
-    faults,
-    false,
-  );
+  const laps = faults.repeats && !faults.restarts ? plainLaps : sizes.length;
+  return checkOf(faults.repeats ? [] : fixed, laps, faults, false);
 }
 
 /** Rivals that begin together, and a proposer that is cut off for long. */
 const stalls = [3, 5, 2].flatMap((size): Schedule[] => [
-  { size, steps: idsOf(size).map((node, at) => proposal(node, "ABCDE".charAt(at))), calm: { losesOld: false } },
+  { size, steps: boardsOf(size).map((node, at) => proposal(node, "ABCDE".charAt(at))), calm: { losesOld: false } },
   ...[1, 12, 1_100].map(
     (times): Schedule => ({
       size,
@@ -57,10 +54,8 @@ function checkOf(fixed: readonly Schedule[], laps: number, faults: Faults, endsC
   const seeds = laps * plots.length;
   const trySeed = (learner: Learner, seed: number, requests: Requests) => {
     const schedule = attack(learner, seed, faults, requests, endsCalm);
-    return (
-      schedule &&
-      smallestFailure(learner, schedule, `found in the ${ordinal(fixed.length + seed + 1)} run, and shortened`)
-    );
+    const found = `found in the ${ordinal(fixed.length + seed + 1)} run, and shortened`;
+    return schedule && smallestFailure(learner, schedule, found);
   };
   return {
     search(learner) {
@@ -89,7 +84,7 @@ function attack(
   const lap = Math.floor(seed / plots.length);
   const size = sizes[lap % sizes.length] ?? 3;
   const varies = (oneIn: number) => lap >= plainLaps && random.chance(1, oneIn);
-  const run = new DecisionRun(learner, idsOf(size));
+  const run = new DecisionRun(learner, boardsOf(size));
   const adversary = new Adversary(run, random, faults, requests);
   if (random.chance(1, faults.restarts ? 8 : 2)) adversary.copies = 2;
   if (varies(3)) adversary.values.unshift(...shuffled(["", random.pick(oddValues)], random));
@@ -150,7 +145,7 @@ function play(
   turns = patience.verdict,
   isShown = false,
 ): DecisionRun {
-  const run = new DecisionRun(learner, idsOf(size), isShown);
+  const run = new DecisionRun(learner, boardsOf(size), isShown);
   for (const step of steps) run.take(step);
   if (calm !== undefined) run.calm(calm.losesOld, size * turns);
   return run;
@@ -158,10 +153,6 @@ function play(
 
 function proposal(node: string, value: string): Step {
   return { kind: "propose", node, value };
-}
-
-function idsOf(size: number): readonly string[] {
-  return Array.from({ length: size }, (_, at) => `n${at + 1}`);
 }
 
 function isSchedule(again: Json): again is Schedule {

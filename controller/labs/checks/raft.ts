@@ -17,7 +17,7 @@ import {
 import { reportedFigures, reportedPicture } from "../../report/trial/reported-picture.ts";
 import { type StageName, stageNames } from "../../workload/stages/names.ts";
 import type { StageCase } from "../../workload/stages/schedule.ts";
-import type { Check, Failure, Outcome } from "../check.ts";
+import { type Check, type Failure, type Outcome, plainStory } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { handlersFrom, learnersProgram, sendingOf } from "../learners-program.ts";
@@ -83,7 +83,7 @@ function shownFailure({ stageCase, property, problem, rule, story, result, viola
     found: `${nodeCount} nodes, ${schedule === "none" ? "no fault" : `the schedule ${schedule}`}, seed ${seed}`,
     picture: reportedPicture(raft, pictureColumns, (_, text) => text),
     figures: reportedFigures(raft),
-    story: story.map((step) => ({ text: timed(step), place: null })),
+    story: plainStory(story.map(timed)),
     again: stageCase satisfies Json,
   };
 }

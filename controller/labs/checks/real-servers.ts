@@ -6,7 +6,7 @@ import { adrift } from "../../base/invocation.ts";
 import { count } from "../../base/words.ts";
 import { drawLanes } from "../../report/lanes.ts";
 import { painter } from "../../report/paint.ts";
-import type { Check, Outcome } from "../check.ts";
+import { type Check, type Outcome, plainStory } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../learner.ts";
 import type { RealRun, ServerExperiment } from "../real-servers.ts";
@@ -108,6 +108,6 @@ function missing(problem: string, command: string): Outcome {
 }
 
 function failed(problem: string, found: string, steps: readonly string[], picture: readonly string[]): Outcome {
-  const story = steps.map((text) => ({ text, place: null }));
+  const story = plainStory(steps);
   return { summary: found, failure: { problem, found, picture, story, again: null } };
 }

@@ -34,12 +34,8 @@ export function registerCheck(promise: RegisterPromise): Check {
       return lined(`value: ${excerptOf(value)}`, `number: ${number}`);
     },
   });
-  return withLongCases(
-    small,
-    promise === "atomic"
-      ? [slowCopies, contestedRead, shortcuts, withRandomSteps(80, drawSteps, playSteps)]
-      : [unusualTexts],
-  );
+  if (promise !== "atomic") return withLongCases(small, [unusualTexts]);
+  return withLongCases(small, [slowCopies, contestedRead, shortcuts, withRandomSteps(80, drawSteps, playSteps)]);
 }
 
 const write = (node: string, value: string): ClientRequest => ({ node, body: { type: "write", value } });

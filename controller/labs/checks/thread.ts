@@ -64,10 +64,12 @@ const smallOrdersCheck: Check = {
         if (runs === runsMax) break;
         runs += 1;
         const run = runThreads(learner, switches);
-        if (problemOf(run) !== null) {
+        const problem = problemOf(run);
+        if (problem !== null) {
           const found = `in the ${ordinal(runs)} order of the steps`;
-          const failure = smallOrdersCheck.repeat(learner, switches as Json);
-          return { summary: found, failure: failure && { ...failure, found } };
+          // The second run finds the learner's lines. If the code uses `crypto`, it may not fail again.
+          const failure = smallOrdersCheck.repeat(learner, switches) ?? failureOf(run, problem, found, switches);
+          return { summary: found, failure: { ...failure, found } };
         }
         // A run with one more switch is identical up to the last switch, so only later places are new.
         const first = (switches.at(-1) ?? -1) + 1;

@@ -5,6 +5,7 @@ import { count } from "../../base/words.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
 import type { Learner } from "../learner.ts";
 import { neededOf } from "../long-case.ts";
+import { boardsOf } from "../scenes/scene.ts";
 import { type TransferPlan as Plan, playTransfer, type TransferStep as Step } from "../scenes/transfer-run.ts";
 
 type Ids = readonly string[];
@@ -12,7 +13,7 @@ type Ids = readonly string[];
 type Faults = (node: string, others: Ids, wait: Step) => readonly (readonly Step[])[];
 
 const upTo = (length: number) => Array.from({ length }, (_, at) => at);
-const idsOf = (shards: number) => upTo(shards + 1).map((at) => `n${at + 1}`);
+const idsOf = (shards: number) => boardsOf(shards + 1);
 const without = (ids: Ids, node: string) => ids.filter((id) => id !== node);
 const next = (times: number) => upTo(times).map((): Step => ({ kind: "next" }));
 const waitOf = (days: number): Step => ({ kind: "wait", days });
@@ -55,6 +56,7 @@ const crashes: Faults = (node, others, wait) => {
   ];
 };
 
+/** Without faults: no shard refuses, each one does, and all do. */
 export const votesCheck = checkOf(() =>
   [2, 1, 3, 4, 12].map(idsOf).flatMap((ids) => {
     const shards = ids.slice(1);

@@ -6,7 +6,7 @@ import { Cluster } from "../../../device/raft/scripted/cluster.ts";
 import { diskOf } from "../../../device/raft/scripted/memory-disk.ts";
 import { count, grouped, listed } from "../../base/words.ts";
 import { picturedLogs } from "../../report/labs/figure.ts";
-import { type Check, type Failure, firstFailure } from "../check.ts";
+import { type Check, type Failure, firstFailure, plainStory } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { findingOf, type LongCase, withLongCases } from "../long-case.ts";
@@ -194,13 +194,13 @@ function failureOf(learner: Learner, testedRules: () => Rules, election: Electio
   const problem = problemOf(leaders, winner, lastTerm + 1);
   if (problem === null) return null;
   const dead = listed(ids.filter((id) => !alive.includes(id)));
-  const story = [
+  const story = plainStory([
     ...(dead === "" ? [] : [`${dead} ${dead.includes(" ") ? "are" : "is"} dead.`]),
     ...candidates.map(candidacyOf),
     ...reversed.map((id) => `The request of ${candidates.at(-1)} reaches ${id} first.`),
     ...votes.map(({ from, to }) => `${from} votes for ${to}.`),
     ...leaders.map((id) => `${id} becomes leader.`),
-  ].map((text) => ({ text, place: null }));
+  ]);
   const rows = ids.map((name, place) => {
     const remark = leaders.includes(name) ? "leads" : alive.includes(name) ? "" : "dead";
     return { name, entries: logs[place] ?? null, remark };

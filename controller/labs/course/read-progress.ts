@@ -17,5 +17,6 @@ export function readProgress(folder: string): StateOf {
 /** Reads the state of one lab. */
 export function readLabState(folder: string, lab: Lab): StepState {
   const workspace = new Workspace(lab, join(folder, labsFolderName, lab.name));
-  return !workspace.exists ? "new" : workspace.progress.isPassed ? "passed" : "begun";
+  if (!workspace.exists) return "new";
+  return workspace.progress.isPassed ? "passed" : "begun";
 }

@@ -1,7 +1,7 @@
 /** Runs the judge's jobs, in a child process or in a web worker. */
 
 import { stackOf } from "../../../device/errors.ts";
-import { type Checks, checkOf, grade, request } from "../grade.ts";
+import { type Checks, checkOf, grade, trySeeds } from "../grade.ts";
 import { traceOf } from "../scenes/tracing.ts";
 import type { Job, JudgeMessage } from "./jobs.ts";
 
@@ -21,7 +21,7 @@ function run(job: Job, checks: Checks, nowMs: () => number) {
     case "seeds": {
       const endMs = nowMs() + job.forMs;
       const shouldContinue = (seeds: number) => seeds < job.seedsMax && nowMs() < endMs;
-      return request(checks, job.bundle, job.checks, job.fromSeed, shouldContinue);
+      return trySeeds(checks, job.bundle, job.checks, job.fromSeed, shouldContinue);
     }
     case "trace":
       return { trace: traceOf(checkOf(checks, job.check), job.bundle, job.failure) };

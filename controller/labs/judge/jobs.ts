@@ -6,7 +6,7 @@ import type { EarlierFailure, Grade, LabFailure, Trials } from "../grade.ts";
 import type { Bundle, Mistake } from "../learner.ts";
 
 /** Runs all checks, up to the first that fails. */
-export type GradeJob = {
+type GradeJob = {
   readonly kind: "grade";
   readonly bundle: Bundle;
   readonly checks: readonly CheckName[];
@@ -14,7 +14,7 @@ export type GradeJob = {
 };
 
 /** Tries larger random cases, until a limit is reached. */
-export type SeedsJob = {
+type SeedsJob = {
   readonly kind: "seeds";
   readonly bundle: Bundle;
   readonly checks: readonly CheckName[];
@@ -24,7 +24,7 @@ export type SeedsJob = {
 };
 
 /** Records the run of a failure, or of a check that has passed. */
-export type TraceJob = {
+type TraceJob = {
   readonly kind: "trace";
   readonly bundle: Bundle;
   readonly check: CheckName;

@@ -45,8 +45,6 @@ export class Judge {
   }
 }
 
-type Answer = Extract<JudgeMessage, { kind: "answer" }>["answer"];
-
 class JudgeProcess {
   readonly child: Child<Job, JudgeMessage>;
   /** What the watchdog has written. */
@@ -59,7 +57,7 @@ class JudgeProcess {
     });
   }
 
-  async ask(job: Job): Promise<Answer> {
+  async ask(job: Job): Promise<AnswerTo<Job>> {
     this.child.send(job);
     const message = await this.child.receive();
     if (message?.kind === "answer") return message.answer;

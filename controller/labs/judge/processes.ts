@@ -37,16 +37,9 @@ export function startRestricted(
   copyFileSync(bundled, join(folder, "judge.mjs"));
   copyFileSync(new URL("./watchdog.mjs", import.meta.url), join(folder, "watchdog.mjs"));
   copyFileSync(new URL("../../base/child/lifeline.mjs", import.meta.url), join(folder, "lifeline.mjs"));
-  const permission = process.allowedNodeEnvironmentFlags.has("--permission")
-    ? "--permission"
-    : "--experimental-permission";
-  const words = [
-    ...nodeOptions,
-    permission,
-    "--allow-worker",
-    `--allow-fs-read=${view === null ? folder : inside}`,
-    "judge.mjs",
-  ];
+  const isStable = process.allowedNodeEnvironmentFlags.has("--permission");
+  const allowed = ["--allow-worker", `--allow-fs-read=${view === null ? folder : inside}`];
+  const words = [...nodeOptions, isStable ? "--permission" : "--experimental-permission", ...allowed, "judge.mjs"];
   const { file, args, environment } =
     view === null
       ? { file: process.execPath, args: words, environment: parentEnvironment }

@@ -5,8 +5,7 @@
 
 import type { Json } from "../../../device/json.ts";
 import { copyOf, copyOfFields } from "../../../device/node/copy.ts";
-import type { Message, Node, Turns } from "../../../device/node/index.ts";
-import { startProgram } from "../../../device/node/index.ts";
+import { type Message, type Node, startProgram, type Turns } from "../../../device/node/index.ts";
 import { count, listed, shortened } from "../../base/words.ts";
 import { excerptOf, lined, type Recording } from "../../report/trace/recording.ts";
 import type { TracedMessage } from "../../report/trace/trace.ts";
@@ -14,6 +13,7 @@ import type { Sentence } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, stopText } from "../learner.ts";
 import { handlersFrom } from "../learners-program.ts";
+import { yearMs } from "../long-case.ts";
 import { recordingOf } from "./tracing.ts";
 
 /** A step that is impossible has no effect, so that any step can be left out of a failing schedule. */
@@ -37,7 +37,6 @@ export type Letter = Message & {
 /** A node since its last start. */
 type Boot = { readonly turns: Turns; nowMs: number; wakeMs: number | null; isAsked: boolean; hasDecided: boolean };
 
-const yearMs = 365 * 24 * 3_600_000;
 /** A node that polls needs many timers for one timeout. */
 const silentTimersMax = 500;
 const calmMessagesListed = 24;
@@ -70,7 +69,7 @@ export class DecisionRun {
     this.#learner = learner;
     this.#isShown = isShown;
     this.recording = isShown ? recordingOf(learner, ids) : undefined;
-    this.#tell(`The run has ${count(ids.length, "node")}. A message arrives only where a step says so.`);
+    this.#narrate(`The run has ${count(ids.length, "node")}. A message arrives only where a step says so.`);
     for (const id of ids) this.#start(id);
   }
 
@@ -83,21 +82,21 @@ export class DecisionRun {
         this.#proposed.add(step.value);
         boot.isAsked = true;
         if (!this.#decisions.has(node)) this.recording?.set(node, this.#cardOf(node, `wants ${excerptOf(step.value)}`));
-        this.#tell(`A client proposes ${excerptOf(step.value)} at ${node}.`);
+        this.#narrate(`A client proposes ${excerptOf(step.value)} at ${node}.`);
         this.#turn(node, { src: "client", dest: node, body: { type: "propose", value: step.value } });
         break;
       }
       case "restart":
-        this.#tell(`${node} restarts. It had saved ${excerptOf(this.#saved.get(node))}.`);
+        this.#narrate(`${node} restarts. It had saved ${excerptOf(this.#saved.get(node))}.`);
         this.#start(node);
         break;
       case "die":
         this.boots.delete(node);
         this.recording?.set(node, { look: "off" });
-        this.#tell(`${node} dies.`);
+        this.#narrate(`${node} dies.`);
         break;
       case "timeout":
-        this.#tell(
+        this.#narrate(
           step.times === 1 ? `A timer of ${node} ends.` : `${node} is cut off for up to ${step.times} timeouts.`,
         );
         for (let time = 0; time < step.times; time += 1) this.#timeOut(node, boot);
@@ -121,7 +120,7 @@ export class DecisionRun {
   /** Lets each message take 1 ms and all clocks run, until all nodes that were asked have decided. */
   calm(losesOld: boolean, turnsMax: number): void {
     if (this.problem !== null) return;
-    this.#tell(`${losesOld ? "All messages on their way are lost. " : ""}From now on, the network is calm.`);
+    this.#narrate(`${losesOld ? "All messages on their way are lost. " : ""}From now on, the network is calm.`);
     const boots = [...this.boots];
     const waiting = () => boots.filter(([id, { isAsked }]) => isAsked && !this.#decisions.has(id)).map(([id]) => id);
     let read = losesOld ? this.letters.length : 0;
@@ -155,13 +154,8 @@ export class DecisionRun {
       );
     };
     const start = { id, ids: this.ids, saved: copyOf(this.#saved.get(id) ?? null, "state"), seed: this.#starts++ };
-    this.boots.set(id, {
-      turns: startProgram(program, start),
-      nowMs: 0,
-      wakeMs: null,
-      isAsked: false,
-      hasDecided: false,
-    });
+    const turns = startProgram(program, start);
+    this.boots.set(id, { turns, nowMs: 0, wakeMs: null, isAsked: false, hasDecided: false });
     this.#turn(id, null);
   }
 
@@ -187,7 +181,7 @@ export class DecisionRun {
         120,
       );
       const text = `${dest} receives ${type} ${content} from ${src === dest ? "itself" : src}`;
-      this.#tell(`${text}${letter.hasArrived ? " once more" : ""}.`, null, [
+      this.#narrate(`${text}${letter.hasArrived ? " once more" : ""}.`, null, [
         { from: src, to: dest, label: `${type} ${valuesOf(fields)}`.trim(), content },
       ]);
     }
@@ -198,7 +192,7 @@ export class DecisionRun {
   /** Counts a message that the story could list. */
   #mayList(): boolean {
     this.#listable -= 1;
-    if (this.#listable === -1) this.#tell("Further messages arrive, which are not listed.");
+    if (this.#listable === -1) this.#narrate("Further messages arrive, which are not listed.");
     return this.#listable >= 0;
   }
 
@@ -211,21 +205,15 @@ export class DecisionRun {
       const { messages, save, wakeMs } = boot.turns.turn(boot.nowMs, message);
       boot.wakeMs = wakeMs;
       for (const { src, dest, body } of messages) {
-        this.letters.push({
-          src,
-          dest,
-          body,
-          shape: body.type + fieldsOf(body),
-          mayReveal: boot.hasDecided,
-          hasArrived: false,
-        });
+        const shape = body.type + fieldsOf(body);
+        this.letters.push({ src, dest, body, shape, mayReveal: boot.hasDecided, hasArrived: false });
       }
       if (save === undefined) return;
       // A copy, because a program may change `node.saved` without saving it.
       this.#saved.set(id, copyOf(save, "state"));
       this.recording?.amend(id, { ...this.#cardOf(id), state: `has saved ${excerptOf(save)}` });
     } catch (error) {
-      this.#tell(`${id} stops.`, this.#learner.lineOf(error));
+      this.#narrate(`${id} stops.`, this.#learner.lineOf(error));
       this.problem ??= stopText(id, error);
     }
   }
@@ -240,7 +228,7 @@ export class DecisionRun {
     else if (other !== undefined) this.problem = `${id} ${text}, but ${other[0]} has decided ${excerptOf(other[1])}.`;
     this.#decisions.set(id, value);
     this.recording?.set(id, this.#cardOf(id, text));
-    if (this.#isShown) this.#tell(`${id} ${text}.`, this.#learner.lineOf());
+    if (this.#isShown) this.#narrate(`${id} ${text}.`, this.#learner.lineOf());
   }
 
   /** What a node wants or has decided, and a line for each field that it has saved. */
@@ -251,7 +239,7 @@ export class DecisionRun {
     return lined(headline, ...fields.map(([name, value]) => `saved ${name}: ${valuesOf(value)}`));
   }
 
-  #tell(text: string, place: string | null = null, messages: readonly TracedMessage[] = []): void {
+  #narrate(text: string, place: string | null = null, messages: readonly TracedMessage[] = []): void {
     if (this.#isShown) this.story.push({ text, place });
     this.recording?.tell(text, messages, place);
   }

@@ -52,8 +52,7 @@ export class ClusterRecording extends Recording {
       type === "voteReply" ? `vote ${message.granted ? "granted" : "refused"}` : type === "vote" ? "vote for me" : type;
     const traced = { from, to, label, content: describeMessage(message).replace(/^\S+ /, "") };
     if (isLost) this.#lost.push({ ...traced, loss: "lost" });
-    else this.pass(traced);
-    if (!isLost) this.showLosses();
+    else for (const each of [traced, ...this.#lost.splice(0)]) this.pass(each);
   }
 
   showLosses(): void {
@@ -65,15 +64,12 @@ export class ClusterRecording extends Recording {
     for (const { id, raft, disk, running } of this.#cluster.boards.values()) {
       const terms = Array.from({ length: raft.lastIndex }, (_, at) => raft.termAt(at + 1) ?? 0);
       const commitIndex = this.#committed?.(id) ?? raft.commitIndex;
-      const card = cardOf(
-        { role: raft.role, term: raft.term, votedFor: raft.votedFor, commitIndex },
-        terms,
-        (index) => {
-          const entry = raft.entryAt(index);
-          // The entries with which a scene begins have only a placeholder.
-          return entry?.kind === "command" && !/^\d+of\d+$/.test(entry.data) ? `"${entry.data}"` : "";
-        },
-      );
+      const textAt = (index: number) => {
+        const entry = raft.entryAt(index);
+        // The entries with which a scene begins have only a placeholder.
+        return entry?.kind === "command" && !/^\d+of\d+$/.test(entry.data) ? `"${entry.data}"` : "";
+      };
+      const card = cardOf({ role: raft.role, term: raft.term, votedFor: raft.votedFor, commitIndex }, terms, textAt);
       const saved = { ...disk.hardState, termsOfLog: disk.log.entries.map(({ term }) => term) };
       this.set(id, { ...card, state: `has saved ${excerptOf(saved)}`, ...(!running && { look: "off" }) });
     }
@@ -117,8 +113,8 @@ export class ReportedRecording extends WorldRecording {
       return command ? commandText(command) : "";
     };
     this.update(event.node, event.atUs, cardOf({ ...node, commitIndex: log.commitIndex }, log.terms, textAt));
-    const told = stepOfReport(event).text;
-    this.#tellUpTo(this.#story.findIndex(({ atUs, text }) => atUs === event.atUs && text.endsWith(told)));
+    const sentence = stepOfReport(event).text;
+    this.#tellUpTo(this.#story.findIndex(({ atUs, text }) => atUs === event.atUs && text.endsWith(sentence)));
   }
 
   /** The story has one sentence for all cables of a split. */

@@ -161,7 +161,7 @@ export function play(learner: Learner, scene: Scene, action: () => string | null
 
 /** Describes a problem for the learner. `null` if there is none. */
 export function failureOfScene(
-  { story, logs, recording }: Scene,
+  { story, logs, recording }: Pick<Scene, "story" | "logs" | "recording">,
   problem: string | null,
   found: string,
   again: Json,

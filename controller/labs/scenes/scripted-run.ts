@@ -7,10 +7,10 @@ import { type Call, type Judge, problemOf } from "../../../sim/nodes/surprises.t
 import type { WorldRecording } from "../../report/trace/world-recording.ts";
 import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../learner.ts";
-import { type Finding, findingOf } from "../long-case.ts";
+import { type Finding, findingOf, yearMs } from "../long-case.ts";
 import { cardOfView, worldRecordingOf } from "./tracing.ts";
 
-const yearUs = 365 * 24 * 3_600 * 1_000_000;
+const yearUs = yearMs * 1_000;
 
 /** After a year of silence, a node that multiplies its pauses may take several more until its next try. */
 const patienceUs = 20 * yearUs;

@@ -128,7 +128,7 @@ export class Attempt {
 
   /** Saves the learner's code, and checks it once the typing pauses. */
   change(source: string): void {
-    this.#desk.source = source;
+    this.#desk.replace(source, "edit");
     this.#checkAfter(pauseMs);
   }
 
@@ -175,7 +175,7 @@ export class Attempt {
   async #tryMore(version: number): Promise<void> {
     const endMs = performance.now() + seedsForMs;
     while (version === this.#version && this.isCoding.value && performance.now() < endMs) {
-      const trials = await this.#session.request(this.seeds.value + 1, Number.MAX_SAFE_INTEGER, seedsStepMs);
+      const trials = await this.#session.trySeeds(this.seeds.value + 1, Number.MAX_SAFE_INTEGER, seedsStepMs);
       if (version !== this.#version) return;
       if ("problem" in trials) return this.#show(trials);
       const { seeds, failure } = trials;

@@ -73,7 +73,7 @@ export function ResultView({ attempt, onPlace }: ResultViewProps) {
   );
 }
 
-/** Says where to get a tool of the lab that the code uses as an unknown variable. */
+/** Explains where to get a tool of the lab that the code uses as an unknown variable. */
 function adviceFor(problem: string, { task, start }: TabLab): string | undefined {
   // The second wording is Safari's.
   const name = /\w+(?= is not defined)|(?<=find variable: )\w+/.exec(problem)?.[0];

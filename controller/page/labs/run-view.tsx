@@ -24,15 +24,15 @@ export function RunView({ failure, trace, onPlace }: RunViewProps) {
   const [at, move] = useState(0);
   const list = useRef<HTMLOListElement>(null);
   const sentencesMax = trace === null ? sentenceLimits.alone : sentenceLimits.withReplay;
-  const told = story.slice(0, sentencesMax).map(({ text, place }, index) => {
+  const shownStory = story.slice(0, sentencesMax).map(({ text, place }, index) => {
     const repetition = story.slice(0, index).filter((earlier) => earlier.text === text).length;
     return { text, place, step: steps.filter((each) => each.text === text)[repetition] };
   });
   // A failure opens where its story ends, because the last step only repeats the verdict.
-  const opening = told[story.length - 1]?.step ?? steps.at(failure === null ? -1 : -2);
+  const opening = shownStory[story.length - 1]?.step ?? steps.at(failure === null ? -1 : -2);
   useLayoutEffect(() => move(onPlace === null || opening === undefined ? 0 : steps.indexOf(opening)), [trace]);
   useLayoutEffect(() => {
-    const latest = told.findLastIndex(({ step }) => step !== undefined && steps.indexOf(step) <= at);
+    const latest = shownStory.findLastIndex(({ step }) => step !== undefined && steps.indexOf(step) <= at);
     const current = list.current?.querySelectorAll("li")[Math.max(0, latest)];
     if (current) list.current?.scrollTo(0, current.offsetTop - list.current.clientHeight / 2);
   }, [at, trace]);
@@ -42,7 +42,7 @@ export function RunView({ failure, trace, onPlace }: RunViewProps) {
     move(step);
     list.current?.parentElement?.querySelector(".replay")?.scrollIntoView({ block: "nearest" });
   };
-  const sentences = told.map(({ text, place, step }, index) => (
+  const sentences = shownStory.map(({ text, place, step }, index) => (
     <li key={index} aria-current={step !== undefined && step === steps[at] && "step"}>
       {withCode(text)}{" "}
       {step && (

@@ -16,10 +16,10 @@ test("given storage that was full for a while, then the latest code counts", () 
   });
   const [lab = expect.unreachable()] = readTabLabs();
   const desk = new TabDesk(lab, { bundle: expect.unreachable });
-  desk.source = "first";
+  desk.replace("first", "edit");
   expect(desk.source).toBe("first");
   isFull = false;
-  desk.source = "second";
+  desk.replace("second", "edit");
   expect(desk.source).toBe("second");
 });
 
@@ -30,8 +30,8 @@ test("lab 23 has the code of lab 19 until the learner changes it, and never chan
     .filter(({ file }) => file === "raft.ts")
     .map((lab) => new TabDesk(lab, { bundle: expect.unreachable }));
   expect(later.source).toBe(earlier.source);
-  earlier.source = "my Raft";
-  later.source += " with snapshots";
-  earlier.source += " again";
+  earlier.replace("my Raft", "edit");
+  later.replace(`${later.source} with snapshots`, "edit");
+  earlier.replace(`${earlier.source} again`, "edit");
   expect([earlier.source, later.source]).toEqual(["my Raft again", "my Raft with snapshots"]);
 });

@@ -28,10 +28,6 @@ export class TabDesk implements Desk {
     return readKept(this.#subject).source ?? startOf(this.#lab);
   }
 
-  set source(source: string) {
-    this.replace(source, "edit");
-  }
-
   replace(source: string, reason: Reason): void {
     this.#known = source;
     this.#isFollowingTab = false;
