@@ -3,6 +3,8 @@ import { bundleOfLab } from "./bundle.ts";
 import { allChecks } from "./checks.ts";
 import { grade, trySeeds } from "./grade.ts";
 import { findLab } from "./lab-folders.ts";
+import { loadLearner } from "./learner.ts";
+import { findingOf, withRandomSteps } from "./long-case.ts";
 
 const map = '{"version":3,"sources":[],"names":[],"mappings":""}';
 
@@ -77,6 +79,9 @@ test.each([
   ["1", "all-orders", "default", "true", "(function* () {})()"],
   ["15", "lamport", "lamport", "true", "{ tick: () => 0, receive: () => 0 }"],
   ["17", "counter", "counter", "given[0].ids.length === 12", "{ ...right(...given), value: () => -1 }"],
+  ["21", "paxos-one-value", "default", "true", '(given[1]("Z"), right(...given))'],
+  ["21", "paxos-repeats", "default", "given[0].ids.length === 5", '(given[1]("Z"), right(...given))'],
+  ["22", "transfer-votes", "shard", "true", "{ ...right(...given), commit: () => given[1].abort() }"],
   ["18", "consistent", "default", "true", "{ broadcast() {}, receive() {} }"],
 ] as const)(
   "given code for lab %s that fails only once, then it does not pass",
@@ -88,7 +93,54 @@ test.each([
     const code = `${answer.code}
     const right = module.exports.${name};
     Math.calls ??= 0;
-    module.exports = { ${name}: (...given) => (${when} && Math.calls++ < 2 ? ${wrong} : right(...given)) };`;
+    module.exports = { ...module.exports, ${name}: (...given) => (${when} && Math.calls++ < 2 ? ${wrong} : right(...given)) };`;
     expect(grade(allChecks, { code, map }, [check], null)).toMatchObject({ failure: { check } });
+  },
+);
+
+test("given a thread that never finishes in only one run, then both checks report it", () => {
+  const code = `Math.calls ??= 0;
+  exports.default = function* ({ load, compareAndSwap }) {
+    const isStuck = Math.calls++ < 2;
+    for (;;) {
+      const old = yield load("counter");
+      if (!isStuck && (yield compareAndSwap("counter", old, old + 1))) return;
+    }
+  };`;
+  const failed = { failure: { problem: expect.stringContaining("finishes") } };
+  expect.soft(grade(allChecks, { code, map }, ["non-blocking"], null)).toMatchObject(failed);
+  expect(trySeeds(allChecks, { code, map }, ["all-orders"], 1, (seeds) => seeds < 1)).toMatchObject(failed);
+});
+
+test("given random steps that fail only once, then the failure is kept", () => {
+  const problems = ["Wrong."];
+  const play = () => findingOf(problems.pop() ?? null, []);
+  const { run } = withRandomSteps(1, () => [1, 2], play);
+  expect(run(loadLearner({ code: "", map }), 0)?.problem).toBe("Wrong.");
+});
+
+test.each(["crypto.randomUUID()", "crypto.getRandomValues(new Uint32Array(4)).join()"])(
+  "given ids from %s, then a slow broadcast passes, and one that is wrong for a single id fails",
+  (id) => {
+    const bundleWith = (mistake: string) => ({
+      map,
+      code: `const seen = new Set();
+      exports.default = ({ ids, send, after }, deliver) => ({
+        broadcast({ message }) {
+          const id = ${id};
+          ${mistake}
+          for (const to of ids) send(to, { type: "tell", id, message });
+        },
+        tell({ id, message }) {
+          if (!seen.has(id)) after(3_000, () => deliver(message));
+          seen.add(id);
+        },
+      });`,
+    });
+    expect(grade(allChecks, bundleWith(""), ["best-effort"], null)).toMatchObject({ failure: null });
+    const wrong = bundleWith('if (id === (Math.unlucky ??= id)) deliver("invented");');
+    expect(grade(allChecks, wrong, ["best-effort"], null)).toMatchObject({
+      failure: { problem: expect.stringContaining("invented") },
+    });
   },
 );

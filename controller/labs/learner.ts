@@ -4,6 +4,7 @@ import { messageOf } from "../../device/errors.ts";
 import type { Json } from "../../device/json.ts";
 import { copyOf } from "../../device/node/copy.ts";
 import * as nodeInterface from "../../device/node/index.ts";
+import { createRandom, type Random } from "../../device/random.ts";
 import { Crossing, type Evaluate } from "./judge/border.ts";
 import { createPlaceFinder, placeOfError, scriptName } from "./places.ts";
 import { printed } from "./printed.ts";
@@ -39,6 +40,8 @@ export type Learner = {
   readonly prints: string[];
   /** What `Math.random` returns. `null`: the code must not use it. */
   random: (() => number) | null;
+  /** The source of `crypto`. It goes on from run to run, unless a check replaces it. */
+  entropy: Random;
   /** Present only in a run that is traced for the page: the line that last sent each message. */
   readonly tracedLines?: Map<string, string | null>;
 };
@@ -76,7 +79,8 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
   const globals = {
     ...missingGlobals,
     // A browser refuses to run these on an instance's own `globalThis`.
-    ...evaluate("({ crypto, atob: atob.bind(), btoa: btoa.bind(), structuredClone: structuredClone.bind() })"),
+    ...evaluate("({ atob: atob.bind(), btoa: btoa.bind(), structuredClone: structuredClone.bind() })"),
+    crypto: cryptoOf((limit) => learner.entropy.between(0, limit)),
     Math: Object.create(evaluate("Math"), { random: { value: random } }),
     console: {
       ...Object.fromEntries(Object.keys(console).map((name) => [name, print])),
@@ -104,6 +108,7 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
         .map(String),
     prints,
     random: null,
+    entropy: createRandom("crypto"),
     lineOf: (error = new Error("here")) => placeOfError(error, placeAt),
   };
   learner.instantiate();
@@ -133,6 +138,19 @@ export function withFunctions<Returned>(returned: Returned, needed: readonly str
   if (missing === undefined) return returned;
   const owner = name === "default" ? "your function" : `"${name}"`;
   throw new LearnerMistake(`The function "${missing}" is missing in what ${owner} returns.`);
+}
+
+function cryptoOf(drawBelow: (limit: number) => number) {
+  const digitFor = (letter: string) => (letter === "x" ? drawBelow(16) : 8 + drawBelow(4)).toString(16);
+  return {
+    randomUUID: () => "xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx".replaceAll(/[xy]/g, digitFor),
+    getRandomValues(array: Uint8Array<ArrayBuffer>) {
+      // The real function refuses wrong arguments.
+      const { buffer, byteOffset, byteLength } = crypto.getRandomValues(array);
+      new Uint8Array(buffer, byteOffset).set(Array.from({ length: byteLength }, () => drawBelow(256)));
+      return array;
+    },
+  };
 }
 
 function importPackage(name: string): unknown {

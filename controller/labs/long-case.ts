@@ -117,6 +117,18 @@ export function neededOf<Step>(steps: readonly Step[], fails: (steps: readonly S
   return fewer.length < steps.length ? neededOf(fewer, fails) : steps;
 }
 
+/** Plays steps, and shortens them if they fail. Returns the last failure seen: with `crypto`, it may not happen again. */
+export function smallestOf<Step, Found>(steps: readonly Step[], play: (steps: readonly Step[]) => Found | null) {
+  let smallest = play(steps);
+  if (smallest === null) return null;
+  neededOf(steps, (fewer) => {
+    const found = play(fewer);
+    smallest = found ?? smallest;
+    return found !== null;
+  });
+  return smallest;
+}
+
 /** A case of random steps, the same ones each time. A failure shows only the steps that it needs. */
 export function withRandomSteps<Step>(
   runs: number,
@@ -127,10 +139,11 @@ export function withRandomSteps<Step>(
     sizes: Array.from({ length: runs }, (_, seed) => seed),
     run(learner, seed) {
       const steps = draw(createRandom(seed));
-      if (play(learner, steps) === null) return null;
+      const first = play(learner, steps);
+      if (first === null) return null;
       const needed = neededOf(steps, (fewer) => play(learner, fewer) !== null);
       learner.prints.length = 0;
-      return play(learner, needed);
+      return play(learner, needed) ?? first;
     },
   };
 }

@@ -21,7 +21,7 @@ import type { WorldRecordingSettings } from "../report/trace/world-recording.ts"
 import type { Check, Failure, Sentence } from "./check.ts";
 import type { Learner } from "./learner.ts";
 import { lineOfMessage } from "./learners-program.ts";
-import { neededOf } from "./long-case.ts";
+import { smallestOf } from "./long-case.ts";
 import { cardOfView, worldRecordingOf } from "./scenes/tracing.ts";
 
 /** A promise, and the cases that test it. */
@@ -63,10 +63,19 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
 
   const patient = (small: SmallCase) => (patienceMs === undefined ? small : { ...small, settleMs: patienceMs });
 
+  /** Call this before the runs that it judges: their retries and stories must get the same values from `crypto`. */
   function judgeOf(learner: Learner, small: SmallCase): Judge {
     const { judge } = setting;
     if (patienceMs === undefined) return judge;
-    return (run) => judge(run) && judge(runWith(programOf(learner, false), patient(small), run.surprises));
+    let seed = learner.entropy.between(0, 2 ** 30);
+    learner.entropy = createRandom(seed);
+    return (run) => {
+      learner.entropy = createRandom(seed);
+      const problem = judge(run) && judge(runWith(programOf(learner, false), patient(small), run.surprises));
+      if (problem === null) seed += 1;
+      learner.entropy = createRandom(seed);
+      return problem;
+    };
   }
 
   function failureOf(learner: Learner, run: SmallRun, problem: string, found: string, again: Again): Failure {
@@ -125,10 +134,16 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     return runWith(programOf(learner, false), caseOf(which), surprises);
   }
 
-  function repeat(learner: Learner, again: Json): Failure | null {
+  function failingRun(learner: Learner, again: Again) {
+    const judge = judgeOf(learner, caseOf(again));
     const run = runAgain(learner, again);
-    const problem = problemOf(run, judgeOf(learner, caseOf(again as Again)));
-    return problem === null ? null : failureOf(learner, run, problem, "the same case as before", again as Again);
+    const problem = problemOf(run, judge);
+    return problem === null ? null : { run, problem, again };
+  }
+
+  function repeat(learner: Learner, again: Json): Failure | null {
+    const failed = failingRun(learner, again as Again);
+    return failed && failureOf(learner, failed.run, failed.problem, "the same case as before", failed.again);
   }
 
   return {
@@ -157,16 +172,10 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
   };
 
   function trySeed(learner: Learner, seed: number): Failure | null {
-    const program = programOf(learner, false);
-    const drawn = caseOf({ seed });
-    const judge = judgeOf(learner, drawn);
-    const { places } = runWith(program, drawn, []);
-    const fails = (surprises: readonly number[]) => problemOf(runWith(program, drawn, surprises), judge) !== null;
+    const { places } = runAgain(learner, { seed, surprises: [] });
     const all = drawSurprises(createRandom(`surprises ${seed}`), places.length);
-    if (!fails(all)) return null;
-    const surprises = neededOf(all, fails);
-    const run = runWith(program, drawn, surprises);
-    return failureOf(learner, run, problemOf(run, judge) ?? "", `a random run, seed ${seed}`, { seed, surprises });
+    const failed = smallestOf(all, (surprises) => failingRun(learner, { seed, surprises }));
+    return failed && failureOf(learner, failed.run, failed.problem, `a random run, seed ${seed}`, failed.again);
   }
 }
 

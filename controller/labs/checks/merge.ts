@@ -11,8 +11,8 @@ import {
   type Finding,
   findingOf,
   type LongCase,
-  neededOf,
   sizesUpTo,
+  smallestOf,
   withFirstSeeds,
   withLongCases,
   withUnusualTexts,
@@ -57,15 +57,7 @@ export function mergeCheck(name: TypeName): Check {
 
   /** Plays steps. A failure shows only those that it needs. */
   function smallestFailure(learner: Learner, nodes: number, all: readonly Step[], found: string): Failure | null {
-    // Keeps the last run that failed: with ids from `crypto`, the same steps may not fail again.
-    let smallest: Failure | null = null;
-    const fails = (steps: readonly Step[]) => {
-      const failure = failureOf(play(learner, nodes, steps), { nodes, steps }, found);
-      smallest = failure ?? smallest;
-      return failure !== null;
-    };
-    if (fails(all)) neededOf(all, fails);
-    return smallest;
+    return smallestOf(all, (steps) => failureOf(play(learner, nodes, steps), { nodes, steps }, found));
   }
 
   const small: Check = {

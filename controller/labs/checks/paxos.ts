@@ -3,7 +3,7 @@
 import type { Json } from "../../../device/json.ts";
 import { createRandom, shuffled } from "../../../device/random.ts";
 import { count, ordinal } from "../../base/words.ts";
-import type { Check, Failure } from "../check.ts";
+import { type Check, type Failure, plainStory } from "../check.ts";
 import type { Learner } from "../learner.ts";
 import { neededOf } from "../long-case.ts";
 import { Adversary, type Faults, plots, type Requests } from "../scenes/decision-adversary.ts";
@@ -53,14 +53,15 @@ export const progressCheck = checkOf(stalls, 12, { repeats: true, restarts: true
 function checkOf(fixed: readonly Schedule[], laps: number, faults: Faults, endsCalm: boolean): Check {
   const seeds = laps * plots.length;
   const trySeed = (learner: Learner, seed: number, requests: Requests) => {
-    const schedule = attack(learner, seed, faults, requests, endsCalm);
+    const { problem, ...schedule } = attack(learner, seed, faults, requests, endsCalm);
     const found = `found in the ${ordinal(fixed.length + seed + 1)} run, and shortened`;
-    return schedule && smallestFailure(learner, schedule, found);
+    return smallestFailure(learner, schedule, problem, found);
   };
   return {
     search(learner) {
-      const failing = fixed.find((schedule) => play(learner, schedule).problem !== null);
-      let failure = failing === undefined ? null : smallestFailure(learner, failing, "in a simple case");
+      let failure: Failure | null = null;
+      for (const each of fixed)
+        failure ??= smallestFailure(learner, each, play(learner, each).problem, "in a simple case");
       if (failure === null) {
         const requests = requestsOf(learner);
         for (let seed = 0; seed < seeds && failure === null; seed += 1) failure = trySeed(learner, seed, requests);
@@ -72,14 +73,14 @@ function checkOf(fixed: readonly Schedule[], laps: number, faults: Faults, endsC
   };
 }
 
-/** Plays a plot with the variations of this seed. Returns the schedule if it fails. */
+/** Plays a plot with the variations of this seed. Returns the schedule and its problem. */
 function attack(
   learner: Learner,
   seed: number,
   faults: Faults,
   requests: Requests,
   endsCalm: boolean,
-): Schedule | null {
+): Schedule & { readonly problem: string | null } {
   const random = createRandom(JSON.stringify([seed, faults, endsCalm]));
   const lap = Math.floor(seed / plots.length);
   const size = sizes[lap % sizes.length] ?? 3;
@@ -102,7 +103,7 @@ function attack(
   const { steps } = adversary;
   if (!endsCalm) {
     if (varies(2)) adversary.play(random.pick(["b wins axb", "b wins bcy", "b talks axcy"]));
-    return run.problem === null ? null : { size, steps };
+    return { size, steps, problem: run.problem };
   }
   const dead = shuffled(run.ids, random, random.chance(2, 3) ? Math.floor((size - 1) / 2) : 0);
   for (const node of dead) adversary.take({ kind: "die", node });
@@ -111,7 +112,7 @@ function attack(
   // A request that has arrived must be answered again if all answers are lost.
   if (losesOld && random.chance(1, 3)) adversary.play(random.pick(["a asks axbcy", "a reaches axbcy"]));
   run.calm(losesOld, size * patience.verdict);
-  return run.problem === null ? null : { size, steps, calm: { losesOld } };
+  return { size, steps, calm: { losesOld }, problem: run.problem };
 }
 
 /** The first two kinds of message that only the proposer sends, in a run without faults. */
@@ -122,7 +123,8 @@ function requestsOf(learner: Learner): Requests {
   return { prepare, accept };
 }
 
-function smallestFailure(learner: Learner, schedule: Schedule, found: string): Failure | null {
+function smallestFailure(learner: Learner, schedule: Schedule, problem: string | null, found: string): Failure | null {
+  if (problem === null) return null;
   const fails = (steps: readonly Step[]) => play(learner, { ...schedule, steps }, patience.shrinking).problem !== null;
   // An empty or odd text that the failure does not need would mislead.
   const withPlain = (steps: readonly Step[], odd: readonly string[], value: string) => {
@@ -131,7 +133,9 @@ function smallestFailure(learner: Learner, schedule: Schedule, found: string): F
   };
   const steps = neededOf(withPlain(withPlain(schedule.steps, [""], "X"), oddValues, "W"), fails);
   // The shorter schedule may have failed only for lack of patience.
-  return failureOf(learner, { ...schedule, steps }, found) ?? failureOf(learner, schedule, found);
+  const repeated = failureOf(learner, { ...schedule, steps }, found) ?? failureOf(learner, schedule, found);
+  const story = plainStory(["To see the steps of this failure, use `node.random()` instead of `crypto`."]);
+  return repeated ?? { problem, found: "in a run that did not repeat", picture: [], story, again: schedule };
 }
 
 function failureOf(learner: Learner, again: Schedule, found: string): Failure | null {

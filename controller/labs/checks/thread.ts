@@ -88,9 +88,11 @@ const smallOrdersCheck: Check = {
   },
   trySeed(learner, seed) {
     const { switches, times } = orderOf(seed);
-    if (problemOf(runThreads(learner, switches, { times })) === null) return null;
-    const failure = smallOrdersCheck.repeat(learner, { switches, times });
-    return failure && { ...failure, found: `a random run, seed ${seed}` };
+    const run = runThreads(learner, switches, { times });
+    const problem = problemOf(run);
+    if (problem === null) return null;
+    const first = failureOf(run, problem, `a random run, seed ${seed}`, { switches, times });
+    return { ...(smallOrdersCheck.repeat(learner, first.again) ?? first), found: first.found };
   },
 };
 
@@ -119,26 +121,29 @@ export const allOrdersCheck = withLongCases(smallOrdersCheck, [contention]);
 /** If one thread stops at any step and never continues, the other one must still finish. */
 export const nonBlockingCheck: Check = {
   search(learner) {
-    const summary = "holds wherever thread 1 stops";
     for (let seed = 0; seed <= stoppedOrders; seed += 1) {
       const { switches, times } = seed === 0 ? { switches: [], times: 1 } : orderOf(seed);
       for (let stop = 0; stop < (seed === 0 ? stepsMax : earlySteps); stop += 1) {
-        const { stuck, steps } = runThreads(learner, switches, { stop, times });
-        const failure = stuck.length === 0 ? null : nonBlockingCheck.repeat(learner, { stop, switches, times });
+        const run = runThreads(learner, switches, { stop, times });
+        const first = blockingOf(run, stop, { stop, switches, times });
+        const failure = first && (nonBlockingCheck.repeat(learner, first.again) ?? first);
         if (failure !== null) return { summary: failure.found, failure };
-        if (steps.filter(({ thread }) => thread === 0).length < stop) break;
+        if (run.steps.filter(({ thread }) => thread === 0).length < stop) break;
       }
     }
-    return { summary, failure: null };
+    return { summary: "holds wherever thread 1 stops", failure: null };
   },
   repeat(learner, again) {
     const { stop = Number(again), switches = [], times = 1 } = Object(again);
-    const run = runThreads(learner, switches, { stop, times, isShown: true });
-    if (run.stuck.length === 0) return null;
-    const found = `thread 1 stops after ${count(stop, "step")}`;
-    return failureOf(run, "Thread 1 has stopped, and thread 2 never finishes.", found, again);
+    return blockingOf(runThreads(learner, switches, { stop, times, isShown: true }), stop, again);
   },
 };
+
+function blockingOf(run: Run, stop: number, again: Json): Failure | null {
+  if (run.stuck.length === 0) return null;
+  const found = `thread 1 stops after ${count(stop, "step")}`;
+  return failureOf(run, "Thread 1 has stopped, and thread 2 never finishes.", found, again);
+}
 
 /** Runs both threads. With `stop`, the first one stops after that many steps, and the second one then runs alone. */
 function runThreads(

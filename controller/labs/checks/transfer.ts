@@ -137,13 +137,13 @@ function checkOf(createPlans: () => readonly Plan[], found?: string): Check {
 }
 
 function smallestFailure(learner: Learner, plan: Plan): Failure | null {
-  const problem = playTransfer(learner, plan)?.problem;
-  if (problem === undefined) return null;
-  const fails = (steps: readonly Step[]) => playTransfer(learner, { ...plan, steps })?.problem === problem;
-  return failureOf(learner, { ...plan, steps: neededOf(plan.steps, fails) });
+  const first = failureOf(learner, plan, false);
+  if (first === null) return null;
+  const fails = (steps: readonly Step[]) => playTransfer(learner, { ...plan, steps })?.problem === first.problem;
+  return failureOf(learner, { ...plan, steps: neededOf(plan.steps, fails) }) ?? first;
 }
 
-function failureOf(learner: Learner, plan: Plan): Failure | null {
-  const finding = playTransfer(learner, plan, true);
+function failureOf(learner: Learner, plan: Plan, isShown = true): Failure | null {
+  const finding = playTransfer(learner, plan, isShown);
   return finding && { ...finding, picture: [], found: "the same case as before", again: plan };
 }

@@ -38,7 +38,6 @@ export function createRealm(): Evaluate {
   }
   Object.assign(context, webTools, {
     structuredClone: (value: unknown) => moveInto(context, structuredClone(value)),
-    crypto: { randomUUID: () => crypto.randomUUID(), getRandomValues: crypto.getRandomValues.bind(crypto) },
   });
   return (script) => new Script(script).runInContext(context);
 }
