@@ -4,7 +4,9 @@ import glob
 import json
 import os
 import socket
+import struct
 import sys
+import zlib
 
 from adapter import NO_KEY, NOT_DONE, OTHER_VALUE, Adapter, Refusal
 
@@ -15,6 +17,23 @@ try:
     os.stat("/usr/share/java/zookeeper.jar")
 except (ImportError, FileNotFoundError):
     sys.exit("ZooKeeper or its client is missing. Install them with: apt install zookeeper python3-kazoo")
+
+
+def repair(log):
+    """Cuts off a record that a power cut has torn. It was never acknowledged, but ZooKeeper would refuse to start."""
+    with open(log, "r+b") as file:
+        end = header = file.seek(16)
+        while len(head := file.read(12)) == 12:  # a record has a checksum, a length, a body and the letter B
+            checksum, length = struct.unpack(">QI", head)
+            if zlib.adler32(file.read(length)) != checksum or file.read(1) != b"B":
+                break
+            end = file.tell()
+        file.seek(end)
+        if not any(file.read(512 - end % 512)):  # an unwritten sector has zeros, whereas other damage must stay visible
+            file.truncate(end)
+            if end == header:
+                os.remove(log)
+
 
 local = "local" in sys.argv
 node = Adapter()
@@ -28,9 +47,12 @@ jars = "/usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar"
 # After a failed write, ZooKeeper 3.8 rejoins with a gap in its log (ZOOKEEPER-4882). So end the node, which Adrift starts again.
 supervisor = ["bash", "-c", 'sed -u "/No space left on device/q" <("$@" 2>&1)', "zookeeper"]
 if "unsupervised" not in sys.argv:
-    java = supervisor + java
-    # After a kill, it also builds on the end of its last log without flushing it. A later power cut would leave a gap there.
-    for path in glob.glob(f"{node.folder}/version-2/log.*"):
+    # Send each follower a whole snapshot: a leader's log may have gaps, and a follower may fail to drop uncommitted entries.
+    java = supervisor + java + ["-Dzookeeper.forceSnapshotSync=true"]
+    for log in glob.glob(f"{node.folder}/version-2/log.*"):
+        repair(log)
+    # After a kill, ZooKeeper builds on its files without flushing them. A later power cut would leave a gap there.
+    for path in glob.glob(f"{node.folder}/version-2/*"):
         with open(path) as file:
             os.fsync(file)
 node.start(*java, "-cp", jars, "org.apache.zookeeper.server.quorum.QuorumPeerMain", "zoo.cfg")
