@@ -129,7 +129,7 @@ describe.skipIf(lacks("mosquitto_pub", "stdbuf"))(
 
     /** Adapts a text of the document to this bench. */
     function asHere(text: string): string {
-      // Swaps the leader and pi-1, except in lists of voters, which are sorted.
+      // Swaps the leader and pi-1, except in lists of voters and boards, which are sorted.
       const hereFor = new Map([
         [leader, writtenLeader],
         [writtenLeader, leader],
@@ -137,7 +137,7 @@ describe.skipIf(lacks("mosquitto_pub", "stdbuf"))(
       return text
         .replace(/^mosquitto_(pub|sub)/, (client) => `${client} -h 127.0.0.1 -p ${port}`)
         .replaceAll(`"session":${writtenSession},`, `"session":${session},`)
-        .replaceAll(/"voters":\[[^\]]*\]|\bpi-\d\b/g, (found) => hereFor.get(found) ?? found);
+        .replaceAll(/"(?:voters|boards)":\[[^\]]*\]|\bpi-\d\b/g, (found) => hereFor.get(found) ?? found);
     }
   },
 );
