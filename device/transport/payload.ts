@@ -5,6 +5,9 @@ import { Fields, parseObject, valueDepthMax } from "./fields.ts";
 import { isNestedDeeper } from "./nesting.ts";
 import { wireVersion } from "./topics.ts";
 
+/** A payload: ASCII text, and the bytes after it. */
+export type Payload = { readonly text: string; readonly body?: Uint8Array | undefined };
+
 /** The maximum nesting of a payload: values are inside a list of requests or replies. */
 const payloadDepthMax = valueDepthMax + 4;
 

@@ -17,9 +17,8 @@ import { type Decoded, dropped } from "./decoded.ts";
 import { blockOf, EntryLines } from "./entry-lines.ts";
 import type { PeerEnvelope } from "./envelope.ts";
 import { Fields, parseObject } from "./fields.ts";
-import type { Payload } from "./lanes/lane.ts";
 import { boardOf, entriesIn, readMessage, writeMessage } from "./message-codec.ts";
-import { tooLong, validated, wrongSender } from "./payload.ts";
+import { type Payload, tooLong, validated, wrongSender } from "./payload.ts";
 import { readStamp } from "./stamp.ts";
 import { wireVersion } from "./topics.ts";
 

@@ -6,10 +6,8 @@
  */
 
 import { slowestBytesPerMs } from "../keep-alive.ts";
+import type { Payload } from "../payload.ts";
 import { encodeSignal } from "./signals.ts";
-
-/** A payload: ASCII text, and the bytes after it. */
-export type Payload = { readonly text: string; readonly body?: Uint8Array | undefined };
 
 /** A payload that waits. It is encoded in its turn, so that its number and time are current. */
 export type Parcel = {
