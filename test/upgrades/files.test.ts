@@ -78,7 +78,8 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     expect([same, status]).toEqual(fingerprints.kept === fingerprints.now ? [true, 0] : [false, 1]);
   });
 
-  const isDrawnToday = isSince(release, "d469036");
+  // The seed that 877193d6 stored also has faults during the founding in this version.
+  const isDrawnToday = isSince(release, "d469036") && release !== "877193d6";
 
   test.runIf(isDrawnToday)(
     "then a run of a campaign is repeated from its seed, which still gives its scenario",
