@@ -64,6 +64,11 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
     await machines.order({ kind: "jumpClock", board: behind, byUs: -24 * hourUs });
   }
 
+  function eventsOf(run: string) {
+    const text = readFileSync(join(rack.hardware.folder, run, "events.jsonl"), "utf8").trim();
+    return text.split("\n").map((line) => JSON.parse(line));
+  }
+
   it("accepts these ready experiments", () => {
     const isAccepted = (name: string): boolean => {
       const experiment = parseExperiment(readyExperiment(name)?.text ?? "", name);
@@ -88,10 +93,7 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
       expect(verdict).toBe("valid");
       expect(cuts.filter(({ fault }) => fault === "hand")).toEqual([]);
       // Records of an earlier boot, or with a wrong time, would pile up at the start or at the end.
-      const events = readFileSync(join(rack.hardware.folder, run, "events.jsonl"), "utf8")
-        .trim()
-        .split("\n");
-      const starts = events.map((line) => JSON.parse(line)).filter(({ event }) => event?.type === "opened");
+      const starts = eventsOf(run).filter(({ event }) => event?.type === "opened");
       expect(starts.filter(({ atUs }) => atUs === 0)).toHaveLength(5);
       expect(starts.filter(({ atUs }) => atUs > 0)).toHaveLength(restarts[name] ?? 0);
       expect(rack.hardware.deaths).toEqual([]);
@@ -110,7 +112,9 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
       ({ services }) => losing === undefined || services[losing].lost > 0,
     );
     const record = JSON.parse(readFileSync(join(rack.hardware.folder, document.run, "run.json"), "utf8"));
-    expect([document.verdict, record]).toMatchObject(["valid", { format: 4, clientsOnBoards: true }]);
+    // Raft's leader may hand over to the cache's leader, which only format 7 can store.
+    const hasHandover = eventsOf(document.run).some(({ event }) => event?.type === "transfer" && "reason" in event);
+    expect([document.verdict, record]).toMatchObject(["valid", { format: hasHandover ? 7 : 4, clientsOnBoards: true }]);
     return document;
   }
 
