@@ -117,6 +117,8 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
     [3, "agree,cut:A,tail:A,crash:A,elect:B,crash:C,tail:B,crash:B,heal,start:AB,rejoin:A"],
     // The leader goes back so far that its next message may end before the conflict.
     [3, "fill,agree,cut:A,write:A,crash:A,elect:B,agree,crash:B,start:B,agree,heal,start:A,rejoin:A", 1],
+    // Many requests are in flight at once. A mistake that needs no more than that takes seconds to shrink from the next plot.
+    [5, "tail:A", 1],
     // The conflict begins within a term that the leader has too.
     [5, "fill,cut:AB,tail:A,crash:AB,elect:C,crash:DE,tail:C,crash:C,heal,start:ABC,rejoin:AB,repeat:ABC", 1],
     [3, "cut:A,writes:A,elect:B,writes:B,cut:B,writes:B,cut:AC,agree,heal,noise,load,repeat:ABC"],
