@@ -30,7 +30,7 @@ const commandMsMax = 300_000;
 const repeatAfterMs = 5_000;
 /** Ends when the board's program is ready, or prints why it is not. */
 const awaitService =
-  "systemctl start adrift-first-boot && systemctl start adrift || " +
+  "export SYSTEMD_COLORS=0; systemctl start adrift-first-boot && systemctl start adrift || " +
   "{ journalctl -u adrift-first-boot -u adrift -n 8 -o cat --no-pager; false; }";
 
 /** Runs one QEMU process. */
