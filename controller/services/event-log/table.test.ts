@@ -97,3 +97,17 @@ row(
   ],
   "uncleanElections: true",
 );
+
+test.each([false, true])(
+  "given flushFirst: %s, when the only other replica is removed and the leader loses power, then only unflushed records are lost",
+  (flushFirst) => {
+    const concluded = run(`
+duration: 6s
+workload: { kind: event-log, operationsPerSecond: 40, consumers: 1, replicas: 2, minIsr: 2, flushFirst: ${flushFirst} }
+faults:
+  - { fault: remove-member, target: partition-follower, at: 2s }
+  - { fault: power-cut, target: partition-leader, at: 2800ms, for: 2s }`);
+    expect(concluded.judgement).toMatchObject({ verdict: "valid", findings: [] });
+    expect(figureOf(concluded, "lost") > 0).toBe(!flushFirst);
+  },
+);

@@ -6,7 +6,7 @@ import { type Batch, readBatchHeader } from "../../../../device/partitions/batch
 import { nameOf, type Offsets, type Produce, type ReplicaState } from "../../../../device/partitions/index.ts";
 import { type Appended, BatchTree, describeBatch, type LogRange, lastUpTo, leadsTo } from "./batch-tree.ts";
 import { ContentChecks, hasSameChecksum } from "./content-checks.ts";
-import type { CheckContext, Report } from "./context.ts";
+import type { BoardRecord, CheckContext, Report } from "./context.ts";
 import { mayBeLost } from "./losses.ts";
 
 /** One partition, over all its replicas and leaders. */
@@ -36,6 +36,7 @@ export class PartitionChecks {
   readonly #bySequence = new Map<string, Appended[]>();
   /** The epoch of each board's latest fetch at the time of the latest request for an ISR with it. */
   readonly #requestedAfterEpoch = new Map<BoardNumber, number>();
+  readonly #removedUs = new Map<BoardRecord, number>();
   #uncleanEpoch = -1;
   /** The highest watermark that a client has seen since the last loss of a committed batch. */
   #shownOffset = 0;
@@ -59,8 +60,12 @@ export class PartitionChecks {
     this.settings = settings;
     this.partition = partition;
     const { leader, leaderEpoch, isr } = partition;
+    const complete = [...before.isr, ...before.elr];
+    for (const number of before.replicas.filter((each) => !partition.replicas.includes(each))) {
+      const record = this.#context.recordOf(this.#nameOf(number));
+      this.#removedUs.set(record, complete.includes(number) ? this.#context.nowUs() : record.endedUs);
+    }
     if (leader !== null && leaderEpoch !== before.leaderEpoch) {
-      const complete = [...before.isr, ...before.elr];
       if (!complete.includes(leader) || changed.includes(leader)) this.#uncleanEpoch = leaderEpoch;
       const isLastResort = leader === before.lastLeader && complete.every((each) => changed.includes(each));
       if (!complete.includes(leader) && !isLastResort && !settings.uncleanElections)
@@ -203,7 +208,8 @@ export class PartitionChecks {
     const latest = this.#latest;
     if (latest === null || batch.endOffset <= latest.startOffset || leadsTo(batch, latest.last)) return;
     const replicas = partition.replicas.map((number) => this.#context.recordOf(this.#nameOf(number)));
-    if (!mayBeLost(batch, { settings, partition, replicas, uncleanEpoch: this.#uncleanEpoch })) {
+    const misfortunes = { settings, partition, replicas, removedUs: this.#removedUs, uncleanEpoch: this.#uncleanEpoch };
+    if (!mayBeLost(batch, misfortunes)) {
       const detail = `the latest leader lacks ${describeBatch(batch)}`;
       report("a committed record is on every later leader, at the same offset", board, detail);
     }
