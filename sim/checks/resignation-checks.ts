@@ -1,6 +1,7 @@
 /** Checks that a leader without a majority steps down (§6.2). Otherwise the boards on its side keep following it. */
 
 import {
+  type Configuration,
   type Entry,
   type MemberId,
   type Message,
@@ -19,6 +20,7 @@ type Office = {
   activeUs: number;
   seenAtUs: number;
   checkedAtUs: number;
+  configuration: Configuration;
   /** The value of `activeUs` when the last message of each member arrived. */
   readonly contacts: Map<MemberId, number>;
 };
@@ -56,6 +58,12 @@ export class ResignationChecks {
     office.activeUs += Math.min(clockUs - office.seenAtUs, heartbeatUs);
     office.seenAtUs = clockUs;
     const { activeUs, contacts } = office;
+    if (office.configuration !== raft.configuration) {
+      // A new member has the full time to answer, even if it was a member earlier in this term.
+      const before = membersOf(office.configuration);
+      for (const member of membersOf(raft.configuration)) if (!before.includes(member)) contacts.delete(member);
+      office.configuration = raft.configuration;
+    }
     if (activeUs < office.checkedAtUs + electionTimeoutMaxUs / 2) return null;
     office.checkedAtUs = activeUs;
     for (const member of membersOf(raft.configuration)) if (!contacts.has(member)) contacts.set(member, activeUs);
@@ -66,10 +74,10 @@ export class ResignationChecks {
     return { invariant: "a leader without a majority steps down", detail };
   }
 
-  #officeOf({ id, term }: Raft, clockUs: number): Office {
+  #officeOf({ id, term, configuration }: Raft, clockUs: number): Office {
     const known = this.#offices.get(id);
     if (known?.term === term) return known;
-    const office = { term, activeUs: 0, seenAtUs: clockUs, checkedAtUs: 0, contacts: new Map() };
+    const office = { term, activeUs: 0, seenAtUs: clockUs, checkedAtUs: 0, configuration, contacts: new Map() };
     this.#offices.set(id, office);
     return office;
   }
