@@ -49,7 +49,10 @@ export function recordMembers(state: State, leadership: Leadership): void {
 function isQuorumActiveIn(state: State, leadership: Leadership, configuration: Configuration): boolean {
   const since = state.now - state.options.electionTimeoutMaxUs;
   return isQuorum(configuration, state.rules, (voter) => {
-    return voter === state.id || progressOf(leadership, voter).lastContactAt > since;
+    if (voter === state.id) return true;
+    const { matchIndex, answeredRound, lastContactAt } = progressOf(leadership, voter);
+    // Until a follower's first reply, `lastContactAt` is when its record was created.
+    return (matchIndex > 0 || answeredRound > 0) && lastContactAt > since;
   });
 }
 
