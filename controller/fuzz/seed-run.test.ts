@@ -69,3 +69,8 @@ test("given slow heartbeats, then an older copy returns only after the others ha
   const { scenario, failure } = runSeed(89_998_870, { replication: "pull" });
   expect([scenario.raft.heartbeatUs, scenario.badCard?.harm, failure]).toEqual([484_458, "from an older copy", null]);
 });
+
+test("given boards that are removed before the topic exists, then the last one need not serve the event log", () => {
+  const { scenario, run, failure } = runSeed(460_869_206, { replication: "pull" });
+  expect([scenario.service?.name, run.faults["remove-member"], failure]).toEqual(["event-log", 4, null]);
+});

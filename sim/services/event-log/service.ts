@@ -26,7 +26,7 @@ export const eventLog: SimService<"event-log", BoardSettings, EventLogRules, Eve
     const topics = { createMachine: () => new TopicsMachine(rules) };
     const workload = portWorkloadOf<EventLogSettings>(world, kafka);
     if (workload === undefined) return [topics, { createMachine: () => new GroupsMachine() }];
-    const simulated = new SimEventLog(world, portSettingsOf(world, kafka), rules, campaign);
+    const simulated = new SimEventLog(world, portSettingsOf(world, kafka), workload.settings.replicas, rules, campaign);
     return [
       topics,
       { createMachine: () => new WatchedGroups(rules) },

@@ -43,6 +43,8 @@ export class SimEventLog implements ServicePart, Watch {
   readonly partitions = new Map<string, PartitionChecks>();
   isResting = false;
   readonly #world: ServiceWorld<EventLogEvent>;
+  /** The number of replicas with which the clients create their topic. */
+  readonly #replicas: number;
   readonly #rules: EventLogRules;
   readonly #campaign: BoardSettings | undefined;
   readonly #context: CheckContext;
@@ -59,8 +61,15 @@ export class SimEventLog implements ServicePart, Watch {
   /** The most that any board's clock has run fast. */
   #driftPpmMax = 0;
 
-  constructor(world: ServiceWorld<EventLogEvent>, port: KafkaSettings, rules: EventLogRules, campaign?: BoardSettings) {
+  constructor(
+    world: ServiceWorld<EventLogEvent>,
+    port: KafkaSettings,
+    replicas: number,
+    rules: EventLogRules,
+    campaign?: BoardSettings,
+  ) {
     this.#world = world;
+    this.#replicas = Math.min(replicas, world.boards.length);
     this.#rules = rules;
     this.#campaign = campaign;
     this.#recorder = world.emit && new MetadataRecorder(() => world.queue.nowUs, world.emit);
@@ -128,7 +137,10 @@ export class SimEventLog implements ServicePart, Watch {
   }
 
   isLost(): boolean {
-    const members = membersOf(this.#world.boards, this.#boards);
+    const { boards } = this.#world;
+    // A topic cannot be created with more replicas than the cluster has members.
+    if (this.partitions.size === 0) return (membersOf(boards, boards) ?? boards).length < this.#replicas;
+    const members = membersOf(boards, this.#boards);
     return members !== null && [...this.partitions.values()].some((checks) => isStranded(checks, members));
   }
 

@@ -19,7 +19,10 @@ export type Healed = {
 };
 
 /** The boards that no operator has removed from the cluster; `null` while Raft has no leader. */
-export function membersOf(all: readonly SimBoard[], boards: readonly Board[]): readonly Board[] | null {
+export function membersOf<T extends Pick<Board, "name">>(
+  all: readonly SimBoard[],
+  boards: readonly T[],
+): readonly T[] | null {
   const replica = all.find((board) => board.replica?.raft?.role === "leader")?.replica ?? null;
   if (replica === null) return null;
   const members = consensusViewOf(() => replica).members();
