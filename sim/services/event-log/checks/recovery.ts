@@ -31,9 +31,10 @@ export function membersOf<T extends Pick<Board, "name">>(
 
 /** Whether a partition rightly serves no producer: no member may lead it, or too few are left for its minimum ISR. */
 export function isStranded({ partition, settings }: PartitionChecks, members: readonly Board[]): boolean {
-  const left = partition.replicas.filter((replica) => members.some(({ number }) => number === replica));
-  const canLead = topicsRules.candidates(partition, settings).some((number) => left.includes(number));
-  return !canLead || left.length < minIsrOf(settings, partition);
+  const candidates = topicsRules.candidates(partition, settings);
+  const canLead = members.some(({ number }) => candidates.includes(number));
+  // Any member can take over a removed board's replica.
+  return !canLead || members.length < minIsrOf(settings, partition);
 }
 
 /** Waits until all replicas are in sync, then reads each log from its start. */
