@@ -125,7 +125,7 @@ function destroyedLosses(trouble: Trouble, run: Run): readonly AllowedLoss[] {
   const destroyed = destroyedIn(trouble, run);
   // An ELR remembers the other replicas that have all committed records.
   if (destroyed.size < (topic.eligibleLeaders ? minIsr : 1)) return [];
-  const period = { fromUs: oldestDestroyedUs(trouble, run), toUs: trouble.toUs, read: true };
+  const period = { fromUs: oldestDestroyedUs(withoutOtherDisks(trouble, run), run), toUs: trouble.toUs, read: true };
   const sets = rolesIn(trouble, run).flatMap((states) => states.map(({ isr, elr }) => [...isr, ...elr]));
   const hit = sets.filter((boards) => boards.length > 0 && boards.every((board) => destroyed.has(board)));
   const [complete] = hit.sort((one, other) => other.length - one.length);
@@ -170,6 +170,16 @@ function destroyedIn({ faults }: Trouble, { settings }: Run): ReadonlyMap<string
       return what === undefined ? [] : targets.map((board) => [board, what] as const);
     }),
   );
+}
+
+/** Omits the lost disks of boards that never had a replica, since these explain no loss. */
+function withoutOtherDisks(trouble: Trouble, { events }: Run): Trouble {
+  const replicas = new Set(events.flatMap((event) => (event.kind === "partition" ? event.replicas : [])));
+  const faults = trouble.faults.filter(
+    ({ fault, targets }) => !Object.hasOwn(diskWords, fault.kind) || targets.some((board) => replicas.has(board)),
+  );
+  const [first] = faults;
+  return replicas.size === 0 || first === undefined ? trouble : { ...trouble, fromUs: first.fromUs, faults };
 }
 
 /** A replica may lack the records from this time on. */
