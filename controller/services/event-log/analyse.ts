@@ -86,13 +86,13 @@ function isCertain(allowed: AllowedLoss | null): boolean {
   return allowed !== null && allowed.doubtful !== true;
 }
 
-/** Adds why the final read could not finish, if a partition has ended without any replica that may lead. */
+/** Adds why the final read could not finish, if a partition has ended without an available replica that may lead. */
 function withLeaderless(check: Verdict, events: readonly EventLogEvent[], nameOf: (at: number) => string): Verdict {
   const last = new Map(events.filter((event) => event.kind === "partition").map((each) => [each.partition, each]));
-  const stranded = [...last.values()].find(({ isr, elr }) => isr.length + elr.length === 0);
+  const stranded = [...last.values()].find(({ isr }) => isr.length === 0);
   if (check.verdict !== "unknown" || stranded === undefined) return check;
   const why =
-    `${capitalized(nameOf(stranded.partition))} has no leader, since no replica is known to have all committed records. ` +
+    `${capitalized(nameOf(stranded.partition))} has no leader, since no available replica is known to have all committed records. ` +
     'With "uncleanElections: true", one may lead anyway.';
   return { ...check, reason: `${check.reason} ${why}` };
 }

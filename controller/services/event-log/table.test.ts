@@ -111,3 +111,13 @@ faults:
     expect(figureOf(concluded, "lost") > 0).toBe(!flushFirst);
   },
 );
+
+test("given that only removed boards may lead, then the unknown verdict says that the partition has no leader", () => {
+  const { judgement } = run(`
+duration: 4s
+workload: { kind: event-log, operationsPerSecond: 40, consumers: 1, replicas: 2 }
+faults:
+  - { fault: remove-member, target: [pi-1, pi-2], at: 2s }`);
+  const expectations = [{ detail: expect.stringContaining("The partition has no leader") }];
+  expect(judgement).toMatchObject({ verdict: "unknown", findings: [], expectations });
+});
