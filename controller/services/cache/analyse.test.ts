@@ -20,7 +20,6 @@ import { formatOf } from "../../runs/keep.ts";
 /** A ready experiment with fewer clients and a shorter schedule. The leader's own client adds about 27 times a second. */
 function shortened(name: string): string {
   return (readyExperiment(name)?.text ?? "")
-    .replace("duration: 12s", "duration: 5s")
     .replace("clients: 5, operationsPerSecond: 250", "clients: 3, operationsPerSecond: 90")
     .replace("lagMax: 100", "lagMax: 30")
     .replace("at: 4s, for: 4s", "at: 1s, for: 3s");
