@@ -165,7 +165,7 @@ async function measureGroup(group: Group, products: readonly Product[], settings
 async function warmUp(run: (count: number) => Promise<number>, inFlight: number, seconds: number): Promise<number> {
   const endMs = performance.now() + 1_000 * seconds;
   let perSecond = await run(4 * inFlight);
-  while (performance.now() < endMs) perSecond = await run(Math.ceil(inFlight + perSecond * Math.min(seconds / 4, 1)));
+  while (performance.now() < endMs) perSecond = await run(Math.ceil(inFlight + (perSecond * seconds) / 4));
   return perSecond;
 }
 
