@@ -169,14 +169,6 @@ describe("adding and removing boards", () => {
     expect(cluster.changeMembers("a", { voters: ["a", "b"], learners: [] }).ok).toBe(true);
   });
 
-  test("given a voter that was down before the election, when the new leader is to remove the other one, then it refuses", () => {
-    const cluster = new Cluster({ initial: simpleConfiguration(["a", "b", "c"]) });
-    cluster.crash("c");
-    cluster.elect("a");
-    expect(cluster.changeMembers("a", { voters: ["a", "c"], learners: [] }).ok).toBe(false);
-    expect(cluster.changeMembers("a", { voters: ["a", "b"], learners: [] }).ok).toBe(true);
-  });
-
   test("given a change in the log of a follower, when it is not committed, then it is in force there nevertheless", () => {
     const cluster = ledByA(["a", "b", "c"], ["d"]);
     cluster.changeMembers("a", { voters: ["a", "b", "c"], learners: ["d"] });

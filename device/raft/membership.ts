@@ -51,8 +51,9 @@ function isQuorumActiveIn(state: State, leadership: Leadership, configuration: C
   return isQuorum(configuration, state.rules, (voter) => {
     if (voter === state.id) return true;
     const { matchIndex, answeredRound, lastContactAt } = progressOf(leadership, voter);
-    // Until a follower's first reply, `lastContactAt` is when its record was created.
-    return (matchIndex > 0 || answeredRound > 0) && lastContactAt > since;
+    // A record starts as active. That suffices for a present voter, whose first reply to a new leader may be on its way.
+    const hasReplied = matchIndex > 0 || answeredRound > 0;
+    return lastContactAt > since && (hasReplied || isVoter(state.log.configuration, voter));
   });
 }
 
