@@ -71,9 +71,9 @@ describe("with acks=all, a loss is", () => {
   });
 
   test.each(["remove-member", "bit-rot"])("allowed for a flushed record only if %s has hit a replica", (kind) => {
-    const after = (board: string, at: number) =>
+    const lossAfter = (board: string, at: number) =>
       judged("flushFirst: false", [fault(kind, board, 2), fault("power-cut", "123")], "123 /123 1", { at });
-    expect([after("3", 10), after("5", 10), after("5", 40)]).toEqual(["allowed", "refused", "allowed"]);
+    expect([lossAfter("3", 10), lossAfter("5", 10), lossAfter("5", 40)]).toEqual(["allowed", "refused", "allowed"]);
   });
 
   test("refused if a replica that may lead has kept its copy", () => {
