@@ -107,11 +107,12 @@ function snapshotOf(opened: Opened): Snapshot {
 
 describe.each(releases)("given the data folders of %s", (release) => {
   const hasFormat6 = isSince(release, "877193d6");
+  const hasFormat7 = isSince(release, "979afcb1");
 
   test.each(boards)("then %s has its snapshot, its changes of members and all values", (board) => {
     const card = new Card(release, board);
     const opened = card.open();
-    expect(card.label(), "the release's label is kept").toBe(hasFormat6 ? 6 : 1);
+    expect(card.label(), "the release's label is kept").toBe(hasFormat7 ? 7 : hasFormat6 ? 6 : 1);
     const read = (key: string) => opened.machines.query("kv", { op: "read", key });
     expect(opened.recovered).toMatchObject({
       snapshot: { configuration: { pinned: [] } },

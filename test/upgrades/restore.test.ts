@@ -1,9 +1,13 @@
-/** Clusters that are founded from the data folders of the releases. */
+/** Clusters that are founded from the data folders and backups of the releases. */
 
-import { describe, expect, test } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { readBackupFile } from "../../controller/setup/backup/backup-file.ts";
 import { backupOf, emptyDisks, finish, machines, next, recordsOf } from "../../device/backup/cards.fixture.ts";
 import { inspectCard, partitionsOf, renew, writeCard } from "../../device/backup/index.ts";
-import { ballast, isSince, type ReleaseName, readStored, releases } from "./stored.fixture.ts";
+import { ballast, isSince, type ReleaseName, readStored, releases, unpack } from "./stored.fixture.ts";
 
 function restored(release: ReleaseName, folder: string) {
   const old = emptyDisks();
@@ -40,3 +44,18 @@ describe.each(releases)("given a data folder of %s", (release) => {
     expect(recordsOf(after)).toEqual(recordsOf(before));
   });
 });
+
+test.each(releases.filter((release) => isSince(release, "979afcb1")))(
+  "given a backup's file of %s, then a founder's card has the data of all services",
+  (release) => {
+    const folder = mkdtempSync(join(tmpdir(), "adrift-backup-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    unpack(readStored(release, "backups"), folder);
+    const card = emptyDisks();
+    finish(writeCard(card, "a", next, renew(readBackupFile(join(folder, "services.backup")), next, machines())));
+    const after = backupOf([card]);
+    const state = after.machines.snapshot(Number.POSITIVE_INFINITY).next().value?.data;
+    for (const text of ["/node", '"greeting","hello"', '"return 42"', '"shop"']) expect(state).toContain(text);
+    expect(recordsOf(after)).toEqual(recordsOf(restored(release, "services/pi-1").before));
+  },
+);

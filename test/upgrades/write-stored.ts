@@ -82,7 +82,7 @@ async function recordRack(): Promise<void> {
   }
 }
 
-/** `pi-1` has the data of all services in its log. Later, `pi-3` has it only in a snapshot. */
+/** `pi-1` has the data of all services in its log. Later, `pi-3` has it only in a snapshot. A backup has it too. */
 async function recordServices(): Promise<void> {
   const running = await ReleaseRack.start(release);
   const addStopped = async (target: string, board: string): Promise<void> => {
@@ -93,6 +93,10 @@ async function recordServices(): Promise<void> {
   };
   try {
     await useServices(running, release.name);
+    if (isSince(release.name, "979afcb1")) {
+      await release.adrift(running.rack.folder, ["backup", "services.backup", "--bench", running.rack.benchFile]);
+      files.set("backups/services.backup", readFileSync(join(running.rack.folder, "services.backup")));
+    }
     await addStopped("services/pi-1", "pi-1");
     await running.leaveBehind("pi-3", "pi-2", await running.connect("anna"));
     // A board applies a snapshot before it has stored it, but can lead only afterwards.
