@@ -68,6 +68,8 @@ export function gigabytes(sizeBytes: number): string {
 }
 
 const columns = "PATH,TYPE,SIZE,MODEL,VENDOR,RM,HOTPLUG,RO,TRAN,LABEL,MOUNTPOINTS";
+/** Without `--tree`, these columns give a flat list, in which a drive has no partitions. */
+const listOptions = ["--json", "--tree", "--bytes", "--output", columns];
 const listMsMax = 10_000;
 
 const device = z.object({
@@ -93,15 +95,13 @@ type Device = z.output<typeof device>;
 /** Lists the drives with lsblk. @throws {UserError} if lsblk is missing or fails */
 export async function listDrives(): Promise<readonly Drive[]> {
   const run = promisify(execFile);
-  const { stdout } = await run("lsblk", ["--json", "--bytes", "--output", columns], { timeout: listMsMax }).catch(
-    (error: unknown) => {
-      throw new UserError(
-        `The drives of this machine cannot be listed (${messageOf(error).trim()}). ` +
-          "Cards are written on Linux, with lsblk of util-linux 2.37 or later; elsewhere write an image with --out, and copy it to the card " +
-          "with Raspberry Pi Imager (no customisation).",
-      );
-    },
-  );
+  const { stdout } = await run("lsblk", listOptions, { timeout: listMsMax }).catch((error: unknown) => {
+    throw new UserError(
+      `The drives of this machine cannot be listed (${messageOf(error).trim()}). ` +
+        "Cards are written on Linux, with lsblk of util-linux 2.37 or later; elsewhere write an image with --out, and copy it to the card " +
+        "with Raspberry Pi Imager (no customisation).",
+    );
+  });
   return parseListing(stdout);
 }
 
