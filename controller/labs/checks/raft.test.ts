@@ -41,6 +41,14 @@ test("given code that does not skip an entry without a command, then its error n
   });
 });
 
+test("given a candidate whose requests have no handler yet, then the mistake names that handler", async () => {
+  const answer = await bundleOfLab(lab, "answer/raft.ts");
+  const code = answer.code.replace('"request_vote"', '"ask_for_vote"');
+  expect(grade(allChecks, { ...answer, code }, ["raft-elect"], null)).toMatchObject({
+    problem: expect.stringContaining('has no handler for "ask_for_vote"'),
+  });
+});
+
 test("given a leader that refuses its clients when it steps down, then a short schedule shows the commit", async () => {
   const text = await textOf("refuses-what-may-commit", "raft-hostile");
   expect(text).toMatch(/^✗ hostile: all invariants hold.*with error 11, .* But it was committed/s);

@@ -33,13 +33,16 @@ const costs: readonly RaftProperty[] = ["a follower catches up in few round trip
 /** Creates the check of a stage. */
 export function stageCheck(stage: StageName): Check {
   const failureOf = (learner: Learner, stageCase: StageCase) => {
-    const failure = orThrow(tryCase(programOf(learner), stageCase, { shrinks: learner.tracedLines === undefined }));
+    const failure = orThrow(
+      learner,
+      tryCase(programOf(learner), stageCase, { shrinks: learner.tracedLines === undefined }),
+    );
     return failure && { ...shownFailure(failure), recording: learner.tracedLines && record(learner, failure) };
   };
   return {
     search(learner) {
       const { runs, failure } = searchStage(programOf(learner), stage);
-      return stageOutcome(runs, orThrow(failure));
+      return stageOutcome(runs, orThrow(learner, failure));
     },
     repeat: (learner, again) => failureOf(learner, again as StageCase),
     runAgain: (learner, again) => tryCase(programOf(learner), again as StageCase),
@@ -117,9 +120,12 @@ function programOf(learner: Learner): Program {
 }
 
 /** An error of the learner's code is shown with its line, and needs no story. */
-function orThrow(failure: StageFailure | null): StageFailure | null {
+function orThrow(learner: Learner, failure: StageFailure | null): StageFailure | null {
   const crash = failure?.result.events.find((event) => event.kind === "fails");
   if (crash === undefined) return failure;
-  if (crash.error instanceof Error) crash.error.message = withNullCommandHint(crash.error.message);
-  throw crash.error instanceof MalformedReport ? new LearnerMistake(crash.error.message) : crash.error;
+  const { error } = crash;
+  if (!(error instanceof Error)) throw error;
+  error.message = withNullCommandHint(error.message);
+  // A node also fails outside of the learner's lines, for example at a message without a handler.
+  throw error instanceof MalformedReport || learner.lineOf(error) === null ? new LearnerMistake(error.message) : error;
 }
