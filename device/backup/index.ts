@@ -6,8 +6,12 @@
 export type { Backup, CardDisks, NewCluster, Origin, Records } from "./backup.ts";
 export { recordsFolder } from "./event-log-records.ts";
 export { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
+export { checkNoLeader, checkRecovery } from "./lost-majority.ts";
+export { checkNoSecondCluster, chooseCluster } from "./new-cluster.ts";
+export { isOlderCopy, readProgress } from "./older-copies.ts";
 export { backupOfCards, type Card, inspectCard, inspectFormatted, type UsedCard } from "./read-card.ts";
 export { renew } from "./renew.ts";
 export { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
+export type { Refusal, RunningBoard, Survey } from "./survey.ts";
 export { chooseSurvivor, hasMajority } from "./survivors.ts";
 export { labelOf, writeCard } from "./write-card.ts";

@@ -1,6 +1,7 @@
 /** The rules of a restore, each a pure function, so that a mutant can replace one. */
 
 import type { LogIndex, Term } from "../raft/index.ts";
+import type { Refusal, RunningBoard } from "./survey.ts";
 
 /** A new cluster starts below this index. A zxid is exact for 2^37 entries, of which this leaves an eighth. */
 export const firstIndexMax = 7 * 0x4_0000_0000;
@@ -39,6 +40,16 @@ export const restoreRules = {
   /** Positive if `one` is more up to date (§3.6.1). The best log has every committed entry that any of them has. */
   compareLogs(one: LogEnd, other: LogEnd): number {
     return one.lastTerm - other.lastTerm || one.lastIndex - other.lastIndex;
+  },
+
+  /** Releases up to 0.4.0 report no `lastTerm`. A board's current term is an upper bound for it. */
+  mayHaveBetterLog({ term, lastTerm = term, lastIndex }: RunningBoard, best: LogEnd): boolean {
+    return restoreRules.compareLogs({ lastTerm, lastIndex }, best) > 0;
+  },
+
+  /** Each kind of refusal ends the command, even with `--yes`. */
+  refuses(_kind: Refusal["kind"]): boolean {
+    return true;
   },
 };
 

@@ -210,6 +210,7 @@ export class Board {
     const tooOld = this.#links.olderBoards.tooOld(strangers);
     return {
       ...this.#replica.status,
+      lastTerm: this.#replica.raft?.lastTerm ?? 0,
       voters: configuration?.voters ?? [],
       learners: configuration?.learners ?? [],
       ...(pinned.length === 0 ? {} : { pinned }),

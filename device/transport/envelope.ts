@@ -124,6 +124,8 @@ export type BoardStatus = {
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;
+  /** The term of the entry at `lastIndex`. Omitted before format 8. */
+  readonly lastTerm?: number;
   /** The voters in this board's configuration. */
   readonly voters: readonly string[];
   /** The learners in this board's configuration. */

@@ -257,6 +257,7 @@ const statusWithoutPlace = fc.record({
       learners: sortedMembers,
       replication: fc.constantFrom("push", "pull"),
       keysExpireAtMs: whole,
+      lastTerm: whole,
       version: shortText,
       carrier: fc.option(fc.boolean()),
       space: fc.record({ stateBytes: whole, quotaBytes: whole, ownQuotaBytes: whole }),

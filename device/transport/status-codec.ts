@@ -101,6 +101,7 @@ export function readStatus(fields: Fields): BoardStatus {
     commitIndex: fields.whole("commitIndex"),
     appliedIndex: fields.whole("appliedIndex"),
     lastIndex: fields.whole("lastIndex"),
+    ...(fields.has("lastTerm") ? { lastTerm: fields.whole("lastTerm") } : {}),
     voters: fields.members("voters"),
     learners: fields.members("learners"),
     ...(fields.has("pinned") ? { pinned: fields.members("pinned") } : {}),

@@ -889,6 +889,9 @@ components:
         commitIndex: { $ref: "#/components/schemas/whole" }
         appliedIndex: { $ref: "#/components/schemas/whole" }
         lastIndex: { $ref: "#/components/schemas/whole" }
+        lastTerm:
+          description: The term of the entry at `lastIndex`. Omitted before format 8.
+          $ref: "#/components/schemas/whole"
         voters:
           description: The voters, as far as this board knows.
           $ref: "#/components/schemas/members"

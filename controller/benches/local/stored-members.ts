@@ -1,12 +1,18 @@
 /** Reads the members of a stopped cluster from its boards' logs. */
 
 import { join } from "node:path";
-import { hasMajority, inspectFormatted, restoreRules } from "../../../device/backup/index.ts";
+import {
+  hasMajority,
+  inspectFormatted,
+  isOlderCopy,
+  readProgress,
+  restoreRules,
+} from "../../../device/backup/index.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { settledIdOf } from "../../../device/founding.ts";
 import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";
 import { boardsOf } from "../../../device/transport/message-codec.ts";
-import { isOlderCopy, readProgress, viewOf } from "../../cluster/stopped-cards.ts";
+import { viewOf } from "../../cluster/stopped-cards.ts";
 
 /** The members according to the most recent log. All lists have the names of boards. */
 export type StoredMembers = {
@@ -59,5 +65,5 @@ async function readLog(folder: string, { cluster, founders }: Cluster, board: st
   if (card.kind !== "used" || card.isIncomplete) return null;
   if (card.boot.cluster !== cluster || card.boot.board !== board) return null;
   const configuration = card.configuration ?? simpleConfiguration(founders);
-  return { ...card, ...(await readProgress(card)), founding: settledIdOf(card.founding), configuration };
+  return { ...card, ...(await finishTask(readProgress(card))), founding: settledIdOf(card.founding), configuration };
 }

@@ -3,16 +3,17 @@
 import { randomBytes } from "node:crypto";
 import {
   type Backup,
-  firstIndexMax,
-  hasMajority,
+  type Card,
+  checkNoSecondCluster,
+  chooseCluster,
   labelOf,
   type NewCluster,
   renew,
   restoreRules,
+  type Survey,
 } from "../../../device/backup/index.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { indexOfZxid } from "../../../device/machine/tree/node.ts";
-import { simpleConfiguration } from "../../../device/raft/index.ts";
 import { commandWith, rackCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import type { Shell } from "../../base/shell.ts";
@@ -27,6 +28,7 @@ import { readUsedIndex, recordUsedIndex, usedIndexFile } from "../../setup/backu
 import { confirms } from "../answer.ts";
 import type { RestoreOptions } from "./find-site.ts";
 import { planText } from "./plan-text.ts";
+import { enforce } from "./refusals.ts";
 
 /** One call of either command. */
 export type Call = { readonly shell: Shell; readonly site: Site; readonly options: RestoreOptions };
@@ -49,7 +51,7 @@ export async function foundCluster(
   recheck?: () => Promise<void>,
 ): Promise<void> {
   const { shell, site, options } = call;
-  requireNoSecondCluster(call, others);
+  enforce(checkNoSecondCluster(surveyOf(call, others)));
   for (const folder of site.founders) await folder.requireFormat?.(labelOf(backup));
   shell.out.write(`${planText(site, backup).join("\n")}\n`);
   if (options.dryRun) return shell.out.write("Nothing was changed (--dry-run).\n");
@@ -57,7 +59,7 @@ export async function foundCluster(
   await recheck?.();
   const interruption = shell.noteInterruption();
   await whileStopped(site, async () => {
-    const next = await chooseCluster(call, backup, others);
+    const next = await drawCluster(call, backup, others);
     const id = `${new Date().toISOString().slice(0, 10)}-${next.founding}`;
     const state = renew(backup, next, emptyMachines());
     try {
@@ -92,32 +94,10 @@ export function nextStep({ data, bench }: RestoreOptions): string {
   return bench === undefined ? "Start the boards.\n" : `The boards are starting: see "${rackCommand("status")}".\n`;
 }
 
-/** The absent boards that do not answer, and for which the operator has not vouched. They may have their data. */
-export function unknownBoards({ site, options }: Call, statuses: BoardStatuses): readonly string[] {
-  return site.absent.filter(
-    (board) => (statuses.get(board)?.role ?? "opening") === "opening" && !options.without?.includes(board),
-  );
-}
-
-/** What to do about such boards. */
-export function withoutAdvice(unknown: readonly string[]): string {
-  const flags = unknown.map((board) => `--without ${board}`).join(" ");
-  return `Add the --config of ${listed(unknown)}. For boards that are gone for good, or whose data you have moved away, add ${flags}.`;
-}
-
-/** The boards that keep their cards must not be able to serve beside the new cluster. */
-function requireNoSecondCluster(call: Call, statuses: BoardStatuses): void {
-  const { founders, absent } = call.site;
-  const running = absent.flatMap((board) => statuses.get(board) ?? []).filter(({ lastIndex }) => lastIndex > 0);
-  const members = running.map(({ member }) => member);
-  if (running.some(({ voters }) => hasMajority(simpleConfiguration(voters), members))) {
-    throw new BenchFailure(
-      `${listed(members)} would go on as a second cluster. Include these boards, or stop them and move their data away.`,
-    );
-  }
-  const unknown = unknownBoards(call, statuses);
-  if (unknown.length === 0 || 2 * (unknown.length + running.length) < founders.length + absent.length) return;
-  throw new BenchFailure(`The other boards could go on as a second cluster. ${withoutAdvice(unknown)}`);
+/** The boards of a call, as input for the decisions. */
+export function surveyOf({ site, options: { without = [] } }: Call, statuses: BoardStatuses): Survey {
+  const { cluster, founders, absent } = site;
+  return { cluster, founders: founders.map(({ board }) => board), absent, without, statuses };
 }
 
 async function confirm({ shell, site, options }: Call): Promise<void> {
@@ -126,28 +106,17 @@ async function confirm({ shell, site, options }: Call): Promise<void> {
   if (!(await confirms(shell))) throw new BenchFailure("Nothing was changed.");
 }
 
-/** Draws the identity, and starts above all indexes and terms that are known to be used. */
-async function chooseCluster({ site, options }: Call, { origin }: Backup, others: BoardStatuses): Promise<NewCluster> {
-  const { cluster, absent } = site;
-  const used = [...others.values()].map(({ lastIndex, term }) => ({ lastIndex, lastTerm: term }));
-  for (const folder of foldersOf(site)) {
-    const card = await readCard(folder.board, await folder.fetch(["log"]));
-    if (card.kind === "used") used.push(card);
-  }
-  const usedIndex = Math.max(
-    readUsedIndex(cluster),
-    readUsedIndex(origin.cluster),
-    indexOfZxid(options.above ?? 0),
-    ...used.map((each) => each.lastIndex),
-  );
-  const index = restoreRules.firstIndex(origin.index, usedIndex, origin.timeMs === 0 ? 0 : Date.now() - origin.timeMs);
-  if (index > firstIndexMax) {
-    throw new BenchFailure(
-      "Too few zxids would be left above those that clients may have seen. Nothing was changed. Reset all clients that " +
-        `keep tokens, remove ${listed([...new Set([cluster, origin.cluster])].map(usedIndexFile))}, and restore into empty data folders, without --above.`,
-    );
-  }
+async function drawCluster(call: Call, { origin }: Backup, others: BoardStatuses): Promise<NewCluster> {
+  const { site, options } = call;
+  const cards: Card[] = [];
+  for (const folder of foldersOf(site)) cards.push(await readCard(folder.board, await folder.fetch(["log"])));
+  const names = [...new Set([site.cluster, origin.cluster])];
+  const usedIndex = Math.max(indexOfZxid(options.above ?? 0), ...names.map(readUsedIndex));
   const founding = restoreRules.identityOf(randomBytes(7).toString("hex"), null);
-  const term = Math.max(origin.term, ...used.map(({ lastTerm }) => lastTerm)) + 1;
-  return { cluster, founding, index, term, founders: site.founders.map(({ board }) => board), absent };
+  const next = chooseCluster(surveyOf(call, others), { origin, cards, usedIndex, nowMs: Date.now() }, founding);
+  if (next !== null) return next;
+  throw new BenchFailure(
+    "Too few zxids would be left above those that clients may have seen. Nothing was changed. Reset all clients that " +
+      `keep tokens, remove ${listed(names.map(usedIndexFile))}, and restore into empty data folders, without --above.`,
+  );
 }

@@ -10,7 +10,6 @@ import { messageOf } from "../../../device/errors.ts";
 import { benchCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { removePath } from "../../base/file-system.ts";
-import { patient } from "../../base/patience.ts";
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
@@ -30,7 +29,7 @@ const root = `"\${ADRIFT_ROOT:-}"`;
  */
 export async function openRackFolder(board: string, host: CommandHost, scratch: string): Promise<BoardFolder> {
   const execute = async (command: readonly string[]): Promise<string> => {
-    const { status, out, err } = await host.run(command, "", abortedAfter(patient(commandMsMax)));
+    const { status, out, err } = await host.run(command, "", abortedAfter(commandMsMax));
     if (status !== 0) throw new BenchFailure(`${host.name}: ${err.trim() || `a command ended with status ${status}`}`);
     return out;
   };

@@ -1,0 +1,80 @@
+/** Decides whether a cluster has lost its majority for good, so that `recover` may continue from a survivor. */
+
+import { settledIdOf } from "../founding.ts";
+import { membersOf } from "../raft/configuration.ts";
+import { type MemberId, simpleConfiguration } from "../raft/index.ts";
+import type { Task } from "../storage/task.ts";
+import { boardOf } from "../transport/message-codec.ts";
+import { isOlderCopy, type Progress, readProgress } from "./older-copies.ts";
+import type { Card, UsedCard } from "./read-card.ts";
+import { type RestoreRules, restoreRules } from "./rules.ts";
+import { type Refusal, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
+import { hasMajority } from "./survivors.ts";
+
+/** The data from which a recovery would continue. */
+export type Recovery = {
+  /** This and `cards` are the result of `chooseSurvivor`. */
+  readonly best: UsedCard;
+  readonly cards: readonly Card[];
+  /** The data directories that would be replaced, each named after its board. Copies have no vote. */
+  readonly own: readonly Card[];
+  /** Whether the operator has chosen the cluster with `--from`. */
+  readonly isNamed: boolean;
+};
+
+/** `older`: the members that cannot vote, because their data is an older copy. */
+export type RecoveryVerdict = { readonly refusal: Refusal | null; readonly older: readonly MemberId[] };
+
+/** Refuses while a board leads, unless `from` is not in its cluster: new boards may have bootstrapped an empty one. */
+export function checkNoLeader({ statuses }: Survey, from?: string, rules: RestoreRules = restoreRules): Refusal | null {
+  const [leader] = [...statuses.values()]
+    .filter(
+      ({ role, founding }) => role === "leader" && (from === undefined || statuses.get(from)?.founding === founding),
+    )
+    .toSorted((one, other) => other.term - one.term);
+  if (leader === undefined || !rules.refuses("workingMajority")) return null;
+  return { kind: "workingMajority", leader };
+}
+
+/** Refuses if a majority may still have its data, or if a running board has a better log than `recovery.best`. */
+export function* checkRecovery(
+  survey: Survey,
+  recovery: Recovery,
+  rules: RestoreRules = restoreRules,
+): Task<RecoveryVerdict> {
+  const stopped: Progress[] = [];
+  for (const card of recovery.own) {
+    const mayVote = card.kind === "used" && !card.isIncomplete && card.boot.board === card.name;
+    if (mayVote && recovery.cards.includes(card)) stopped.push(yield* readProgress(card));
+  }
+  const older = stopped.filter((each) => isOlderCopy(each, stopped)).map(({ member }) => member);
+  const refusals = [...refusalsOf(survey, recovery, { stopped, older }, rules)];
+  return { refusal: refusals.find(({ kind }) => rules.refuses(kind)) ?? null, older };
+}
+
+type Votes = { readonly stopped: readonly Progress[]; readonly older: readonly MemberId[] };
+
+function* refusalsOf(
+  survey: Survey,
+  { best, own, isNamed }: Recovery,
+  { stopped, older }: Votes,
+  rules: RestoreRules,
+): Iterable<Refusal> {
+  if (!isNamed && best.boot.cluster !== survey.cluster) yield { kind: "otherCluster", best, expected: survey.cluster };
+
+  const configuration = best.configuration ?? simpleConfiguration([...own.map(({ name }) => name), ...survey.absent]);
+  const running = runningElsewhere(survey).filter(({ founding = null }) => founding === settledIdOf(best.founding));
+  const members = [...stopped, ...running].map(({ member }) => member);
+  const intact = members.filter((member) => !older.includes(member));
+  if (hasMajority(configuration, intact)) yield { kind: "intactMajority", members: intact };
+
+  const others = members.filter((member) => member !== best.boot.member);
+  if (!isNamed && hasMajority(configuration, others)) yield { kind: "doubtedMajority", best };
+
+  const unknown = unknownBoards(survey);
+  const unseen = membersOf(configuration).filter((member) => unknown.includes(boardOf(member)));
+  if (hasMajority(configuration, [...intact, ...unseen])) yield { kind: "possibleMajority", unknown };
+
+  const board = running.find((each) => rules.mayHaveBetterLog(each, best));
+  if (board !== undefined) yield { kind: "betterLog", board };
+}

@@ -1,0 +1,52 @@
+/** Decides whether a new cluster may replace the present one, and where its log begins. */
+
+import { type LogIndex, simpleConfiguration } from "../raft/index.ts";
+import type { NewCluster, Origin } from "./backup.ts";
+import type { Card } from "./read-card.ts";
+import { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
+import { type Refusal, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
+import { hasMajority } from "./survivors.ts";
+
+/** What a new cluster follows. */
+export type Past = {
+  readonly origin: Origin;
+  /** The data directories that are replaced. */
+  readonly cards: readonly Card[];
+  /** The highest index that is known from elsewhere: from `--above`, or from earlier restores. */
+  readonly usedIndex: LogIndex;
+  /** On the wall clock. */
+  readonly nowMs: number;
+};
+
+/** Refuses if the boards that keep their data could serve beside the new cluster. */
+export function checkNoSecondCluster(survey: Survey, rules: RestoreRules = restoreRules): Refusal | null {
+  const running = runningElsewhere(survey);
+  const members = running.map(({ member }) => member);
+  const canElect = running.some(({ voters }) => hasMajority(simpleConfiguration(voters), members));
+  if (canElect && rules.refuses("secondCluster")) return { kind: "secondCluster", members };
+
+  const unknown = unknownBoards(survey);
+  const boards = survey.founders.length + survey.absent.length;
+  const mayElect = unknown.length > 0 && 2 * (unknown.length + running.length) >= boards;
+  return mayElect && rules.refuses("possibleSecondCluster") ? { kind: "possibleSecondCluster", unknown } : null;
+}
+
+/**
+ * Starts above all indexes and terms that are known to be used. Returns `null` if too few zxids would be left.
+ *
+ * @param founding the new identity: see `restoreRules.identityOf`
+ */
+export function chooseCluster(
+  { cluster, founders, absent, statuses }: Survey,
+  { origin, cards, usedIndex, nowMs }: Past,
+  founding: string,
+  rules: RestoreRules = restoreRules,
+): NewCluster | null {
+  const running = [...statuses.values()];
+  const stopped = cards.filter((card) => card.kind === "used");
+  const lastIndex = Math.max(usedIndex, ...[...running, ...stopped].map((each) => each.lastIndex));
+  const index = rules.firstIndex(origin.index, lastIndex, origin.timeMs === 0 ? 0 : nowMs - origin.timeMs);
+  if (index > firstIndexMax) return null;
+  const lastTerm = Math.max(origin.term, ...running.map(({ term }) => term), ...stopped.map((card) => card.lastTerm));
+  return { cluster, founding, index, term: lastTerm + 1, founders, absent };
+}

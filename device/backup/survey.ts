@@ -1,0 +1,47 @@
+/** The input and the refusals that the decisions of `restore` and `recover` share. */
+
+import type { MemberId } from "../raft/index.ts";
+import type { BoardStatus } from "../transport/envelope.ts";
+import type { UsedCard } from "./read-card.ts";
+
+/** The part of a board's status that the decisions use. */
+export type RunningBoard = Pick<
+  BoardStatus,
+  "member" | "role" | "term" | "lastIndex" | "lastTerm" | "voters" | "founding" | "strangers"
+>;
+
+/** The boards as a command finds them. */
+export type Survey = {
+  readonly cluster: string;
+  /** The boards that get the data. */
+  readonly founders: readonly string[];
+  /** The other boards, whose data directories are out of reach. */
+  readonly absent: readonly string[];
+  /** The absent boards that are gone or empty, according to the operator. */
+  readonly without: readonly string[];
+  /** The boards that answer, by name. */
+  readonly statuses: ReadonlyMap<string, RunningBoard>;
+};
+
+/** Why a command must not replace the boards' data. */
+export type Refusal =
+  | { readonly kind: "workingMajority"; readonly leader: RunningBoard }
+  /** The best log belongs to a cluster of another name. */
+  | { readonly kind: "otherCluster"; readonly best: UsedCard; readonly expected: string }
+  | { readonly kind: "intactMajority"; readonly members: readonly MemberId[] }
+  /** The others are a majority, and only the best log's sightings make them older copies. */
+  | { readonly kind: "doubtedMajority"; readonly best: UsedCard }
+  | { readonly kind: "possibleMajority"; readonly unknown: readonly string[] }
+  | { readonly kind: "betterLog"; readonly board: RunningBoard }
+  | { readonly kind: "secondCluster"; readonly members: readonly MemberId[] }
+  | { readonly kind: "possibleSecondCluster"; readonly unknown: readonly string[] };
+
+/** The absent boards that do not answer, and for which the operator has not vouched. They may have their data. */
+export function unknownBoards({ absent, without, statuses }: Survey): readonly string[] {
+  return absent.filter((board) => (statuses.get(board)?.role ?? "opening") === "opening" && !without.includes(board));
+}
+
+/** The absent boards that run with data. */
+export function runningElsewhere({ absent, statuses }: Survey): readonly RunningBoard[] {
+  return absent.flatMap((board) => statuses.get(board) ?? []).filter(({ lastIndex }) => lastIndex > 0);
+}
