@@ -11,9 +11,17 @@ export type Backup = {
   readonly machines: MachineHost;
   /** The end offset of each partition that has a copy, by the name of its log. */
   readonly ends: ReadonlyMap<string, number>;
+  /** The records that it lacks, each partition's in order. Includes the partitions without a copy. */
+  readonly losses: readonly Loss[];
   /** Passes all records to `visit`, each partition's in order. May be called again. */
   readRecords(visit: (records: Records) => Task<void>): Task<void>;
 };
+
+/** Offsets without an intact copy. `endOffset` is exclusive; `null` means that it is unknown how many there were, if any. */
+export type LostRange = { readonly fromOffset: number; readonly endOffset: number | null };
+
+/** Such offsets, with the name of their partition's log. */
+export type Loss = LostRange & { readonly log: string };
 
 /** The last entry that a backup contains. `timeMs` is on a wall clock, which may have been wrong. */
 export type Origin = {

@@ -16,6 +16,8 @@ export type PlacedPartition = {
   readonly log: string;
   readonly title: string;
   readonly boards: readonly string[];
+  /** Those that have all committed records: the ISR and the ELR. */
+  readonly completeBoards: readonly string[];
   readonly leader: string | null;
   readonly minIsr: number;
 };
@@ -31,6 +33,7 @@ export function partitionsOf({ machines }: Pick<MachineHost, "machines">): reado
       log: nameOf(id, partition),
       title: `${name}/${partition}`,
       boards: each.replicas.flatMap((number) => view.board(number)?.name ?? []),
+      completeBoards: [...each.isr, ...each.elr].flatMap((number) => view.board(number)?.name ?? []),
       leader: view.board(each.leader ?? 0)?.name ?? null,
       minIsr: minIsrOf(settings, each),
     })),

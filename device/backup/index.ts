@@ -3,7 +3,7 @@
  * `writeCard` for each founder. `run` of `storage/task.ts` starts the steps that use a disk.
  */
 
-export type { Backup, CardDisks, NewCluster, Origin, Records } from "./backup.ts";
+export type { Backup, CardDisks, Loss, NewCluster, Origin, Records } from "./backup.ts";
 export { recordsFolder } from "./event-log-records.ts";
 export { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
 export { checkNoLeader, checkRecovery } from "./lost-majority.ts";

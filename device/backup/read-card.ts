@@ -3,14 +3,16 @@
 import { type Founding, settledIdOf } from "../founding.ts";
 import { isCount, objectOr, parseJson } from "../json.ts";
 import type { MachineHost } from "../machine/host.ts";
+import { withFounding } from "../partitions/log/log-disk.ts";
 import { type Configuration, type LogIndex, simpleConfiguration, type Term } from "../raft/index.ts";
 import { bootFile, decodeBootRecord, encodeBootRecord } from "../storage/boot-record.ts";
 import type { BootRecord, Disk, OnRecoveredPart } from "../storage/index.ts";
 import { type RecoveryResult, recover } from "../storage/recovery.ts";
 import { attempt, DiskFailure, type Task, wait } from "../storage/task.ts";
 import type { Backup, CardDisks } from "./backup.ts";
-import { readBestReplicas } from "./event-log-records.ts";
 import { readOnly } from "./read-only.ts";
+import { readReplicas } from "./read-replicas.ts";
+import { type RestoreRules, restoreRules } from "./rules.ts";
 
 /** What a card holds. `name` is the caller's, for messages. */
 export type Card = UsedCard | (Place & ({ readonly kind: "blank" } | Unreadable));
@@ -66,9 +68,14 @@ export function* inspectFormatted(name: string, disks: CardDisks): Task<Card> {
 
 /**
  * Applies the whole log of `best` to empty `machines`: a card does not show which of its last entries were committed.
- * Takes each partition from the best replica on `cards`.
+ * Merges each partition from its replicas on `cards`.
  */
-export function* backupOfCards(best: UsedCard, cards: readonly Card[], machines: MachineHost): Task<Backup> {
+export function* backupOfCards(
+  best: UsedCard,
+  cards: readonly Card[],
+  machines: MachineHost,
+  rules: RestoreRules = restoreRules,
+): Task<Backup> {
   let restore = machines.restore();
   const { found } = yield* readLog(best.disks.log, (number, part) => {
     if (number === 0) restore = machines.restore();
@@ -87,9 +94,9 @@ export function* backupOfCards(best: UsedCard, cards: readonly Card[], machines:
   const holders = cards.flatMap((card) => {
     if (card.kind === "blank" || card.boot === null || card.disks.records === null) return [];
     const founding = settledIdOf((card.kind === "used" ? card : best).founding);
-    return [{ board: card.boot.board, disk: card.disks.records, founding }];
+    return [{ board: card.boot.board, disk: withFounding(card.disks.records, () => founding) }];
   });
-  return { origin, machines, ...(yield* readBestReplicas(machines, holders)) };
+  return { origin, machines, ...(yield* readReplicas(machines, holders, rules)) };
 }
 
 /** Recovers a log, whichever board owns it. */

@@ -51,6 +51,7 @@ function sample(offsets: readonly number[] = [0, 2, 4], startOffset = 0): Backup
     origin: { cluster: "old", index, term: 1, timeMs: 1 },
     machines: host,
     ends: new Map([["3-0", Math.max(startOffset, ...offsets.map((offset) => offset + 2))]]),
+    losses: [],
     readRecords: (visit) => visit({ log: "3-0", startOffset, batches: joinBytes(batches) }),
   };
 }
@@ -90,11 +91,11 @@ test.each([
   expect([recordsOf(after), after.ends]).toEqual([recordsOf(before), before.ends]);
 });
 
-test("the state comes from the latest term, and a partition from its longest intact replica", () => {
+test("the state comes from the latest term, and a partition from all its replicas", () => {
   const damaged = cardOf(sample([0, 2, 4, 6]), { index: next.index + 9 });
   for (const [name, bytes] of damaged.records.files) if (name.endsWith(".batches")) bytes.fill(1, 150, 160);
   const backup = backupOf([damaged, cardOf(sample([0]), { term: 10 }), cardOf(sample([0, 2, 4])), emptyDisks()]);
-  expect([backup.origin.term, backup.ends.get("3-0")]).toEqual([10, 6]);
+  expect([backup.origin.term, recordsOf(backup)]).toEqual([10, recordsOf(sample([0, 2, 4, 6]))]);
 });
 
 test("between two foundings, only the operator chooses", () => {

@@ -33,7 +33,7 @@ export function takeBackup({ leader, ledger, story }: Owner): Saved {
   for (const part of partsOf(replica.machines)) restorePart(part);
   const { appliedIndex: index, term } = replica.status;
   const origin = { cluster: clusterName, index, term, timeMs: 0 };
-  const backup: Backup = { origin, machines, ends: new Map(), *readRecords() {} };
+  const backup: Backup = { origin, machines, ends: new Map(), losses: [], *readRecords() {} };
   return { backup, founding: replica.founding, promised: [...ledger.promised] };
 }
 

@@ -1,6 +1,6 @@
 /** What `restore` and `recover` print before they ask. */
 
-import { type Backup, type Card, partitionsOf } from "../../../device/backup/index.ts";
+import { type Backup, type Card, type Loss, partitionsOf } from "../../../device/backup/index.ts";
 import { grouped, listed, shortened } from "../../base/words.ts";
 import type { Site } from "../../setup/backup/site.ts";
 
@@ -19,10 +19,19 @@ export function missingPartitions({ machines, ends }: Backup): readonly string[]
   return partitionsOf(machines).flatMap(({ log, title }) => (ends.has(log) ? [] : [title]));
 }
 
-/** The same as a line, if there are any. */
-export function missingText(backup: Backup): readonly string[] {
-  const missing = missingPartitions(backup);
-  return missing.length === 0 ? [] : [`These partitions have no copy, and start empty: ${listed(missing)}.`];
+/** The records that a backup lacks, with a line for each partition. */
+export function missingText({ machines, ends, losses }: Backup): readonly string[] {
+  const lines = partitionsOf(machines).flatMap(({ log, title }) => {
+    const ranges = losses.filter((loss) => loss.log === log).map(rangeText);
+    const remark = ends.has(log) ? "" : " (the partition has no copy, and starts empty)";
+    return ranges.length === 0 ? [] : [`  ${title}: ${listed(ranges)}${remark}`];
+  });
+  return lines.length === 0 ? [] : ["These records are missing, since no intact copy was found:", ...lines];
+}
+
+function rangeText({ fromOffset, endOffset }: Loss): string {
+  if (endOffset === null) return `any records from offset ${fromOffset} on`;
+  return endOffset === fromOffset + 1 ? `offset ${fromOffset}` : `offsets ${fromOffset} to ${endOffset - 1}`;
 }
 
 /** The new cluster, and what becomes of each board. */

@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { endOf } from "../../../device/backup/event-log-records.ts";
-import type { Backup, Records } from "../../../device/backup/index.ts";
+import { type Backup, partitionsOf, type Records } from "../../../device/backup/index.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { createMachineHost, type MachineHost } from "../../../device/machine/host.ts";
 import { contentOfSnapshot, formatMax } from "../../../device/machine/labels.ts";
@@ -72,13 +72,16 @@ export function readContent(path: string, lengthBytes: number): Backup {
       if (records === null) {
         restore({ data, isLast: false });
         data = line;
-      } else ends.set(records.log, Math.max(ends.get(records.log) ?? 0, endOf(records).endOffset));
+      } else ends.set(records.log, Math.max(ends.get(records.log) ?? 0, endOf(records)));
     }
     restore({ data, isLast: true });
     return {
       origin,
       machines,
       ends,
+      losses: partitionsOf(machines).flatMap(({ log }) =>
+        ends.has(log) ? [] : [{ log, fromOffset: 0, endOffset: null }],
+      ),
       *readRecords(visit) {
         for (const line of linesOf(path, lengthBytes)) {
           const records = recordsIn(line);

@@ -32,7 +32,7 @@ export async function* partitionLines(
     if (records === null) throw new Error(`The records at offset ${offset} cannot be read. Check the board's card.`);
     yield JSON.stringify({ ...records, batches: Buffer.from(records.batches).toString("base64") });
     if (records.batches.length === 0) return;
-    offset = endOf(records).endOffset;
+    offset = endOf(records);
   } while (offset < endOffset);
 }
 

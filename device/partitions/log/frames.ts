@@ -1,10 +1,10 @@
 /** A batch in a file: the eight bytes before it, and a reader that verifies both. */
 
-import { joinBytes, viewOf } from "../../bytes.ts";
+import { int64At, joinBytes, viewOf } from "../../bytes.ts";
 import { crc32c } from "../../crc32c.ts";
 import { type Task, unlessMissing } from "../../storage/task.ts";
 import { batchFormat, fieldAt } from "../batch/header.ts";
-import { type Batch, batchHeaderBytes, hasValidChecksum, readBatchHeader } from "../batch/index.ts";
+import { type Batch, type BatchHeader, batchHeaderBytes, hasValidChecksum, readBatchHeader } from "../batch/index.ts";
 import { type LogDisk, saltOf } from "./log-disk.ts";
 import { logOf } from "./names.ts";
 
@@ -75,16 +75,42 @@ export class FrameReader {
     return { header, bytes };
   }
 
+  /** The fields of the next batch that its frame protects, even if the rest is damaged; `null` if they are too. */
+  *head(): Task<Pick<BatchHeader, "baseOffset" | "leaderEpoch" | "sizeBytes"> | null> {
+    const bytes = yield* this.#read(this.position, headBytes);
+    const frameBytes = sizeOf(bytes, this.position, this.#salt);
+    if (frameBytes === null) return null;
+    const view = viewOf(bytes.subarray(prefixBytes));
+    return {
+      baseOffset: int64At(view, fieldAt.baseOffset),
+      leaderEpoch: view.getInt32(fieldAt.leaderEpoch),
+      sizeBytes: frameBytes - prefixBytes,
+    };
+  }
+
+  /** Moves past a damaged frame, to the next one with a valid head. Returns false, and stays, if there is none. */
+  *skip(): Task<boolean> {
+    const frameBytes = sizeOf(yield* this.#read(this.position, headBytes), this.position, this.#salt);
+    for (let start = this.position + (frameBytes ?? 1); ; start += stepBytes) {
+      const chunk = yield* this.#read(start, stepBytes + headBytes);
+      const [at] = headsIn(chunk, start, this.#salt);
+      if (at !== undefined) {
+        this.position = start + at;
+        this.#ahead = chunk.subarray(at);
+        return true;
+      }
+      if (chunk.length <= stepBytes) return false;
+    }
+  }
+
   /** Classifies the bytes from `position` on. They are `lost` if a later frame shows that they had been durable. */
   *rest(): Task<"zeros" | "torn" | "lost"> {
     let isZeros = true;
     for (let start = this.position; ; start += stepBytes) {
       const chunk = yield* this.#read(start, stepBytes + headBytes);
       isZeros &&= chunk.every((byte) => byte === 0);
-      for (let at = 0; !isZeros && at < Math.min(stepBytes, chunk.length); at += 1) {
-        if (chunk[at + prefixBytes + fieldAt.format] !== batchFormat) continue;
-        const frame = chunk.subarray(at);
-        if (sizeOf(frame, start + at, this.#salt) !== null && viewOf(frame).getUint32(4) > this.position) return "lost";
+      for (const at of isZeros ? [] : headsIn(chunk, start, this.#salt)) {
+        if (viewOf(chunk).getUint32(at + 4) > this.position) return "lost";
       }
       if (chunk.length <= stepBytes) return isZeros ? "zeros" : "torn";
     }
@@ -101,6 +127,14 @@ export class FrameReader {
       this.#disk.readPart(this.#file, position, lengthBytes, done),
     );
     return bytes ?? new Uint8Array(0);
+  }
+}
+
+/** Where valid heads start within one step of a chunk, which was read at `position`. */
+function* headsIn(chunk: Uint8Array, position: number, salt: number): Generator<number, void> {
+  for (let at = 0; at < Math.min(stepBytes, chunk.length); at += 1) {
+    if (chunk[at + prefixBytes + fieldAt.format] !== batchFormat) continue;
+    if (sizeOf(chunk.subarray(at), position + at, salt) !== null) yield at;
   }
 }
 

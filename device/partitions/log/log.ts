@@ -19,8 +19,8 @@ export interface Logs {
 }
 
 /**
- * One replica's log. Its batches are in the order of their offsets; only compaction leaves gaps. A method that does not
- * need the disk calls `done` within the call.
+ * One replica's log. Its batches are in the order of their offsets; only compaction and a restore leave gaps. A
+ * method that does not need the disk calls `done` within the call.
  */
 export interface Log {
   readonly name: string;

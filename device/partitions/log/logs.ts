@@ -39,13 +39,19 @@ export function openLogs(disk: SegmentDisk, options: LogsOptions, done: Done<Log
   run(recoverAll(options.founding ? withFounding(disk, options.founding) : disk, options), done);
 }
 
-function* recoverAll(disk: LogDisk, options: LogsOptions): Task<Logs> {
+/** Lists the files of a disk. @throws {DiskFailure} if one has a later format */
+export function* listKnownFiles(disk: LogDisk): Task<readonly string[]> {
   const files = yield* wait<readonly string[]>((done) => disk.list(done));
   const unknown = files.find(hasUnknownFormat);
   if (unknown !== undefined) {
     const message = `${unknown} has a format that this version cannot read. Start the version that wrote it.`;
     throw new DiskFailure({ kind: "failed", message });
   }
+  return files;
+}
+
+function* recoverAll(disk: LogDisk, options: LogsOptions): Task<Logs> {
+  const files = yield* listKnownFiles(disk);
   const checkpoint = yield* readCheckpoint(disk, files);
   const logs = new DiskLogs(disk, options, checkpoint);
   for (const [name, own] of groupBy(files, logOf)) {

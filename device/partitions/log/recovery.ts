@@ -68,11 +68,8 @@ export function* recover(
   // This also flushes what a crashed process left in the operating system's cache.
   if (files.includes(open.file)) yield* wait((done) => disk.truncate(open.file, open.sizeBytes, done));
 
-  const stored = files.includes(startFile(log))
-    ? yield* readSealed(disk, startFile(log), (bytes) => decodeStart(disk, log, bytes))
-    : null;
   const { baseOffset } = closed[0] ?? open;
-  const recordedStartOffset = rules.recordedStart(stored ?? 0, baseOffset);
+  const recordedStartOffset = rules.recordedStart(yield* readStart(disk, log, files), baseOffset);
   const startOffset = Math.max(recordedStartOffset, baseOffset);
   const endOffset = Math.min(open.endOffset, limitOffset);
   let damage = describeDamage(log, isLost ? "lost" : kind, open.endOffset);
@@ -97,6 +94,12 @@ export function* erase(disk: LogDisk, log: string, offset: number): Task<void> {
 /** Records that the batches below `offset` are deleted on purpose. */
 export function* writeStart(disk: LogDisk, log: string, offset: number): Task<void> {
   yield* wait((done) => disk.replace(startFile(log), encodeStart(disk, log, offset), done));
+}
+
+/** Reads what `writeStart` has recorded; 0 if that file is damaged, or not among `files`. */
+export function* readStart(disk: LogDisk, log: string, files: readonly string[]): Task<number> {
+  if (!files.includes(startFile(log))) return 0;
+  return (yield* readSealed(disk, startFile(log), (bytes) => decodeStart(disk, log, bytes))) ?? 0;
 }
 
 /** Reads the index of a segment; `null` if it is missing or damaged. */
