@@ -10,10 +10,18 @@ import { unfinishedSuffix } from "../../device/board/disk/folder.ts";
 import type { Done, SegmentDisk } from "../../device/storage/index.ts";
 import { namesIn, readBytes } from "../base/file-system.ts";
 
+/** Where the parts of a card are, relative to its data folder. */
+type Layout = { readonly log: string; readonly records: string };
+
+const inPlace: Layout = { log: "log", records: recordsFolder };
+
 /** Reads the card in a data folder, which may be missing or on a read-only medium. */
-export function readCard(name: string, folder: string): Promise<Card> {
-  const records = join(folder, recordsFolder);
-  const disks = { log: viewOf(join(folder, "log")), records: namesIn(records).length > 0 ? viewOf(records) : null };
+export function readCard(name: string, folder: string, layout: Layout = inPlace): Promise<Card> {
+  const records = join(folder, layout.records);
+  const disks = {
+    log: viewOf(join(folder, layout.log)),
+    records: namesIn(records).length > 0 ? viewOf(records) : null,
+  };
   return finishTask(inspectCard(name, disks));
 }
 

@@ -4,6 +4,7 @@
  */
 
 export type { Backup, CardDisks, Loss, NewCluster, Origin, Records } from "./backup.ts";
+export { needsConfirmation, type ReplacementStep, type Settlement, settlementOf } from "./consent.ts";
 export { recordsFolder } from "./event-log-records.ts";
 export { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
 export { checkNoLeader, checkRecovery } from "./lost-majority.ts";

@@ -68,6 +68,11 @@ export const restoreRules = {
     return restoreRules.compareLogs({ lastTerm, lastIndex }, best) > 0;
   },
 
+  /** Until a board has new data in place, only the former cluster can have served. From then on, only the new one. */
+  completesInterrupted(isInstalling: boolean): boolean {
+    return isInstalling;
+  },
+
   /** Each kind of refusal ends the command, even with `--yes`. */
   refuses(_kind: Refusal["kind"]): boolean {
     return true;

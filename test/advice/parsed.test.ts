@@ -8,7 +8,7 @@ import { commandsIn, User } from "./user.fixture.ts";
 /** Their commands are mere examples, or need a certain rack, a fixed port or options that only the owner knows. */
 const files = [
   "controller/benches/local/init-cluster.ts",
-  "controller/cli/backup/founding.ts",
+  "controller/cli/backup/call.ts",
   "controller/cli/command-line.ts",
   "controller/cli/demo.ts",
   "controller/cli/lab/lab.ts",

@@ -6,7 +6,13 @@
 import { mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import * as z from "zod/mini";
-import { type FoundLog, findLog, isEmptyDataFolder, provision } from "../../../device/board/disk/data-folder.ts";
+import {
+  type FoundLog,
+  findLog,
+  isEmptyDataFolder,
+  provision,
+  requireNoRestore,
+} from "../../../device/board/disk/data-folder.ts";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { Folder } from "../../../device/board/disk/folder.ts";
 import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
@@ -53,6 +59,7 @@ export async function initCluster(
   rejoin: readonly NodeName[] = [],
   onRemoved: (board: NodeName, movedTo: string | null) => void = () => undefined,
 ): Promise<ClusterMembers> {
+  for (const name of await readdir(folder)) await requireNoRestore(join(folder, name));
   const logs = await logsIn(folder);
   const known = readRecord(folder) ?? (await (logs.size === 0 ? begin(folder, bench) : adopt(folder, bench, logs)));
   const stored = await readMembers(folder, known, [...logs.keys()]);

@@ -5,28 +5,31 @@ import { join, resolve } from "node:path";
 import { type Card, chooseSurvivor } from "../../../device/backup/index.ts";
 import { plainWord } from "../../../device/spelling/words.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { type Shell, UserError } from "../../base/shell.ts";
+import { namesIn } from "../../base/file-system.ts";
+import { type Stream, UserError } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
-import { readCard } from "../../cluster/stopped-cards.ts";
-import { dataFoldersIn } from "../../setup/backup/folders.ts";
+import { dataFoldersIn, LocalFolder } from "../../setup/backup/folders.ts";
+import { idsIn } from "../../setup/backup/install.ts";
+import { readSettled } from "../../setup/backup/unfinished.ts";
 import { cardText } from "./plan-text.ts";
 
 /** Reads the cards in these data folders, or in the data folders directly inside them. */
 export async function readCopies(base: string, paths: readonly string[]): Promise<readonly Card[]> {
-  const cards: Card[] = [];
+  const folders: LocalFolder[] = [];
   for (const path of paths) {
     const folder = resolve(base, path);
     if (!existsSync(folder)) throw new UserError(`There is no file or folder ${path}.`);
-    const inside = existsSync(join(folder, "log")) ? [""] : dataFoldersIn(folder);
+    const isOfBoard = existsSync(join(folder, "log")) || idsIn(namesIn(folder)).length > 0;
+    const inside = isOfBoard ? [""] : dataFoldersIn(folder);
     if (inside.length === 0)
       throw new UserError(`${path} is not a data folder, which has a folder "log", and contains none.`);
-    for (const name of inside) cards.push(await readCard(join(path, name), join(folder, name)));
+    for (const name of inside) folders.push(new LocalFolder(join(path, name), join(folder, name)));
   }
-  return cards;
+  return await readSettled(folders);
 }
 
 /** Prints the cards, and finds the best. @throws {BenchFailure} if there is none, or the operator must choose */
-export function choose({ out }: Shell, cards: readonly Card[], from: string | undefined) {
+export function choose(out: Pick<Stream, "write">, cards: readonly Card[], from: string | undefined) {
   out.write(`The cards:\n${cards.map(cardText).join("\n")}\n`);
   if (cards.every(({ kind }) => kind === "blank")) {
     throw new BenchFailure(

@@ -3,10 +3,11 @@
 import { type Command, Option } from "commander";
 import type { Shell } from "../../base/shell.ts";
 import { addOptions as addClientOptions } from "../client/commands.ts";
-import { folderOption, namesOption, repeatedOption, wholeNumber } from "../options.ts";
+import { folderOption, namesOption, repeatedOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BackupOptions } from "./backup.ts";
 import type { RestoreOptions } from "./find-site.ts";
+import { tokenOption } from "./token-option.ts";
 
 /** Adds these commands to the program. */
 export function addBackupCommands(program: Command, shell: Shell, exitWith: ExitWith): void {
@@ -20,7 +21,7 @@ export function addBackupCommands(program: Command, shell: Shell, exitWith: Exit
 
   addRestoreOptions(program.command("restore"))
     .description("found a new cluster from a backup, and set the boards' present data aside")
-    .argument("<backup...>", "a backup's file, copies of data folders, or a folder that contains such copies")
+    .argument("[backup...]", "a backup's file, copies of data folders, or a folder that contains such copies")
     .action((paths: readonly string[], options: RestoreOptions) =>
       exitWith(import("./restore.ts").then(({ restore }) => restore(shell, paths, options))),
     );
@@ -48,11 +49,8 @@ function addRestoreOptions(command: Command): Command {
         .conflicts("data"),
     )
     .option("--from <board>", "if the cards belong to several clusters, continue that of this board's card")
-    .option(
-      "--above <token>",
-      "a fencing token or zxid that all new ones must exceed",
-      wholeNumber(0, Number.MAX_SAFE_INTEGER),
-    )
+    .option("--above <token>", "a fencing token or zxid that all new ones must exceed", tokenOption)
+    .option("--abandon", "give up an interrupted restore or recovery, and keep the data from before it")
     .option("--dry-run", "print what would be done, and change no data")
     .option("--yes", "do not ask for confirmation");
 }

@@ -30,6 +30,7 @@ export type RestoreOptions = {
   readonly without?: readonly string[];
   readonly from?: string;
   readonly above?: number;
+  readonly abandon?: true;
   readonly dryRun?: true;
   readonly yes?: true;
 };
@@ -62,7 +63,7 @@ async function siteOfUp(base: string, data: string, file: string | undefined): P
     absent: [],
     statuses: async () => new Map(),
     // The next start records the new founders.
-    onSetAside: () => whole.remove("bench.json"),
+    onInstalled: () => whole.remove("bench.json"),
     close: () => whole.start(),
   };
 }
@@ -93,7 +94,15 @@ async function siteOfRack(base: string, file: string, without: readonly string[]
   }
   const { cluster } = bench;
   const absent = names.filter((board) => !present.includes(board));
-  return { cluster, founders, former: [], absent, statuses: () => askAll(cluster, names, access), close };
+  return {
+    cluster,
+    founders,
+    former: [],
+    absent,
+    stopsBoards: true,
+    statuses: () => askAll(cluster, names, access),
+    close,
+  };
 }
 
 function siteByHand(files: readonly string[], without: readonly string[]): Site {

@@ -8,112 +8,111 @@ import {
   chooseCluster,
   labelOf,
   type NewCluster,
+  needsConfirmation,
   renew,
   restoreRules,
   type Survey,
 } from "../../../device/backup/index.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { indexOfZxid } from "../../../device/machine/tree/node.ts";
-import { commandWith, rackCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import type { Shell } from "../../base/shell.ts";
+import type { Interruption } from "../../base/shell.ts";
 import { grouped, listed } from "../../base/words.ts";
-import type { BoardStatuses } from "../../cluster/agreement.ts";
-import { readCard } from "../../cluster/stopped-cards.ts";
 import { emptyMachines } from "../../setup/backup/backup-file.ts";
 import { stopIfRequested } from "../../setup/backup/download.ts";
-import { discardStaged, findUnfinished, stage, switchOver } from "../../setup/backup/install.ts";
-import { foldersOf, type Site, whileStopped } from "../../setup/backup/site.ts";
+import { asidePrefix, cardFolders, discardStaged, stage, switchOver } from "../../setup/backup/install.ts";
+import { foldersOf, whileStopped } from "../../setup/backup/site.ts";
+import type { Unfinished } from "../../setup/backup/unfinished.ts";
 import { readUsedIndex, recordUsedIndex, usedIndexFile } from "../../setup/backup/used-indexes.ts";
-import { confirms } from "../answer.ts";
-import type { RestoreOptions } from "./find-site.ts";
+import { type Call, mayProceed, nextStep } from "./call.ts";
+import { settleConfirmed } from "./interrupted.ts";
 import { planText } from "./plan-text.ts";
 import { enforce } from "./refusals.ts";
 
-/** One call of either command. */
-export type Call = { readonly shell: Shell; readonly site: Site; readonly options: RestoreOptions };
+/** The data for a new cluster, and the data that it replaces. */
+export type Replacement = { readonly backup: Backup; readonly own: readonly Card[] };
 
-/** Completes an interrupted command, which the operator has confirmed already. Returns whether there was one. */
-export async function completeUnfinished({ shell, site, options }: Call): Promise<boolean> {
-  const id = await findUnfinished(site);
-  if (id === null) return false;
-  if (options.dryRun) throw new BenchFailure("A restore or recovery was interrupted. Repeat it without --dry-run.");
-  await whileStopped(site, () => switchOver(site, id));
-  shell.out.write(`Completed an interrupted restore or recovery. The former data is in set-aside/${id}.\n`);
-  return true;
-}
+/** What a command proposes. The answer may take hours, so the boards are examined again after it. */
+export type Plan = {
+  readonly backup: Backup;
+  readonly survey: Survey;
+  readonly unfinished: readonly Unfinished[];
+  readonly namesLosses: boolean;
+  /** Called before the boards are stopped. Throws to refuse. */
+  surveyAgain(): Promise<Survey>;
+  /** Called while they are stopped. Throws to refuse. */
+  readStopped(survey: Survey): Promise<Replacement>;
+};
 
-/** Shows the plan, asks, and founds the new cluster. `recheck` runs after the answer, which may have taken hours. */
-export async function foundCluster(
-  call: Call,
-  backup: Backup,
-  others: BoardStatuses,
-  recheck?: () => Promise<void>,
-): Promise<void> {
+/** Shows the plan, asks, and bootstraps the new cluster. */
+export async function foundCluster(call: Call, plan: Plan): Promise<void> {
   const { shell, site, options } = call;
-  enforce(checkNoSecondCluster(surveyOf(call, others)));
+  const { backup } = plan;
+  enforce(checkNoSecondCluster(plan.survey));
+  // Refuses an impossible `--above` before the question.
+  drawCluster(call, plan.survey, { backup, own: [] });
   for (const folder of site.founders) await folder.requireFormat?.(labelOf(backup));
   shell.out.write(`${planText(site, backup).join("\n")}\n`);
-  if (options.dryRun) return shell.out.write("Nothing was changed (--dry-run).\n");
-  await confirm(call);
-  await recheck?.();
+  if (!(await mayProceed(call, await mustAsk(call, plan)))) return;
+
+  const survey = await plan.surveyAgain();
+  enforce(checkNoSecondCluster(survey));
   const interruption = shell.noteInterruption();
-  await whileStopped(site, async () => {
-    const next = await drawCluster(call, backup, others);
+  await whileStopped(foldersOf(site), async () => {
+    const replacement = await plan.readStopped(survey);
+    const next = drawCluster(call, survey, replacement);
     const id = `${new Date().toISOString().slice(0, 10)}-${next.founding}`;
-    const state = renew(backup, next, emptyMachines());
-    try {
-      await discardStaged(site);
-      for (const folder of site.founders) {
-        shell.err.write(`Writing the data of ${folder.board} …\n`);
-        await stage(folder, id, next, state);
-        stopIfRequested(interruption);
-      }
-    } catch (error) {
-      await discardStaged(site).catch(() => undefined);
-      throw new BenchFailure(`${messageOf(error)}\nThe boards keep their data.`);
-    }
+    await stageAll(call, id, next, renew(replacement.backup, next, emptyMachines()), interruption);
     // Clients may follow a backup to a cluster of another name.
     for (const name of new Set([site.cluster, backup.origin.cluster])) {
       if (recordUsedIndex(name, next.index)) continue;
       shell.err.write(`${usedIndexFile(name)} cannot be written. Use --above if you restore this backup again.\n`);
     }
-    await switchOver(site, id).catch((error: unknown) => {
+    try {
+      // Not before the staging, which may read the folders that this moves.
+      await settleConfirmed(call, plan.unfinished);
+      await switchOver(site, id);
+    } catch (error) {
       throw new BenchFailure(`${messageOf(error)}\nNo data is lost. Repeat this command to complete it.`);
-    });
+    }
     shell.out.write(
-      `Founded ${site.cluster} at entry ${grouped(next.index)}. Any former data is in set-aside/${id}.\n`,
+      `Founded ${site.cluster} at entry ${grouped(next.index)}. Any former data is in ${asidePrefix}${id}.\n`,
     );
   });
   shell.out.write(nextStep(options));
 }
 
-/** The last line of either command. */
-export function nextStep({ data, bench }: RestoreOptions): string {
-  if (data !== undefined) return `Start it with "${commandWith(["up"], { bench, data })}".\n`;
-  return bench === undefined ? "Start the boards.\n" : `The boards are starting: see "${rackCommand("status")}".\n`;
+async function mustAsk({ shell, site }: Call, { unfinished, namesLosses }: Plan): Promise<boolean> {
+  const files = await Promise.all(foldersOf(site).flatMap((folder) => cardFolders.map((name) => folder.list(name))));
+  const replacesData = unfinished.length > 0 || files.flat().length > 0;
+  return needsConfirmation({ replacesData, namesLosses, isTerminal: shell.out.isTerminal || shell.err.isTerminal });
 }
 
-/** The boards of a call, as input for the decisions. */
-export function surveyOf({ site, options: { without = [] } }: Call, statuses: BoardStatuses): Survey {
-  const { cluster, founders, absent } = site;
-  return { cluster, founders: founders.map(({ board }) => board), absent, without, statuses };
+async function stageAll(
+  { shell, site }: Call,
+  id: string,
+  next: NewCluster,
+  state: Backup,
+  interruption: Interruption,
+): Promise<void> {
+  try {
+    await discardStaged(site);
+    for (const folder of site.founders) {
+      shell.err.write(`Writing the data of ${folder.board} …\n`);
+      await stage(folder, id, next, state);
+      stopIfRequested(interruption);
+    }
+  } catch (error) {
+    await discardStaged(site).catch(() => undefined);
+    throw new BenchFailure(`${messageOf(error)}\nThe boards keep their data.`);
+  }
 }
 
-async function confirm({ shell, site, options }: Call): Promise<void> {
-  const logs = await Promise.all(foldersOf(site).map((folder) => folder.list("log")));
-  if (options.yes || logs.flat().length === 0) return;
-  if (!(await confirms(shell))) throw new BenchFailure("Nothing was changed.");
-}
-
-async function drawCluster(call: Call, { origin }: Backup, others: BoardStatuses): Promise<NewCluster> {
-  const { site, options } = call;
-  const cards: Card[] = [];
-  for (const folder of foldersOf(site)) cards.push(await readCard(folder.board, await folder.fetch(["log"])));
+function drawCluster({ site, options }: Call, survey: Survey, { backup: { origin }, own }: Replacement): NewCluster {
   const names = [...new Set([site.cluster, origin.cluster])];
   const usedIndex = Math.max(indexOfZxid(options.above ?? 0), ...names.map(readUsedIndex));
   const founding = restoreRules.identityOf(randomBytes(7).toString("hex"), null);
-  const next = chooseCluster(surveyOf(call, others), { origin, cards, usedIndex, nowMs: Date.now() }, founding);
+  const next = chooseCluster(survey, { origin, cards: own, usedIndex, nowMs: Date.now() }, founding);
   if (next !== null) return next;
   throw new BenchFailure(
     "Too few zxids would be left above those that clients may have seen. Nothing was changed. Reset all clients that " +

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { backupOfCards } from "../../../device/backup/index.ts";
+import { backupOfCards, type UsedCard } from "../../../device/backup/index.ts";
 import { openDataFolder } from "../../../device/board/disk/data-folder.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { startBroker } from "../../../device/broker/embedded-broker.ts";
@@ -135,6 +135,70 @@ test("a mistyped --from stops no board of a cluster that has a leader", async ()
   await expect(recoverFrom({ site, options: { from: "pi1" } }, [])).rejects.toThrow("pi-2 leads a working majority");
   expect(stop).not.toHaveBeenCalled();
   await expect(recoverFrom({ site, options: { from: "pi-1" } }, [])).rejects.toThrow("is being stopped");
+});
+
+/** Recovers a cluster of five from pi-1 as on a rack. pi-2 runs elsewhere, and `differences` changes its status. */
+async function recoverBeside(differences: (card: UsedCard) => object, options: object = { dryRun: true }) {
+  await adrift("restore data --data five --bench five-boards");
+  const card = await readCard("pi-1", at("five/pi-1"));
+  const { lastIndex, lastTerm, configuration, founding, boot } = card;
+  const status = {
+    member: "pi-2",
+    role: "follower",
+    term: lastTerm,
+    lastIndex,
+    founding: founding.id,
+    ...configuration,
+  };
+  const site = {
+    cluster: boot.cluster,
+    founders: [new LocalFolder("pi-1", at("five/pi-1"))],
+    former: [],
+    absent: ["pi-2"],
+    stopsBoards: true,
+    statuses: async () => new Map([["pi-2", { ...status, ...differences(card) }]]),
+  };
+  const silent = { out: { write: vi.fn() }, err: { write: vi.fn() }, noteInterruption: () => ({}) };
+  await recoverFrom({ shell: silent, site, options }, []);
+}
+
+test.each([
+  ["a shorter log of a later term", () => ({ lastIndex: 1, lastTerm: 99, term: 99 }), "pi-2 has"],
+  ["a longer log of the same term", ({ lastTerm }) => ({ lastIndex: 1e11, lastTerm }), "pi-2 has"],
+  ["a later term, in a release without lastTerm", () => ({ lastIndex: 1, term: 99 }), "pi-2 may have"],
+])("recover refuses beside a running board with %s", async (_, differences, message) => {
+  await expect(recoverBeside(differences)).rejects.toThrow(`${message} a more recent log`);
+});
+
+test("a longer log of an earlier term is no obstacle, and a dry run stops no board", async () => {
+  const stop = vi.spyOn(LocalFolder.prototype, "stop");
+  await recoverBeside(({ lastIndex }) => {
+    stop.mockClear();
+    return { lastIndex: lastIndex + 9, lastTerm: 1, term: 99 };
+  });
+  expect(stop).not.toHaveBeenCalled();
+});
+
+test("recover checks again after the answer", async () => {
+  const differences = vi.fn().mockReturnValueOnce({}).mockReturnValue({ lastTerm: 99 });
+  await expect(recoverBeside(differences, { yes: true })).rejects.toThrow("a more recent log");
+});
+
+test.each([
+  "4503599627370496",
+  "0x10000000000000",
+  "0X100000000000AB",
+  "/a@b/lock-1@4503599627370496",
+  "4503599627370496 --above 1",
+])("new tokens exceed --above %s", async (token) => {
+  expect(await adrift(`restore data --data data --above ${token}`)).toMatchObject({ status: 0 });
+  expect((await cards())[0].lastIndex).toBeGreaterThan(2 ** 36);
+});
+
+test("--above rejects what is no token, and a dry run reports one that leaves too few zxids", async () => {
+  const above = (token: string) => adrift(`restore data --data data --dry-run --above=${token}`);
+  for (const token of ["", "-1", "1e9", "0x", `${2 ** 53}`]) expect(await above(token)).toMatchObject({ status: 64 });
+  expect((await above(`${2 ** 53 - 1}`)).err).toContain("Too few zxids");
 });
 
 test("another program's log stays in its place", async () => {

@@ -4,35 +4,49 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { type Backup, backupOfCards } from "../../../device/backup/index.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
-import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
+import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { grouped } from "../../base/words.ts";
 import { emptyMachines, readBackupFile } from "../../setup/backup/backup-file.ts";
+import { foldersOf } from "../../setup/backup/site.ts";
+import { readSettled } from "../../setup/backup/unfinished.ts";
+import { type Call, runCall, surveyOf } from "./call.ts";
 import { choose, readCopies } from "./cards.ts";
-import { findSite, type RestoreOptions } from "./find-site.ts";
-import { completeUnfinished, foundCluster } from "./founding.ts";
+import type { RestoreOptions } from "./find-site.ts";
+import { foundCluster } from "./founding.ts";
+import { abandon, offerSettlement, reportUnfinished } from "./interrupted.ts";
+import { missingText } from "./plan-text.ts";
 
 /** Verifies the whole backup before it changes anything. */
 export async function restore(shell: Shell, paths: readonly string[], options: RestoreOptions): Promise<ExitStatus> {
-  const first = resolve(shell.folder, paths[0] ?? "");
+  if (options.abandon) return await runCall(shell, options, abandon);
+  if (paths[0] === undefined) throw new UserError("Name the backup: its file, or copies of data folders.");
+  const first = resolve(shell.folder, paths[0]);
   const isFile = paths.length === 1 && statSync(first, { throwIfNoEntry: false })?.isDirectory() === false;
   const ofFile = isFile ? readBackupFile(first) : null;
-  const site = await findSite(shell.folder, options);
-  try {
-    const call = { shell, site, options };
-    // The folders are read afterwards, since they may be the boards' own.
-    await completeUnfinished(call);
-    const backup = ofFile ?? (await readFolders(shell, paths, options.from));
-    const { cluster, index, timeMs } = backup.origin;
-    const moment = `entry ${grouped(index)}${timeMs === 0 ? "" : ` (${new Date(timeMs).toUTCString()})`}`;
-    shell.out.write(`The backup holds ${cluster} up to ${moment}. The new cluster lacks all later writes.\n`);
-    await foundCluster(call, backup, site.absent.length === 0 ? new Map() : await site.statuses());
-    return exitStatus.done;
-  } finally {
-    await site.close();
-  }
+  return await runCall(shell, options, async (call) =>
+    restoreFrom(call, ofFile ?? (await readFolders(shell, paths, options.from))),
+  );
+}
+
+async function restoreFrom(call: Call, backup: Backup): Promise<void> {
+  const { shell, site } = call;
+  const unfinished = await reportUnfinished(call);
+  offerSettlement(call, unfinished);
+  const { cluster, index, timeMs } = backup.origin;
+  const moment = `entry ${grouped(index)}${timeMs === 0 ? "" : ` (${new Date(timeMs).toUTCString()})`}`;
+  shell.out.write(`The backup holds ${cluster} up to ${moment}. The new cluster lacks all later writes.\n`);
+  const takeSurvey = async () => surveyOf(call, site.absent.length === 0 ? new Map() : await site.statuses());
+  await foundCluster(call, {
+    backup,
+    survey: await takeSurvey(),
+    unfinished,
+    namesLosses: missingText(backup).length > 0,
+    surveyAgain: takeSurvey,
+    readStopped: async () => ({ backup, own: await readSettled(foldersOf(site), ["log"]) }),
+  });
 }
 
 async function readFolders(shell: Shell, paths: readonly string[], from: string | undefined): Promise<Backup> {
-  const { best, cards } = choose(shell, await readCopies(shell.folder, paths), from);
+  const { best, cards } = choose(shell.out, await readCopies(shell.folder, paths), from);
   return await finishTask(backupOfCards(best, cards, emptyMachines()));
 }

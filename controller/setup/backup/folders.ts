@@ -3,6 +3,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { rename } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { incomingPrefix } from "../../../device/board/disk/data-folder.ts";
 import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts";
 import { Folder, makeFolder } from "../../../device/board/disk/folder.ts";
 import { type FolderLock, holderOf, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
@@ -12,17 +13,22 @@ import { parseSegmentFile } from "../../../device/storage/segment.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { namesIn, removePath } from "../../base/file-system.ts";
 import { leaveToOwner } from "../../base/whole-file.ts";
+import { asidePrefix, idsIn } from "./install.ts";
 import type { BoardFolder } from "./site.ts";
 
-/** The names of the data folders in a folder. Another program's `log/` does not count. */
+/** The names of the data folders in a folder, also of those whose log an interrupted restore has set aside. */
 export function dataFoldersIn(folder: string): readonly string[] {
+  const names = namesIn(folder).filter((name) => name !== "lost+found");
+  const ids = names.flatMap((name) => idsIn(namesIn(join(folder, name))));
+  const places = [".", ...ids.flatMap((id) => [incomingPrefix + id, asidePrefix + id])];
+  return names.filter((name) => places.some((place) => hasLog(join(folder, name, place))));
+}
+
+/** Another program's `log/` does not count. */
+function hasLog(folder: string): boolean {
   const isOfLog = (file: string) => file === bootFile || parseSegmentFile(file) !== null;
-  return namesIn(folder).filter(
-    (name) =>
-      name !== "lost+found" &&
-      namesIn(join(folder, name)).includes("log") &&
-      namesIn(join(folder, name, "log")).some(isOfLog),
-  );
+  const log = join(folder, "log");
+  return existsSync(log) && namesIn(log).some(isOfLog);
 }
 
 /** The folder of a board that the user stops and starts. */

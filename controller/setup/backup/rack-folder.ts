@@ -2,8 +2,8 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync, mkdtempSync } from "node:fs";
+import { join, posix } from "node:path";
 import { text } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { messageOf } from "../../../device/errors.ts";
@@ -40,6 +40,7 @@ export async function openRackFolder(board: string, host: CommandHost, scratch: 
   const run = async (script: string, ...paths: readonly string[]) => void (await execute(inData(script, ...paths)));
   const list = async (path: string) =>
     (await execute(inData('[ ! -d "$1" ] || ls "$1"', path))).split("\n").filter((name) => name !== "");
+  let isStopped = false;
   return {
     board,
     place: `${data} on ${host.name}`,
@@ -52,12 +53,23 @@ export async function openRackFolder(board: string, host: CommandHost, scratch: 
           `majority, use "${benchCommand("flash", board)} --node ARCHIVE --drive DRIVE --join", which keeps its data.`,
       );
     },
-    stop: () => run("systemctl stop adrift.service"),
-    start: () => run("systemctl start --no-block adrift.service"),
-    async fetch(names) {
-      const copy = mkdtempSync(join(scratch, `${board}-`));
-      const found = (await list(".")).filter((name) => names.includes(name));
-      const pack = commandAt(host.place, inData('tar -cf - "$@"', ...found));
+    async stop() {
+      await run("systemctl stop adrift.service");
+      isStopped = true;
+    },
+    async start() {
+      isStopped = false;
+      await run("systemctl start --no-block adrift.service");
+    },
+    async fetch(paths) {
+      const copy = join(scratch, board);
+      removePath(copy);
+      mkdirSync(copy);
+      const found: string[] = [];
+      for (const path of paths) if ((await list(posix.dirname(path))).includes(posix.basename(path))) found.push(path);
+      // GNU tar ends with status 1 if a file changes while it is read.
+      const script = isStopped ? 'tar -cf - "$@"' : 'tar -cf - "$@" || [ $? = 1 ]';
+      const pack = commandAt(host.place, inData(script, ...found));
       if (found.length > 0) await pipe(host, copy, pack, ["tar", "-xf", "-"]);
       return copy;
     },

@@ -11,10 +11,12 @@ export type Site = {
   readonly former: readonly BoardFolder[];
   /** The cluster's other boards, whose folders are out of reach. */
   readonly absent: readonly string[];
+  /** Whether `stop` ends running boards. Elsewhere it fails unless the operator has stopped them. */
+  readonly stopsBoards?: true;
   /** The boards that run now. Empty if no broker answers. */
   statuses(): Promise<BoardStatuses>;
-  /** Called when all former data is set aside, possibly more than once. */
-  onSetAside?(): Promise<void>;
+  /** Called when all new data is in place, before any board can start. May be called more than once. */
+  onInstalled?(): Promise<void>;
   close(): Promise<void>;
 };
 
@@ -30,8 +32,11 @@ export interface BoardFolder {
   start(): Promise<void>;
   /** The names in a folder; none if it does not exist. */
   list(path: string): Promise<readonly string[]>;
-  /** Returns a folder on this machine that has these subfolders, as far as they exist. */
-  fetch(names: readonly string[]): Promise<string>;
+  /**
+   * Returns a folder on this machine that has these subfolders, as far as they exist. It is valid until the next call, and
+   * exact only if the board is stopped.
+   */
+  fetch(paths: readonly string[]): Promise<string>;
   /** Creates a subfolder with what `fill` writes to a folder on this machine. */
   create(path: string, fill: (folder: string) => Promise<void>): Promise<void>;
   /** Renames atomically, and creates the target's parents. */
@@ -44,9 +49,11 @@ export function foldersOf({ founders, former }: Site): readonly BoardFolder[] {
   return [...founders, ...former];
 }
 
-/** Stops all boards for the time of `work`. Starts them again even if that fails: a board with an unfinished restore waits. */
-export async function whileStopped<Result>(site: Site, work: () => Promise<Result>): Promise<Result> {
-  const folders = foldersOf(site);
+/** Stops these boards for the time of `work`. Starts them again even if that fails: a board with an unfinished restore waits. */
+export async function whileStopped<Result>(
+  folders: readonly BoardFolder[],
+  work: () => Promise<Result>,
+): Promise<Result> {
   const start = () => folders.map((folder) => folder.start());
   const stopped = await Promise.allSettled(folders.map((folder) => folder.stop()));
   const failure = stopped.find((each) => each.status === "rejected");

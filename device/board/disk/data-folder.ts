@@ -112,10 +112,13 @@ export async function findLog(path: string): Promise<FoundLog> {
 /** Begins the name of the folder with a board's new card, while a restore replaces the data of all boards. */
 export const incomingPrefix = "incoming-";
 
-async function requireNoRestore(path: string): Promise<void> {
+/** Rejects with a `DataFolderError` if an interrupted restore blocks this data folder. */
+export async function requireNoRestore(path: string): Promise<void> {
   const names = await readdir(path).catch(() => []);
   if (!names.some((name) => name.startsWith(incomingPrefix))) return;
-  throw new DataFolderError(`${path}: a restore or recovery was interrupted. Repeat its command, which completes it.`);
+  throw new DataFolderError(
+    `${path}: a restore or recovery was interrupted. Repeat its command. To keep the former data, add --abandon.`,
+  );
 }
 
 const logName = "log";
