@@ -38,6 +38,7 @@ const rooms: Readonly<Record<string, readonly string[]>> = {
   "device/client": [leaves, "device/transport"],
   "device/replica": [leaves, "device/raft", "device/storage", "device/machine", "device/transport"],
   "device/partitions": [leaves, "device/storage", "device/machine", "device/transport"],
+  "device/departure": [leaves, "device/storage/disk.ts", "device/machine"],
   "device/gateway": [
     leaves,
     "device/storage/disk.ts",
@@ -45,6 +46,7 @@ const rooms: Readonly<Record<string, readonly string[]>> = {
     "device/client",
     "device/transport",
     "device/partitions",
+    "device/departure",
   ],
   "device/backup": [
     leaves,
@@ -75,6 +77,7 @@ const rooms: Readonly<Record<string, readonly string[]>> = {
     "device/partitions",
     "device/gateway",
     "device/backup",
+    "device/departure",
     "device/node",
     "device/algorithms",
     "device/spelling",

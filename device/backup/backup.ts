@@ -47,7 +47,7 @@ export type NewCluster = {
   readonly term: Term;
   /** The boards that get a card, and a vote. */
   readonly founders: readonly string[];
-  /** Boards that may join later with empty cards. They get the replicas for which the founders are too few. */
+  /** Boards that may join later with empty cards. They then get the replicas for which the founders are too few. */
   readonly absent: readonly string[];
 };
 

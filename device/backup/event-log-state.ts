@@ -3,7 +3,15 @@
 import { type Json, type JsonObject, objectOr } from "../json.ts";
 import { isTopic } from "../machine/groups/command.ts";
 import type { MachineHost } from "../machine/host.ts";
-import { type Board, boardTimeoutMsMax, minIsrOf, type Partition, TopicsMachine } from "../machine/topics/index.ts";
+import {
+  type Board,
+  boardTimeoutMsMax,
+  minIsrOf,
+  type Partition,
+  replicationFactorOf,
+  type Topic,
+  TopicsMachine,
+} from "../machine/topics/index.ts";
 import { parseItem } from "../machine/topics/snapshot.ts";
 import { nameOf } from "../partitions/replication/replica.ts";
 import type { Backup, NewCluster } from "./backup.ts";
@@ -44,16 +52,25 @@ export function partitionsOf({ machines }: Pick<MachineHost, "machines">): reado
 export function eventLogRenewals({ ends }: Backup, next: NewCluster, leap: number) {
   const boards = fencedBoards(next);
   let turn = 0;
-  const place = ({ replicas: { length }, leaderEpoch, partitionEpoch }: Partition): Partition => {
-    const numbers = (names: readonly string[]) => {
-      const all = boards.filter(({ name }) => names.includes(name)).map(({ number }) => number);
-      return [...all.slice(turn % all.length), ...all.slice(0, turn % all.length)];
-    };
-    const elr = numbers(next.founders).slice(0, length);
-    const replicas = [...elr, ...numbers(next.absent)].slice(0, length);
+  const place = ({ leaderEpoch, partitionEpoch }: Partition, factor: number): Partition => {
+    const all = boards.filter(({ name }) => next.founders.includes(name)).map(({ number }) => number);
+    const replicas = [...all.slice(turn % all.length), ...all.slice(0, turn % all.length)].slice(0, factor);
     turn += 1;
-    const lastLeader = elr[0] ?? null;
-    return { replicas, leader: null, leaderEpoch: leaderEpoch + leap, partitionEpoch, isr: [], elr, lastLeader };
+    const lastLeader = replicas[0] ?? null;
+    return {
+      replicas,
+      leader: null,
+      leaderEpoch: leaderEpoch + leap,
+      partitionEpoch,
+      isr: [],
+      elr: replicas,
+      lastLeader,
+    };
+  };
+  const renewTopic = (topic: Topic): Topic => {
+    const replicationFactor = replicationFactorOf(topic);
+    const partitions = topic.partitions.map((partition) => place(partition, replicationFactor));
+    return { ...topic, ...(replicationFactor > next.founders.length && { replicationFactor }), partitions };
   };
   return {
     topics(json: JsonObject): Json {
@@ -61,7 +78,7 @@ export function eventLogRenewals({ ends }: Backup, next: NewCluster, leap: numbe
       if ("boards" in item) return { boards };
       // Topics that were created after the backup count as deleted.
       if ("cluster" in item) return { ...item, lastDeletion: next.index };
-      return "partitions" in item ? { ...item, partitions: item.partitions.map(place) } : item;
+      return "partitions" in item ? renewTopic(item) : item;
     },
     groups: (item: JsonObject): Json => renewGroupItem(item, ends, leap),
   };

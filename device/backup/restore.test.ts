@@ -76,9 +76,10 @@ test("a group gets a later generation, and no offset beyond the records", () => 
   expect(value.generation).toBeGreaterThan(1e6);
 });
 
-test("absent boards get only the replicas for which the founders are too few", () => {
+test("given too few founders, then a topic keeps its replication factor for later", () => {
   const state = renew(sample(), { ...next, founders: ["c", "d"], absent: ["a", "b"] }, machines());
-  expect(partitionsOf(state.machines)[0]?.boards).toEqual(["c", "d", "a"]);
+  expect(partitionsOf(state.machines)[0]?.boards).toEqual(["c", "d"]);
+  expect([...state.machines.machines.get("topics").topics()]).toMatchObject([{ replicationFactor: 3 }]);
 });
 
 test.each([

@@ -219,7 +219,7 @@ export class Board {
       boards: this.#settings.configuration.boards.map(({ name }) => name),
       ...this.#replica.waiting,
       ...(tooOld.length === 0 ? {} : { tooOld }),
-      ...this.#gateways.warnings.status,
+      ...this.#gateways.status,
       ...(copies === null ? {} : { copies }),
       ...this.#electionTimer.status(this.#replica.raft?.timeoutAt, this.#settings.clock.monotonicUs()),
       space: {

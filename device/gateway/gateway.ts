@@ -5,7 +5,7 @@ import type { Json } from "../json.ts";
 import type { Applied } from "../machine/host.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { Random } from "../random.ts";
-import type { DiskRoom, SegmentDisk } from "../storage/disk.ts";
+import type { DiskRoom, Inheritance, SegmentDisk, SetAside } from "../storage/disk.ts";
 import type { Reply, Request } from "../transport/protocol.ts";
 
 /** The protocol of another system, which boards can serve on a TCP port. `protocols.ts` lists them all. */
@@ -55,6 +55,9 @@ export interface Gateway {
   message?(from: string, message: GatewayMessage, nowUs: number): void;
   /** Handles the result of an `HttpGet`. Each has exactly one. */
   fetched?(result: HttpResult, nowUs: number): void;
+
+  /** The records that new replicas on other boards have yet to copy from this one. */
+  recordsToMove?(): number;
 
   /** When `wake` must next be called, and then `drain`. */
   nextWakeUs(): number;
@@ -179,20 +182,24 @@ export type Thread = {
   stop(): void;
 };
 
-/** What a board also provides to a gateway that keeps data outside Raft's log. `replica/view.ts` has the last three. */
+/** What a board also provides to a gateway that keeps data outside Raft's log. `replica/view.ts` has the last four. */
 export type StoringHost = GatewayHost & {
   /** A folder for this gateway alone. The board settles its gateways after each completed operation. */
   readonly disk: SegmentDisk;
   /**
-   * Identifies the content of `disk`: it changes when that is discarded or replaced, as for a board with a new identity.
+   * Identifies the content of `disk`: it changes when that is discarded or replaced.
    * The first call creates the folder. `null` until that is open, and `disk` must not be used; the board then settles.
+   * If the folder is that of another member, `inherit` gets its id, again and again until it decides.
    */
-  readonly diskId: () => string | null;
+  readonly diskId: (inherit: (id: string) => Inheritance | null) => string | null;
+  readonly setAside: SetAside;
   /** The room that `disk` would have after these further bytes. Absent if only a failed write shows a full disk. */
   readonly roomAfter?: (bytes: number) => DiskRoom;
   readonly decompressors: Decompressors;
   /** The board of Raft's leader; `null` if this board has none. */
   readonly leader: () => string | null;
+  /** Whether this board has applied the log up to its own admission. */
+  readonly hasJoined: () => boolean;
   /** The boards of Raft's members. */
   readonly members: () => readonly string[];
   /** The last index that this board has applied, and the highest one that it knows to be committed. */

@@ -14,15 +14,19 @@ const firstFormats: ReadonlyMap<string, number> = new Map([
   ["groups", 3],
 ]);
 
+/** The newest format of each machine's commands. A disk that has this label saves them without decoding them. */
+const lastFormats: ReadonlyMap<string, number> = new Map([["topics", 8]]);
+const lastFormatOfOthers = 6;
+
 /** Empty machines, for what does not depend on their state. */
 const machines = new Map(createMachines().map((machine) => [machine.name, machine]));
 
 /** The labels for commands in the log, and for snapshots by their first part. */
 export const contentLabels = {
-  /** Format 7 adds nothing to the machines. */
-  max: 6,
-  ofCommand(data: string, index?: number): number {
+  max: formatMax,
+  ofCommand(data: string, index?: number, present = 0): number {
     const machine = machineOfCommand(data) ?? "";
+    if (present >= (lastFormats.get(machine) ?? lastFormatOfOthers)) return present;
     const entry = machines.get(machine)?.formatOf === undefined ? null : decodeCommand(data, index);
     return entry === null || entry.kind === "register" ? firstFormatOf(machine) : formatOf(machine, entry.command);
   },

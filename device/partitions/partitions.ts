@@ -2,6 +2,7 @@
 
 import type { Json } from "../json.ts";
 import type { Heartbeat, TopicId, TopicsCommand, TopicsView } from "../machine/topics/index.ts";
+import type { SetAside } from "../storage/disk.ts";
 import type { Logs } from "./log/index.ts";
 
 /**
@@ -34,6 +35,8 @@ export interface Partitions {
   ): void;
   /** The state of this board's replica, for checks and displays; `null` if it has none. */
   describe(at: PartitionId): ReplicaState | null;
+  /** The records that new replicas have yet to copy from this board. */
+  recordsToMove(): number;
 
   /** Handles a message from the partitions of the board `from`. Malformed ones are dropped. */
   message(from: string, message: PartitionsMessage, nowUs: number): void;
@@ -55,6 +58,7 @@ export type PartitionsHost = {
   /** Identifies the folder of `logs`. It must change whenever the logs are discarded or the disk is replaced. */
   readonly disk: string;
   readonly logs: Logs;
+  readonly setAside: SetAside;
   /** This board's current machine `topics`; `undefined` while its disk is being read. */
   readonly topics: () => TopicsView | undefined;
   /** The names of the cluster's boards, as far as they are known. */

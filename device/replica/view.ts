@@ -1,5 +1,6 @@
 /** What gateways may know of consensus, in the names of boards. Real and simulated boards provide the same. */
 
+import { isMember } from "../raft/index.ts";
 import { boardOf, boardsOf } from "../transport/message-codec.ts";
 import type { Replica } from "./replica.ts";
 
@@ -14,6 +15,10 @@ export function consensusViewOf(replica: () => Replica | null) {
       replica()?.handover?.requested(board, token, reached),
     founding: () => replica()?.founding ?? null,
     membersFormat: () => replica()?.formats?.common() ?? 1,
+    hasJoined(): boolean {
+      const raft = replica()?.raft ?? null;
+      return raft !== null && raft.appliedIndex === raft.commitIndex && isMember(raft.committedConfiguration, raft.id);
+    },
     members(): readonly string[] {
       const configuration = replica()?.raft?.configuration;
       return configuration === undefined ? [] : [...new Set(boardsOf(configuration))];

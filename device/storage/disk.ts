@@ -76,3 +76,12 @@ export interface SegmentDisk extends Disk {
    */
   truncate(file: string, lengthBytes: number, done: Done<null>): void;
 }
+
+/** Durably moves the chosen files of a disk to a new folder that only an operator empties, and returns its name. */
+export type SetAside = (isChosen: (file: string) => boolean, done: Done<string>) => void;
+
+/**
+ * What a member does with a folder of another one. `trust` keeps its files and its id. `verify` keeps the files under a new id, so
+ * that they count only after a comparison with other boards. `setAside` starts with an empty folder.
+ */
+export type Inheritance = "trust" | "verify" | "setAside";

@@ -18,7 +18,7 @@ export function labelFor(entries: readonly Entry[], labels: ContentLabels, label
   let highest = label;
   for (const entry of entries) {
     if (highest >= labels.max || entry.kind !== "command") continue;
-    highest = Math.max(highest, labels.ofCommand(entry.data, entry.index));
+    highest = Math.max(highest, labels.ofCommand(entry.data, entry.index, highest));
   }
   return highest;
 }

@@ -22,7 +22,8 @@ export type StorageOptions = {
 /** The label that a disk needs before it holds a command, or a snapshot with this first part. At most `max`. */
 export type ContentLabels = {
   readonly max: number;
-  ofCommand(data: string, index: number): number;
+  /** May return the label that is `present` if that suffices. */
+  ofCommand(data: string, index: number, present?: number): number;
   ofSnapshot(firstPart: string): number;
 };
 

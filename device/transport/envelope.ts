@@ -144,6 +144,8 @@ export type BoardStatus = {
   readonly damage?: string;
   /** The boards whose release cannot follow this one. Omitted if there are none. */
   readonly tooOld?: readonly string[];
+  /** The records that new replicas have yet to copy from this board. Omitted if there are none. */
+  readonly recordsToMove?: number;
   /** Why a port last closed a client's connection, for a minute. `gateway/closing.ts` lists the causes. */
   readonly closed?: { readonly protocol: string; readonly cause: string };
   /** Where this board runs, and where a copy of it has run within the last minute. Omitted without a copy. */

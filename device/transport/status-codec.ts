@@ -111,6 +111,7 @@ export function readStatus(fields: Fields): BoardStatus {
     ...(fields.has("doubtedBy") ? { doubtedBy: fields.members("doubtedBy") } : {}),
     ...(fields.has("damage") ? { damage: fields.matching("damage", placePattern, "a short line of ASCII") } : {}),
     ...(fields.has("tooOld") ? { tooOld: fields.members("tooOld") } : {}),
+    ...(fields.has("recordsToMove") ? { recordsToMove: fields.whole("recordsToMove") } : {}),
     ...(fields.has("closed") ? { closed: readClosed(fields.object("closed")) } : {}),
     ...(fields.has("copies") ? { copies: fields.allMatching("copies", placePattern, "a list of places") } : {}),
     ...(fields.has("timeoutInMs") ? { timeoutInMs: fields.whole("timeoutInMs") } : {}),

@@ -913,6 +913,7 @@ components:
           description: The boards that claim to have seen a later state of its card. Missing if there are none.
           $ref: "#/components/schemas/members"
         damage: { description: "Where its log is damaged, while it waits for a majority before it erases the log.", type: string }
+        recordsToMove: { description: The records that new replicas have yet to copy from it. Missing if there are none., type: integer }
         tooOld:
           description: The boards whose release cannot follow this one. Missing if there are none.
           $ref: "#/components/schemas/members"

@@ -184,9 +184,15 @@ function hostOf(board: SimBoard, settings: PortSettings, isCongested: GatewayHos
   const random = settings.random.fork(`gateway ${board.name} ${board.boots}`);
   const secrets = random.fork("passwords");
   const diskId = (): string | null => board.replica?.raft?.id ?? null;
+  const folder = () => board.disk.folder(`${settings.gateway.protocol} ${diskId()}`);
   return {
     ...consensusViewOf(() => board.replica),
-    disk: mountedAtFirstUse(() => board.disk.folder(`${settings.gateway.protocol} ${diskId()}`).mount()),
+    disk: mountedAtFirstUse(() => folder().mount()),
+    setAside(isChosen, done) {
+      for (const [file, bytes] of folder().content())
+        if (isChosen(file)) board.disk.folder("set-aside").overwrite(file, bytes);
+      done({ ok: true, value: "set-aside" });
+    },
     diskId,
     decompressors: {},
     name: `${board.name}.${settings.gateway.protocol}.${board.boots}`,

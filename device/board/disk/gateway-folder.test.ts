@@ -2,12 +2,13 @@ import { readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
-import { openGatewayFolder } from "./gateway-folder.ts";
+import type { Inheritance } from "../../storage/disk.ts";
+import { openGatewayFolder, setAsideFrom } from "./gateway-folder.ts";
 
-async function idOf(path: string, member: string): Promise<string> {
-  const { disk, id } = await openGatewayFolder(path, member, 4);
-  await disk.close();
-  return id;
+async function idOf(path: string, member: string, inheritance: Inheritance | null = null): Promise<string | undefined> {
+  const opened = await openGatewayFolder(path, { member, inherit: () => inheritance, setAside: setAsideFrom(path) }, 4);
+  await opened?.disk.close();
+  return opened?.id;
 }
 
 /** A folder of `pi-1` with one file. */
@@ -23,10 +24,25 @@ test("given the same member, then the folder keeps its id and its files", async 
   expect([await idOf(path, "pi-1"), files()]).toEqual([id, ["owner", "segment"]]);
 });
 
-test("given a board that has started over, then the files are deleted, and the id changes", async () => {
+test.each([
+  ["trust", true],
+  ["verify", false],
+] as const)(
+  "given a board that has started over and decides to %s, then the files stay",
+  async (inheritance, keepsId) => {
+    const { path, id, files } = await given();
+    expect(await idOf(path, "pi-1.5e0c11d2")).toBeUndefined();
+    const next = await idOf(path, "pi-1.5e0c11d2", inheritance);
+    expect([next === id, files()]).toEqual([keepsId, ["owner", "segment"]]);
+    expect(await idOf(path, "pi-1.5e0c11d2")).toBe(next);
+  },
+);
+
+test("given files that the cluster does not know, then they are set aside, and the id changes", async () => {
   const { path, id, files } = await given();
-  expect(await idOf(path, "pi-1.5e0c11d2")).not.toBe(id);
+  expect(await idOf(path, "pi-1.5e0c11d2", "setAside")).not.toBe(id);
   expect(files()).toEqual(["owner"]);
+  expect(readdirSync(join(path, "../set-aside"), { recursive: true }).join()).toContain(join("port", "segment"));
 });
 
 test("given a folder that was deleted without the log, then the id changes", async () => {

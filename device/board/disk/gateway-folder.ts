@@ -1,42 +1,57 @@
 /** The folder in which a gateway keeps data outside Raft's log. Its file `owner` ties the data to one member. */
 
 import { randomBytes } from "node:crypto";
-import { join } from "node:path";
-import { encodeOwner, ownerFile, ownerKind } from "../../storage/owner-file.ts";
-import { unsealText } from "../../storage/sealed-text.ts";
-import { DataFolderError } from "./data-folder-error.ts";
+import { rename } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import type { SetAside } from "../../storage/disk.ts";
+import { type Claim, claimFolder } from "../../storage/owner-file.ts";
+import { diskFailure } from "./disk-failure.ts";
 import { type FileDisk, openFileDisk } from "./file-disk.ts";
-import { resultOf } from "./finish-task.ts";
+import { finishTask } from "./finish-task.ts";
+import { Folder, makeFolder } from "./folder.ts";
+import { retryWhileBusy } from "./while-busy.mjs";
 
 /** An open folder, and a random id that changes whenever its content may have been lost. */
 export type GatewayFolder = { readonly disk: FileDisk; readonly id: string };
 
-/**
- * Opens the folder for a member, and creates it if necessary. Deletes the files of another member, as after the board
- * has started over. Rejects with a `DataFolderError`.
- */
-export async function openGatewayFolder(path: string, member: string, openFilesMax: number): Promise<GatewayFolder> {
+/** Opens the folder for a member, and creates it if necessary. Returns `null` while `claim.inherit` cannot decide. */
+export async function openGatewayFolder(
+  path: string,
+  claim: Omit<Claim, "newId">,
+  openFilesMax: number,
+): Promise<GatewayFolder | null> {
   const disk = await openFileDisk(path, { openFilesMax });
+  let id: string | null = null;
   try {
-    const files = await resultOf<readonly string[]>((done) => disk.list(done));
-    const [owner, id] = files.includes(ownerFile) ? await readOwner(path, disk) : [];
-    if (owner === member && id !== undefined) return { disk, id };
-    // Without a readable owner the files stay: they may be the only copy. The owner goes last, in case of a power cut.
-    const foreign = owner === undefined ? [] : files.filter((file) => file !== ownerFile);
-    for (const file of foreign) await resultOf<null>((done) => disk.remove(file, done));
-    const newId = randomBytes(8).toString("hex");
-    await resultOf<null>((done) => disk.replace(ownerFile, encodeOwner(member, newId), done));
-    return { disk, id: newId };
-  } catch (error) {
-    await disk.close();
-    throw error;
+    id = await finishTask(claimFolder(disk, { ...claim, newId: randomBytes(8).toString("hex") }));
+    return id === null ? null : { disk, id };
+  } finally {
+    if (id === null) await disk.close();
   }
 }
 
-/** The member and the id; neither if the file is damaged. */
-async function readOwner(path: string, disk: FileDisk): Promise<readonly string[]> {
-  const unsealed = unsealText(ownerKind, await resultOf<Uint8Array>((done) => disk.read(ownerFile, done)));
-  if (unsealed.kind !== "unknown") return unsealed.kind === "valid" ? unsealed.text.trim().split(" ") : [];
-  const file = join(path, ownerFile);
-  throw new DataFolderError(`${file}: ${unsealed.reason}. Install the version of adrift that ran here last.`);
+/** Moves files of a gateway's folder below `set-aside/` in the same data folder. */
+export function setAsideFrom(path: string): SetAside {
+  return (isChosen, done) => {
+    const name = `${new Date().toISOString().slice(0, 10)}-${randomBytes(4).toString("hex")}`;
+    const target = join(dirname(path), "set-aside", name, basename(path));
+    void moveFiles(path, target, isChosen).then(
+      () => done({ ok: true, value: target }),
+      (error: unknown) => done({ ok: false, error: diskFailure(target, "write", error) }),
+    );
+  };
+}
+
+async function moveFiles(from: string, to: string, isChosen: (file: string) => boolean): Promise<void> {
+  await makeFolder(to);
+  const source = await Folder.open(from);
+  try {
+    for (const file of (await source.list()).filter(isChosen))
+      await retryWhileBusy(() => rename(join(from, file), join(to, file)));
+    const target = await Folder.open(to);
+    await target.flush().finally(() => target.close());
+    await source.flush();
+  } finally {
+    await source.close();
+  }
 }

@@ -2,8 +2,9 @@
 
 import { messageOf } from "../../errors.ts";
 import type { StoringHost } from "../../gateway/gateway.ts";
-import type { SegmentDisk } from "../../storage/disk.ts";
-import { type GatewayFolder, openGatewayFolder } from "../disk/gateway-folder.ts";
+import type { SegmentDisk, SetAside } from "../../storage/disk.ts";
+import type { Claim } from "../../storage/owner-file.ts";
+import { type GatewayFolder, openGatewayFolder, setAsideFrom } from "../disk/gateway-folder.ts";
 import { prepareDecompressors } from "./decompressors.ts";
 import { openFilesLimit } from "./figures.ts";
 
@@ -38,9 +39,9 @@ export class GatewayStorage {
   }
 
   /** See `StoringHost.diskId`. */
-  id(): string | null {
+  id(inherit: Claim["inherit"]): string | null {
     const member = this.#attempt === null ? this.#settings.member() : null;
-    if (member !== null) this.#attempt = this.#open(member).then(this.#settings.onChange);
+    if (member !== null) this.#attempt = this.#open(member, inherit).then(this.#settings.onChange);
     return this.#opened?.id ?? null;
   }
 
@@ -49,25 +50,39 @@ export class GatewayStorage {
     return this.#opened.faulty;
   }
 
+  /** Also logs the result, since only an operator can free that space. */
+  readonly setAside: SetAside = (isChosen, done) => {
+    const { folder, warn } = this.#settings;
+    setAsideFrom(folder)(isChosen, (result) => {
+      if (result.ok)
+        warn("set aside records that may be the only copy: delete them if nothing is missing", {
+          folder: result.value,
+        });
+      else warn("could not set records aside", { reason: result.error.message });
+      done(result);
+    });
+  };
+
   async close(): Promise<void> {
     await this.#attempt;
     clearTimeout(this.#retry);
     await this.#opened?.disk.close();
   }
 
-  async #open(member: string): Promise<void> {
+  async #open(member: string, inherit: Claim["inherit"]): Promise<void> {
     const { folder, withFaults, onChange, warn } = this.#settings;
     try {
       await prepareDecompressors();
       const filesMax = Math.min(openFilesMax, (openFilesLimit() ?? Number.POSITIVE_INFINITY) / descriptorsPerFile);
-      const opened = await openGatewayFolder(folder, member, filesMax);
-      this.#opened = { ...opened, faulty: withFaults(opened.disk) };
+      const opened = await openGatewayFolder(folder, { member, inherit, setAside: this.setAside }, filesMax);
+      this.#opened = opened && { ...opened, faulty: withFaults(opened.disk) };
     } catch (error) {
-      warn("could not open the folder of a gateway", { reason: messageOf(error) });
-      this.#retry = setTimeout(() => {
-        this.#attempt = null;
-        onChange();
-      }, retryMs);
+      warn("could not open the folder of a gateway", { folder, reason: messageOf(error) });
     }
+    if (this.#opened !== null) return;
+    this.#retry = setTimeout(() => {
+      this.#attempt = null;
+      onChange();
+    }, retryMs);
   }
 }

@@ -10,6 +10,7 @@ import { createRandom } from "../../random.ts";
 import type { Replica } from "../../replica/replica.ts";
 import { consensusViewOf } from "../../replica/view.ts";
 import type { SegmentDisk } from "../../storage/disk.ts";
+import type { BoardStatus } from "../../transport/envelope.ts";
 import type { Request } from "../../transport/protocol.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { advertisedAt, type EnabledPort, enabledPorts, type ListenAddress } from "../configuration/enabled-ports.ts";
@@ -92,6 +93,12 @@ export class Gateways {
     return this.#open.map(({ gateway }) => gateway);
   }
 
+  /** The fields that the gateways add to the board's status. */
+  get status(): Pick<BoardStatus, "closed" | "recordsToMove"> {
+    const recordsToMove = this.all.reduce((sum, gateway) => sum + (gateway.recordsToMove?.() ?? 0), 0);
+    return { ...this.warnings.status, ...(recordsToMove > 0 && { recordsToMove }) };
+  }
+
   /** Opens the ports and returns their numbers. Rejects if one cannot be used. */
   async listen(): Promise<ReadonlyMap<ProtocolName, number>> {
     const numbers = new Map<ProtocolName, number>();
@@ -160,7 +167,8 @@ export class Gateways {
       startThread: this.#threads.start,
       warn,
       disk: this.#settings.settling(() => storage.disk),
-      diskId: () => storage.id(),
+      diskId: (inherit) => storage.id(inherit),
+      setAside: storage.setAside,
       roomAfter: (bytes) => space.roomAfter(bytes),
       decompressors,
     };

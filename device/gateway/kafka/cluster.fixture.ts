@@ -214,6 +214,8 @@ export class TestCluster extends GatewayCluster<TestBoard, TestClient> {
       warn: (message, { reason }) => this.warnings.push(reason ?? message),
       disk,
       diskId: () => name,
+      hasJoined: () => true,
+      setAside: (_isChosen, done) => done({ ok: true, value: "set-aside" }),
       decompressors: this.decompressors,
       leader,
       members: () => ["a", "b", "c"],

@@ -3,9 +3,11 @@
  * board's partitions and the coordinator of groups, and takes their commands to Raft's leader.
  */
 
-import type { Register } from "../../machine/topics/index.ts";
+import { type DepartureRules, inheritanceOf, onlyCopiesOf } from "../../departure/index.ts";
+import { drainFormat, type TopicsCommand } from "../../machine/topics/index.ts";
 import { BoardPartitions, type Partitions, type PartitionsHost, slownessOf } from "../../partitions/index.ts";
 import { type Logs, type LogsOptions, openLogs } from "../../partitions/log/index.ts";
+import type { Inheritance } from "../../storage/disk.ts";
 import type { Reply, Request } from "../../transport/protocol.ts";
 import { hasFormat6 } from "../formats.ts";
 import type { AddressedMessage, Gateway, GatewayEffects, GatewayMessage, Peer } from "../gateway.ts";
@@ -31,6 +33,7 @@ export type KafkaOptions = {
   readonly logs?: Pick<LogsOptions, "memoryBytesMax" | "rules" | "onBatch">;
   readonly createPartitions?: (host: PartitionsHost) => Partitions;
   readonly groups?: CoordinatorOptions;
+  readonly departureRules?: DepartureRules;
 };
 
 /** The ranges of request numbers. Replies to heartbeats are not needed, so their lane has no client. */
@@ -144,6 +147,10 @@ export class KafkaGateway implements Gateway {
     this.#context.partitions?.message(from, message, nowUs);
   }
 
+  recordsToMove(): number {
+    return this.#context.partitions?.recordsToMove() ?? 0;
+  }
+
   nextWakeUs(): number {
     const { calls, waits, recordChecks, partitions, nowUs } = this.#context;
     const nextUs = Math.min(
@@ -192,10 +199,10 @@ export class KafkaGateway implements Gateway {
     const disk = this.#diskId();
     if (disk === null) return;
     if (logs !== null) {
-      const { board, name: boot, members, wallMs, warn } = host;
+      const { board, name: boot, members, setAside, wallMs, warn } = host;
       const slowness = slownessOf(host.cluster().electionTimeoutMaxUs);
       const topics = () => (host.machine("topics") === undefined ? undefined : topicsOf(this.#context));
-      const partitionsHost = { board, boot, disk, logs, topics, members, slowness, wallMs, warn };
+      const partitionsHost = { board, boot, disk, logs, setAside, topics, members, slowness, wallMs, warn };
       this.#context.partitions =
         this.#options.createPartitions?.(partitionsHost) ?? new BoardPartitions(partitionsHost);
     } else if (nowUs >= this.#openUs) this.#openLogs();
@@ -204,8 +211,13 @@ export class KafkaGateway implements Gateway {
   /** `null` in a cluster that has had no client, since the question would create the board's folder. */
   #diskId(): string | null {
     const isUsed = this.#context.usedUs !== null || topicsOf(this.#context).boards.length > 0;
-    return isUsed ? this.#context.host.diskId() : null;
+    return isUsed ? this.#context.host.diskId(this.#inherit) : null;
   }
+
+  readonly #inherit = (diskId: string): Inheritance | null => {
+    const { board, hasJoined } = this.#context.host;
+    return hasJoined() ? inheritanceOf(topicsOf(this.#context), board, diskId, this.#options.departureRules) : null;
+  };
 
   #openLogs(): void {
     const { disk, decompressors, roomAfter, founding, warn } = this.#context.host;
@@ -222,9 +234,26 @@ export class KafkaGateway implements Gateway {
     });
   }
 
-  /** Adds to a registration what the members' formats allow. */
-  #completed(register: Register): Register | null {
-    return withCluster(this.#context, hasFormat6(this.#context.host) ? { ...register, holdsElr: true } : register);
+  /** Adds to a command what the members' formats allow. */
+  #completed(command: TopicsCommand): TopicsCommand | null {
+    const { host } = this.#context;
+    if (command.op === "register")
+      return withCluster(this.#context, hasFormat6(host) ? { ...command, holdsElr: true } : command);
+    const canReassign = (host.membersFormat?.() ?? drainFormat) >= drainFormat;
+    return command.op === "remove" && canReassign ? { ...command, reassigns: true } : command;
+  }
+
+  #reportLostDisk(disk: string): void {
+    const { board, hasJoined, progress, warn } = this.#context.host;
+    const topics = topicsOf(this.#context);
+    const before = topics.boardNamed(board);
+    const { applied, committed } = progress();
+    if (!before?.epoch || before.disk === disk || !hasJoined() || applied < committed) return;
+    const partitions = onlyCopiesOf(topics, board)
+      .map(({ topic, partition }) => `${topic}/${partition}`)
+      .join(", ");
+    if (partitions !== "")
+      warn("this board's former disk had records that no running board has: keep that disk", { partitions });
   }
 
   #drainPartitions(requests: Request[], nowUs: number): readonly AddressedMessage[] {
@@ -235,8 +264,9 @@ export class KafkaGateway implements Gateway {
     for (const at of changed) this.#fetches.changed(at);
     for (const each of commands) {
       if (this.#ownCalls.client.load() >= ownCallsMax) break;
-      const command = each.op === "register" ? this.#completed(each) : each;
+      const command = this.#completed(each);
       if (command === null) continue;
+      if (command.op === "register") this.#reportLostDisk(command.disk);
       this.#ownCalls.submit({ kind: "command", machine: "topics", command }, () => undefined, nowUs);
     }
     if (heartbeat !== null) {

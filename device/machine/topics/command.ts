@@ -1,16 +1,23 @@
 /** The commands of the machine `topics`, its answers, and the checks that need no state. */
 
-import { isCount, isList, isObject, isText, type Json, objectOr } from "../../json.ts";
+import { isCount, isList, isObject, isText, type Json, listOr, objectOr } from "../../json.ts";
 import { checkSettings, type TopicSettings } from "./settings.ts";
 import { type BoardNumber, declaredLimits, type TopicId, topicsLimits } from "./state.ts";
 
-/** A command. Gateways send an `AdminCommand` for their clients; the others come from `device/partitions`. */
+/** A command. Gateways send an `AdminCommand` for their clients; an operator sends `Drain`; the others come from `device/partitions`. */
 export type TopicsCommand =
   | AdminCommand
   | Register
-  /** These boards are no longer members. Those that are not fenced are ignored. */
-  | { readonly op: "remove"; readonly boards: readonly BoardNumber[] }
+  | Drain
+  /** These boards are no longer members. Those that are not fenced are ignored. Without `reassigns`, see `format-7.ts`. */
+  | { readonly op: "remove"; readonly boards: readonly BoardNumber[]; readonly reassigns?: true }
   | { readonly op: "changeIsr"; readonly changes: readonly IsrChange[] };
+
+/** Starts or cancels the move of all replicas away from these boards. */
+export type Drain = { readonly op: "drain" | "undrain"; readonly boards: readonly BoardNumber[] };
+
+/** The first format with reassignments. */
+export const drainFormat = 8;
 
 /** A command on behalf of a client. */
 export type AdminCommand =
@@ -85,6 +92,8 @@ export type IsrChange = {
   readonly partition: number;
   readonly partitionEpoch: number;
   readonly isr: readonly (readonly [board: BoardNumber, epoch: number])[];
+  /** Also completes the partition's reassignment. */
+  readonly completes?: true;
 };
 
 /** A query: a board reports that it is alive. The answer is whether that epoch is current and not fenced. */
@@ -132,8 +141,11 @@ export function objectOf(fields: Readonly<Record<string, Test>>): Test {
 /** Tests a name or an id. */
 export const isShortText: Test = (value) => isText(value) && value.length <= 255;
 
-/** Tests a list of a partition's replicas. */
-export const isReplicaList = listOf(isCount, topicsLimits.replicas);
+/** Tests a list of boards. During a reassignment, any number of them may have a replica. */
+export const isBoardList = listOf(isCount, topicsLimits.boards);
+
+/** Tests a field that is `true` or missing. */
+export const isFlag: Test = (value) => value === undefined || value === true;
 
 /** Tests `Identity.cluster`. */
 export const isClusterNumber: Test = (value) => isCount(value) && value <= 0xf_ffff_ffff_ffff;
@@ -150,12 +162,14 @@ export function declaredOf(allowsNull: boolean): Test {
 }
 
 const isPair: Test = (value) => isList(value) && value.length === 2 && value.every(isCount);
+const isReplicaList = listOf(isCount, topicsLimits.replicas);
 const isAssignment: Test = (value) => value === undefined || listOf(isReplicaList, topicsLimits.partitions)(value);
 const isIsrChange = objectOf({
   topic: isCount,
   partition: isCount,
   partitionEpoch: isCount,
-  isr: listOf(isPair, topicsLimits.replicas),
+  isr: listOf(isPair, topicsLimits.boards),
+  completes: isFlag,
 });
 
 const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> = new Map(
@@ -186,9 +200,11 @@ const fieldsByOp: ReadonlyMap<Json | undefined, Readonly<Record<string, Test>>> 
       damaged: listOf(isPair, topicsLimits.partitions),
       members: listOf(isShortText, topicsLimits.boards),
       cluster: (value) => value === undefined || isClusterNumber(value),
-      holdsElr: (value) => value === undefined || value === true,
+      holdsElr: isFlag,
     },
-    remove: { boards: listOf(isCount, topicsLimits.boards) },
+    drain: { boards: isBoardList },
+    undrain: { boards: isBoardList },
+    remove: { boards: isBoardList, reassigns: isFlag },
     changeIsr: { changes: listOf(isIsrChange, topicsLimits.partitions) },
   } satisfies Record<TopicsCommand["op"], Record<string, Test>>),
 );
@@ -207,6 +223,9 @@ export function checkCommand(command: Json): string | null {
 
 /** See `Machine.formatOf`. */
 export function formatOf(command: Json): number {
+  const { op, reassigns, changes } = objectOr(command);
+  const completes = listOr(changes).some((change) => "completes" in objectOr(change));
+  if (op === "drain" || op === "undrain" || reassigns !== undefined || completes) return drainFormat;
   if (isObject(command) && "holdsElr" in command) return 6;
-  return isObject(command) && (command["op"] === "elect" || "declared" in command || "cluster" in command) ? 4 : 3;
+  return isObject(command) && (op === "elect" || "declared" in command || "cluster" in command) ? 4 : 3;
 }

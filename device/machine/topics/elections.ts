@@ -3,7 +3,7 @@
 import type { ElectionKind } from "./command.ts";
 import type { TopicsRules } from "./rules.ts";
 import type { TopicSettings } from "./settings.ts";
-import { type BoardNumber, minIsrOf, type Partition } from "./state.ts";
+import { type BoardNumber, minIsrOf, originalReplicas, type Partition } from "./state.ts";
 
 /** What a board may have lost of a replica: nothing, the end of its log, or all of it. */
 export type Loss = "nothing" | "tail" | "disk";
@@ -58,7 +58,8 @@ export function without(
   if (next.leader === board) next = { ...next, leader: null, leaderEpoch: next.leaderEpoch + 1 };
   if (loss !== "nothing") next = { ...next, elr: others(next.elr) };
   // As a leader, a board with an empty disk would make the other replicas delete their copies.
-  if (loss === "disk" && next.lastLeader === board && next.replicas.length > 1) next = { ...next, lastLeader: null };
+  if (loss === "disk" && next.lastLeader === board && originalReplicas(next).length > 1)
+    next = { ...next, lastLeader: null };
   return next;
 }
 

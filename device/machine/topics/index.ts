@@ -5,6 +5,8 @@ export {
   type Assignment,
   boardTimeoutMsMax,
   type DeclaredChanges,
+  type Drain,
+  drainFormat,
   type ElectionKind,
   type Heartbeat,
   type IsrChange,
@@ -14,17 +16,22 @@ export {
   type TopicsCommand,
   type TopicsRefusal,
 } from "./command.ts";
+export { mayCompleteReassignment, reassign } from "./reassignment.ts";
 export { type TopicsRules, topicsRules } from "./rules.ts";
 export { checkSettings, defaultTopicSettings, type TopicSettings } from "./settings.ts";
 export {
   type Board,
   type BoardNumber,
   declaredLimits,
+  isStaying,
   minIsrOf,
+  originalReplicas,
   type Partition,
+  replicationFactorOf,
   type Topic,
   type TopicId,
   type TopicsView,
+  targetReplicas,
   topicsLimits,
 } from "./state.ts";
 export { TopicsMachine } from "./topics.ts";

@@ -1,8 +1,7 @@
-/** Chooses or checks the boards of partitions. */
+/** Chooses or checks the boards of new partitions. */
 
 import type { Assignment, TopicsRefusal } from "./command.ts";
-import type { TopicSettings } from "./settings.ts";
-import { type Board, type Partition, topicsLimits } from "./state.ts";
+import { type Board, isStaying, topicsLimits } from "./state.ts";
 
 /** The new partitions of a command. `first` counts the cluster's partitions before them. */
 export type Wanted = {
@@ -21,7 +20,7 @@ export function whyNotPlaced(
     const message = `A cluster may have ${topicsLimits.partitions} partitions, and this one has ${first}. Ask for fewer, or delete a topic.`;
     return { refused: "invalidPartitions", message };
   }
-  const members = boards.filter((board) => !board.isRemoved);
+  const members = boards.filter(isStaying);
   const replicasMax = members.every((board) => board.isFenced) ? 0 : Math.min(members.length, topicsLimits.replicas);
   if (replicas < 1 || replicas > replicasMax) {
     const message =
@@ -42,35 +41,10 @@ export function whyNotPlaced(
 /** The replicas of each new partition. Leaders rotate over the live boards; fenced boards only fill the remaining places. */
 export function place({ first, count, replicas, assignment }: Wanted, boards: readonly Board[]): Assignment {
   if (assignment !== undefined) return assignment;
-  const live = boards.filter((board) => !board.isFenced);
-  const fenced = boards.filter((board) => board.isFenced && !board.isRemoved);
+  const live = boards.filter((board) => !board.isFenced && isStaying(board));
+  const fenced = boards.filter((board) => board.isFenced && isStaying(board));
   return Array.from({ length: count }, (_, partition) => {
     const start = (first + partition) % live.length;
     return [...live.slice(start), ...live.slice(0, start), ...fenced].slice(0, replicas).map((board) => board.number);
   });
-}
-
-/**
- * Gives the replicas of removed boards to live boards that have none; `turn` spreads the choice. A partition without a
- * leader keeps them unless it allows unclean elections, since a removed board may have the only copy.
- */
-export function withoutRemoved(
-  partition: Partition,
-  settings: TopicSettings,
-  boards: readonly Board[],
-  turn: number,
-): Partition {
-  const gone = partition.replicas.find((number) => boards[number - 1]?.isRemoved);
-  if (gone === undefined || (partition.leader === null && !settings.uncleanElections)) return partition;
-  const free = boards.filter((board) => !board.isFenced && !partition.replicas.includes(board.number));
-  const substitute = free[turn % free.length];
-  if (substitute === undefined) return partition;
-  const next = {
-    ...partition,
-    replicas: [...partition.replicas.filter((number) => number !== gone), substitute.number],
-    elr: partition.elr.filter((number) => number !== gone),
-    lastLeader: partition.lastLeader === gone ? null : partition.lastLeader,
-    partitionEpoch: partition.partitionEpoch + 1,
-  };
-  return withoutRemoved(next, settings, boards, turn);
 }

@@ -1,7 +1,7 @@
 /** The rules of the machine `topics`, each a pure function, so that a mutant can replace one. */
 
 import type { TopicSettings } from "./settings.ts";
-import type { Board, BoardNumber, Partition } from "./state.ts";
+import { type Board, type BoardNumber, type Partition, replicationFactorOf, type Topic } from "./state.ts";
 
 /** The correct rules. */
 export const topicsRules = {
@@ -20,6 +20,11 @@ export const topicsRules = {
   /** A restarted board still has all records that it had acknowledged only if it flushed them first (KIP-966). */
   survivesRestart(settings: TopicSettings): boolean {
     return settings.flushFirst;
+  },
+
+  /** A topic keeps its replication factor while it has fewer replicas, and gets them back when boards are added. */
+  wantedReplicas(topic: Topic, _partition: Partition): number {
+    return replicationFactorOf(topic);
   },
 };
 

@@ -1,7 +1,16 @@
 /** The items of a snapshot: the cluster's identity, all boards, then each topic followed by its partitions. */
 
 import { isCount, isObject, type Json, toAsciiJson } from "../../json.ts";
-import { declaredOf, isClusterNumber, isReplicaList, isShortText, listOf, objectOf, type Test } from "./command.ts";
+import {
+  declaredOf,
+  isBoardList,
+  isClusterNumber,
+  isFlag,
+  isShortText,
+  listOf,
+  objectOf,
+  type Test,
+} from "./command.ts";
 import { checkSettings, defaultTopicSettings } from "./settings.ts";
 import { type Board, type Identity, type Partition, type Topic, topicsLimits } from "./state.ts";
 
@@ -26,6 +35,14 @@ export function* itemsOf(
   }
 }
 
+/** An item without the fields of format 8, which the programs of earlier releases reject. */
+export function withoutReassignments(item: Item): Item {
+  if ("boards" in item) return { boards: item.boards.map(({ isDraining: _, ...board }) => board) };
+  if (!("partitions" in item)) return item;
+  const { replicationFactor: _factor, partitions, ...topic } = item;
+  return { ...topic, partitions: partitions.map(({ reassignment: _, ...partition }) => partition) };
+}
+
 const isBoardOrNull: Test = (value) => value === null || isCount(value);
 
 const isBoard = objectOf({
@@ -33,20 +50,24 @@ const isBoard = objectOf({
   number: isCount,
   epoch: isCount,
   isFenced: (value) => typeof value === "boolean",
-  isRemoved: (value) => value === undefined || value === true,
+  isRemoved: isFlag,
+  isDraining: isFlag,
   boot: isShortText,
   disk: isShortText,
   timeoutMs: isCount,
 } satisfies Record<keyof Board, Test>);
 
+const isReassignment = objectOf({ adding: isBoardList, removing: isBoardList });
+
 const isPartition = objectOf({
-  replicas: isReplicaList,
+  replicas: isBoardList,
   leader: isBoardOrNull,
   leaderEpoch: isCount,
   partitionEpoch: isCount,
-  isr: isReplicaList,
-  elr: isReplicaList,
+  isr: isBoardList,
+  elr: isBoardList,
   lastLeader: isBoardOrNull,
+  reassignment: (value) => value === undefined || isReassignment(value),
 } satisfies Record<keyof Partition, Test>);
 
 const isIdentity = objectOf({ cluster: isClusterNumber, lastDeletion: isCount } satisfies Record<keyof Identity, Test>);
@@ -61,6 +82,7 @@ const isTopic = objectOf({
   settings: (value) =>
     isObject(value) && checkSettings(value) === null && Object.keys(defaultTopicSettings).every((key) => key in value),
   declared: declaredOf(false),
+  replicationFactor: (value) => value === undefined || isCount(value),
   partitions: listOf(isPartition, partitionsPerItem),
 } satisfies Record<keyof Topic, Test>);
 

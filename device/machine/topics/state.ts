@@ -18,6 +18,8 @@ export type Board = {
   readonly isFenced: boolean;
   /** Present from its removal from the cluster until it registers again. Other boards take over its replicas. */
   readonly isRemoved?: true;
+  /** Present from the command `drain` until its removal, or `undrain`. It serves while other boards take over its replicas. */
+  readonly isDraining?: true;
   /** Identifies the process that registered last. */
   readonly boot: string;
   /** Identifies the disk of that process. */
@@ -33,6 +35,8 @@ export type Topic = {
   readonly settings: TopicSettings;
   /** The settings that clients have set. Absent if there are none. */
   readonly declared?: Declared;
+  /** The replicas that each partition should have. Format 8: absent until a board leaves, or a restore has too few. */
+  readonly replicationFactor?: number;
   readonly partitions: readonly Partition[];
 };
 
@@ -49,11 +53,11 @@ export type Identity = {
 
 /** The replicas of a partition, and their roles. */
 export type Partition = {
-  /** In the order of preference for elections. Changes only when a removed board is replaced. */
+  /** In the order of preference for elections. During a reassignment, it has the old replicas and the new. */
   readonly replicas: readonly BoardNumber[];
   /** A member of the ISR; `null` if that is empty. */
   readonly leader: BoardNumber | null;
-  /** Rises with each change of `leader`. */
+  /** Rises with each change of `leader`, and when replicas are dropped. */
   readonly leaderEpoch: number;
   /** Rises with each change of the partition, and with each request of its leader. */
   readonly partitionEpoch: number;
@@ -63,7 +67,12 @@ export type Partition = {
   readonly elr: readonly BoardNumber[];
   /** The latest leader, which may lead again if ISR and ELR are empty; `null` once it has lost its disk. */
   readonly lastLeader: BoardNumber | null;
+  /** Present from a change of the wanted boards until the leader completes it. */
+  readonly reassignment?: Reassignment;
 };
+
+/** The replicas that are new, and those that will be dropped. A new one that is no longer wanted is in both lists. */
+export type Reassignment = { readonly adding: readonly BoardNumber[]; readonly removing: readonly BoardNumber[] };
 
 /** The metadata on one board, for reading. */
 export interface TopicsView {
@@ -86,6 +95,27 @@ export const topicsLimits = { boards: 64, topics: 256, partitions: 1_024, replic
 export const declaredLimits = { count: 48, nameLength: 64, valueLength: 1_000 } as const;
 
 /** The smallest ISR with which the high watermark advances. As in Kafka, it is at most the number of replicas. */
-export function minIsrOf({ minIsr }: TopicSettings, { replicas }: Partition): number {
-  return Math.min(minIsr, replicas.length);
+export function minIsrOf({ minIsr }: TopicSettings, partition: Partition): number {
+  // A single replica must stay writable while its successor copies it.
+  return Math.min(minIsr, originalReplicas(partition).length);
+}
+
+/** The replicas without those that a reassignment is adding. */
+export function originalReplicas({ replicas, reassignment }: Partition): readonly BoardNumber[] {
+  return reassignment === undefined ? replicas : replicas.filter((board) => !reassignment.adding.includes(board));
+}
+
+/** The replicas that are left when a reassignment is complete. */
+export function targetReplicas({ replicas, reassignment }: Partition): readonly BoardNumber[] {
+  return reassignment === undefined ? replicas : replicas.filter((board) => !reassignment.removing.includes(board));
+}
+
+/** The replicas that each partition of a topic has if there are enough boards. */
+export function replicationFactorOf({ replicationFactor, partitions }: Topic): number {
+  return replicationFactor ?? partitions[0]?.replicas.length ?? 0;
+}
+
+/** Whether a board may keep its replicas, and get new ones. */
+export function isStaying({ isRemoved, isDraining }: Board): boolean {
+  return !isRemoved && !isDraining;
 }

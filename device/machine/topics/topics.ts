@@ -6,6 +6,8 @@ import {
   type AdminCommand,
   checkCommand,
   type DeclaredChanges,
+  type Drain,
+  drainFormat,
   type ElectionKind,
   formatOf,
   type IsrChange,
@@ -16,16 +18,20 @@ import {
   type TopicsRefusal,
 } from "./command.ts";
 import { elect, electOnRequest, type Loss, newPartition, withIsr, without } from "./elections.ts";
-import { place, type Wanted, whyNotPlaced, withoutRemoved } from "./placement.ts";
+import { withoutRemoved } from "./format-7.ts";
+import { place, type Wanted, whyNotPlaced } from "./placement.ts";
+import { completeReassignment, isPartialCopy, reassign } from "./reassignment.ts";
 import { type TopicsRules, topicsRules } from "./rules.ts";
 import { defaultTopicSettings } from "./settings.ts";
-import { itemsOf, parseItem } from "./snapshot.ts";
+import { itemsOf, parseItem, withoutReassignments } from "./snapshot.ts";
 import {
   type Board,
   type BoardNumber,
   declaredLimits,
   type Identity,
+  isStaying,
   type Partition,
+  replicationFactorOf,
   type Topic,
   type TopicId,
   type TopicsView,
@@ -123,6 +129,8 @@ export class TopicsMachine implements Machine, TopicsView {
   }
 
   stateFormat(): number {
+    const hasFactors = [...this.topics()].some(({ replicationFactor }) => replicationFactor !== undefined);
+    if (hasFactors || this.#boards.some(({ isDraining }) => isDraining)) return drainFormat;
     if (this.#holdsElr) return 6;
     return this.#identity !== null || this.#declaredBytes > 0 ? 4 : 3;
   }
@@ -158,18 +166,23 @@ export class TopicsMachine implements Machine, TopicsView {
     const refusal = this.whyRefused(command);
     if (refusal !== null) return { ok: true, value: refusal };
     if (command.op === "register") this.#register(command, index);
-    else if (command.op === "remove") this.#remove(command.boards);
+    else if (command.op === "remove") this.#remove(command.boards, command.reassigns === true);
+    else if ("boards" in command) this.#drain(command);
     else if (command.op === "changeIsr") for (const change of command.changes) this.#changeIsr(change);
     else if (command.op === "elect") for (const pair of command.partitions) this.#elect(command.kind, pair);
     else if (command.op !== "producerId") this.#administer(command, index);
     return { ok: true, value: { id: index } };
   }
 
-  /** `{"op": "describe"}` returns the items of a snapshot in format 3, for `adrift topics`. The other query is a `Heartbeat`. */
+  /**
+   * `{"op": "describe"}` returns the items of a snapshot in format 3, and with `"reassignments": true` also the fields of
+   * format 8. The other query is a `Heartbeat`.
+   */
   query(question: Json): MachineResult {
     if (isObject(question) && question["op"] === "describe") {
       const topics = Array.from(this.topics(), (topic) => withDeclared(topic, {}));
-      return { ok: true, value: [...itemsOf(null, this.#boards, topics)] };
+      const items = [...itemsOf(null, this.#boards, topics)];
+      return { ok: true, value: question["reassignments"] === true ? items : items.map(withoutReassignments) };
     }
     const epoch = epochOfHeartbeat(question);
     if (epoch === null)
@@ -237,7 +250,8 @@ export class TopicsMachine implements Machine, TopicsView {
     }
     const before = boards.find((board) => board.name === name);
     if (before === undefined) return;
-    boards[before.number - 1] = { name, number: before.number, epoch, isFenced: false, boot, disk, timeoutMs };
+    const registered = { name, number: before.number, epoch, isFenced: false, boot, disk, timeoutMs };
+    boards[before.number - 1] = before.isDraining ? { ...registered, isDraining: true } : registered;
     this.#setBoards(boards);
     const damagedKeys = new Set(damaged.map((pair) => pair.join()));
     const lossOf = ({ id, settings }: Topic, partition: number): Loss => {
@@ -264,10 +278,28 @@ export class TopicsMachine implements Machine, TopicsView {
       );
   }
 
-  #remove(numbers: readonly BoardNumber[]): void {
-    const isGone = (board: Board): boolean => board.isFenced && numbers.includes(board.number);
-    this.#setBoards(this.#boards.map((board) => (isGone(board) ? { ...board, isRemoved: true } : board)));
-    for (const topic of this.#topics.values()) this.#change(topic, (partition) => partition);
+  #drain({ op, boards }: Drain): void {
+    this.#markBoards(
+      ({ number, isRemoved }) => boards.includes(number) && !isRemoved,
+      op === "drain" ? { isDraining: true } : {},
+    );
+    this.#reassignAll();
+  }
+
+  #remove(numbers: readonly BoardNumber[], reassigns: boolean): void {
+    this.#markBoards(({ number, isFenced }) => numbers.includes(number) && isFenced, { isRemoved: true });
+    if (reassigns) this.#reassignAll();
+    else for (const topic of this.#topics.values()) this.#change(topic);
+  }
+
+  #markBoards(isChosen: (board: Board) => boolean, mark: Pick<Board, "isDraining" | "isRemoved">): void {
+    const marked = ({ isDraining: _, ...board }: Board): Board => ({ ...board, ...mark });
+    this.#setBoards(this.#boards.map((board) => (isChosen(board) ? marked(board) : board)));
+  }
+
+  #reassignAll(): void {
+    for (const topic of this.#topics.values())
+      this.#change({ ...topic, replicationFactor: replicationFactorOf(topic) });
   }
 
   /** Omits members that may not enter. The partition's epoch rises all the same, which is the answer to the leader. */
@@ -280,20 +312,30 @@ export class TopicsMachine implements Machine, TopicsView {
       return partition.isr.includes(number) || (board !== undefined && this.#rules.mayEnterIsr(board, epoch));
     });
     const isr = admitted.map(([number]) => number);
-    if (!isr.some((number) => partition.isr.includes(number))) return;
+    const before = change.completes ? completeReassignment(partition) : partition;
+    if (!isr.some((number) => before.isr.includes(number) && before.replicas.includes(number))) return;
     const { leader, leaderEpoch } = partition;
-    const resigned = isr.some((number) => number === leader) ? {} : { leader: null, leaderEpoch: leaderEpoch + 1 };
-    const next = withIsr({ ...partition, ...resigned }, isr, topic.settings);
+    const staysLeader = leader !== null && isr.includes(leader) && before.replicas.includes(leader);
+    const resigned = staysLeader ? {} : { leader: null, leaderEpoch: leaderEpoch + 1 };
+    const next = withIsr({ ...before, ...resigned }, isr, topic.settings);
     const partitions = [...topic.partitions];
     partitions[change.partition] = elect(next, topic.settings, this.#isLive, this.#rules);
     this.#put({ ...topic, partitions });
   }
 
-  /** Changes each partition of a topic, elects leaders where they are missing, and replaces removed boards. */
-  #change(topic: Topic, change: (partition: Partition, number: number) => Partition): void {
-    const elected = (partition: Partition): Partition => elect(partition, topic.settings, this.#isLive, this.#rules);
+  /** Changes each partition of a topic, elects leaders where they are missing, and moves replicas where that is due. */
+  #change(topic: Topic, change: (partition: Partition, number: number) => Partition = (partition) => partition): void {
+    const elected = (partition: Partition): Partition => {
+      const mayLead = (board: BoardNumber): boolean =>
+        this.#isLive(board) && !isPartialCopy(partition, board, this.#boards);
+      return elect(partition, topic.settings, mayLead, this.#rules);
+    };
+    const moved = (partition: Partition, turn: number): Partition =>
+      topic.replicationFactor === undefined
+        ? withoutRemoved(partition, topic.settings, this.#boards, turn)
+        : reassign(partition, this.#rules.wantedReplicas(topic, partition), this.#boards, turn);
     const partitions = topic.partitions.map((partition, number) =>
-      elected(withoutRemoved(elected(change(partition, number)), topic.settings, this.#boards, topic.id + number)),
+      elected(moved(elected(change(partition, number)), topic.id + number)),
     );
     this.#put({ ...topic, partitions });
   }
@@ -318,8 +360,12 @@ export class TopicsMachine implements Machine, TopicsView {
   }
 
   #wantedBy(command: Extract<AdminCommand, { op: "create" | "addPartitions" }>): Wanted {
-    const existing = command.op === "create" ? [] : (this.topic(command.topic)?.partitions ?? []);
-    const replicas = command.op === "create" ? command.replicas : (existing[0]?.replicas.length ?? 0);
+    const topic = command.op === "create" ? undefined : this.topic(command.topic);
+    const existing = topic?.partitions ?? [];
+    // A topic that remembers its replication factor gets the missing replicas later.
+    const replicasMax = topic?.replicationFactor === undefined ? Infinity : this.#boards.filter(isStaying).length;
+    const replicas =
+      command.op === "create" ? command.replicas : Math.min(topic ? replicationFactorOf(topic) : 0, replicasMax);
     return {
       first: this.#partitionCount,
       count: command.partitions - existing.length,

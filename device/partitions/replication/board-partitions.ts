@@ -146,6 +146,10 @@ export class BoardPartitions implements Partitions {
     return { role, leaderEpoch, startOffset, highWatermark, endOffset, durableOffset, lastEpoch };
   }
 
+  recordsToMove(): number {
+    return [...this.#roles.leaders.values()].reduce((sum, { recordsToMove }) => sum + recordsToMove, 0);
+  }
+
   message(from: string, { header, body }: PartitionsMessage, nowUs: number): void {
     this.#input(nowUs);
     const message = parseHeader(header);

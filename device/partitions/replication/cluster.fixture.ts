@@ -75,6 +75,8 @@ export class Cluster {
   readonly running = new Map<Name, Process>();
   readonly writes: Write[] = [];
   readonly warnings: string[] = [];
+  /** A board's name for each log that it has set aside. */
+  readonly setAside: Name[] = [];
   /** How far each wall clock is ahead. */
   readonly aheadMs = { a: 0, b: 0, c: 0 };
   /** A scarce disk takes records from a leader, but none from clients. */
@@ -247,6 +249,10 @@ export class Cluster {
         board: name,
         boot: `boot-${this.#boots}`,
         disk: `disk-${this.#diskIds[name]}`,
+        setAside: (_isChosen, done) => {
+          this.setAside.push(name);
+          done({ ok: true, value: "set-aside" });
+        },
         topics: () => machine,
         members: () => this.members,
         wallMs: () => Math.floor(this.nowUs / 1_000) + this.aheadMs[name],
@@ -305,7 +311,9 @@ export class Cluster {
       if (!hasCompleted && entries.length === 0 && process.partitions.nextWakeUs() > this.nowUs) continue;
       const { messages, commands, heartbeat } = process.partitions.drain(this.nowUs);
       for (const message of messages) this.#inFlight.push({ ...message, from: name });
-      if (isConnected) for (const command of commands) this.submit(command);
+      if (isConnected)
+        for (const command of commands)
+          this.submit(command.op === "remove" ? { ...command, reassigns: true } : command);
       if (isConnected && heartbeat !== null)
         this.#upkeep.recordActivity({
           type: "query",

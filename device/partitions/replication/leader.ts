@@ -1,7 +1,7 @@
 /** A replica as the leader of one epoch: it appends, tracks its followers, and moves the high watermark. */
 
 import { hasSameItems } from "../../lists.ts";
-import { type Board, type BoardNumber, type IsrChange, minIsrOf } from "../../machine/topics/index.ts";
+import { type Board, type BoardNumber, type IsrChange, minIsrOf, targetReplicas } from "../../machine/topics/index.ts";
 import type { DeleteRecords, Outcome, PartitionError, Produce, Produced } from "../partitions.ts";
 import { isBetter, isInDoubt } from "./comparison.ts";
 import type { Fetch, FetchPart } from "./messages.ts";
@@ -21,6 +21,8 @@ type Progress = {
   hasRoom: boolean;
   /** The latest time whose whole log the follower has. At first, the start of the leadership. */
   caughtUpUs: number;
+  /** Whether it has reached a goal within the allowed lag. False at first, and from the tick at which it lags or is fenced. */
+  isClose: boolean;
   /** The end of the leader's log at a later time. Under steady writes, a follower reaches only such past ends. */
   goal: { readonly offset: number; readonly atUs: number };
 };
@@ -113,6 +115,18 @@ export class Leader {
     for (const [board, { boardEpoch, safeOffset }] of this.#followers)
       if (!this.#hasEnded(board, boardEpoch)) offset = Math.min(offset, safeOffset);
     return offset;
+  }
+
+  /** The offsets that the new replicas of a reassignment have yet to copy, together. */
+  get recordsToMove(): number {
+    const { partition, log } = this.replica;
+    if (partition.reassignment === undefined) return 0;
+    const lagOf = (board: BoardNumber): number =>
+      log.endOffset - Math.max(log.startOffset, this.#followers.get(board)?.safeOffset ?? 0);
+    return targetReplicas(partition).reduce(
+      (sum, board) => sum + (partition.isr.includes(board) ? 0 : lagOf(board)),
+      0,
+    );
   }
 
   /** Whether it answers the fetches of a follower. One that `neededOffset` ignores must register again first. */
@@ -218,10 +232,12 @@ export class Leader {
     progress.hasRoom = isFull !== true;
     if (safeOffset >= progress.goal.offset) {
       progress.caughtUpUs = safeOffset >= endOffset ? nowUs : progress.goal.atUs;
+      progress.isClose = !this.#lags(progress, nowUs);
       progress.goal = { offset: endOffset, atUs: nowUs };
     }
     if (hasMoved) this.advance();
-    if (!this.replica.partition.isr.includes(board)) this.#reviewIsr(nowUs);
+    const { isr, reassignment } = this.replica.partition;
+    if (!isr.includes(board) || reassignment !== undefined) this.#reviewIsr(nowUs);
   }
 
   /** Called after the metadata has changed within this leader epoch. */
@@ -238,6 +254,8 @@ export class Leader {
 
   /** Handles deadlines. */
   tick(nowUs: number): void {
+    for (const [board, progress] of this.#followers) progress.isClose &&= !this.#lags(progress, nowUs) && this.#isCurrent(board, progress.boardEpoch);
+    if (this.replica.partition.reassignment !== undefined) this.advance();
     this.#reviewIsr(nowUs);
     this.#recordCommonStart();
     this.#finish((waiter) => (waiter.deadlineUs <= nowUs ? "timedOut" : undefined));
@@ -250,7 +268,7 @@ export class Leader {
       const requested = this.#requested?.change.isr.map(([board]) => board) ?? null;
       let offset = replica.safeOffset;
       const { isr, elr } = replica.partition;
-      for (const board of this.#host.settings.rules.countedReplicas(isr.concat(elr), requested))
+      for (const board of this.#host.settings.rules.countedReplicas(isr.concat(elr, this.#closeTargets()), requested))
         offset = Math.min(offset, this.#followers.get(board)?.safeOffset ?? offset);
       if (offset > replica.highWatermark) {
         replica.highWatermark = offset;
@@ -271,6 +289,17 @@ export class Leader {
     return partition.isr.length >= minIsrOf(settings, partition);
   }
 
+  /** Under steady writes, a reassignment's replicas reach the high watermark, and so the ISR, only if it waits for them. */
+  #closeTargets(): readonly BoardNumber[] {
+    const { partition } = this.replica;
+    if (partition.reassignment === undefined) return [];
+    return targetReplicas(partition).filter((board) => this.#followers.get(board)?.isClose);
+  }
+
+  #lags({ caughtUpUs }: Progress, nowUs: number): boolean {
+    return nowUs - caughtUpUs > this.#host.settings.lagMaxMs * 1_000;
+  }
+
   /** If no replica has the records before this log's start, there is nothing to fetch again. */
   #recordCommonStart(): void {
     const { log, mayLackStart } = this.replica;
@@ -285,7 +314,7 @@ export class Leader {
   #addFollowers(nowUs: number): void {
     const { partition, log } = this.replica;
     const goal = { offset: log.endOffset, atUs: nowUs };
-    const first = { boardEpoch: 0, safeOffset: 0, startOffset: 0, hasRoom: false, goal };
+    const first = { boardEpoch: 0, safeOffset: 0, startOffset: 0, hasRoom: false, isClose: false, goal };
     for (const board of partition.replicas) {
       if (board !== partition.leader && !this.#followers.has(board))
         this.#followers.set(board, { ...first, fetchedUs: nowUs, caughtUpUs: nowUs });
@@ -310,7 +339,7 @@ export class Leader {
     const { log, settings, partition } = this.replica;
     const { rules } = this.#host.settings;
     const isLeaving = this.#requested?.change.isr.every(([board]) => board !== partition.leader) === true;
-    if (this.#isYielding || isLeaving) return { error: "notLeader" };
+    if (this.#isYielding || isLeaving || this.#isHandingOver) return { error: "notLeader" };
     if (batch.length > settings.batchBytesMax) return { error: "tooLarge" };
     if (this.isBusy) return { error: "busy" };
     if (acks === -1 && !this.#hasMinIsr) return { error: "notEnoughReplicas" };
@@ -343,8 +372,8 @@ export class Leader {
   }
 
   #wantedChange(nowUs: number): IsrChange | null {
-    const { id, partition, highWatermark } = this.replica;
-    const { rules, lagMaxMs } = this.#host.settings;
+    const { partition, highWatermark } = this.replica;
+    const { rules } = this.#host.settings;
     const successor = this.#successor?.board;
     const heirs = this.#heirs();
     const wanted = partition.replicas.filter((number) => {
@@ -355,7 +384,7 @@ export class Leader {
       if (heirs.length > 0) return heirs.includes(number);
       if (progress === undefined) return true;
       if (this.isComparing) return false;
-      if (nowUs - progress.caughtUpUs > lagMaxMs * 1_000) return false;
+      if (this.#lags(progress, nowUs)) return false;
       if (partition.isr.includes(number)) return true;
       const board = this.#host.board(number);
       const isComplete =
@@ -366,7 +395,43 @@ export class Leader {
     });
     // Any request ends an ELR that the controller has kept beside a sufficient ISR.
     const holdsElr = partition.elr.length > 0 && this.#hasMinIsr;
-    if (hasSameItems(wanted, partition.isr) && !holdsElr) return null;
+    return hasSameItems(wanted, partition.isr) && !holdsElr ? this.#completion(nowUs) : this.#changeTo(wanted);
+  }
+
+  /** The request that completes a reassignment, once the remaining replicas have shown that they have the records. */
+  #completion(nowUs: number): IsrChange | null {
+    if (!this.#mayComplete || !this.isFollowed(nowUs)) return null;
+    const { partition, log, highWatermark } = this.replica;
+    const remaining = targetReplicas(partition).filter((board) => partition.isr.includes(board));
+    const offset = this.#isHandingOver
+      ? this.#host.settings.rules.offsetAwaitedByHandover(log.endOffset, highWatermark)
+      : highWatermark;
+    const hasRecords = (board: BoardNumber): boolean => {
+      const progress = this.#followers.get(board);
+      return progress === undefined || (this.#isCurrent(board, progress.boardEpoch) && progress.safeOffset >= offset);
+    };
+    return remaining.length > 0 && remaining.every(hasRecords)
+      ? { ...this.#changeTo(remaining), completes: true }
+      : null;
+  }
+
+  /** Whether the ISR allows the end of a reassignment, and one of the remaining replicas has the room to lead. */
+  get #mayComplete(): boolean {
+    const { partition, settings } = this.replica;
+    if (partition.reassignment === undefined || !this.isConfirmed) return false;
+    const isLive = (board: BoardNumber): boolean => this.#host.board(board)?.isFenced === false;
+    const canLead = targetReplicas(partition).some((board) => this.#followers.get(board)?.hasRoom ?? true);
+    return canLead && this.#host.settings.rules.mayCompleteReassignment(partition, settings, isLive);
+  }
+
+  /** Whether it is about to be dropped. It then accepts no batch, so that its followers reach the end of its log. */
+  get #isHandingOver(): boolean {
+    const { reassignment, leader } = this.replica.partition;
+    return reassignment?.removing.some((board) => board === leader) === true && this.#mayComplete;
+  }
+
+  #changeTo(wanted: readonly BoardNumber[]): IsrChange {
+    const { id, partition } = this.replica;
     const isr = wanted.map((board) => [board, this.#followers.get(board)?.boardEpoch ?? 0] as const);
     return { topic: id.topic, partition: id.partition, partitionEpoch: partition.partitionEpoch, isr };
   }

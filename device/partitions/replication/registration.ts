@@ -3,6 +3,7 @@
 import type { Board, Register, TopicsView } from "../../machine/topics/index.ts";
 import { topicsLimits } from "../../machine/topics/index.ts";
 import type { PartitionsHost } from "../partitions.ts";
+import { parseName } from "./replica.ts";
 import { commandRepeatUs } from "./settings.ts";
 
 /** The registration of one boot. */
@@ -39,10 +40,7 @@ export class Registration {
     if (nowUs - this.#sentUs < commandRepeatUs) return null;
     this.#sentUs = nowUs;
     const { board, disk, members } = this.#host;
-    const damaged = [...this.#damaged].flatMap((name) => {
-      const [, topic, partition] = /^(\d{1,15})-(\d{1,9})$/.exec(name) ?? [];
-      return topic === undefined ? [] : [[Number(topic), Number(partition)] as const];
-    });
+    const damaged = Array.from(this.#damaged, parseName).filter((pair) => pair !== null);
     return {
       op: "register",
       board,

@@ -1,6 +1,6 @@
 /** One partition on one board: the state that outlasts its roles. */
 
-import type { Partition, Topic, TopicId, TopicSettings } from "../../machine/topics/index.ts";
+import type { BoardNumber, Partition, Topic, TopicId, TopicSettings } from "../../machine/topics/index.ts";
 import type { Done } from "../../storage/index.ts";
 import type { Log, Maintenance } from "../log/index.ts";
 import type { PartitionId } from "../partitions.ts";
@@ -8,6 +8,12 @@ import type { PartitionId } from "../partitions.ts";
 /** The name of a replica and of its log. */
 export function nameOf(topic: TopicId, partition: number): string {
   return `${topic}-${partition}`;
+}
+
+/** The topic and the partition in such a name; `null` for any other. */
+export function parseName(name: string): readonly [topic: TopicId, partition: number] | null {
+  const [, topic, partition] = /^(\d{1,15})-(\d{1,9})$/.exec(name) ?? [];
+  return topic === undefined ? null : [Number(topic), Number(partition)];
 }
 
 /** A log with its metadata. */
@@ -50,19 +56,21 @@ export class Replica {
 
   /** The end of the records that this replica may acknowledge. */
   get safeOffset(): number {
-    return this.settings.flushFirst ? this.log.durableOffset : this.log.endOffset;
+    return this.log.settings.flushes ? this.log.durableOffset : this.log.endOffset;
   }
 
-  /** Adopts the current metadata. */
-  update(settings: TopicSettings, partition: Partition): void {
+  /** Adopts the current metadata. `board` is its own. */
+  update(settings: TopicSettings, partition: Partition, board: BoardNumber): void {
     this.settings = settings;
     this.partition = partition;
     const limit = (value: number): number => (value === -1 || settings.cleanup === "compact" ? Infinity : value);
     const compacts = settings.cleanup !== "delete";
     // To keep such a deadline, a segment is closed by then, and each closed one is compacted.
     const hasDeadline = compacts && settings.compactionLagMsMax < Number.MAX_SAFE_INTEGER;
+    // An unflushed copy must not replace records that have long been durable.
+    const isNewCopy = partition.leader !== board && partition.reassignment?.adding.includes(board) === true;
     this.log.settings = {
-      flushes: settings.flushFirst,
+      flushes: settings.flushFirst || isNewCopy,
       segmentBytes: settings.segmentBytes,
       segmentMs: Math.min(settings.segmentMs, hasDeadline ? settings.compactionLagMsMax : Infinity),
       retentionMs: limit(settings.retentionMs),

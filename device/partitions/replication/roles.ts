@@ -4,6 +4,7 @@ import type { Board, BoardNumber, TopicsView } from "../../machine/topics/index.
 import type { LogDamage, Read } from "../log/index.ts";
 import type { PartitionsHost } from "../partitions.ts";
 import { Fetcher } from "./fetcher.ts";
+import { FormerLogs } from "./former-logs.ts";
 import { Leader, type LeaderHost } from "./leader.ts";
 import { Registration } from "./registration.ts";
 import { nameOf, Replica } from "./replica.ts";
@@ -28,12 +29,15 @@ export class Roles {
   /** The last leader epoch in which each replica has followed. */
   readonly #followed = new WeakMap<Replica, number>();
   readonly #reported = new WeakSet<LogDamage | Leader>();
-  readonly #removing = new Set<string>();
+  readonly #formerLogs: FormerLogs;
 
   constructor(host: PartitionsHost, leaderHost: LeaderHost) {
     this.#host = host;
     this.#leaderHost = leaderHost;
     this.registration = new Registration(host, leaderHost.settings.boardTimeoutMs);
+    this.#formerLogs = new FormerLogs(host, leaderHost.settings.rules, () => {
+      this.#revision = -1;
+    });
     for (const { name, damage } of host.logs.all.values()) this.#report(name, damage);
   }
 
@@ -48,8 +52,9 @@ export class Roles {
     if (view === undefined || (view === this.view && view.revision === this.#revision)) return;
     this.view = view;
     this.#revision = view.revision;
+    const epochBefore = this.board?.epoch;
     this.board = this.registration.boardIn(view);
-    if (this.board !== null) this.#updateReplicas(view, this.board.number);
+    if (this.board !== null) this.#updateReplicas(view, this.board.number, this.board.epoch === epochBefore);
     for (const [name, leader] of this.leaders) {
       if (this.board !== null && this.replicas.get(name)?.partition.leaderEpoch === leader.epoch) leader.updated(nowUs);
       else {
@@ -73,10 +78,10 @@ export class Roles {
     }
   }
 
-  /** Deletes the logs of former replicas, and does the periodic work of the others. */
+  /** Clears away the logs of former replicas, and does the periodic work of the others. */
   maintain(nowUs: number): void {
     const { logs, wallMs } = this.#host;
-    if (this.board === null) return;
+    if (this.board === null || this.view === undefined) return;
     const nowMs = this.#leaderHost.settings.rules.clockOfAges(Math.floor(nowUs / 1_000), wallMs());
     for (const [name, replica] of this.replicas) {
       const leader = this.leaders.get(name);
@@ -85,13 +90,7 @@ export class Roles {
       replica.maintain({ nowMs, isLeader, neededOffset: leader?.neededOffset ?? Infinity });
     }
     logs.checkpoint(nowMs);
-    for (const name of [...logs.all.keys(), ...this.#removing]) {
-      if (this.replicas.has(name)) continue;
-      this.#removing.add(name);
-      logs.remove(name, ({ ok }) => {
-        if (ok && this.#removing.delete(name)) this.#revision = -1;
-      });
-    }
+    this.#formerLogs.clear(this.view, this.board, (name) => this.replicas.has(name));
   }
 
   /** The boards that have left the cluster, as far as the metadata does not show that yet. */
@@ -123,19 +122,21 @@ export class Roles {
     return isr.length > 1 || elr.some((board) => this.view?.board(board)?.isFenced === false);
   }
 
-  #updateReplicas(view: TopicsView, board: BoardNumber): void {
+  #updateReplicas(view: TopicsView, board: BoardNumber, wasRegistered: boolean): void {
     for (const [name, { id }] of this.replicas) {
-      if (view.topic(id.topic)?.partitions[id.partition]?.replicas.includes(board) !== true) this.replicas.delete(name);
+      if (view.topic(id.topic)?.partitions[id.partition]?.replicas.includes(board)) continue;
+      this.replicas.delete(name);
+      if (wasRegistered) this.#formerLogs.dropped(name);
     }
     for (const topic of view.topics()) {
       for (const [number, partition] of topic.partitions.entries()) {
         if (!partition.replicas.includes(board)) continue;
         const name = nameOf(topic.id, number);
         const known = this.replicas.get(name);
-        if (known?.partition === partition || this.#removing.has(name)) continue;
+        if (known?.partition === partition || this.#formerLogs.isLeaving(name)) continue;
         const replica =
           known ?? new Replica(topic, number, partition, this.#host.logs.log(name), () => this.#logChanged(name));
-        replica.update(topic.settings, partition);
+        replica.update(topic.settings, partition, board);
         this.replicas.set(name, replica);
       }
     }

@@ -1,6 +1,6 @@
 /** The rules of replication, each a pure function, so that a mutant can replace one. */
 
-import { type BoardNumber, topicsRules } from "../../machine/topics/index.ts";
+import { type BoardNumber, mayCompleteReassignment, topicsRules } from "../../machine/topics/index.ts";
 
 /** The correct rules. */
 export const replicationRules = {
@@ -21,6 +21,19 @@ export const replicationRules = {
 
   /** The leader applies the controller's rule too (KIP-903). A mutant must replace it in both places. */
   mayEnterIsr: topicsRules.mayEnterIsr,
+
+  /** A replica is dropped only when its successor is in sync. */
+  mayCompleteReassignment,
+
+  /** A leader that is dropped first passes on its whole log, since `acks=1` acknowledges records above the high watermark. */
+  offsetAwaitedByHandover(endOffset: number, _highWatermark: number): number {
+    return endOffset;
+  },
+
+  /** A board deletes a former replica only if it has seen the others take over. Otherwise it may have the only copy. */
+  mayDeleteFormerReplica(hasSeenCompletion: boolean): boolean {
+    return hasSeenCompletion;
+  },
 
   /** A new follower keeps its whole log until the leader finds a divergence: its high watermark lags (KIP-101). */
   offsetKeptByFollower(endOffset: number, _highWatermark: number): number {

@@ -1,6 +1,6 @@
 /** Executes commands of the machine `topics` for clients, and translates why they fail. */
 
-import type { AdminCommand, TopicsAnswer, TopicsRefusal } from "../../../machine/topics/index.ts";
+import { type AdminCommand, isStaying, type TopicsAnswer, type TopicsRefusal } from "../../../machine/topics/index.ts";
 import { type ErrorCode, errors } from "../codec/index.ts";
 import { limits } from "../limits.ts";
 import { type Context, topicsOf } from "./context.ts";
@@ -71,7 +71,7 @@ export function execute(context: Context, command: AdminCommand, done: (result: 
 
 /** The number of replicas for a topic whose creator names none. */
 export function defaultReplicas(context: Context): number {
-  const boards = topicsOf(context).boards.filter((board) => !board.isRemoved);
+  const boards = topicsOf(context).boards.filter(isStaying);
   return Math.min(context.settings.replicas, context.host.members().length, boards.length);
 }
 

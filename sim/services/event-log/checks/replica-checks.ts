@@ -58,7 +58,8 @@ export class ReplicaChecks {
     if (state?.role !== "leader" || this.requestedInEpoch === partition.partitionEpoch) return;
     if (partition.isr.length < minIsrOf(settings, partition)) return;
     let lowest = settings.flushFirst ? state.durableOffset : state.endOffset;
-    for (const number of partition.isr) {
+    // The replicas of a reassignment may count shortly before they enter the ISR.
+    for (const number of partition.reassignment === undefined ? partition.isr : partition.replicas) {
       if (number !== partition.leader) lowest = Math.min(lowest, this.#acknowledged.get(number) ?? 0);
     }
     if (state.highWatermark >= lowest) return;

@@ -1,0 +1,30 @@
+/** Whether boards can go, for a restart or for good, and the steps of their removal. See decision 0056. */
+
+export {
+  type ClusterState,
+  canGo,
+  type Departure,
+  failuresSurvived,
+  forecast,
+  type Margins,
+  type Tolerance,
+} from "./can-go.ts";
+export { type Copies, type Metadata, metadataFrom, metadataIn, metadataQuestion } from "./event-log-copies.ts";
+export { inheritanceOf, onlyCopiesOf } from "./event-log-inheritance.ts";
+export {
+  cancelDrain,
+  type DrainCall,
+  drainFormat,
+  drainingBoards,
+  type Move,
+  movesUnderWay,
+} from "./event-log-moves.ts";
+export {
+  nextRemovalStep,
+  planDeparture,
+  type RemovalObstacle,
+  type RemovalPlan,
+  type RemovalState,
+  type RemovalStep,
+} from "./removal.ts";
+export { type DepartureRules, departureRules } from "./rules.ts";
