@@ -8,7 +8,10 @@ export type BoardStatuses = ReadonlyMap<string, BoardStatus>;
 
 /** The status of the leader: of the boards that report to lead, the one with the latest term. `null`: none does. */
 export function leaderOf(statuses: BoardStatuses): BoardStatus | null {
-  const leaders = [...statuses.values()].filter(({ role }) => role === "leader");
+  // The only voter of a replaced cluster never steps down.
+  const leaders = [...statuses.values()].filter(
+    ({ role, replacedBy }) => role === "leader" && replacedBy === undefined,
+  );
   return leaders.toSorted((one, other) => other.term - one.term)[0] ?? null;
 }
 

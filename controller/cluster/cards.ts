@@ -29,8 +29,10 @@ export function cardProblems(rows: Rows): readonly CardProblem[] {
 
 /** Of two foundings, the one with fewer boards is reported, or both. It may still be the one with the wanted data. */
 function foreignCard(board: string, statuses: BoardStatuses): readonly CardProblem[] {
-  const others = strangersOf(board, statuses);
-  if (2 * others.length < statuses.size) return [];
+  // A replaced board has an obstacle of its own, and does not count against its successor.
+  const isReplaced = (name: string): boolean => statuses.get(name)?.replacedBy !== undefined;
+  const others = strangersOf(board, statuses).filter((other) => !isReplaced(other));
+  if (isReplaced(board) || 2 * others.length < statuses.size) return [];
   const what = `its card belongs to another founding of the cluster than that of ${listed(others)}, so it is kept out, with its data untouched`;
   const lengthOf = (name: string): number => statuses.get(name)?.lastIndex ?? 0;
   const isLonger = others.every((other) => lengthOf(other) < lengthOf(board));

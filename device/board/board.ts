@@ -150,7 +150,8 @@ export class Board {
       formatInUse: () => this.#replica.formats?.inUse() ?? 1,
       handlers: {
         peer: (messages, stamp) => this.#turn.input(() => this.#receive(messages, stamp)),
-        stamp: (board, stamp) => this.#replica.stampReported(board, stamp),
+        stamp: (board, stamp) => this.#turn.input(() => this.#replica.stampReported(board, stamp)),
+        overheardStamp: (board, stamp) => this.#turn.input(() => this.#replica.stampOverheard(board, stamp)),
         anyStatus: (status) => this.#obstacles.note(status),
         twin: (place, mustStop) => this.#onTwin(place, mustStop),
         gateway: (message) =>

@@ -41,6 +41,7 @@ test("given two gateways and a leader that answers at once, then only the one th
   const [one, other] = [logging("one", log), logging("other", log)];
   const driver: GatewayDriver = new GatewayDriver([one, other], {
     nowUs: () => 0,
+    mayServe: () => true,
     forward(requests) {
       for (const { client } of requests) driver.reply(replyTo(client));
     },
@@ -54,7 +55,7 @@ test("given two gateways and a leader that answers at once, then only the one th
 test("given gateways with different deadlines, then the earliest counts, and only those that are due wake", () => {
   const log: string[] = [];
   const gateways = [logging("late", log, 20), logging("early", log, 10)];
-  const driver = new GatewayDriver(gateways, { nowUs: () => 10, forward: () => undefined });
+  const driver = new GatewayDriver(gateways, { nowUs: () => 10, mayServe: () => true, forward: () => undefined });
   expect(driver.nextWakeUs()).toBe(10);
   driver.settle();
   expect(log).toEqual(["early wakes"]);
@@ -64,6 +65,7 @@ test("given two gateways, then both receive the replica's events", () => {
   const log: string[] = [];
   const driver = new GatewayDriver([logging("a", log), logging("b", log)], {
     nowUs: () => 5,
+    mayServe: () => true,
     forward: () => undefined,
   });
   driver.applied(7, { kind: "maintained", outcome: { kind: "ok", value: null } });
@@ -84,6 +86,7 @@ test("given a port that settles again while it executes, then a gateway's messag
   const port = { execute: () => drains === 1 && driver.settle() };
   const driver: GatewayDriver = new GatewayDriver([{ ...driven, port, gateway: { ...gateway, drain } }], {
     nowUs: () => 0,
+    mayServe: () => true,
     forward: () => undefined,
     send: (_, { header }) => sent.push(header),
   });

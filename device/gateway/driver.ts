@@ -10,13 +10,19 @@ export type DrivenGateway = {
   /** The name of its protocol. */
   readonly protocol: string;
   readonly gateway: Gateway;
-  readonly port: { execute(effects: PortEffects): void };
+  readonly port: {
+    execute(effects: PortEffects): void;
+    /** Closing ends all connections, reports each to the gateway as disconnected, and refuses new ones. */
+    setOpen(isOpen: boolean): void;
+  };
 };
 
 /** What the driver needs from its board. */
 export type DriverHost = {
   /** Microseconds on the board's monotonic clock. */
   nowUs(): number;
+  /** Whether the board may serve clients: see `Replica.whyNotServing`. */
+  mayServe(): boolean;
   /** Passes requests to the leader, after each round of drains; there may be none. May call the driver, except `settle`. */
   forward(requests: readonly Request[]): void;
   /** Sends a message, which the other board passes to its driver's `message`. */
@@ -25,10 +31,15 @@ export type DriverHost = {
   get?(protocol: string, request: HttpGet): void;
 };
 
-/** The gateways of one board, during one boot. */
+/**
+ * The gateways of one board, during one boot. While the board may not serve, their ports are closed, and their requests
+ * and messages are lost. Clients and the other boards then fail over as they do from a dead board.
+ */
 export class GatewayDriver {
   readonly #gateways: readonly DrivenGateway[];
   readonly #host: DriverHost;
+  /** Whether the ports are open. Follows `mayServe` before each drain. */
+  #isOpen = true;
 
   constructor(gateways: readonly DrivenGateway[], host: DriverHost) {
     this.#gateways = gateways;
@@ -62,7 +73,7 @@ export class GatewayDriver {
 
   /** Passes on a message of another board. Drops it if this board does not serve the protocol. */
   message(protocol: string, from: string, message: GatewayMessage): void {
-    this.#gatewayOf(protocol)?.message?.(from, message, this.#host.nowUs());
+    if (this.#host.mayServe()) this.#gatewayOf(protocol)?.message?.(from, message, this.#host.nowUs());
   }
 
   fetched(protocol: string, result: HttpResult): void {
@@ -85,14 +96,23 @@ export class GatewayDriver {
     return this.#gateways.find((each) => each.protocol === protocol)?.gateway;
   }
 
+  #updatePorts(): void {
+    const mayServe = this.#host.mayServe();
+    if (mayServe === this.#isOpen) return;
+    this.#isOpen = mayServe;
+    for (const { port } of this.#gateways) port.setOpen(mayServe);
+  }
+
   /** Executes the output of all gateways, and returns their requests. */
   #drain(): readonly Request[] {
+    this.#updatePorts();
     const requests: Request[] = [];
     for (const { protocol, gateway, port } of this.#gateways) {
       const effects = gateway.drain(this.#host.nowUs());
+      for (const request of effects.gets ?? []) this.#host.get?.(protocol, request);
+      if (!this.#isOpen) continue;
       // Before the port, which may read further and settle again: later messages must not overtake these.
       for (const message of effects.messages ?? []) this.#host.send?.(protocol, message);
-      for (const request of effects.gets ?? []) this.#host.get?.(protocol, request);
       port.execute(effects);
       for (const request of effects.requests) requests.push(request);
     }

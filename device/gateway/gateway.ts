@@ -142,6 +142,8 @@ export type GatewayHost = {
   readonly membersFormat?: () => number;
   /** The id of the cluster's founding; `null` until this board has stored it. */
   readonly founding?: () => string | null;
+  /** The boards that an operator has removed. Clients must not be sent to them. */
+  readonly removedBoards?: () => readonly string[];
   readonly standing: () => Standing;
   /** Passes on the request of the cache's leader for Raft's leadership. */
   readonly requestHandover?: (board: string, token: number, reached: readonly string[]) => void;

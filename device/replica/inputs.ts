@@ -13,6 +13,7 @@ import type { Running } from "./running.ts";
 export function onWake({ settings, raft, joining, upkeep, cards }: Running): void {
   const nowUs = settings.clock.monotonicUs();
   cards.doubts.wake(nowUs);
+  cards.successors.wake(nowUs);
   raft.tick(nowUs);
   joining.wake(nowUs);
   upkeep.wake(nowUs);

@@ -19,9 +19,19 @@ import type { JoinOffer, JoinRequest, Offer } from "../transport/protocol.ts";
 import { cardRules } from "./cards/rules.ts";
 import type { BoardId } from "./identity.ts";
 
+/** The boards that an operator has removed. */
+export function removedBoardsOf(configuration: Configuration): readonly BoardId[] {
+  return configuration.pinned.filter((board) => !boardsOf(configuration).includes(board));
+}
+
+/** A follower never receives the entry that removes it, so another board's report counts like its own log. */
+function isRemoved(byOwnLog: boolean, byReport: boolean): boolean {
+  return byOwnLog || byReport;
+}
+
 /** A board may join unless an operator has removed it. A member that lost its disk may rejoin. */
 function mayJoin(configuration: Configuration, board: BoardId): boolean {
-  return !configuration.pinned.includes(board) || boardsOf(configuration).includes(board);
+  return !removedBoardsOf(configuration).includes(board);
 }
 
 /** A learner becomes a voter unless an operator has demoted it. */
@@ -38,7 +48,7 @@ function isOfferValid(offer: Offer, now: Offer, configurationIndex: LogIndex, va
 }
 
 /** The rules of membership. A mutant is a copy with one rule replaced. */
-export const memberRules = { mayJoin, mayPromote, isOfferValid, ...cardRules } as const;
+export const memberRules = { isRemoved, mayJoin, mayPromote, isOfferValid, ...cardRules } as const;
 
 /** The set of membership rules that a board uses. */
 export type MemberRules = typeof memberRules;

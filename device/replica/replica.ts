@@ -10,6 +10,7 @@ import { settledIdOf } from "../founding.ts";
 import { createMachineHost, type MachineHost, type StatePart, UnknownMachine } from "../machine/host.ts";
 import { type Effects, type Entry, InvariantViolation, LostEntries, type Raft, type Save } from "../raft/index.ts";
 import { declareIncomplete, emptyBatch } from "../storage/index.ts";
+import type { BoardStatus } from "../transport/envelope.ts";
 import { boardOf } from "../transport/message-codec.ts";
 import type { Administration, PeerMessage, Request } from "../transport/protocol.ts";
 import type { Stamp } from "../transport/stamp.ts";
@@ -33,7 +34,11 @@ import type { ReplicaSettings } from "./settings.ts";
 type Pending = Readonly<Record<string, number> & { requests: number }>;
 
 /** The fields of the last published status. A new status is published only when one of them changes. */
-type Published = Pick<Status, "role" | "term" | "leader">;
+type Published = Pick<Status, "role" | "term" | "leader"> & {
+  readonly whyNotServing: string | null;
+  /** The number of removed boards in the stamp. They stop serving when they receive it. */
+  readonly removals: number;
+};
 
 /** One board's replica during one boot. Create a new one for the next boot. */
 export class Replica {
@@ -44,13 +49,15 @@ export class Replica {
   readonly #incomingSnapshot: IncomingSnapshot;
   readonly #held = new HeldMessages();
   readonly #doubts: Doubts;
+  /** The stamps that arrived while the disk was being read. Empty afterwards. */
+  readonly #earlyStamps = new Map<BoardId, Stamp>();
   #running: Running | null = null;
   /** Exists from the discovery of damage until the erasure begins. */
   #damaged: DamagedCard | null = null;
   #stopped: string | null = null;
   #acceptsRequests = false;
   #isBatching = false;
-  #published: Published = { role: "opening", term: 0, leader: null };
+  #published: Published = { role: "opening", term: 0, leader: null, whyNotServing: null, removals: 0 };
 
   constructor(settings: ReplicaSettings) {
     const doubts = new Doubts(settings);
@@ -120,9 +127,20 @@ export class Replica {
   }
 
   /** The fields of a status that show why this board waits with its card. */
-  get waiting(): { readonly doubtedBy?: readonly BoardId[]; readonly damage?: string } {
+  get waiting(): Pick<BoardStatus, "doubtedBy" | "damage" | "replacedBy" | "isRemoved"> {
     if (this.#damaged !== null) return { damage: this.#damaged.damage };
-    return this.#doubts.exist ? { doubtedBy: this.#doubts.boards } : {};
+    if (this.#running === null) return {};
+    const { doubts, replacedBy, removal } = this.#running.cards;
+    return {
+      ...(doubts.exist && { doubtedBy: doubts.boards }),
+      ...(replacedBy !== null && { replacedBy }),
+      ...(removal.isRemoved && { isRemoved: true }),
+    };
+  }
+
+  /** Why this board must serve no client of any service; `null` if it may, and until the disk is open. */
+  get whyNotServing(): string | null {
+    return this.#running?.cards.whyNotServing ?? null;
   }
 
   /** The formats that the cluster may use; `null` until the disk is open. */
@@ -187,8 +205,9 @@ export class Replica {
   nextWakeUs(): number {
     if (this.#damaged !== null) return this.#damaged.probe.nextAtUs;
     if (this.#running === null || this.#stopped !== null) return Number.POSITIVE_INFINITY;
-    const { raft, joining, upkeep } = this.#running;
-    return Math.min(raft.nextDeadline(), joining.nextAtUs, upkeep.nextAtUs, this.#doubts.nextAtUs);
+    const { raft, joining, upkeep, cards } = this.#running;
+    const claimsAtUs = Math.min(cards.doubts.nextAtUs, cards.successors.nextAtUs);
+    return Math.min(raft.nextDeadline(), joining.nextAtUs, upkeep.nextAtUs, claimsAtUs);
   }
 
   /**
@@ -224,7 +243,14 @@ export class Replica {
 
   /** Handles the stamp in a board's status, which also the boards get that exchange no messages with it. */
   stampReported(board: BoardId, stamp: Stamp | null): void {
-    this.#guard(() => this.#running?.cards.check(board, stamp));
+    if (this.#running !== null) this.#input(({ cards }) => cards.check(board, stamp), null);
+    else if (stamp !== null) this.stampOverheard(board, stamp);
+  }
+
+  /** Handles the stamp in a retained status, or in that of an unlisted board. It counts only for successors and removals. */
+  stampOverheard(board: BoardId, stamp: Stamp): void {
+    if (this.#running !== null) this.#input(({ cards }) => cards.noteReports(board, stamp), null);
+    else if (this.#damaged === null) this.#earlyStamps.set(board, stamp);
   }
 
   /** Handles a request from a client or an operator. */
@@ -303,7 +329,9 @@ export class Replica {
     const { boot, recovered } = stored;
     const opened = { machines: this.#machines, reportedQuotas: this.#reportedQuotas, ...stored };
     this.#running = assemble(this.#settings, opened);
-    const { raft } = this.#running;
+    const { raft, cards } = this.#running;
+    for (const [board, stamp] of this.#earlyStamps) cards.noteReports(board, stamp);
+    this.#earlyStamps.clear();
     if (recovered.snapshot !== null) this.#settings.observer.restored(recovered.snapshot);
     this.#emit({ type: "opened", member: boot.member, lastIndex: raft.lastIndex, tornTail: recovered.tornTail });
     this.wake();
@@ -330,7 +358,7 @@ export class Replica {
     // Not only after a change: a board may win, propose and be deposed within one batch.
     if (!leads) requests.leadershipLost();
     if (raft.leader === null) requests.leaderLost();
-    this.#publishIfChanged(raft);
+    this.#publishIfChanged(running);
   }
 
   #execute(running: Running, effects: Effects): void {
@@ -398,14 +426,17 @@ export class Replica {
     promoteLearners(raft, clock.monotonicUs(), options.raft.electionTimeoutMinUs, rules);
   }
 
-  #publishIfChanged(raft: Raft): void {
+  #publishIfChanged({ raft, cards }: Running): void {
     const role = this.#role;
     const { term, leader } = raft;
     const last = this.#published;
-    if (role === last.role && term === last.term && leader === last.leader) return;
+    const { whyNotServing } = cards;
+    const removals = cards.removal.committed?.boards.length ?? 0;
+    const hasSameRole = role === last.role && term === last.term && leader === last.leader;
+    if (hasSameRole && whyNotServing === last.whyNotServing && removals === last.removals) return;
     if (role === "joining" && last.role !== role)
       this.#emit({ type: "joining", member: raft.id, board: this.#settings.board });
-    this.#published = { role, term, leader };
+    this.#published = { role, term, leader, whyNotServing, removals };
     this.#settings.wire.publishStatus(this.status);
   }
 

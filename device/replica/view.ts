@@ -2,6 +2,7 @@
 
 import { isMember } from "../raft/index.ts";
 import { boardOf, boardsOf } from "../transport/message-codec.ts";
+import { removedBoardsOf } from "./members.ts";
 import type { Replica } from "./replica.ts";
 
 /** The members of a `StoringHost` that come from the replica. `replica` returns `null` while there is none. */
@@ -22,6 +23,10 @@ export function consensusViewOf(replica: () => Replica | null) {
     members(): readonly string[] {
       const configuration = replica()?.raft?.configuration;
       return configuration === undefined ? [] : [...new Set(boardsOf(configuration))];
+    },
+    removedBoards(): readonly string[] {
+      const configuration = replica()?.raft?.configuration;
+      return configuration === undefined ? [] : removedBoardsOf(configuration);
     },
     progress: () => ({ applied: replica()?.raft?.appliedIndex ?? 0, committed: replica()?.knownCommitIndex ?? 0 }),
   };

@@ -1,6 +1,6 @@
 /** Raises the label of the boot record before a disk holds content that older versions would misread. They then refuse the disk. */
 
-import { foundingFormat } from "../founding.ts";
+import { formatOfFounding } from "../founding.ts";
 import type { Entry } from "../raft/types.ts";
 import { type BootRecord, bootFile, encodeBootRecord } from "./boot-record.ts";
 import type { Disk, DiskResult, Done } from "./disk.ts";
@@ -54,7 +54,7 @@ export class LabellingWriter implements Writer {
 
   #saveWithLabel(batch: SaveBatch, done: Done<null>): void {
     let label = labelFor(batch.entries, this.#labels, this.#label);
-    if (batch.founding !== undefined) label = Math.max(label, foundingFormat);
+    if (batch.founding !== undefined) label = Math.max(label, formatOfFounding(batch.founding));
     for (const { part, data } of batch.parts) if (part === 0) label = Math.max(label, this.#labels.ofSnapshot(data));
     if (label === this.#label) {
       this.#writer.save(batch, done);

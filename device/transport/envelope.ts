@@ -140,6 +140,10 @@ export type BoardStatus = {
   readonly boards?: readonly string[];
   /** The boards that claim to have seen a later state of its card. It takes no part while there are any. */
   readonly doubtedBy?: readonly string[];
+  /** A board of the cluster that has replaced its own. It takes no part while there is one. */
+  readonly replacedBy?: string;
+  /** Present while it serves no client because an operator has removed it. */
+  readonly isRemoved?: true;
   /** Where its log is damaged, while it waits for a majority before it erases the log. */
   readonly damage?: string;
   /** The boards whose release cannot follow this one. Omitted if there are none. */

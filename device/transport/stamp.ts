@@ -1,7 +1,7 @@
 /** What a board states about its card with each status, and with each payload to another board: see decision 0048. */
 
 import { type Founding, parseFounding } from "../founding.ts";
-import type { MemberId } from "../raft/types.ts";
+import type { LogIndex, MemberId, Term } from "../raft/types.ts";
 import type { Fields } from "./fields.ts";
 
 /** The state of a board's card. */
@@ -19,7 +19,20 @@ export type Stamp = {
   readonly isNewFounder?: true;
   /** Only with an inherited identity: the members that the sender has seen with it. */
   readonly witnessed?: readonly MemberId[];
+  /** The boards that an operator has removed, as of a committed entry. Omitted if there are none. */
+  readonly removed?: EntryId & { readonly boards: readonly string[] };
+  /** Present while the sender sees a board of a cluster that replaces its own. */
+  readonly successor?: Successor;
 };
+
+/** Identifies an entry of one cluster's log. */
+export type EntryId = { readonly index: LogIndex; readonly term: Term };
+
+/** A running board of a restored cluster. */
+export type Successor = { readonly board: string; readonly founding: Founding };
+
+/** How long a stamp counts as current. Boards publish one each second, so this outlasts the restart of a process. */
+export const stampValidUs = 10_000_000;
 
 /** Reads the field `stamp`, which earlier releases omit. */
 export function readStamp(parent: Fields): { readonly stamp?: Stamp } {
@@ -36,6 +49,18 @@ export function readStamp(parent: Fields): { readonly stamp?: Stamp } {
     ...(fields.has("isBlank") && fields.boolean("isBlank") && { isBlank: true }),
     ...(fields.has("isNewFounder") && fields.boolean("isNewFounder") && { isNewFounder: true }),
     ...(fields.has("witnessed") && { witnessed: fields.members("witnessed") }),
+    ...(fields.has("removed") && { removed: readRemoved(fields.object("removed")) }),
+    ...(fields.has("successor") && { successor: readSuccessor(fields.object("successor")) }),
   };
   return { stamp };
+}
+
+function readRemoved(fields: Fields): Required<Stamp>["removed"] {
+  return { boards: fields.members("boards"), index: fields.whole("index"), term: fields.whole("term") };
+}
+
+function readSuccessor(fields: Fields): Successor {
+  const founding = parseFounding(fields.value("founding"));
+  if (founding === null) fields.fail("founding", "the identity of a cluster");
+  return { board: fields.name("board"), founding: founding ?? { id: "" } };
 }

@@ -109,6 +109,8 @@ export function readStatus(fields: Fields): BoardStatus {
     ...(fields.has("strangers") ? { strangers: fields.members("strangers") } : {}),
     ...(fields.has("boards") ? { boards: fields.members("boards") } : {}),
     ...(fields.has("doubtedBy") ? { doubtedBy: fields.members("doubtedBy") } : {}),
+    ...(fields.has("replacedBy") ? { replacedBy: fields.name("replacedBy") } : {}),
+    ...(fields.has("isRemoved") && fields.boolean("isRemoved") ? { isRemoved: true } : {}),
     ...(fields.has("damage") ? { damage: fields.matching("damage", placePattern, "a short line of ASCII") } : {}),
     ...(fields.has("tooOld") ? { tooOld: fields.members("tooOld") } : {}),
     ...(fields.has("recordsToMove") ? { recordsToMove: fields.whole("recordsToMove") } : {}),

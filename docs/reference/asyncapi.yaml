@@ -345,12 +345,24 @@ components:
         founding:
           type: [object, "null"]
           required: [id]
-          properties: { id: { type: string }, isTentative: { const: true }, isInherited: { const: true } }
+          properties:
+            id: { type: string }
+            isTentative: { const: true }
+            isInherited: { const: true }
+            lineage: { description: What a restored cluster replaces., type: object, required: [index, roots] }
         started: { $ref: "#/components/schemas/whole" }
         saved: { $ref: "#/components/schemas/whole" }
         isNewFounder: { description: "Present while the log is empty, if the card stores the founders.", const: true }
         isBlank: { const: true }
         witnessed: { $ref: "#/components/schemas/members" }
+        removed:
+          description: The boards that an operator has removed, as of a committed entry.
+          type: object
+          required: [boards, index, term]
+        successor:
+          description: A board that the sender sees, and whose cluster replaces the sender's.
+          type: object
+          required: [board, founding]
 
     raftMessage:
       description: >-
@@ -909,6 +921,10 @@ components:
         boards:
           description: The boards that its board.yaml lists. Missing before format 7.
           $ref: "#/components/schemas/members"
+        replacedBy:
+          description: A board of the cluster that has replaced this board's. It takes no part while there is one.
+          type: string
+        isRemoved: { description: Present while it serves no client because an operator has removed it., const: true }
         doubtedBy:
           description: The boards that claim to have seen a later state of its card. Missing if there are none.
           $ref: "#/components/schemas/members"

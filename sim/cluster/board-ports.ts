@@ -55,6 +55,7 @@ export class BoardPorts implements Ports {
     });
     this.driver = new GatewayDriver(driven, {
       nowUs: () => board.monotonicUs,
+      mayServe: () => board.replica?.whyNotServing === null,
       send,
       get: (protocol, request) => {
         const { gateway } = ports.find((each) => each.gateway.protocol === protocol) ?? {};
@@ -76,9 +77,10 @@ export class BoardPorts implements Ports {
     });
   }
 
-  /** The port of a service; `null` if it has none, or the process has ended. */
+  /** The port of a service; `null` if it has none, it is closed, or the process has ended. */
   portOf(service: string): Port | null {
-    return this.#byService.get(service) ?? null;
+    const port = this.#byService.get(service);
+    return port?.isOpen ? port : null;
   }
 
   ended(hasPower: boolean): void {
@@ -94,6 +96,7 @@ export class BoardPorts implements Ports {
 }
 
 class SimPort implements Port {
+  isOpen = true;
   /** The open connections, by their ids. */
   readonly streams = new Map<number, Stream>();
   readonly #board: SimBoard;
@@ -155,6 +158,15 @@ class SimPort implements Port {
     for (const [stream, unread] of this.#waiting) {
       if (!this.streams.has(stream.id)) this.#waiting.delete(stream);
       else if (unread.length > 0 && this.#gateway.mayRead(stream.id)) this.#continueSoon();
+    }
+  }
+
+  setOpen(isOpen: boolean): void {
+    this.isOpen = isOpen;
+    if (isOpen) return;
+    for (const stream of this.streams.values()) {
+      stream.reply(null);
+      this.disconnected(stream);
     }
   }
 

@@ -78,6 +78,7 @@ export class Gateways {
     this.#open = enabledPorts(settings.configuration).map((enabled) => this.#create(enabled));
     this.driver = new GatewayDriver([...this.#open], {
       nowUs: settings.nowUs,
+      mayServe: () => settings.replica().whyNotServing === null,
       forward: (requests) => this.#forward(requests),
       send: (protocol, message) => settings.links.sendToGateway(protocol, message),
       get: (protocol, request) => {

@@ -1,14 +1,15 @@
 /** The TCP port for the clients of any protocol. Its gateway decides what they get; this file only moves bytes. */
 
-import { createServer, type Server, type Socket } from "node:net";
+import { createServer, type Socket } from "node:net";
 import { createServer as createTlsServer, type TLSSocket } from "node:tls";
 import { tlsOptions } from "../../broker/tls-options.ts";
-import { errorCode } from "../../errors.ts";
+import { errorCode, messageOf } from "../../errors.ts";
 import { type ClosingCause, reportClosing } from "../../gateway/closing.ts";
 import type { BoardAddress, Gateway, GatewayHost, PortEffects, Protocol } from "../../gateway/gateway.ts";
 import { waitingBytesLimit, waitingBytesMax } from "../../gateway/port-limits.ts";
 import type { Keys } from "../../mqtt/keys.ts";
 import { resetSocket } from "../../mqtt/reset-socket.ts";
+import { Listeners } from "./listeners.ts";
 
 /** Settings of a port. */
 export type GatewayPortSettings = {
@@ -37,7 +38,7 @@ const lingerMs = 2_000;
 /** The sockets of one gateway's clients. */
 export class GatewayPort {
   readonly #settings: GatewayPortSettings;
-  readonly #servers: Server[] = [];
+  readonly #listeners: Listeners;
   /** All TCP connections, also those whose TLS handshake is not complete. */
   readonly #connections = new Set<Socket>();
   readonly #sockets = new Map<number, Socket>();
@@ -49,6 +50,7 @@ export class GatewayPort {
 
   constructor(settings: GatewayPortSettings) {
     this.#settings = settings;
+    this.#listeners = new Listeners(settings.warn);
   }
 
   /** Starts to listen on one more port; 0: any free one. Returns the port. Rejects if it cannot be used. */
@@ -56,7 +58,6 @@ export class GatewayPort {
     const { keys } = this.#settings;
     const accept = (socket: Socket): void => this.#accept(socket);
     const server = keys === null ? createServer({ noDelay: true }, accept) : createTlsServer(tlsOptions(keys), accept);
-    this.#servers.push(server);
     server.maxConnections = connectionsMax;
     server.on("drop", (dropped) => this.#report(dropped?.remoteAddress, "tooMany"));
     server.on("tlsClientError", (error: Error, socket: TLSSocket) => {
@@ -69,16 +70,16 @@ export class GatewayPort {
       this.#connections.add(connection);
       connection.once("close", () => this.#connections.delete(connection));
     });
-    await new Promise<void>((resolve, reject) => {
-      server.once("error", ({ message }) => {
-        const { name, title } = this.#settings.protocol;
-        const place = `${host}:${port} (${message})`;
-        reject(new Error(`${title} cannot be served on ${place}: set another port under \`${name}\`.`));
-      });
-      server.listen({ host, port }, resolve);
+    return await this.#listeners.add(server, host, port).catch((error: unknown) => {
+      const { name, title } = this.#settings.protocol;
+      const place = `${host}:${port} (${messageOf(error)})`;
+      throw new Error(`${title} cannot be served on ${place}: set another port under \`${name}\`.`);
     });
-    const address = server.address();
-    return typeof address === "object" && address !== null ? address.port : port;
+  }
+
+  /** A closed port stops listening: some clients try no further address after a server has accepted and dropped them. */
+  setOpen(isOpen: boolean): void {
+    void (isOpen ? this.#listeners.setOpen(true) : this.close());
   }
 
   /** Passes received bytes to the gateway until `untilMs`. Returns whether all were passed on. */
@@ -127,10 +128,15 @@ export class GatewayPort {
 
   async close(): Promise<void> {
     for (const connection of this.#connections) connection.destroy();
-    await Promise.all(this.#servers.map((server) => new Promise((resolve) => server.close(resolve))));
+    for (const id of this.#sockets.keys()) this.#forget(id);
+    await this.#listeners.setOpen(false);
   }
 
   #accept(socket: Socket): void {
+    if (!this.#listeners.isOpen) {
+      socket.destroy();
+      return;
+    }
     const id = this.#nextId;
     this.#nextId += 1;
     this.#sockets.set(id, socket);

@@ -61,6 +61,8 @@ export type LinksHandlers = {
   peer(messages: readonly PeerMessage[], stamp: Stamp | null): void;
   /** A running board has published its stamp; `null` for an earlier release. */
   stamp(board: BoardId, stamp: Stamp | null): void;
+  /** A stamp has arrived in a retained status, or from a board that is missing from `boards`. */
+  overheardStamp(board: BoardId, stamp: Stamp): void;
   /** Another board has published its status. It may be missing from `boards`. */
   anyStatus(status: StatusEnvelope): void;
   readonly twin: TwinsSettings["onTwin"];
@@ -144,7 +146,10 @@ export class Links {
       nowMs,
       handlers: {
         status: (status, isRetained) => this.#onStatus(status, isRetained),
-        unlistedStatus: handlers.anyStatus,
+        unlistedStatus: (status) => {
+          handlers.anyStatus(status);
+          if (status.stamp !== undefined) handlers.overheardStamp(status.from, status.stamp);
+        },
         ownStatus: (status, isRetained) => this.twins.note(status, isRetained),
         peer: (messages, from, stamp) => {
           if (!this.#sameReplication.includes(from) || !this.twins.takesPart) return;
@@ -340,6 +345,7 @@ export class Links {
     const { from, online, stamp } = status;
     this.#sameReplication.note(status);
     this.#settings.handlers.anyStatus(status);
+    if (isRetained && stamp !== undefined) this.#settings.handlers.overheardStamp(from, stamp);
     // A retained status may be from before all cards were restored together.
     if (isRetained || !online) return;
     if (stamp !== undefined || !this.#reads(from, foundingFormat)) this.#settings.handlers.stamp(from, stamp ?? null);

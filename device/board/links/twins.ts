@@ -84,8 +84,11 @@ export class Twins {
 }
 
 /** A card that the other boards count as their member beats an older process with any other card. */
-function claimOf({ member, leader, founding, doubtedBy, damage }: BoardStatus, others: readonly BoardStatus[]): number {
-  if (doubtedBy !== undefined || damage !== undefined) return 0;
+function claimOf(
+  { member, leader, founding, doubtedBy, damage, replacedBy }: BoardStatus,
+  others: readonly BoardStatus[],
+): number {
+  if (doubtedBy !== undefined || damage !== undefined || replacedBy !== undefined) return 0;
   const supporters = others.filter(
     (other) => other.founding === founding && [...other.voters, ...other.learners].includes(member),
   );

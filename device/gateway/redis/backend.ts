@@ -99,6 +99,8 @@ export type CacheFigures = {
   readonly leader: Candidate | null;
   /** The other candidates, in the order in which they would take over. */
   readonly standbys: readonly Standby[];
+  /** The boards that an operator has removed. Neither `leader` nor `standbys` names one. */
+  readonly removed: readonly string[];
   /** This board's wall clock, to which absolute expiry times refer. */
   readonly nowMs: number;
   /** The number of the last entry that this board has applied. */

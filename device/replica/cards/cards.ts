@@ -1,4 +1,4 @@
-/** Keeps the messages of foreign and outdated cards from the core, by the stamps of their boards. See decision 0048. */
+/** Keeps the messages of foreign and outdated cards from the core, by the stamps of their boards. See decisions 0048 and 0057. */
 
 import { settledIdOf } from "../../founding.ts";
 import type { Raft } from "../../raft/index.ts";
@@ -12,6 +12,9 @@ import type { ReplicaSettings } from "../settings.ts";
 import { ClusterIdentity } from "./cluster-identity.ts";
 import type { Doubts } from "./doubts.ts";
 import { isProbe } from "./majority-probe.ts";
+import { Removal } from "./removal.ts";
+import { isOlderThanIdentities } from "./rules.ts";
+import { Successors } from "./successors.ts";
 import type { Witness } from "./witness.ts";
 
 type OwnCard = {
@@ -27,6 +30,10 @@ export class Cards {
   /** The boards whose latest stamp showed another founding, until they go offline. */
   readonly strangers = new Set<BoardId>();
   readonly doubts: Doubts;
+  readonly removal: Removal;
+  readonly successors: Successors;
+  /** The strangers whose cluster this board's has replaced. */
+  readonly #replacedStrangers = new Set<BoardId>();
   /** The boards whose latest stamp showed data of a founded cluster, until they go offline. Valid while this log is empty. */
   readonly #founded = new Set<BoardId>();
   readonly #hasFounders: boolean;
@@ -46,6 +53,8 @@ export class Cards {
   ) {
     this.identity = new ClusterIdentity(raft, settings, formats, storage.founding);
     this.doubts = doubts;
+    this.removal = new Removal(raft, witness, settings);
+    this.successors = new Successors(settings);
     this.#hasFounders = boot.founders !== undefined;
     this.#raft = raft;
     this.#storage = storage;
@@ -57,6 +66,26 @@ export class Cards {
   }
 
   get stamp(): Stamp {
+    const stamp = this.#cardStamp;
+    const removed = this.removal.committed;
+    const successor = this.#isReplaceable ? this.successors.seenOf(stamp.founding) : null;
+    if (removed === undefined && successor === null) return stamp;
+    return { ...stamp, ...(removed && { removed }), ...(successor && { successor }) };
+  }
+
+  /** A running board of the cluster that has replaced this one; otherwise `null`. */
+  get replacedBy(): BoardId | null {
+    return this.#isReplaceable ? (this.successors.knownOf(this.identity.founding)?.board ?? null) : null;
+  }
+
+  /** Whether the card belongs to a cluster. Any other card may still join the successor. */
+  get #isReplaceable(): boolean {
+    const { founding } = this.identity;
+    return settledIdOf(founding) !== null || isOlderThanIdentities(founding, this.#raft.lastIndex === 0);
+  }
+
+  /** The part of the stamp that describes this card. */
+  get #cardStamp(): Stamp {
     const { founding } = this.identity;
     const stamp = { member: this.#raft.id, life: this.#life, founding, started: this.#started, saved: this.#saved };
     if (founding?.isInherited) return { ...stamp, witnessed: [...this.#witness.sightingsIn(founding.id).keys()] };
@@ -65,10 +94,13 @@ export class Cards {
       : stamp;
   }
 
-  /** Why clients must get no answer from this card's data; otherwise `null`. */
+  /** Why clients must get no answer from this card's data, by any protocol; otherwise `null`. */
   get whyNotServing(): string | null {
     if (this.doubts.exist) return "another board has seen a later state of this board's card";
-    const isOutsider = 2 * this.strangers.size > this.#settings.boards.length;
+    if (this.replacedBy !== null) return "a restore or a recovery has replaced this board's cluster";
+    if (this.removal.isRemoved) return "an operator has removed this board from the members";
+    const { memberRules, boards } = this.#settings;
+    const isOutsider = memberRules.isOutnumbered(this.strangers.size, this.#replacedStrangers.size, boards.length);
     return isOutsider ? "this board's card belongs to another cluster of the same name" : null;
   }
 
@@ -81,20 +113,31 @@ export class Cards {
   check(board: BoardId, stamp: Stamp | null): "fits" | "foreign" | "outdated" {
     const theirs = stamp ?? { member: board, life: 0, founding: null, started: 0, saved: 0 };
     if (this.doubts.exist) this.doubts.contact(board, theirs.life);
-    if (!this.#settings.memberRules.isSameCluster(this.stamp, theirs)) {
-      if (!this.strangers.has(board)) this.#settings.observer.stranger?.(board);
-      this.strangers.add(board);
+    if (!this.noteReports(board, theirs)) {
+      this.#noteStranger(board, theirs);
       return "foreign";
     }
     this.strangers.delete(board);
+    this.#replacedStrangers.delete(board);
     if (this.#raft.lastIndex === 0) this.#noteFounding(board, theirs);
     return stamp === null || this.#isUpToDate(board, stamp) ? "fits" : "outdated";
+  }
+
+  /** Notes the successors and removals in a stamp, which may be an old one. Returns whether it is from this cluster. */
+  noteReports(board: BoardId, stamp: Stamp): boolean {
+    const own = this.#cardStamp;
+    this.successors.note(board, stamp);
+    if (!this.#settings.memberRules.isSameCluster(own, stamp)) return false;
+    this.identity.complete(stamp.founding);
+    this.removal.note(stamp, own);
+    return true;
   }
 
   /** Whether the core may get a message from a card with this stamp. */
   admits(message: PeerMessage, stamp: Stamp | null): boolean {
     const fit = this.check(boardOf(message.from), stamp);
     if (fit !== "fits") return fit === "outdated" && isProbe(message);
+    if (this.replacedBy !== null || this.#wouldJoinReplaced(stamp)) return false;
     if (stamp?.isBlank !== true || (message.type !== "voteReply" && message.type !== "preVoteReply")) return true;
     // Empty cards must not found a second cluster beside one that has data.
     if (this.#raft.lastIndex === 0) return this.#founded.size === 0 || settledIdOf(this.identity.founding) !== null;
@@ -116,7 +159,22 @@ export class Cards {
   /** Forgets the card of a board that has gone offline. */
   gone(board: BoardId): void {
     this.strangers.delete(board);
+    this.#replacedStrangers.delete(board);
     this.#founded.delete(board);
+  }
+
+  #noteStranger(board: BoardId, theirs: Stamp): void {
+    const { observer, memberRules } = this.#settings;
+    const { founding } = this.identity;
+    if (!this.strangers.has(board)) observer.stranger?.(board);
+    this.strangers.add(board);
+    if (founding !== null && memberRules.replaces(founding, theirs.founding)) this.#replacedStrangers.add(board);
+    else this.#replacedStrangers.delete(board);
+  }
+
+  /** Whether this card has no cluster yet, and the sender's has a successor. */
+  #wouldJoinReplaced(stamp: Stamp | null): boolean {
+    return !this.#isReplaceable && this.successors.knownOf(stamp?.founding ?? null) !== null;
   }
 
   #noteFounding(board: BoardId, { founding, isBlank }: Stamp): void {

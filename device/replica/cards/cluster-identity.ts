@@ -11,7 +11,7 @@ export class ClusterIdentity {
   readonly #raft: Raft;
   readonly #settings: ReplicaSettings;
   readonly #formats: MemberFormats;
-  /** It may not be durable yet. A settled one never changes. */
+  /** It may not be durable yet. The id of a settled one never changes. */
   #founding: Founding | null;
   #isUnsaved = false;
   /** The last term that this board has led without a settled identity. */
@@ -35,6 +35,12 @@ export class ClusterIdentity {
     const own = this.#founding;
     if (leaders === null || settledIdOf(own) !== null) return;
     if (leaders.id !== own?.id || !leaders.isTentative) this.#set(leaders);
+  }
+
+  /** Takes the lineage from another member. A board that joined with an earlier release has stored only the id. */
+  complete(others: Founding | null): void {
+    const own = this.#founding;
+    if (others?.lineage !== undefined && others.id === own?.id && own.lineage === undefined) this.#set(others);
   }
 
   /** Call before each drain of the core. A leader draws the identity, and settles it. */

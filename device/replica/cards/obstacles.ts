@@ -10,6 +10,7 @@ export type Obstacle = {
   readonly kind:
     | "damaged"
     | "doubted"
+    | "replaced"
     | "tooOld"
     | "removed"
     | "unlisted"
@@ -53,7 +54,7 @@ export function obstaclesOf(statuses: Statuses, spell: Spell): readonly Obstacle
     const [best] = peers.toSorted((one, other) => rank(other) - rank(one) || other.lastIndex - one.lastIndex);
     if (best === undefined) return [];
     const view = { board, own: statuses.get(board), statuses, peers, best, spell };
-    const found = ofCard(view) ?? ofVersion(view) ?? ofMembership(view) ?? ofMajority(view);
+    const found = ofSuccessor(view) ?? ofCard(view) ?? ofVersion(view) ?? ofMembership(view) ?? ofMajority(view);
     return found === null ? [] : [{ board, ...found }];
   });
 }
@@ -62,6 +63,15 @@ export function obstaclesOf(statuses: Statuses, spell: Spell): readonly Obstacle
 export function strangersOf(board: BoardId, statuses: Statuses): readonly BoardId[] {
   const keepsOut = (one: BoardId, other: BoardId): boolean => statuses.get(one)?.strangers?.includes(other) === true;
   return [...statuses.keys()].filter((other) => keepsOut(board, other) || keepsOut(other, board));
+}
+
+function ofSuccessor({ board, own, spell }: View): Found {
+  if (own?.replacedBy === undefined) return null;
+  const what = `it serves no client, because the restored or recovered cluster of ${own.replacedBy} has replaced its own. Its data is untouched`;
+  const cure =
+    "To let it join the new cluster, stop it, move its data directory aside and start it. Keep that directory: it may have writes that the new cluster lacks. " +
+    `To go back to the old cluster instead, switch off all boards of the new one, or run "${spell("recover", "--from", board)}".`;
+  return { kind: "replaced", what, cure };
 }
 
 function ofCard({ own, best, spell }: View): Found {
@@ -96,9 +106,10 @@ function ofMembership({ board, own, peers, best, spell }: View): Found {
   if (own === undefined && !isMember) return null;
   const isPinned = best.pinned?.includes(board) === true;
   const add = `"${spell("members", "add", board)}"`;
-  if (isPinned && !isMember) {
+  // A board that was added again reports its removal until it has caught up.
+  if ((isPinned && !isMember) || (own?.isRemoved && best.role !== "leader")) {
     const cure = `Switch it off, or add it again with ${add}.`;
-    return { kind: "removed", what: "an operator has removed it from the members", cure };
+    return { kind: "removed", what: "an operator has removed it from the members, so it serves no client", cure };
   }
   const unaware = peers.filter(
     ({ member, boards }) => members.includes(boardOf(member)) && boards?.includes(board) === false,

@@ -1,8 +1,8 @@
 /** The rules by which a board trusts the card of another, each a pure function, so that a mutant can replace one. */
 
-import { settledIdOf } from "../../founding.ts";
+import { type Founding, rootsOf, settledIdOf } from "../../founding.ts";
 import type { LogIndex, MemberId } from "../../raft/index.ts";
-import type { Stamp } from "../../transport/stamp.ts";
+import type { Stamp, Successor } from "../../transport/stamp.ts";
 
 /** Whether two cards may belong to the same founding. Both boards come to the same result. */
 function isSameCluster(one: Stamp, other: Stamp): boolean {
@@ -13,8 +13,36 @@ function isSameCluster(one: Stamp, other: Stamp): boolean {
 function admits({ founding, witnessed = [] }: Stamp, card: Stamp): boolean {
   if (founding === null || founding.isTentative) return true;
   if (settledIdOf(card.founding) !== null) return false;
-  const isOlderThanIdentities = card.isBlank !== true && (card.founding === null || card.founding.isInherited === true);
-  return !isOlderThanIdentities || (founding.isInherited === true && !witnessed.includes(card.member));
+  if (!isOlderThanIdentities(card.founding, card.isBlank === true)) return true;
+  return founding.isInherited === true && !witnessed.includes(card.member);
+}
+
+/** Whether a card has entries of a cluster that began without an identity. */
+export function isOlderThanIdentities(founding: Founding | null, isBlank: boolean): boolean {
+  return !isBlank && (founding === null || founding.isInherited === true);
+}
+
+/**
+ * Whether one cluster is the successor of another. An unknown root may be any cluster. Restores with a common root are
+ * ordered by their first indexes, so exactly one of two gives way, and the one that stays has the higher fencing tokens.
+ */
+function replaces({ id, lineage }: Founding, former: Founding | null): boolean {
+  if (lineage === undefined || id === former?.id) return false;
+  if (former === null) return lineage.roots === null;
+  const formerRoots = rootsOf(former);
+  const isRelated = lineage.roots?.some((root) => formerRoots?.includes(root) ?? true) ?? true;
+  const formerIndex = former.lineage?.index ?? 0;
+  return isRelated && (lineage.index === formerIndex ? id > former.id : lineage.index > formerIndex);
+}
+
+/** Another board's report counts too: otherwise a majority would serve of which only a part sees the successor. */
+function successorOf(seen: Successor | null, relayed: Successor | null): Successor | null {
+  return seen ?? relayed;
+}
+
+/** A board among a majority of strangers has the wrong card, unless its cluster has replaced theirs. */
+function isOutnumbered(strangers: number, replacedStrangers: number, boards: number): boolean {
+  return 2 * (strangers - replacedStrangers) > boards;
 }
 
 /** A process starts with all that an earlier one has saved. Otherwise its card is an older copy, or has lost its end. */
@@ -50,6 +78,9 @@ function formatOfMember(reported: number | undefined, inUse: number): number {
 /** The rules by name. They are part of `memberRules`. */
 export const cardRules = {
   isSameCluster,
+  replaces,
+  successorOf,
+  isOutnumbered,
   hasGoneBack,
   maySettleIdentity,
   foundersOf,

@@ -1,10 +1,13 @@
-/** How far the cards of the other members have come, in memory and in the file `peers`. Without that file, a board notices less. */
+/**
+ * What the other members have reported, in memory and in the file `peers`: how far their cards have come, and this board's
+ * removal. Without that file, a board notices less.
+ */
 
 import { isCount, isText, listOr, objectOr, parseJson, toAsciiJson } from "../../json.ts";
 import type { MemberId } from "../../raft/index.ts";
 import type { Disk } from "../../storage/index.ts";
 import { sealText, unsealText } from "../../storage/sealed-text.ts";
-import type { Stamp } from "../../transport/stamp.ts";
+import type { EntryId, Stamp } from "../../transport/stamp.ts";
 
 /** The highest progress that a member has reported, and the process that reported it. */
 export type Sighting = Pick<Stamp, "life" | "saved">;
@@ -23,6 +26,7 @@ export class Witness {
   #founding: string | null = null;
   /** In the order of the members' last starts. */
   readonly #sightings = new Map<MemberId, Sighting>();
+  #removal: EntryId | null = null;
   #isUnsaved = false;
   #isWriting = false;
   #nextWriteUs = 0;
@@ -36,12 +40,19 @@ export class Witness {
     return this.#founding;
   }
 
+  /** The entry at which this board was reported as removed, if it was. */
+  get removal(): EntryId | null {
+    return this.#removal;
+  }
+
   /** Reads the file. One that is missing or damaged counts as empty. */
   load(done: () => void): void {
     this.#disk.read(file, (read) => {
       const unsealed = read.ok ? unsealText(kind, read.value) : null;
       const content = unsealed?.kind === "valid" ? parseJson(unsealed.text) : null;
-      const { founding, members } = objectOr(content);
+      const { founding, members, removal } = objectOr(content);
+      const { index, term } = objectOr(removal);
+      this.#removal = isCount(index) && isCount(term) ? { index, term } : null;
       this.#founding = isText(founding) ? founding : null;
       for (const row of listOr(members)) {
         const [member, life, saved] = listOr(row);
@@ -53,9 +64,26 @@ export class Witness {
 
   /** The sightings within a cluster. Those of any other are forgotten. */
   sightingsIn(founding: string): ReadonlyMap<MemberId, Sighting> {
-    if (founding !== this.#founding) this.#sightings.clear();
-    this.#founding = founding;
+    this.enter(founding);
     return this.#sightings;
+  }
+
+  /** Forgets the reports of any other cluster. Does nothing while the board has no identity. */
+  enter(founding: string | null): void {
+    if (founding === null || founding === this.#founding) return;
+    this.#founding = founding;
+    this.#sightings.clear();
+    this.#removal = null;
+  }
+
+  /** Sets `removal`, and writes the file at once if that is a change. */
+  setRemoval(removal: EntryId | null, nowUs: number): void {
+    if (removal !== this.#removal) {
+      this.#removal = removal;
+      this.#isUnsaved = true;
+      this.#nextWriteUs = 0;
+    }
+    this.#writeIfDue(nowUs);
   }
 
   /** Notes a stamp that fits the sightings so far, and writes the file if that is due. */
@@ -90,10 +118,11 @@ export class Witness {
   #writeIfDue(nowUs: number): void {
     if (!this.#isUnsaved || this.#isWriting || nowUs < this.#nextWriteUs) return;
     const members = Array.from(this.#sightings, ([member, { life, saved }]) => [member, life, saved]);
+    const content = { founding: this.#founding, members, ...(this.#removal && { removal: this.#removal }) };
     this.#isUnsaved = false;
     this.#isWriting = true;
     this.#nextWriteUs = nowUs + writeEveryUs;
-    this.#disk.replace(file, sealText(kind, toAsciiJson({ founding: this.#founding, members })), ({ ok }) => {
+    this.#disk.replace(file, sealText(kind, toAsciiJson(content)), ({ ok }) => {
       this.#isWriting = false;
       this.#isUnsaved ||= !ok;
     });

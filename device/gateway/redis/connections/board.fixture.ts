@@ -92,6 +92,7 @@ export class TestBoard implements Backend {
       isLeader: this.isLeader,
       leader: { board: "pi-2", token: 7, path: "/a" },
       standbys: [{ board: "pi-1", entries: 11, silentUs: 0 }],
+      removed: [],
       nowMs: 1_800_000_000_250,
       entries: 12,
       unlogged: 0,

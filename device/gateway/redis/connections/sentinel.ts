@@ -28,7 +28,9 @@ export const sentinelCommands: ServerCommands = {
   "sentinel|master": query(master),
   "sentinel|replicas": replicas,
   "sentinel|slaves": replicas,
-  "sentinel|sentinels": query(({ peer }) => (peer.boards ?? []).map((address) => map(fieldsOf(address, "sentinel")))),
+  "sentinel|sentinels": query((connection, figures) =>
+    sentinelsFor(connection, figures).map((address) => map(fieldsOf(address, "sentinel"))),
+  ),
 };
 
 /** Publishes what Sentinel does after a failover. node-redis reacts only to `+slave`, most others to `+switch-master`. */
@@ -59,6 +61,10 @@ export function standbysFor({ peer }: Connection, { standbys }: CacheFigures): r
   );
 }
 
+function sentinelsFor({ peer }: Connection, { removed }: CacheFigures): readonly BoardAddress[] {
+  return (peer.boards ?? []).filter(({ board }) => !removed.includes(board));
+}
+
 /** If a board's address is unknown, one that relays to it. */
 function addressFor({ peer }: Connection, name: string): BoardAddress | undefined {
   return peer.boards?.find(({ board }) => board === name) ?? peer.boards?.[0];
@@ -80,7 +86,7 @@ function query(answer: (connection: Connection, figures: CacheFigures) => Reply)
 function master(connection: Connection, figures: CacheFigures): Reply {
   const address = leaderFor(connection, figures);
   const flags = isUp(connection, figures) && address !== undefined ? "master" : "master,s_down,disconnected";
-  const boards = connection.peer.boards?.length ?? 1;
+  const boards = Math.max(1, sentinelsFor(connection, figures).length);
   const counts = {
     "config-epoch": figures.leader?.token ?? 0,
     "num-slaves": figures.standbys.length,

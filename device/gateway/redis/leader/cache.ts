@@ -97,10 +97,14 @@ export class Cache implements Backend {
     const copy = this.#leader?.copy ?? this.#leaderless.view();
     const { machine, counts } = copy;
     const [leader = null, ...standbys] = this.#election.candidates;
+    // A removed board stays a candidate until its session expires.
+    const removed = this.#context.host.removedBoards?.() ?? [];
+    const remaining = standbys.filter(({ board }) => !removed.includes(board));
     return {
       isLeader: this.#isServing,
-      leader,
-      standbys: standbys.map((standby) => this.#offsets.describe(standby, this.#nowUs)),
+      leader: leader !== null && removed.includes(leader.board) ? null : leader,
+      standbys: remaining.map((standby) => this.#offsets.describe(standby, this.#nowUs)),
+      removed,
       nowMs: Math.floor(this.#context.host.wallMs()),
       entries: machine.numberOf(machine.token),
       unlogged: copy.changes - copy.loggedChanges,
