@@ -18,7 +18,7 @@ export type Founding = {
 export type Lineage = {
   /** The entry of its first snapshot. It is above all indexes of the clusters that its restore could see. */
   readonly index: number;
-  /** The ids of the clusters without a lineage at which its chain of restores began; `null` if one of them is unknown. */
+  /** The ids of the clusters at which its chain of restores began; `null` if one of them is unknown. */
   readonly roots: readonly string[] | null;
 };
 

@@ -1,5 +1,6 @@
 /** The data of a cluster apart from its boards, and the cluster that is founded from it. See decision 0053. */
 
+import type { Founding, Lineage } from "../founding.ts";
 import type { MachineHost } from "../machine/host.ts";
 import type { LogIndex, Term } from "../raft/index.ts";
 import type { Disk, SegmentDisk } from "../storage/index.ts";
@@ -29,6 +30,8 @@ export type Origin = {
   readonly index: LogIndex;
   readonly term: Term;
   readonly timeMs: number;
+  /** The identity of the cluster. Missing or `null` if it had none, and in a file of format 7. */
+  readonly founding?: Founding | null;
 };
 
 /** The next batches of a partition, possibly none, and its first offset when they were read. */
@@ -42,6 +45,8 @@ export type NewCluster = {
   readonly cluster: string;
   /** See `restoreRules.identityOf`. */
   readonly founding: string;
+  /** What it replaces. Left out if a founder runs a release that cannot store that. */
+  readonly lineage?: Lineage | undefined;
   /** The entry of its first snapshot: see `restoreRules.firstIndex`. */
   readonly index: LogIndex;
   readonly term: Term;

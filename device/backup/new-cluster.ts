@@ -1,10 +1,11 @@
 /** Decides whether a new cluster may replace the present one, and where its log begins. */
 
+import { type Founding, lineageOf } from "../founding.ts";
 import { type LogIndex, simpleConfiguration } from "../raft/index.ts";
 import type { NewCluster, Origin } from "./backup.ts";
-import type { Card } from "./read-card.ts";
+import type { Card, UsedCard } from "./read-card.ts";
 import { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
-import { type Refusal, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
+import { type Refusal, type RunningBoard, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
 import { hasMajority } from "./survivors.ts";
 
 /** What a new cluster follows. */
@@ -48,5 +49,17 @@ export function chooseCluster(
   const index = rules.firstIndex(origin.index, lastIndex, origin.timeMs === 0 ? 0 : nowMs - origin.timeMs);
   if (index > firstIndexMax) return null;
   const lastTerm = Math.max(origin.term, ...running.map(({ term }) => term), ...stopped.map((card) => card.lastTerm));
-  return { cluster, founding, index, term: lastTerm + 1, founders, absent };
+  const lineage = lineageOf(index, [origin.founding ?? null, ...presentIdentities(running, stopped, absent)]);
+  return { cluster, founding, lineage, index, term: lastTerm + 1, founders, absent };
+}
+
+/** The identities that the boards have now, which may differ from the backup's. `null` stands for an unknown one. */
+function presentIdentities(
+  running: readonly RunningBoard[],
+  stopped: readonly UsedCard[],
+  absent: readonly string[],
+): readonly (Founding | null)[] {
+  const reported = running.filter(({ lastIndex }) => lastIndex > 0).map(({ founding: id }) => (id ? { id } : null));
+  const known = [...reported, ...stopped.map(({ founding }) => founding)];
+  return known.length === 0 && absent.length > 0 ? [null] : known;
 }

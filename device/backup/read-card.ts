@@ -90,7 +90,7 @@ export function* backupOfCards(
   }
   const { timeMs } = objectOr(parseJson(machines.snapshot(1).next().value?.data ?? ""));
   const { boot, lastIndex: index, lastTerm: term } = best;
-  const origin = { cluster: boot.cluster, index, term, timeMs: isCount(timeMs) ? timeMs : 0 };
+  const origin = { cluster: boot.cluster, index, term, timeMs: isCount(timeMs) ? timeMs : 0, founding: best.founding };
   const holders = cards.flatMap((card) => {
     if (card.kind === "blank" || card.boot === null || card.disks.records === null) return [];
     const founding = settledIdOf((card.kind === "used" ? card : best).founding);

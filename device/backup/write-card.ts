@@ -1,6 +1,6 @@
 /** Writes the card of a new cluster's founder. */
 
-import { foundingFormat } from "../founding.ts";
+import { formatOfFounding, foundingFormat } from "../founding.ts";
 import { contentLabels } from "../machine/labels.ts";
 import { simpleConfiguration } from "../raft/index.ts";
 import { bootFile, encodeBootRecord } from "../storage/boot-record.ts";
@@ -17,7 +17,7 @@ import { writeReplicas } from "./event-log-records.ts";
  * The caller sets former data aside first, and never writes a card again for a founder that has run.
  */
 export function* writeCard({ log, records }: CardDisks, board: string, next: NewCluster, state: Backup): Task<void> {
-  const { cluster, founding, index, term, founders } = next;
+  const { cluster, founding, lineage, index, term, founders } = next;
   const owner = { cluster, board, member: board };
   yield* wait((done) => log.replace(bootFile, encodeBootRecord(owner, "formatting"), done));
   yield* erase(log);
@@ -32,10 +32,11 @@ export function* writeCard({ log, records }: CardDisks, board: string, next: New
     hardState: { term, votedFor: null },
     lastIndex: index,
     lastTerm: term,
-    founding: { id: founding },
+    founding: { id: founding, ...(lineage && { lineage }) },
   };
+  const label = Math.max(labelOf(state), formatOfFounding(header.founding));
   yield* wait((done) => log.replace(segmentFile(1), encodeNewSegment(header, 1), done));
-  yield* wait((done) => log.replace(bootFile, encodeBootRecord(owner, "formatted", labelOf(state)), done));
+  yield* wait((done) => log.replace(bootFile, encodeBootRecord(owner, "formatted", label), done));
 }
 
 /** The format that a board must read to open a card with this state. */

@@ -14,6 +14,7 @@ import {
   type Survey,
 } from "../../../device/backup/index.ts";
 import { messageOf } from "../../../device/errors.ts";
+import { lineageFormat } from "../../../device/founding.ts";
 import { indexOfZxid } from "../../../device/machine/tree/node.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import type { Interruption } from "../../base/shell.ts";
@@ -51,7 +52,7 @@ export async function foundCluster(call: Call, plan: Plan): Promise<void> {
   enforce(checkNoSecondCluster(plan.survey));
   // Refuses an impossible `--above` before the question.
   drawCluster(call, plan.survey, { backup, own: [] });
-  for (const folder of site.founders) await folder.requireFormat?.(labelOf(backup));
+  const storesLineage = await checkReleases(call, backup);
   shell.out.write(`${planText(site, backup).join("\n")}\n`);
   if (!(await mayProceed(call, await mustAsk(call, plan)))) return;
 
@@ -60,7 +61,8 @@ export async function foundCluster(call: Call, plan: Plan): Promise<void> {
   const interruption = shell.noteInterruption();
   await whileStopped(foldersOf(site), async () => {
     const replacement = await plan.readStopped(survey);
-    const next = drawCluster(call, survey, replacement);
+    const drawn = drawCluster(call, survey, replacement);
+    const next = storesLineage ? drawn : { ...drawn, lineage: undefined };
     const id = `${new Date().toISOString().slice(0, 10)}-${next.founding}`;
     await stageAll(call, id, next, renew(replacement.backup, next, emptyMachines()), interruption);
     // Clients may follow a backup to a cluster of another name.
@@ -80,6 +82,20 @@ export async function foundCluster(call: Call, plan: Plan): Promise<void> {
     );
   });
   shell.out.write(nextStep(options));
+}
+
+/** Fails unless all boards can read the data. Returns whether they can also store a lineage, and warns if not. */
+async function checkReleases({ shell, site }: Call, backup: Backup): Promise<boolean> {
+  const older: string[] = [];
+  for (const folder of site.founders) {
+    const format = (await folder.requireFormat?.(labelOf(backup))) ?? lineageFormat;
+    if (format < lineageFormat) older.push(folder.board);
+  }
+  if (older.length === 0) return true;
+  shell.out.write(
+    `The release on ${listed(older)} cannot record which cluster this replaces. Keep the old cards out: a majority of them would serve again.\n`,
+  );
+  return false;
 }
 
 async function mustAsk({ shell, site }: Call, { unfinished, namesLosses }: Plan): Promise<boolean> {

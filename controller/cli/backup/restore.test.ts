@@ -46,7 +46,7 @@ function writeBackup(): string {
 test.each([
   ["truncated", (text: string) => text.slice(0, -1), "incomplete or damaged"],
   ["changed", (text: string) => text.replace("old", "odd"), "incomplete or damaged"],
-  ["newer", (text: string) => text.replace("7", "8"), "has format 8"],
+  ["newer", (text: string) => text.replace("8", "9"), "has format 9"],
   ["empty", () => "", "is not a backup"],
 ])("a file that is %s is refused before anything is created", async (_, change, message) => {
   writeFileSync(at("file"), change(writeBackup()));

@@ -5,6 +5,7 @@ import { statSync } from "node:fs";
 import { endOf } from "../../../device/backup/event-log-records.ts";
 import { type Backup, partitionsOf, type Records } from "../../../device/backup/index.ts";
 import { messageOf } from "../../../device/errors.ts";
+import { parseFounding } from "../../../device/founding.ts";
 import { createMachineHost, type MachineHost } from "../../../device/machine/host.ts";
 import { contentOfSnapshot, formatMax } from "../../../device/machine/labels.ts";
 import { createMachines } from "../../../device/machine/machines.ts";
@@ -12,7 +13,7 @@ import { Fields, parseObject } from "../../../device/transport/fields.ts";
 import { readBytes } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
 
-const label = 7;
+const label = 8;
 const lastLineBytes = "sha256 \n".length + 64;
 const stepBytes = 1_024 * 1_024;
 
@@ -58,6 +59,7 @@ export function readContent(path: string, lengthBytes: number): Backup {
     const origin = parse({ ...parseObject(made), ...parseObject(moment) }, (fields) => ({
       cluster: fields.name("cluster"),
       timeMs: fields.whole("timeMs"),
+      founding: fields.has("founding") ? parseFounding(fields.value("founding")) : null,
       index: fields.whole("index"),
       term: fields.whole("term"),
     }));

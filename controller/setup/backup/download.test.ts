@@ -15,7 +15,7 @@ function createLeader() {
   const write = (key: string) => machines.machines.get("kv")?.restore({ key, value, version: 1 });
   for (const key of ["a", "b", "c"]) write(key);
   const raft = { role: "leader", term: 2, appliedIndex: 9, termAt: () => 2 };
-  const transfers = new BackupTransfers({ raft, machines }, []);
+  const transfers = new BackupTransfers({ raft, machines, whyNotServing: null }, []);
   const serve = (request: object) =>
     new Promise((resolve) => transfers.serve(request, ({ outcome }) => resolve(outcome)));
   return { raft, write, serve };

@@ -47,7 +47,8 @@ export async function openRackFolder(board: string, host: CommandHost, scratch: 
     list,
     async requireFormat(label) {
       const line = await execute(inData(`sed -n '/^.. adrift-label-max /p' ${root}/opt/adrift/board.mjs`));
-      if ((formatsOf(line)?.labelMax ?? 1) >= label) return;
+      const labelMax = formatsOf(line)?.labelMax ?? 1;
+      if (labelMax >= label) return labelMax;
       throw new BenchFailure(
         `${board} runs a release that cannot read format ${label}. Update it with "${benchCommand("deploy")}". Without a ` +
           `majority, use "${benchCommand("flash", board)} --node ARCHIVE --drive DRIVE --join", which keeps its data.`,

@@ -25,8 +25,8 @@ export interface BoardFolder {
   readonly board: string;
   /** Where it is, for messages. */
   readonly place: string;
-  /** Fails if the board's program cannot read this format. Absent where the user chooses the program. */
-  requireFormat?(label: number): Promise<void>;
+  /** Returns the newest format that the board's program reads, and fails below `label`. Absent where the user chooses the program. */
+  requireFormat?(label: number): Promise<number>;
   /** Keeps the board from using the folder, until `start`. */
   stop(): Promise<void>;
   start(): Promise<void>;

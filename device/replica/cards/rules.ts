@@ -29,8 +29,10 @@ export function isOlderThanIdentities(founding: Founding | null, isBlank: boolea
 function replaces({ id, lineage }: Founding, former: Founding | null): boolean {
   if (lineage === undefined || id === former?.id) return false;
   if (former === null) return lineage.roots === null;
+  const { roots } = lineage;
   const formerRoots = rootsOf(former);
-  const isRelated = lineage.roots?.some((root) => formerRoots?.includes(root) ?? true) ?? true;
+  const isRelated =
+    roots === null || formerRoots === null || [former.id, ...formerRoots].some((root) => roots.includes(root));
   const formerIndex = former.lineage?.index ?? 0;
   return isRelated && (lineage.index === formerIndex ? id > former.id : lineage.index > formerIndex);
 }
