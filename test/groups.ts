@@ -45,6 +45,7 @@ const gate: readonly Group[] = [
       "controller/cutters/leases/cutters",
       "controller/cli/lab/verdicts",
       "controller/cli/local/up",
+      "controller/cli/members/drain",
       "controller/setup/cards/flash",
       "test/kafka/encrypted",
       "test/redis/encrypted",

@@ -9,7 +9,7 @@ import { type CardProblem, cardProblems, onlineStatuses } from "./cards.ts";
 
 /** Why a board does not take part or has closed a connection, and the cure. */
 export type Problem = Omit<Obstacle, "kind"> & {
-  readonly kind: Obstacle["kind"] | CardProblem["kind"] | "stopped" | "unseen" | "closed";
+  readonly kind: Obstacle["kind"] | CardProblem["kind"] | "stopped" | "unseen" | "closed" | "draining";
 };
 
 /** The cure for a running board that no broker reports. */
@@ -40,4 +40,10 @@ export function problemsOf(
     return [{ board, kind: "stopped", what: "it has stopped itself", cure: printable(failure) }];
   });
   return [...stopped, ...cardProblems(current), ...obstacles, ...unseen, ...closings];
+}
+
+/** The problem of a board whose removal is under way, or was interrupted. */
+export function drainProblem(board: string): Problem {
+  const cure = `Complete the removal with "${clientCommand("members", "remove", board)}", or cancel it with "${clientCommand("members", "add", board)}".`;
+  return { board, kind: "draining", what: "its removal has begun, and other boards take over its partitions", cure };
 }

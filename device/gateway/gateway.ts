@@ -5,7 +5,7 @@ import type { Json } from "../json.ts";
 import type { Applied } from "../machine/host.ts";
 import type { Machine } from "../machine/machine.ts";
 import type { Random } from "../random.ts";
-import type { DiskRoom, Inheritance, SegmentDisk, SetAside } from "../storage/disk.ts";
+import type { DiskRoom, Inherit, SegmentDisk, SetAside } from "../storage/disk.ts";
 import type { Reply, Request } from "../transport/protocol.ts";
 
 /** The protocol of another system, which boards can serve on a TCP port. `protocols.ts` lists them all. */
@@ -193,7 +193,7 @@ export type StoringHost = GatewayHost & {
    * The first call creates the folder. `null` until that is open, and `disk` must not be used; the board then settles.
    * If the folder is that of another member, `inherit` gets its id, again and again until it decides.
    */
-  readonly diskId: (inherit: (id: string) => Inheritance | null) => string | null;
+  readonly diskId: (inherit: Inherit) => string | null;
   readonly setAside: SetAside;
   /** The room that `disk` would have after these further bytes. Absent if only a failed write shows a full disk. */
   readonly roomAfter?: (bytes: number) => DiskRoom;

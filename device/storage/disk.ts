@@ -85,3 +85,6 @@ export type SetAside = (isChosen: (file: string) => boolean, done: Done<string>)
  * that they count only after a comparison with other boards. `setAside` starts with an empty folder.
  */
 export type Inheritance = "trust" | "verify" | "setAside";
+
+/** Decides about the folder with this id, which another member owns; `null` if it cannot yet. */
+export type Inherit = (id: string) => Inheritance | null;

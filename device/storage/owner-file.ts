@@ -1,6 +1,6 @@
 /** The file that ties a gateway's folder to one member. */
 
-import type { Disk, Inheritance, SetAside } from "./disk.ts";
+import type { Disk, Inherit, SetAside } from "./disk.ts";
 import { sealText, unsealText } from "./sealed-text.ts";
 import { DiskFailure, type Task, wait } from "./task.ts";
 
@@ -20,8 +20,7 @@ export type Claim = {
   readonly member: string;
   /** Random. It replaces an id that does not stay. */
   readonly newId: string;
-  /** Decides about the folder of another member, as after the board has started over; `null` if it cannot yet. */
-  readonly inherit: (id: string) => Inheritance | null;
+  readonly inherit: Inherit;
   readonly setAside: SetAside;
 };
 

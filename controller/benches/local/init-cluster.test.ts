@@ -24,15 +24,15 @@ function record(content: object): void {
 
 describe("a cluster in a folder", () => {
   test("given a new folder, then all boards are initial members, also the next time", async () => {
-    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [] });
+    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [], onlyCopies: [] });
     expect(await findLog(path("pi-2"))).toEqual({ cluster: "table", board: "pi-2", member: "pi-2", founders });
-    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [] });
+    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [], onlyCopies: [] });
   });
 
   test.each(["pi-2", "pi-2/log"])("given that %s is removed, then that board joins again", async (removed) => {
     await initCluster(folder, three);
     rmSync(path(removed), { recursive: true });
-    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: ["pi-2"] });
+    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: ["pi-2"], onlyCopies: [] });
     expect(await findLog(path("pi-2"))).toBe("none");
   });
 
@@ -41,12 +41,12 @@ describe("a cluster in a folder", () => {
     for (const name of founders) rmSync(path(name), { recursive: true });
     await expect(initCluster(folder, three)).rejects.toThrow("whose boards have all lost their data");
     rmSync(path("bench.json"));
-    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [] });
+    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [], onlyCopies: [] });
   });
 
   test("given a bench with more boards, then the new ones ask to join", async () => {
     await initCluster(folder, three);
-    expect(await initCluster(folder, five)).toEqual({ founders, newcomers: ["pi-4", "pi-5"] });
+    expect(await initCluster(folder, five)).toEqual({ founders, newcomers: ["pi-4", "pi-5"], onlyCopies: [] });
     expect(readdirSync(folder).sort()).toEqual(["bench.json", ...founders]);
   });
 
@@ -71,7 +71,7 @@ describe("a cluster in a folder", () => {
     await provision(path("pi-1"), { cluster: "table", board: "pi-1" });
     mkdirSync(path("pi-2", "log"), { recursive: true });
     writeFileSync(path("pi-2", "log", "boot~"), "half");
-    expect(await initCluster(folder, five)).toEqual({ founders, newcomers: ["pi-4", "pi-5"] });
+    expect(await initCluster(folder, five)).toEqual({ founders, newcomers: ["pi-4", "pi-5"], onlyCopies: [] });
     for (const board of founders) expect(await findLog(path(board))).toMatchObject({ member: board });
     rmSync(path("pi-1"), { recursive: true });
     expect((await initCluster(folder, three)).newcomers).toEqual(["pi-1"]);
@@ -82,7 +82,7 @@ describe("a cluster in a folder", () => {
     writeFileSync(path("pi-1", "log", "boot"), "damaged");
     const boot = { cluster: "table", board: "pi-2", member: "pi-2" };
     writeFileSync(path("pi-2", "log", "boot"), encodeBootRecord(boot, "incomplete"));
-    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [] });
+    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [], onlyCopies: [] });
   });
 
   test("given a damaged log, or another cluster's, then it is no vote for a board that rejoins", async () => {
@@ -98,7 +98,7 @@ describe("a cluster in a folder", () => {
   test("given boards without a record, then they count as initial members if they match the bench", async () => {
     for (const board of founders) await provision(path(board), { cluster: "table", board });
     await expect(initCluster(folder, five)).rejects.toThrow("no bench.json with the initial members of their cluster");
-    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [] });
+    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [], onlyCopies: [] });
     expect((await initCluster(folder, five)).newcomers).toEqual(["pi-4", "pi-5"]);
   });
 

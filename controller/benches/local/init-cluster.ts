@@ -4,8 +4,9 @@
  */
 
 import { mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import * as z from "zod/mini";
+import { recordsFolder } from "../../../device/backup/index.ts";
 import {
   type FoundLog,
   findLog,
@@ -17,6 +18,7 @@ import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts
 import { Folder } from "../../../device/board/disk/folder.ts";
 import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
+import type { Copies } from "../../../device/departure/index.ts";
 import { parseJson } from "../../../device/json.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { benchCommand } from "../../base/advice.ts";
@@ -30,6 +32,8 @@ export type ClusterMembers = {
   readonly founders: readonly NodeName[];
   /** Boards with an empty disk in an existing cluster. They ask to join. */
   readonly newcomers: readonly NodeName[];
+  /** The partitions that only rejoining boards have. Those boards keep their records. */
+  readonly onlyCopies: readonly Copies[];
 };
 
 const recordName = "bench.json";
@@ -67,8 +71,7 @@ export async function initCluster(
   if (known.state === "founding") await complete(folder, known);
   else requireData(folder, logs);
   const rejoining = [...logs.keys()].filter((board) => rejoin.includes(board));
-  requireMajority(folder, stored, rejoining);
-  await setAside(folder, rejoining);
+  const onlyCopies = await prepareRejoin(folder, stored, rejoining);
   const names = bench.boards.map(({ name }) => name);
   for (const board of stored.removed) {
     if (names.includes(board)) onRemoved(board, null);
@@ -76,7 +79,11 @@ export async function initCluster(
   }
   const isNew = (name: NodeName) =>
     logs.has(name) ? rejoin.includes(name) : !(known.state === "founding" && known.founders.includes(name));
-  return { founders: known.founders, newcomers: names.filter((name) => isNew(name) && !stored.removed.includes(name)) };
+  return {
+    founders: known.founders,
+    newcomers: names.filter((name) => isNew(name) && !stored.removed.includes(name)),
+    onlyCopies,
+  };
 }
 
 /** Records the initial members before any of them gets its files. */
@@ -151,21 +158,36 @@ function checkMembers(
   }
 }
 
-/** Only a majority can admit a board again. */
-function requireMajority(folder: string, stored: StoredMembers, rejoining: readonly NodeName[]): void {
-  if (rejoining.length === 0 || stored.hasMajorityWithout(rejoining)) return;
-  throw new BenchFailure(
-    `Without the data of ${rejoining.join(", ")}, no majority in ${folder} could admit a board again. Nothing was changed. ` +
-      `Let fewer boards rejoin. If the data of a majority is lost for good, use "${benchCommand("recover", "--data", folder)}".`,
-  );
+/** Sets the data of these boards aside, except for records that no other board has. Returns the partitions of those. */
+async function prepareRejoin(
+  folder: string,
+  stored: StoredMembers,
+  rejoining: readonly NodeName[],
+): Promise<readonly Copies[]> {
+  if (rejoining.length === 0) return [];
+  const { hasMajority, onlyCopies } = await stored.without(rejoining);
+  if (!hasMajority) {
+    throw new BenchFailure(
+      `Without the data of ${rejoining.join(", ")}, no majority in ${folder} could admit a board again. Nothing was changed. ` +
+        `Let fewer boards rejoin. If the data of a majority is lost for good, use "${benchCommand("recover", "--data", folder)}".`,
+    );
+  }
+  const moved = rejoining.map(async (board) => {
+    if (!onlyCopies.some(({ missing }) => missing.includes(board))) return [board];
+    return (await readdir(join(folder, board))).flatMap((name) => (name === recordsFolder ? [] : join(board, name)));
+  });
+  await setAside(folder, (await Promise.all(moved)).flat());
+  return onlyCopies;
 }
 
-/** Moves these boards' folders into a new one, and returns its path; `null` without boards. */
-async function setAside(folder: string, moved: readonly NodeName[]): Promise<string | null> {
-  if (moved.length === 0) return null;
+/** Moves these paths, which are relative to `folder`, into a new folder, and returns that. */
+async function setAside(folder: string, moved: readonly string[]): Promise<string> {
   await mkdir(join(folder, asideName), { recursive: true });
   const place = await mkdtemp(join(folder, asideName, `${new Date().toISOString().slice(0, 10)}-`));
-  for (const board of moved) await retryWhileBusy(() => rename(join(folder, board), join(place, board)));
+  for (const path of moved) {
+    await mkdir(dirname(join(place, path)), { recursive: true });
+    await retryWhileBusy(() => rename(join(folder, path), join(place, path)));
+  }
   return place;
 }
 

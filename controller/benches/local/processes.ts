@@ -11,6 +11,7 @@ import type { Advertised, ListenAddress } from "../../../device/board/configurat
 import { folderError } from "../../../device/board/disk/data-folder-error.ts";
 import { makeFolder } from "../../../device/board/disk/folder.ts";
 import { type FolderLock, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
+import type { Copies } from "../../../device/departure/index.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import type { Bench, Board, Broker, NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
@@ -49,6 +50,8 @@ export type MachineEvent =
       readonly board: string;
       /** Whether it was an initial member, which has therefore lost its data. */
       readonly isFounder: boolean;
+      /** The partitions that no other board has, if there are any. */
+      readonly kept?: readonly Copies[];
     }
   /** A board is no member any more. `movedTo` has its folder; `null` if the bench still has the board. */
   | { readonly kind: "removed"; readonly board: string; readonly movedTo: string | null }
@@ -118,12 +121,13 @@ export async function createProcesses(settings: MachineSettings, layout: HostLay
   }
 
   const boards = new Map<NodeName, BoardProcess>();
-  const { founders, newcomers } = await withFolderErrors(folder, () =>
+  const { founders, newcomers, onlyCopies } = await withFolderErrors(folder, () =>
     initCluster(folder, bench, settings.rejoin, (board, movedTo) => onEvent({ kind: "removed", board, movedTo })),
   );
   await layout.cards?.insert(folder);
   for (const board of newcomers) {
-    onEvent({ kind: "joins", board, isFounder: founders.includes(board) });
+    const kept = onlyCopies.filter(({ missing }) => missing.includes(board));
+    onEvent({ kind: "joins", board, isFounder: founders.includes(board), ...(kept.length > 0 && { kept }) });
   }
   for (const board of bench.boards) {
     const configuration = writeConfiguration(

@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import {
+  backupOfCards,
   hasMajority,
   inspectFormatted,
   isOlderCopy,
@@ -9,9 +10,12 @@ import {
   restoreRules,
 } from "../../../device/backup/index.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
+import { canGo, type Departure, metadataIn } from "../../../device/departure/index.ts";
 import { settledIdOf } from "../../../device/founding.ts";
+import { createMachineHost } from "../../../device/machine/host.ts";
+import { createMachines } from "../../../device/machine/machines.ts";
 import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";
-import { boardsOf } from "../../../device/transport/message-codec.ts";
+import { boardOf, boardsOf } from "../../../device/transport/message-codec.ts";
 import { viewOf } from "../../cluster/stopped-cards.ts";
 
 /** The members according to the most recent log. All lists have the names of boards. */
@@ -19,8 +23,8 @@ export type StoredMembers = {
   readonly members: readonly string[];
   /** The boards that an operator has removed. */
   readonly removed: readonly string[];
-  /** Whether the other boards' logs are a majority. Damaged logs, older copies and other foundings have no vote. */
-  hasMajorityWithout(boards: readonly string[]): boolean;
+  /** What the other boards' folders have without these. Damaged logs, older copies and other foundings have no vote. */
+  without(boards: readonly string[]): Promise<Pick<Departure, "hasMajority" | "onlyCopies">>;
 };
 
 type Cluster = { readonly cluster: string; readonly founders: readonly string[] };
@@ -40,10 +44,18 @@ export async function readMembers(folder: string, known: Cluster, boards: readon
   return {
     members,
     removed: latest.pinned.filter((board) => !members.includes(board)),
-    hasMajorityWithout(absent) {
+    async without(absent) {
       const left = logs.filter(({ name }) => !absent.includes(name));
       const voting = left.filter((log) => !isOlderCopy(log, left));
-      return possible.every((configuration) => isMajority(voting, configuration));
+      const machines = createMachineHost({ machines: createMachines, isComplete: true });
+      if (voting[0] !== undefined) await finishTask(backupOfCards(voting[0].card, [], machines));
+      const departures = possible
+        .flatMap(({ voters, votersOutgoing }) => (votersOutgoing.length === 0 ? [voters] : [voters, votersOutgoing]))
+        .map((voters) => {
+          const up = voting.filter(({ member }) => voters.includes(member)).map(({ name }) => name);
+          return canGo({ voters: voters.map(boardOf), up, topics: metadataIn(machines) }, absent);
+        });
+      return { hasMajority: departures.every((each) => each.hasMajority), onlyCopies: departures[0]?.onlyCopies ?? [] };
     },
   };
 }
@@ -65,5 +77,11 @@ async function readLog(folder: string, { cluster, founders }: Cluster, board: st
   if (card.kind !== "used" || card.isIncomplete) return null;
   if (card.boot.cluster !== cluster || card.boot.board !== board) return null;
   const configuration = card.configuration ?? simpleConfiguration(founders);
-  return { ...card, ...(await finishTask(readProgress(card))), founding: settledIdOf(card.founding), configuration };
+  return {
+    ...card,
+    card,
+    ...(await finishTask(readProgress(card))),
+    founding: settledIdOf(card.founding),
+    configuration,
+  };
 }

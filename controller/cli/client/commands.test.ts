@@ -239,7 +239,8 @@ describe("the status of the boards", () => {
       .split("\n")
       .map((line) => line.trim().split(/ {2,}/));
     expect(rows[0]).toEqual(["BOARD", "ROLE", "TERM", "COMMIT", "LEADER", "LAST SEEN", "CARRIER", "BROKER"]);
-    expect(rows.slice(1)).toMatchObject([
+    expect(rows.at(-1)).toEqual(["The cluster survives 0 failures."]);
+    expect(rows.slice(1, -1)).toMatchObject([
       ["pi-1", "leader", "1", expect.anything(), "pi-1", "now", "-", "broker"],
       ["pi-2", "follower", expect.anything(), expect.anything(), "-", "now", "-", "broker"],
       ["pi-3", "follower", expect.anything(), expect.anything(), "-", "now", "-", "broker"],

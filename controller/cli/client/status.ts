@@ -1,14 +1,17 @@
 /** `adrift status`: prints the status of the boards of a running cluster. */
 
 import { setTimeout as pause } from "node:timers/promises";
+import { drainingBoards, type Metadata } from "../../../device/departure/index.ts";
 import { appendTo } from "../../../device/lists.ts";
+import type { ConnectedClient } from "../../../device/mqtt/client.ts";
 import { namesResolved } from "../../../device/mqtt/host-names.ts";
 import { patient } from "../../base/patience.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../cluster/access.ts";
 import { type BoardRow, BoardTable } from "../../cluster/board-table.ts";
 import { onlineStatuses } from "../../cluster/cards.ts";
-import { type Problem, problemsOf } from "../../cluster/problems.ts";
+import { drainProblem, type Problem, problemsOf } from "../../cluster/problems.ts";
+import { askMetadata, toleranceOf, toleranceText } from "../../cluster/redundancy.ts";
 import { mixedReplication } from "../../cluster/replication.ts";
 import { painter } from "../../report/paint.ts";
 import { isLeading, spaceOf, tableOf } from "./board-text.ts";
@@ -24,24 +27,38 @@ const answerMsMax = 1_000;
 /** Prints the table. Exits with `done` if an online board leads, otherwise with `failed`. */
 export async function status(shell: Shell, options: ClientOptions): Promise<ExitStatus> {
   const cluster = await findCluster(shell.folder, options);
-  const rows = await askBoards(cluster, options);
-  print(rows, cluster, shell, options);
-  return rows.some(isLeading) ? exitStatus.done : exitStatus.failed;
+  const overview = await askOverview(cluster, options);
+  print(overview, cluster, shell, options);
+  return overview.rows.some(isLeading) ? exitStatus.done : exitStatus.failed;
 }
 
 /** The present status of each board. Throws as `withClient` does. */
 export function askBoards(cluster: RunningCluster, options: ClientOptions): Promise<readonly BoardRow[]> {
+  return withClient(cluster, options, (client) => rowsOf(client, cluster));
+}
+
+/** The boards, and the event log's metadata: `null` if no leader reports it. */
+export type Overview = { readonly rows: readonly BoardRow[]; readonly topics: Metadata | null };
+
+/** Like `askBoards`, with the metadata. */
+export function askOverview(cluster: RunningCluster, options: ClientOptions): Promise<Overview> {
   return withClient(cluster, options, async (client) => {
-    const boards = new BoardTable({ client, ...cluster });
-    await namesResolved(cluster.brokers.map(({ url }) => url));
-    await pause(patient(listenMs));
-    await boards.ask(patient(answerMsMax));
-    return boards.rows();
+    const rows = await rowsOf(client, cluster);
+    const topics = rows.some(isLeading) ? await askMetadata({ query: (call) => client.submit(call) }) : null;
+    return { rows, topics: typeof topics === "string" ? null : topics };
   });
 }
 
+async function rowsOf(client: ConnectedClient, cluster: RunningCluster): Promise<readonly BoardRow[]> {
+  const boards = new BoardTable({ client, ...cluster });
+  await namesResolved(cluster.brokers.map(({ url }) => url));
+  await pause(patient(listenMs));
+  await boards.ask(patient(answerMsMax));
+  return boards.rows();
+}
+
 function print(
-  rows: readonly BoardRow[],
+  { rows, topics }: Overview,
   { cluster }: RunningCluster,
   { out, err }: Shell,
   options: ClientOptions,
@@ -49,11 +66,12 @@ function print(
   const statuses = [...onlineStatuses(rows).values()];
   const mixed = mixedReplication(statuses);
   const warning = mixed === null ? "" : `The boards differ in their replication: ${mixed.what}.\n${mixed.cure}\n`;
-  const problems = problemsOf(rows);
+  const problems = [...problemsOf(rows), ...(topics === null ? [] : drainingBoards(topics).map(drainProblem))];
+  const survives = toleranceOf(onlineStatuses(rows), topics);
   if (options.json === true) {
     for (const text of textsOf(problems)) err.write(text);
     if (mixed !== null) err.write(warning);
-    out.write(`${JSON.stringify({ cluster, boards: rows, problems }, null, 2)}\n`);
+    out.write(`${JSON.stringify({ cluster, boards: rows, problems, survives }, null, 2)}\n`);
     return;
   }
   if (rows.every(({ presence }) => presence === "unknown")) {
@@ -63,6 +81,7 @@ function print(
   out.write(`${tableOf(rows, painter(out.isColoured), out.columns).join("\n")}\n`);
   const space = spaceOf(rows);
   if (space !== null) out.write(`${space}\n`);
+  if (survives !== null) out.write(`The cluster ${toleranceText(survives)}.\n`);
   if (mixed !== null) err.write(warning);
   else if (statuses[0]?.replication === "pull") out.write("The boards use pull replication.\n");
   for (const text of textsOf(problems)) err.write(text);

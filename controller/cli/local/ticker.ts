@@ -9,6 +9,7 @@ import { adrift } from "../../base/invocation.ts";
 import type { Stream } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
 import type { LocalBenchEvent } from "../../benches/local/local-bench.ts";
+import { partitionsText } from "../../cluster/redundancy.ts";
 import { type Colour, painter } from "../../report/paint.ts";
 
 type Line = { readonly colour: Colour; readonly text: string; readonly details?: readonly string[] };
@@ -112,8 +113,11 @@ export class Ticker {
         const why = event.because === "leaseExpired" ? ": its lease expired" : "";
         return { colour: "green", text: `the cable ${event.cable} is whole again${why}` };
       }
-      case "joins":
-        return { colour: "yellow", text: `${event.board} ${event.isFounder ? lostCard : newOnBench}` };
+      case "joins": {
+        const { board, isFounder, kept } = event;
+        const keeping = kept && `rejoins, but keeps its records: no other board has all of ${partitionsText(kept)}`;
+        return { colour: "yellow", text: `${board} ${keeping ?? (isFounder ? lostCard : newOnBench)}` };
+      }
       case "removed": {
         const { board, movedTo } = event;
         const next =

@@ -2,14 +2,13 @@ import { expect, test } from "vitest";
 import { type TopicsCommand, TopicsMachine } from "../../../device/machine/topics/index.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import { QueryFailure } from "../../services/poller.ts";
-import { type Change, carryOut, planChange, watchCommitment } from "./change.ts";
-import { planAddition, planRemoval, type Survey } from "./plan.ts";
+import { type Change, planChange, surveyOf, watchCommitment } from "./change.ts";
+import { type FullSurvey, planAddition, votersText } from "./plan.ts";
 
 const voters = ["a", "b", "c"];
 
 /** Three voters of which `a` leads. `null`: the board does not answer. */
-function surveyWith(changes: Readonly<Record<string, Partial<BoardStatus> | null>> = {}): Survey {
+function surveyWith(changes: Readonly<Record<string, Partial<BoardStatus> | null>> = {}): FullSurvey {
   const statusOf = (member: string): BoardStatus => ({
     ...{ term: 1, commitIndex: 5, appliedIndex: 5, lastIndex: 5, version: "1", carrier: null, founding: "f1" },
     ...{ member, role: member === "a" ? "leader" : "follower", leader: "a", voters, learners: [] },
@@ -17,7 +16,11 @@ function surveyWith(changes: Readonly<Record<string, Partial<BoardStatus> | null
     ...changes[member],
   });
   const answering = [...voters, ...Object.keys(changes)].filter((board) => changes[board] !== null);
-  return { leader: statusOf("a"), statuses: new Map(answering.map((board) => [board, statusOf(board)])) };
+  return {
+    topics: new TopicsMachine(),
+    leader: statusOf("a"),
+    statuses: new Map(answering.map((board) => [board, statusOf(board)])),
+  };
 }
 
 /** A removal from a cluster that has one partition on the boards with these numbers, and must get no request. */
@@ -31,30 +34,42 @@ function removalOf(boards: readonly string[], replicas: readonly number[], surve
   for (const [at, command] of commands.entries()) topics.apply(command, { index: at + 1, timeMs: 0 });
   return {
     ...{ action: "remove", boards, rack: null, waitMs: 0, log: () => undefined },
-    cluster: { statuses: async () => survey.statuses, carryOut: () => expect.unreachable() },
-    ask: async () => [...topics.snapshot()],
+    cluster: {
+      statuses: async () => survey.statuses,
+      query: async () => ({ type: "ok", result: [...topics.snapshot()] }),
+      carryOut: () => expect.unreachable(),
+    },
+    submit: () => expect.unreachable(),
+    formatOf: () => 8,
   };
+}
+
+async function planOf(change: Change) {
+  return (await planChange(change, await surveyOf(change, 0))).plan;
 }
 
 test.each([null, { term: 0 }, { member: "c.2" }])(
   "given a voter with the status %j, then only that one may leave",
-  (c) => {
-    expect(planRemoval(surveyWith({ c }), ["b"], null).obstacles.join()).toContain("No majority of a and c is up");
-    expect(planRemoval(surveyWith({ c }), ["c"], null)).toMatchObject({ after: ["a", "b"], obstacles: [] });
+  async (c) => {
+    expect((await planOf(removalOf(["b"], [1], surveyWith({ c })))).obstacles.join()).toContain(
+      "No majority of a and c is up",
+    );
+    expect(await planOf(removalOf(["c"], [1], surveyWith({ c })))).toMatchObject({ after: ["a", "b"], obstacles: [] });
   },
 );
 
-test("the last voter stays, and an unknown name is an error", () => {
-  expect(planRemoval(surveyWith(), voters, null).obstacles).toEqual(["A cluster needs at least one voter."]);
-  expect(() => planRemoval(surveyWith(), ["x"], null)).toThrow("x is not a member");
+test("the last voter stays, and an unknown name is an error", async () => {
+  expect((await planOf(removalOf(voters, [1]))).obstacles).toEqual(["A cluster needs at least one voter."]);
+  await expect(planOf(removalOf(["x"], [1]))).rejects.toThrow("x is not a member");
 });
 
-test("given a leaving board with the others' broker, then the plan warns", () => {
+test("given a leaving board with the others' broker, then the plan warns", async () => {
   const bench = parseBench(
     "boards: [{ name: a }, { name: b }, { name: c }]\nbrokers: [{ name: hub, board: c }]",
     "bench.yaml",
   );
-  expect(planRemoval(surveyWith(), ["c"], bench).notes.join()).toContain("c runs the broker hub, the inbox of a and b");
+  const { notes } = await planOf({ ...removalOf(["c"], [1]), rack: { bench } });
+  expect(notes.join()).toContain("c runs the broker hub, the inbox of a and b");
 });
 
 test.each([
@@ -67,21 +82,46 @@ test.each([
 });
 
 test.each([
-  [["c"], [3], "obstacles", "A single replica cannot move"],
-  [["b", "c"], [2, 3], "obstacles", "remove one board at a time"],
-  [["c"], [1, 2, 3], "notes", "stays writable"],
-  [["b", "c"], [1, 2, 3], "notes", "will refuse writes"],
-] as const)("when %j leave a partition on %j, then the plan's %s name it", async (boards, replicas, kind, text) => {
-  expect((await planChange(removalOf(boards, replicas), surveyWith()))[kind].join()).toContain(text);
+  [["c"], [3], {}, "the other boards take over topic t (partition 0)"],
+  [["c"], [1, 2, 3], {}, "only 2 of its 3 replicas"],
+  [["b", "c"], [2, 3], {}, "below its min.insync.replicas"],
+  [["c"], [3], { c: null }, "Records are lost with c: no running member has all of topic t (partition 0)"],
+] as const)(
+  "when %j leave a partition on %j, given %j, then the plan names it",
+  async (boards, replicas, changes, text) => {
+    const { notes, obstacles } = await planOf(removalOf(boards, replicas, surveyWith(changes)));
+    expect([notes.join(), obstacles]).toEqual([expect.stringContaining(text), []]);
+  },
+);
+
+test.each([
+  [[1, 2], "survives 1 failure"],
+  [[1], "survives 0 failures, because topic t has only 1 complete copy"],
+])("given a partition on %j, then the cluster %s", async (replicas, text) => {
+  const { before, survives } = await planOf(removalOf(["c"], replicas));
+  expect(votersText(before, survives.before)).toBe(`3 voters (a, b, c); the cluster ${text}`);
 });
 
-test("given no answer about the partitions, then the removal is refused", async () => {
-  const change = { ...removalOf(["c"], [1]), ask: () => Promise.reject(new QueryFailure("Too slow.")) };
-  expect((await planChange(change, surveyWith())).obstacles.join()).toContain("Too slow.");
+test("given a member of an earlier release, then only a board without replicas may leave while it runs", async () => {
+  const formatOf = (board: string) => (board === "b" ? 7 : 8);
+  expect((await planOf({ ...removalOf(["c"], [1, 3]), formatOf })).obstacles.join()).toContain("update b");
+  expect((await planOf({ ...removalOf(["c"], [1, 2]), formatOf })).obstacles).toEqual([]);
 });
 
-test("given a board that fails after the plan was shown, then no request is sent", async () => {
-  await expect(carryOut(removalOf(["c"], [1], surveyWith({ b: null })), () => false)).rejects.toThrow("No majority");
+test("given no answer about the partitions, then there is no plan", async () => {
+  const change = removalOf(["c"], [1]);
+  change.cluster.query = async () => ({ type: "fail", error: "Too slow." });
+  await expect(planOf(change)).rejects.toThrow("Too slow.");
+});
+
+test.each([
+  ["b", "No majority"],
+  ["c", "no running member has all records of topic t"],
+])("given that %s fails after the plan was shown, then no request is sent", async (board, text) => {
+  const change = removalOf(["c"], [3]);
+  const { carryOut } = await planChange(change, await surveyOf(change, 0));
+  change.cluster.statuses = async () => surveyWith({ [board]: null }).statuses;
+  await expect(carryOut(() => false)).rejects.toThrow(text);
 });
 
 test("a change is complete only when the entry after its joint configuration is committed", () => {

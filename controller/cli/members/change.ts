@@ -1,72 +1,150 @@
 /** Plans and carries out one change of members. Each step starts from the cluster's present state, so it can be repeated. */
 
+import { setTimeout as pause } from "node:timers/promises";
+import {
+  cancelDrain,
+  type DrainCall,
+  drainFormat,
+  movesUnderWay,
+  nextRemovalStep,
+  planDeparture,
+  type RemovalPlan,
+  type RemovalState,
+} from "../../../device/departure/index.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { benchCommand, clientCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
+import { patient } from "../../base/patience.ts";
+import { UserError } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
-import { type Ask, QueryFailure } from "../../services/poller.ts";
-import { awaitNoObstacle, type DeployParts } from "../../setup/deploy/deploy.ts";
-import { removalChecks } from "../services/commands.ts";
+import type { Refusal } from "../../cluster/operator.ts";
+import { askMetadata, clusterStateOf } from "../../cluster/redundancy.ts";
+import type { DeployParts } from "../../setup/deploy/deploy.ts";
 import { planIntroduction, type Rack } from "./introduction.ts";
-import { boardsIn, type Plan, planAddition, planRemoval, type Survey, unlisted, withRemarks } from "./plan.ts";
+import {
+  boardsIn,
+  type FullSurvey,
+  membersIn,
+  type Plan,
+  planAddition,
+  planVoters,
+  type Survey,
+  unlisted,
+  withRemarks,
+} from "./plan.ts";
+import { Progress } from "./progress.ts";
+import { obstacleText, removalRemarks } from "./removal-text.ts";
 
 /** A change, and the way to its cluster. */
 export type Change = Pick<DeployParts, "cluster" | "log"> & {
   readonly action: "add" | "remove";
   readonly boards: readonly string[];
-  readonly ask: Ask;
+  readonly submit: (call: DrainCall) => Promise<Refusal>;
+  readonly formatOf: (board: string) => number | undefined;
   readonly rack: Rack | null;
-  /** The time limit of each step. */
+  /** How long a step may go without progress. */
   readonly waitMs: number;
 };
 
-/** Waits for a leader. @throws {BenchFailure} if there is none in time */
-export async function surveyOf({ cluster }: Pick<Change, "cluster">, withinMs: number): Promise<Survey> {
-  await awaitNoObstacle(withinMs, async () => (leaderOf(await cluster.statuses()) === null ? noLeader() : null));
-  const statuses = await cluster.statuses();
-  const leader = leaderOf(statuses);
-  if (leader === null) throw new BenchFailure(noLeader());
-  return { statuses, leader };
+/** A plan, and the way to carry it out. */
+export type PlannedChange = {
+  readonly plan: Plan;
+  /** Resolves when the change is committed, and the replicas have moved. @throws {BenchFailure} with what is missing */
+  carryOut(isInterrupted: () => boolean): Promise<void>;
+};
+
+/** Takes the next step. Returns what it waits for; `null` at the end. */
+type Step = (survey: FullSurvey, progress: Progress) => Promise<string | null> | string | null;
+
+const pollEveryMs = 200;
+/** How long to wait for a new member to join the event log. One without that port never does. */
+const registrationMsMax = 10_000;
+
+/** Waits for a leader and its metadata. @throws {BenchFailure} if there is none in time */
+export async function surveyOf(change: Change, withinMs: number): Promise<FullSurvey> {
+  return await repeat(
+    { ...change, waitMs: withinMs },
+    () => false,
+    () => null,
+  );
 }
 
-/** Changes nothing. */
-export async function planChange(change: Change, survey: Survey): Promise<Plan> {
+/** Changes nothing. @throws {UserError} if a board to remove has never been a member */
+export async function planChange(change: Change, survey: FullSurvey): Promise<PlannedChange> {
   const { action, boards, rack } = change;
   const bench = rack?.bench ?? null;
-  if (action === "remove")
-    return (await checkServices(change, survey)).reduce(withRemarks, planRemoval(survey, boards, bench));
-  const plan = planAddition(survey, boards, bench);
-  return rack === null ? plan : withRemarks(plan, await planIntroduction(rack, survey, boards));
+  if (action === "add") {
+    const plan = planAddition(survey, boards, bench);
+    return {
+      plan: rack === null ? plan : withRemarks(plan, await planIntroduction(rack, survey, boards)),
+      carryOut: (isInterrupted) => carryOutAddition(change, isInterrupted),
+    };
+  }
+  const unknown = boards.find((name) => membersIn(survey).every(({ board }) => board !== name));
+  if (unknown !== undefined)
+    throw new UserError(`${unknown} is not a member. The members are ${listed(boardsIn(survey))}.`);
+  const removal = planDeparture(removalStateOf(change, survey), boards);
+  return {
+    plan: withRemarks(planVoters(survey, [], boards), removalRemarks(survey, removal, bench)),
+    async carryOut(isInterrupted) {
+      await repeat(
+        change,
+        isInterrupted,
+        untilCommitted((now, progress) => remove(change, removal, now, progress)),
+      );
+    },
+  };
 }
 
-/** Resolves when the change is committed, and the services have moved their data. @throws {BenchFailure} with what is missing */
-export async function carryOut(change: Change, isInterrupted: () => boolean): Promise<void> {
-  const { action, boards, rack, cluster, log, waitMs } = change;
-  const step = (title: string, findObstacle: (survey: Survey) => Promise<string | null> | string | null) => {
-    log(title);
-    return awaitNoObstacle(waitMs, async () => {
-      if (isInterrupted()) throw new BenchFailure("Stopped, as you asked.");
-      const statuses = await cluster.statuses();
-      const leader = leaderOf(statuses);
-      return leader === null ? noLeader() : await findObstacle({ statuses, leader });
-    });
-  };
-  if (action === "add" && rack !== null) {
+async function carryOutAddition(change: Change, isInterrupted: () => boolean): Promise<void> {
+  const { boards, rack, cluster, log, waitMs } = change;
+  if (rack !== null) {
     const introduction = await planIntroduction(rack, await surveyOf(change, waitMs), boards);
     if (introduction.obstacles.length > 0) throw new BenchFailure(introduction.obstacles.join("\n"));
     await introduction.carryOut({ cluster, log, followMsMax: waitMs, isInterrupted });
   }
-  let isCommitted = watchCommitment();
-  await step(`${action === "add" ? "adding" : "removing"} ${listed(boards)}`, async (survey) => {
-    const obstacle = await (action === "add" ? add : remove)(change, survey);
-    if (obstacle !== null) isCommitted = watchCommitment();
-    return obstacle ?? (isCommitted(survey) ? null : "The change is not committed yet.");
+  log(`adding ${listed(boards)}`);
+  await repeat(
+    change,
+    isInterrupted,
+    untilCommitted((survey) => add(change, survey)),
+  );
+  const registeredByMs = performance.now() + Math.min(waitMs, patient(registrationMsMax));
+  await repeat(change, isInterrupted, async ({ statuses, topics }, progress) => {
+    const call = cancelDrain(topics, boards);
+    if (call !== null) return (await change.submit(call)) ?? "The removal is not cancelled yet.";
+    const moves = movesUnderWay(topics, clusterStateOf(statuses, topics).up);
+    if (moves.length > 0) return progress.moving(moves, statuses);
+    const absent = boards.filter((board) => topics.boardNamed(board)?.isFenced !== false);
+    if (topics.boards.length === 0 || absent.length === 0) return null;
+    const absence = `The event log has no replicas on ${listed(absent)} yet. Check that its port is on there.`;
+    if (performance.now() < registeredByMs) return absence;
+    log(absence);
+    return null;
   });
-  if (action === "add") return;
-  await step("waiting for the services to move their data", async (survey) => {
-    return (await checkServices(change, survey)).flatMap(({ pending }) => pending)[0] ?? null;
-  });
+}
+
+/** Repeats a step until it is complete, and returns its last survey. @throws {BenchFailure} after `waitMs` without progress */
+async function repeat({ cluster, log, waitMs }: Change, isInterrupted: () => boolean, step: Step): Promise<FullSurvey> {
+  const progress = new Progress(log);
+  while (!isInterrupted()) {
+    const survey = await trySurvey(cluster);
+    const obstacle = typeof survey === "string" ? survey : await step(survey, progress);
+    if (obstacle === null && typeof survey !== "string") return survey;
+    if (obstacle !== null && progress.stalledMs >= waitMs) throw new BenchFailure(obstacle);
+    await pause(pollEveryMs);
+  }
+  throw new BenchFailure("Stopped, as you asked.");
+}
+
+/** Returns a sentence if the cluster does not answer. */
+async function trySurvey(cluster: Change["cluster"]): Promise<FullSurvey | string> {
+  const statuses = await cluster.statuses();
+  const leader = leaderOf(statuses);
+  if (leader === null) return noLeader();
+  const topics = await askMetadata(cluster);
+  return typeof topics === "string" ? topics : { statuses, leader, topics };
 }
 
 async function add({ boards, cluster }: Change, survey: Survey): Promise<string | null> {
@@ -80,13 +158,51 @@ async function add({ boards, cluster }: Change, survey: Survey): Promise<string 
   return refusal ?? `${listed(waiting)} cannot vote yet. "${clientCommand("status")}" shows the progress.`;
 }
 
-async function remove(change: Change, survey: Survey): Promise<string | null> {
-  const { boards, cluster } = change;
-  if (!boardsIn(survey).some((board) => boards.includes(board))) return null;
-  // A board may have failed since the plan was shown.
-  const [obstacle] = (await planChange(change, survey)).obstacles;
-  const refusal = obstacle ?? (await cluster.carryOut({ kind: "removeMembers", boards }));
-  return refusal ?? `${boardOf(survey.leader.member)} has only begun the change.`;
+async function remove(
+  change: Change,
+  plan: RemovalPlan,
+  survey: FullSurvey,
+  progress: Progress,
+): Promise<string | null> {
+  const step = nextRemovalStep(removalStateOf(change, survey), plan);
+  switch (step.kind) {
+    case "refuse":
+      return progress.waiting(obstacleText(step.obstacle));
+    case "drain":
+      progress.begins(`draining ${listed(plan.boards)}`);
+      return (await change.submit(step.call)) ?? "The drain has only begun.";
+    case "wait":
+      if (step.moves.length === 0) return `The event log has yet to notice the removal of ${listed(plan.boards)}.`;
+      return progress.moving(step.moves, survey.statuses);
+    case "leave": {
+      progress.begins(`removing ${listed(step.boards)}`);
+      const refusal = await change.cluster.carryOut({ kind: "removeMembers", boards: step.boards });
+      return refusal ?? `${boardOf(survey.leader.member)} has only begun the change.`;
+    }
+    case "done":
+      return null;
+    default:
+      return step satisfies never;
+  }
+}
+
+function removalStateOf({ formatOf }: Change, survey: FullSurvey): RemovalState {
+  const members = boardsIn(survey);
+  return {
+    ...clusterStateOf(survey.statuses, survey.topics),
+    members,
+    joining: boardsIn(survey, ({ role }) => role === "joining"),
+    outdated: members.filter((board) => (formatOf(board) ?? 0) < drainFormat),
+  };
+}
+
+function untilCommitted(step: Step): Step {
+  let isCommitted = watchCommitment();
+  return async (survey, progress) => {
+    const obstacle = await step(survey, progress);
+    if (obstacle !== null) isCommitted = watchCommitment();
+    return obstacle ?? (isCommitted(survey) ? null : "The change is not committed yet.");
+  };
 }
 
 /**
@@ -100,18 +216,6 @@ export function watchCommitment(): (survey: Survey) => boolean {
     if (commitIndex >= goal.index && !goal.isLast) goal = { term, index: lastIndex, isLast: true };
     return goal.isLast && commitIndex >= goal.index;
   };
-}
-
-async function checkServices({ ask, boards }: Change, survey: Survey) {
-  const staying = boardsIn(survey).filter((board) => !boards.includes(board));
-  const removal = { leaving: boards, staying, up: boardsIn(survey, ({ isUp }) => isUp) };
-  try {
-    return await Promise.all(removalChecks.map(async (load) => (await load()).checkRemoval(ask, removal)));
-  } catch (error) {
-    if (!(error instanceof QueryFailure)) throw error;
-    const unknown = [`The leader does not report where the services keep their data: ${error.message}`];
-    return [{ notes: [], obstacles: unknown, pending: unknown }];
-  }
 }
 
 function noLeader(): string {

@@ -10,7 +10,7 @@ import type { MembersAction, MembersOptions } from "./members.ts";
 
 /** Adds the command to the program. */
 export function addMembersCommand(program: Command, shell: Shell, exitWith: ExitWith): void {
-  const wait = new Option("--wait <duration>", "how long each step of a change may take");
+  const wait = new Option("--wait <duration>", "how long each step of a change may go without progress");
   addOptions(program.command("members"), "controller for a change, otherwise client")
     .description("list the members of a running cluster, or add or remove some as the controller")
     .addArgument(new Argument("[action]", "what to do").choices(["list", "add", "remove"]).default("list"))

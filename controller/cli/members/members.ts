@@ -1,5 +1,6 @@
 /** `adrift members`: lists, adds and removes the members of a running cluster. */
 
+import { drainingBoards } from "../../../device/departure/index.ts";
 import type { ConnectedClient } from "../../../device/mqtt/client.ts";
 import { namesResolved } from "../../../device/mqtt/host-names.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
@@ -14,13 +15,13 @@ import { leaderOf } from "../../cluster/agreement.ts";
 import { BoardTable } from "../../cluster/board-table.ts";
 import { onlineStatuses } from "../../cluster/cards.ts";
 import { Operator } from "../../cluster/operator.ts";
+import { toleranceOf } from "../../cluster/redundancy.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
-import { askBoards as askMachine } from "../../services/poller.ts";
 import { confirms } from "../answer.ts";
 import { findCluster, withClient } from "../client/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
-import { askBoards } from "../client/status.ts";
-import { type Change, carryOut, planChange, surveyOf } from "./change.ts";
+import { askOverview } from "../client/status.ts";
+import { type Change, planChange, surveyOf } from "./change.ts";
 import { membersIn, votersText } from "./plan.ts";
 
 /** The command's first argument. */
@@ -56,8 +57,16 @@ export async function members(
       action,
       boards: [...new Set(named)],
       rack,
-      cluster: { statuses: () => table.ask(), carryOut: (request) => operator.carryOut(request) },
-      ask: (machine, query) => askMachine({ query: (call) => client.submit(call) }, machine, query),
+      cluster: {
+        statuses: () => table.ask(),
+        carryOut: (request) => operator.carryOut(request),
+        query: (call) => client.submit(call),
+      },
+      async submit(call) {
+        const outcome = await client.submit({ kind: "command", ...call });
+        return outcome.type === "ok" ? null : outcome.error;
+      },
+      formatOf: (board) => table.formatOf(board),
       log: (sentence) => shell.err.write(`${sentence}\n`),
       waitMs: options.wait,
     };
@@ -67,7 +76,10 @@ export async function members(
 }
 
 async function list({ out, err }: Shell, target: RunningCluster, options: MembersOptions): Promise<ExitStatus> {
-  const statuses = onlineStatuses(await askBoards(target, options));
+  const { rows, topics } = await askOverview(target, options);
+  const statuses = onlineStatuses(rows);
+  const survives = toleranceOf(statuses, topics);
+  const draining = topics === null ? [] : drainingBoards(topics);
   const leading = leaderOf(statuses);
   const source = leading ?? [...statuses.values()].toSorted((one, other) => other.lastIndex - one.lastIndex)[0];
   if (source === undefined) throw new BenchFailure(`No board of ${target.cluster} answers. Start the boards.`);
@@ -75,13 +87,14 @@ async function list({ out, err }: Shell, target: RunningCluster, options: Member
   const leader = leading && boardOf(leading.member);
   const cells = all.map(({ board, member, role, isUp }) => {
     const state = board === leader ? "leads" : isUp ? "follows" : statuses.has(board) ? "takes no part" : "down";
-    return [board, member ?? "-", role, state];
+    return [board, member ?? "-", role, draining.includes(board) ? `${state}, draining` : state];
   });
   const table = alignedRows([["BOARD", "MEMBER", "ROLE", "STATE"], ...cells], () => false).map((line) =>
     line.trimEnd(),
   );
-  if (options.json === true) out.write(`${JSON.stringify({ cluster: target.cluster, leader, members: all })}\n`);
-  else out.write(`${table.join("\n")}\n${votersText(source.voters.map(boardOf))}.\n`);
+  if (options.json === true)
+    out.write(`${JSON.stringify({ cluster: target.cluster, leader, members: all, draining, survives })}\n`);
+  else out.write(`${table.join("\n")}\n${votersText(source.voters.map(boardOf), survives)}.\n`);
   if (leader !== null) return exitStatus.done;
   err.write(
     `No board leads, so this list from ${boardOf(source.member)} may be outdated. See "${clientCommand("status")}".\n`,
@@ -90,9 +103,16 @@ async function list({ out, err }: Shell, target: RunningCluster, options: Member
 }
 
 async function changeMembers(shell: Shell, change: Change, options: MembersOptions): Promise<ExitStatus> {
-  const plan = await planChange(change, await surveyOf(change, patient(options.timeout)));
+  const { plan, carryOut } = await planChange(change, await surveyOf(change, patient(options.timeout)));
   const out = options.json === true ? shell.err : shell.out;
-  out.write([`Now:   ${votersText(plan.before)}.`, `After: ${votersText(plan.after)}.`, ...plan.notes, ""].join("\n"));
+  out.write(
+    [
+      `Now:   ${votersText(plan.before, plan.survives.before)}.`,
+      `After: ${votersText(plan.after, plan.survives.after)}.`,
+      ...plan.notes,
+      "",
+    ].join("\n"),
+  );
 
   function end(outcome: keyof typeof statusOf, ...lines: readonly string[]): ExitStatus {
     (statusOf[outcome] === exitStatus.done ? out : shell.err).write(`${lines.join("\n")}\n`);
@@ -105,10 +125,12 @@ async function changeMembers(shell: Shell, change: Change, options: MembersOptio
   if (options.yes !== true && !(await confirms(shell))) return end("refused", "Nothing was changed.");
   const interruption = shell.noteInterruption();
   try {
-    await carryOut(change, () => interruption.isRequested);
+    await carryOut(() => interruption.isRequested);
   } catch (error) {
     if (!(error instanceof BenchFailure)) throw error;
-    return end("incomplete", error.message, "The change is not complete. Repeat the command to continue.");
+    const cancel =
+      change.action === "add" ? [] : [`Or cancel it with "${clientCommand("members", "add", ...change.boards)}".`];
+    return end("incomplete", error.message, "The change is not complete. Repeat the command to continue.", ...cancel);
   }
   if (change.action === "add") return end("done", "Done.");
   const next =
@@ -124,4 +146,4 @@ const statusOf = {
 };
 
 const afterRemoval =
-  "Done. A removed board keeps its data. Unless it runs a broker that the others need, stop it, and take it out of the bench's file.";
+  "Done. A removed board keeps its data, but serves no clients. Unless it runs a broker that the others need, stop it, and take it out of the bench's file.";

@@ -1,22 +1,37 @@
-/** Decides from the boards' statuses what a change of members would do, and whether it is safe. */
+/** The members according to the boards' statuses, and the plan for adding boards. */
 
+import {
+  canGo,
+  drainingBoards,
+  failuresSurvived,
+  forecast,
+  type Metadata,
+  type Tolerance,
+} from "../../../device/departure/index.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { clientCommand } from "../../base/advice.ts";
 import { adrift } from "../../base/invocation.ts";
-import { UserError } from "../../base/shell.ts";
 import { count, listed } from "../../base/words.ts";
 import { type BoardStatuses, isInAgreement, removedBoards } from "../../cluster/agreement.ts";
+import { clusterStateOf, toleranceText } from "../../cluster/redundancy.ts";
 
 /** The boards that answer now, and the one whose configuration counts. */
 export type Survey = { readonly statuses: BoardStatuses; readonly leader: BoardStatus };
 
+/** A survey with the event log's metadata. */
+export type FullSurvey = Survey & { readonly topics: Metadata };
+
 /** Sentences about a change. Any obstacle prevents it. */
 export type Remarks = { readonly notes: readonly string[]; readonly obstacles: readonly string[] };
 
-/** The voting boards before and after a change. */
-export type Plan = Remarks & { readonly before: readonly string[]; readonly after: readonly string[] };
+/** The voting boards before and after a change, and what the cluster survives with them. */
+export type Plan = Remarks & {
+  readonly before: readonly string[];
+  readonly after: readonly string[];
+  readonly survives: { readonly before: Tolerance; readonly after: Tolerance };
+};
 
 /** A board in the configuration. `joining`: a learner that gets a vote when it has caught up. */
 export type Member = {
@@ -45,16 +60,33 @@ export function boardsIn(survey: Survey, matches: (member: Member) => boolean = 
 }
 
 /** `3 voters (pi-1, pi-2, pi-3); the cluster survives 1 failure` */
-export function votersText(voters: readonly string[]): string {
+export function votersText(voters: readonly string[], tolerance: Tolerance | null): string {
   if (voters.length === 0) return "no voter";
-  const failures = count(Math.floor((voters.length - 1) / 2), "failure");
-  return `${count(voters.length, "voter")} (${voters.join(", ")}); the cluster survives ${failures}`;
+  const survival = tolerance === null ? "" : `; the cluster ${toleranceText(tolerance)}`;
+  return `${count(voters.length, "voter")} (${voters.join(", ")})${survival}`;
 }
 
 /** @param rack the bench of a rack, whose boards the command can configure; otherwise `null` */
-export function planAddition(survey: Survey, boards: readonly string[], rack: Bench | null): Plan {
-  const after = [...new Set([...boardsIn(survey, willVote), ...boards])].sort();
-  const plan = planVoters(survey, after, boards);
+export function planAddition(survey: FullSurvey, boards: readonly string[], rack: Bench | null): Plan {
+  const voting = planVoters(survey, boards, []);
+  const { up, topics } = clusterStateOf(survey.statuses, survey.topics);
+  const expected = [...up, ...boards];
+  const weak = [voting.before, voting.after].find((voters) => !canGo({ voters, up: expected, topics }, []).hasMajority);
+  const cancelled = drainingBoards(topics).filter((board) => boards.includes(board));
+  const plan = withRemarks(voting, {
+    notes: cancelled.map(
+      (board) => `The removal of ${board} is cancelled. Replicas that have moved stay where they are.`,
+    ),
+    obstacles:
+      weak === undefined
+        ? []
+        : [
+            noMajorityText(
+              weak,
+              weak.filter((board) => !expected.includes(board)),
+            ),
+          ],
+  });
   const unfit = boards.flatMap((board) => whyUnfit(survey, board, rack) ?? []);
   if (rack !== null) {
     const known = [...boards, ...membersIn(survey).map(({ board }) => board)];
@@ -85,46 +117,33 @@ export function unlisted(survey: Survey, boards: readonly string[]): readonly st
   });
 }
 
-/** @throws {UserError} if a board has never been a member */
-export function planRemoval(survey: Survey, boards: readonly string[], rack: Bench | null): Plan {
-  const unknown = boards.find((name) => membersIn(survey).every(({ board }) => board !== name));
-  if (unknown !== undefined)
-    throw new UserError(`${unknown} is not a member. The members are ${listed(boardsIn(survey))}.`);
-  const stays = (board: string) => !boards.includes(board);
-  const plan = planVoters(survey, boardsIn(survey, willVote).filter(stays));
-  const stuck = boardsIn(survey, ({ role, isUp }) => role === "joining" && !isUp).filter(stays);
-  const notes = (rack?.brokers ?? []).flatMap(({ name, node }) => {
-    const users = boardsIn(survey).filter((board) => stays(board) && inboxOf(rack, board)?.name === name);
-    if (stays(node) || users.length === 0) return [];
-    return `${node} runs the broker ${name}, the inbox of ${listed(users)}. Keep ${node} switched on, and in the bench's file.`;
-  });
-  if (!stays(boardOf(survey.leader.member))) notes.push(`${boardOf(survey.leader.member)} leads, and hands over.`);
-  return withRemarks(plan, {
-    notes,
-    obstacles: stuck.map((board) => `${board} is joining, but down. Start it, or remove it too.`),
-  });
-}
-
 /** The plan with further notes and obstacles. */
 export function withRemarks(plan: Plan, { notes, obstacles }: Remarks): Plan {
   return { ...plan, notes: [...plan.notes, ...notes], obstacles: [...plan.obstacles, ...obstacles] };
 }
 
-function willVote({ role }: Member): boolean {
-  return role !== "learner";
+/** What every plan has. Learners that are joining count as voters afterwards. */
+export function planVoters(survey: FullSurvey, added: readonly string[], removed: readonly string[]): Plan {
+  const cluster = clusterStateOf(survey.statuses, survey.topics);
+  const voters = boardsIn(survey, ({ role }) => role !== "learner");
+  const after = [...new Set([...voters, ...added])].filter((board) => !removed.includes(board)).sort();
+  const down = after.filter((board) => !cluster.up.includes(board) && !added.includes(board));
+  return {
+    before: cluster.voters,
+    after,
+    survives: {
+      before: failuresSurvived(canGo(cluster, [])),
+      after: failuresSurvived(forecast({ ...cluster, voters }, added, removed)),
+    },
+    notes: down.map((board) => `${board} is down, and these numbers count it as failed.`),
+    obstacles: [],
+  };
 }
 
-function planVoters(survey: Survey, after: readonly string[], added: readonly string[] = []): Plan {
-  const up = [...boardsIn(survey, ({ isUp }) => isUp), ...added];
-  const before = survey.leader.voters.map(boardOf);
-  const downIn = (voters: readonly string[]) => voters.filter((board) => !up.includes(board));
-  const plan = { before, after, notes: [], obstacles: [] };
-  if (after.length === 0) return { ...plan, obstacles: ["A cluster needs at least one voter."] };
-  const weak = [before, after].find((voters) => 2 * downIn(voters).length >= voters.length);
-  if (weak === undefined)
-    return { ...plan, notes: downIn(after).map((board) => `${board} is down, which counts as a failure.`) };
-  const obstacle = `No majority of ${listed(weak)} is up. Start ${listed(downIn(weak))}, or first remove the boards that are down.`;
-  return { ...plan, obstacles: [obstacle] };
+/** The obstacle for voters of which too many are down. */
+export function noMajorityText(voters: readonly string[], down: readonly string[]): string {
+  if (voters.length === 0) return "A cluster needs at least one voter.";
+  return `No majority of ${listed(voters)} is up. Start ${listed(down)}, or first remove the boards that are down.`;
 }
 
 function whyUnfit(survey: Survey, board: string, rack: Bench | null): string | null {
@@ -146,7 +165,8 @@ function whyUnfit(survey: Survey, board: string, rack: Bench | null): string | n
   );
 }
 
-function inboxOf(rack: Bench | null, board: string) {
+/** The broker from which a board of a rack receives its messages. */
+export function inboxOf(rack: Bench | null, board: string): Bench["brokers"][number] | undefined {
   const inbox = rack?.boards.find(({ name }) => name === board)?.inbox;
   return rack?.brokers.find(({ name }) => name === inbox);
 }

@@ -10,12 +10,13 @@ import { findPrograms } from "../../benches/local/programs.ts";
 import { type RackAccess, rackAccess } from "../../cluster/access.ts";
 import { type BoardStatuses, leaderOf, removedBoards } from "../../cluster/agreement.ts";
 import { ClusterObserver } from "../../cluster/observer.ts";
+import { askMetadata } from "../../cluster/redundancy.ts";
 import { replicationIn } from "../../cluster/replication.ts";
 import { type Hosts, rackHosts } from "../../cutters/hosts/command-host.ts";
 import { withoutBoards } from "../../setup/deploy/address-book.ts";
 import { BoardProgram } from "../../setup/deploy/board-program.ts";
 import { type BoardOutcome, deploy, switchReplication } from "../../setup/deploy/deploy.ts";
-import { inOrder, isLeader, whyNotWithout } from "../../setup/deploy/order.ts";
+import { effectsOfRestart, inOrder, isLeader, whyNotWithout } from "../../setup/deploy/order.ts";
 import { type Program, readProgram } from "../../setup/deploy/program.ts";
 import { withSettingsOf } from "../../setup/deploy/settings.ts";
 import { confirms } from "../answer.ts";
@@ -166,6 +167,7 @@ async function showPlan(
 ): Promise<ExitStatus> {
   const statuses = await cluster.statuses();
   const programs = programsOf(rack);
+  const topics = await askMetadata(cluster);
   const ordered = inOrder(rack.boards, statuses);
   const steps = await Promise.all(
     ordered.map(async (board) => {
@@ -173,7 +175,10 @@ async function showPlan(
       const current = (await onBoard?.sha256()) ?? "";
       const settings = (await onBoard?.otherSettings()) ?? [];
       const isSame = current === program.sha256 && settings.length === 0;
-      const why = isSame ? null : ((await onBoard?.whyNotChangeTo(program.text)) ?? whyNotWithout(board, statuses));
+      const effects = effectsOfRestart(board, statuses, topics);
+      const why = isSame
+        ? null
+        : ((await onBoard?.whyNotChangeTo(program.text)) ?? whyNotWithout(board, statuses) ?? effects.obstacle);
       const leads = isLeader(board, statuses);
       return {
         board,
@@ -184,6 +189,7 @@ async function showPlan(
         changesReplication: settings.includes("raft"),
         handsOver: leads,
         obstacle: why,
+        pause: isSame ? null : effects.pause,
       };
     }),
   );
@@ -192,11 +198,13 @@ async function showPlan(
     out.write(`${JSON.stringify({ bench: rack.bench.name, program: { sha256, version }, plan: steps })}\n`);
   } else {
     out.write(`${rack.bench.name}: ${version} (${sha256.slice(0, 12)})\n`);
-    for (const { board, current, runsIt, settings, handsOver, obstacle } of steps) {
+    for (const { board, current, runsIt, settings, handsOver, obstacle, pause } of steps) {
       const changes = [...(runsIt ? [] : [`from ${current.slice(0, 12)}`]), ...new Set(settings.map(wordsFor))];
       const change = changes.length === 0 ? "already runs it" : `changes ${changes.join(" and changes ")}`;
       const first = handsOver && changes.length > 0 ? "hands over, then " : "";
-      out.write(`  ${board}: ${first}${change}${obstacle === null ? "" : `; not now: ${obstacle}`}\n`);
+      out.write(
+        `  ${board}: ${first}${change}${pause === null ? "" : `; ${pause}`}${obstacle === null ? "" : `; not now: ${obstacle}`}\n`,
+      );
     }
     out.write("Nothing was changed (--dry-run).\n");
   }

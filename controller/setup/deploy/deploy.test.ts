@@ -21,6 +21,7 @@ class FakeRack {
       program,
       cluster: {
         statuses: () => Promise.resolve(new Map(names.flatMap((name) => this.#statusOf(name)))),
+        query: async () => ({ type: "ok", result: [] }),
         carryOut: (action) => {
           if (action.kind !== "transferLeadership") return Promise.reject(new Error(action.kind));
           this.log.push(`to ${action.board}`);

@@ -1,12 +1,13 @@
-/** Updates the program and the settings of boards, one board after the other, while the others keep a majority. */
+/** Updates the program and the settings of boards, one board after the other, while the others keep serving. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import { BenchFailure } from "../../base/bench.ts";
 import { patient, slowAdvice } from "../../base/patience.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { ClusterObserver } from "../../cluster/observer.ts";
+import { askMetadata } from "../../cluster/redundancy.ts";
 import type { BoardProgram } from "./board-program.ts";
-import { hasCaughtUp, inOrder, isLeader, successorOf, whyNotWithout } from "./order.ts";
+import { effectsOfRestart, hasCaughtUp, inOrder, isLeader, successorOf, whyNotWithout } from "./order.ts";
 import type { Program } from "./program.ts";
 
 /** What is needed to update boards. */
@@ -15,7 +16,7 @@ export type DeployParts = {
   readonly program: Program | null;
   /** Whether a board may restart although the others are no majority. */
   readonly mayPause?: boolean;
-  readonly cluster: Pick<ClusterObserver, "statuses" | "carryOut">;
+  readonly cluster: Pick<ClusterObserver, "statuses" | "carryOut" | "query">;
   /** By board. */
   readonly programs: ReadonlyMap<string, Pick<BoardProgram, Exclude<keyof BoardProgram, "whyNotChangeTo">>>;
   /** How long a restarted board may take to follow the leader. */
@@ -85,6 +86,7 @@ async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> 
   const what = program?.version ?? "new settings";
   const onBoard = parts.programs.get(board);
   if (onBoard === undefined) throw new Error(`${board} has no address`);
+  let epoch: number | null;
   try {
     if (parts.isInterrupted()) throw new BenchFailure("Stopped, as you asked.");
     const runsIt = program === null || (await onBoard.sha256()) === program.sha256;
@@ -92,6 +94,7 @@ async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> 
     log(`${board}: copying ${what}`);
     await onBoard.copy(program);
     if (parts.mayPause !== true) await awaitOthers(board, parts);
+    epoch = await awaitReplicas(board, parts);
   } catch (error) {
     return { outcome: "left", detail: reasonOf(error) };
   }
@@ -99,6 +102,7 @@ async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> 
     log(`${board}: restarting with ${what}`);
     await onBoard.change();
     await awaitFollowing(board, parts);
+    if (epoch !== null) await awaitRegistration(board, epoch, parts);
     return { outcome: "updated", detail: "" };
   } catch (error) {
     const failure = reasonOf(error);
@@ -141,6 +145,37 @@ async function awaitOthers(board: string, { cluster, log }: DeployParts): Promis
     const failure = await cluster.carryOut({ kind: "transferLeadership", board: successor });
     return failure ?? `${board} does not hand over to ${successor}.`;
   });
+}
+
+/** Waits for the replicas that must stand in for this board's. Returns its epoch in the event log; `null` if it has no part there. */
+async function awaitReplicas(board: string, parts: DeployParts): Promise<number | null> {
+  const { cluster, log, followMsMax, isInterrupted } = parts;
+  let epoch: number | null = null;
+  let hasWaited = false;
+  await awaitNoObstacle(patient(followMsMax), async () => {
+    const [statuses, topics] = await Promise.all([cluster.statuses(), askMetadata(cluster)]);
+    const effects = effectsOfRestart(board, statuses, topics);
+    const own = typeof topics === "string" ? undefined : topics.boardNamed(board);
+    epoch = own?.isFenced === false ? own.epoch : null;
+    if (effects.pause !== null) log(`${board}: ${effects.pause}`);
+    if (effects.obstacle === null) return null;
+    if (isInterrupted()) throw new BenchFailure("Stopped, as you asked.");
+    if (!hasWaited) log(`waiting: ${effects.obstacle}`);
+    hasWaited = true;
+    return `${effects.obstacle} Repeat the command later.`;
+  });
+  // A board may have failed meanwhile.
+  if (hasWaited && parts.mayPause !== true) await awaitOthers(board, parts);
+  return epoch;
+}
+
+/** Until a restarted board registers, the metadata shows its former replicas. It never does if it has lost the event log's port. */
+async function awaitRegistration(board: string, formerEpoch: number, { cluster, log }: DeployParts): Promise<void> {
+  await awaitNoObstacle(patient(agreementMsMax), async () => {
+    const topics = await askMetadata(cluster);
+    if (typeof topics === "string") return topics;
+    return topics.boardNamed(board)?.epoch === formerEpoch ? `${board}: has not returned to the event log` : null;
+  }).catch((error: unknown) => log(reasonOf(error)));
 }
 
 /** Waits until a restarted board follows the leader, and has applied what was committed when it began to. */

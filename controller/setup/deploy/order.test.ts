@@ -1,8 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { metadataWith } from "../../../device/departure/metadata.fixture.ts";
 import type { BoardStatus } from "../../../device/transport/envelope.ts";
 import { type BoardStatuses, isInAgreement } from "../../cluster/agreement.ts";
-import { hasCaughtUp, inOrder, isLeader, successorOf, whyNotWithout } from "./order.ts";
+import { effectsOfRestart, hasCaughtUp, inOrder, isLeader, successorOf, whyNotWithout } from "./order.ts";
 
 const five = ["a", "b", "c", "d", "e"];
 
@@ -111,4 +112,14 @@ it("given any bench in any state, then a board that may be restarted leaves a ma
       }
     }),
   );
+});
+
+it("a restart waits for a replica that is catching up, and names a topic that it must pause", () => {
+  const { topics, register } = metadataWith({ three: [1, 2, 3], one: [4] });
+  const effects = (board: string) => effectsOfRestart(board, statusesOf(five), topics);
+  expect(effects("b")).toEqual({ obstacle: null, pause: null });
+  register("c");
+  expect(effects("b").obstacle).toBe("b is needed for topic three (partition 0), until the replicas on c are in sync.");
+  expect(effects("c")).toEqual({ obstacle: null, pause: null });
+  expect(effects("d")).toEqual({ obstacle: null, pause: expect.stringContaining("topic one") });
 });

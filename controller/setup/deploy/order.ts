@@ -1,7 +1,10 @@
-/** Which board is updated next, and whether the others keep a majority without it, according to the boards' statuses. */
+/** Which board is updated next, and whether the others can do without it meanwhile. */
 
+import { canGo, type Metadata, metadataFrom } from "../../../device/departure/index.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
+import { listed } from "../../base/words.ts";
 import { type BoardStatuses, isInAgreement, leaderOf } from "../../cluster/agreement.ts";
+import { clusterStateOf, partitionsText } from "../../cluster/redundancy.ts";
 
 /** Whether a board is in agreement, and has applied all entries up to this index. */
 export function hasCaughtUp(board: string, statuses: BoardStatuses, commitIndex: number): boolean {
@@ -25,9 +28,10 @@ export function whyNotWithout(board: string, statuses: BoardStatuses, commitInde
   const majority = Math.floor(voters.length / 2) + 1;
   const others = voters.filter((voter) => voter !== board);
   const missing = others.filter((voter) => !isInAgreement(voter, statuses));
-  if (others.length - missing.length >= majority) {
+  const cluster = { voters, up: voters, topics: metadataFrom([]) };
+  if (canGo(cluster, [board, ...missing]).hasMajority) {
     const behind = others.filter((voter) => !hasCaughtUp(voter, statuses, commitIndex));
-    if (others.length - behind.length >= majority) return null;
+    if (canGo(cluster, [board, ...behind]).hasMajority) return null;
     return (
       `Without ${board} no majority is left, because ${behind.join(", ")} ${behind.length === 1 ? "has" : "have"} not caught up. ` +
       "A board may be unable to catch up with a leader of a newer version: update it first."
@@ -37,6 +41,28 @@ export function whyNotWithout(board: string, statuses: BoardStatuses, commitInde
   return missing.length === 0
     ? `${need}, and there are only ${others.length} others: this cluster stops while any of its boards is down.`
     : `${need}, and ${missing.join(", ")} ${missing.length === 1 ? "does" : "do"} not.`;
+}
+
+/** What a restart does to the event log. `obstacle` ends by itself. `pause` is what no waiting can prevent. */
+export type RestartEffects = { readonly obstacle: string | null; readonly pause: string | null };
+
+/** @param topics the result of `askMetadata` */
+export function effectsOfRestart(board: string, statuses: BoardStatuses, topics: Metadata | string): RestartEffects {
+  if (typeof topics === "string") return { obstacle: topics, pause: null };
+  const { stalled } = canGo(clusterStateOf(statuses, topics), [board]);
+  const isCatchingUp = (other: string): boolean => other !== board && topics.boardNamed(other)?.isFenced === false;
+  // An offline partition has no leader from which to catch up.
+  const served = stalled.filter(({ behind }) => !behind.includes(board));
+  const waiting = served.filter(({ behind }) => behind.some(isCatchingUp));
+  if (waiting.length > 0) {
+    const boards = listed([...new Set(waiting.flatMap(({ behind }) => behind.filter(isCatchingUp)))]);
+    return {
+      obstacle: `${board} is needed for ${partitionsText(waiting)}, until the replicas on ${boards} are in sync.`,
+      pause: null,
+    };
+  }
+  const pause = `its restart pauses ${partitionsText(served)}, for lack of other replicas`;
+  return { obstacle: null, pause: served.length === 0 ? null : pause };
 }
 
 /**

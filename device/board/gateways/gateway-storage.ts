@@ -2,8 +2,7 @@
 
 import { messageOf } from "../../errors.ts";
 import type { StoringHost } from "../../gateway/gateway.ts";
-import type { SegmentDisk, SetAside } from "../../storage/disk.ts";
-import type { Claim } from "../../storage/owner-file.ts";
+import type { Inherit, SegmentDisk, SetAside } from "../../storage/disk.ts";
 import { type GatewayFolder, openGatewayFolder, setAsideFrom } from "../disk/gateway-folder.ts";
 import { prepareDecompressors } from "./decompressors.ts";
 import { openFilesLimit } from "./figures.ts";
@@ -39,7 +38,7 @@ export class GatewayStorage {
   }
 
   /** See `StoringHost.diskId`. */
-  id(inherit: Claim["inherit"]): string | null {
+  id(inherit: Inherit): string | null {
     const member = this.#attempt === null ? this.#settings.member() : null;
     if (member !== null) this.#attempt = this.#open(member, inherit).then(this.#settings.onChange);
     return this.#opened?.id ?? null;
@@ -69,7 +68,7 @@ export class GatewayStorage {
     await this.#opened?.disk.close();
   }
 
-  async #open(member: string, inherit: Claim["inherit"]): Promise<void> {
+  async #open(member: string, inherit: Inherit): Promise<void> {
     const { folder, withFaults, onChange, warn } = this.#settings;
     try {
       await prepareDecompressors();

@@ -3,7 +3,13 @@
 import { assignmentPayload, type RequestInput } from "../../../../device/gateway/kafka/codec/index.ts";
 import { topicConfigs } from "../../../../device/gateway/kafka/requests/configs.ts";
 import type { Json } from "../../../../device/json.ts";
-import { type BoardNumber, minIsrOf, type Topic, type TopicsView } from "../../../../device/machine/topics/index.ts";
+import {
+  type BoardNumber,
+  minIsrOf,
+  replicationFactorOf,
+  type Topic,
+  type TopicsView,
+} from "../../../../device/machine/topics/index.ts";
 import { DefiniteError } from "../../../../device/mqtt/client.ts";
 import { printable } from "../../../../device/printable.ts";
 import { suggestion } from "../../../../hardware/suggestion.ts";
@@ -32,12 +38,12 @@ export const actions: Readonly<Record<Action, (log: EventLog, request: Request) 
 
 async function list(log: EventLog): Promise<Report> {
   const metadata = await log.metadata();
-  const result = Array.from(metadata.view.topics(), ({ name, partitions }) => ({
-    name,
-    partitions: partitions.length,
-    replicas: partitions[0]?.replicas.length ?? 0,
-    underReplicated: partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
-    offline: partitions.filter(({ leader }) => leader === null).length,
+  const result = Array.from(metadata.view.topics(), (topic) => ({
+    name: topic.name,
+    partitions: topic.partitions.length,
+    replicas: replicationFactorOf(topic),
+    underReplicated: topic.partitions.filter(({ isr }) => isr.length < replicationFactorOf(topic)).length,
+    offline: topic.partitions.filter(({ leader }) => leader === null).length,
   })).sort(byName);
   const lines =
     result.length === 0

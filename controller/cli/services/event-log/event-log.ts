@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as pause } from "node:timers/promises";
+import { metadataQuestion } from "../../../../device/departure/index.ts";
 import { errors, type RequestInput, type ResponseBody } from "../../../../device/gateway/kafka/codec/index.ts";
 import { type Json, listOr } from "../../../../device/json.ts";
 import {
@@ -40,7 +41,6 @@ type Refusal = { readonly error: number; readonly message: string | null };
 const firstAttemptMs = 1_000;
 const pauseMs = 200;
 
-const question = { machine: "topics", query: { op: "describe" } };
 const timestamps = { start: -2, end: -1 };
 
 /** `timeoutMs` limits each step of a method. A method that fails throws a `DefiniteError` or an `IndefiniteError`. */
@@ -56,7 +56,7 @@ export class EventLog {
   }
 
   async metadata(): Promise<Metadata> {
-    const current = await this.#client.submit({ kind: "query", ...question, mode: "linearizable" });
+    const current = await this.#client.submit({ kind: "query", ...metadataQuestion, mode: "linearizable" });
     const items = current.type === "ok" ? current.result : await this.#askAnyBoard(current.error);
     const view = new TopicsMachine();
     for (const item of listOr(items)) view.restore(item);
@@ -112,7 +112,7 @@ export class EventLog {
     const boards = new Set<string>();
     const stopListening = this.#client.onStatus(({ from }) => boards.add(from));
     stopListening();
-    const ask = { type: "query", ...question, mode: "stale" } as const;
+    const ask = { type: "query", ...metadataQuestion, mode: "stale" } as const;
     return Promise.any(Array.from(boards, (board) => this.#client.inquire({ board, ask }))).catch(() => {
       throw new DefiniteError(`The topics could not be read: ${reason}`);
     });

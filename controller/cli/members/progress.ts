@@ -1,0 +1,66 @@
+/** Shows how far a membership change has come, and measures how long it has been stuck. */
+
+import type { Move } from "../../../device/departure/index.ts";
+import { count, listed } from "../../base/words.ts";
+import type { BoardStatuses } from "../../cluster/agreement.ts";
+import { partitionsText } from "../../cluster/redundancy.ts";
+
+const lineEveryMs = 2_000;
+
+/** The progress of one wait. */
+export class Progress {
+  readonly #log: (sentence: string) => void;
+  readonly #nowMs: () => number;
+  #advancedMs: number;
+  #lastLine = { text: "", atMs: -Infinity };
+  readonly #begun = new Set<string>();
+  /** The least that was left to move since the last step began. */
+  #least = { partitions: Infinity, records: Infinity };
+
+  constructor(log: (sentence: string) => void, nowMs = () => performance.now()) {
+    this.#log = log;
+    this.#nowMs = nowMs;
+    this.#advancedMs = nowMs();
+  }
+
+  get stalledMs(): number {
+    return this.#nowMs() - this.#advancedMs;
+  }
+
+  /** Announces a step. Repeating one is no progress. */
+  begins(title: string): void {
+    if (this.#begun.has(title)) return;
+    this.#begun.add(title);
+    this.#least = { partitions: Infinity, records: Infinity };
+    this.#advancedMs = this.#nowMs();
+    this.#log(title);
+  }
+
+  /** Shows an obstacle that outlasts an election, and returns it. */
+  waiting(obstacle: string): string {
+    if (this.stalledMs >= lineEveryMs) this.#show(`waiting: ${obstacle}`);
+    return obstacle;
+  }
+
+  /** Shows what is left to move. Returns the message for the case that this stays so. */
+  moving(moves: readonly Move[], statuses: BoardStatuses): string {
+    const records = [...statuses.values()].reduce((sum, { recordsToMove = 0 }) => sum + recordsToMove, 0);
+    // A leader reports no records until it has applied the reassignment.
+    const left = { partitions: moves.length, records: records === 0 ? Infinity : records };
+    if (left.partitions < this.#least.partitions || left.records < this.#least.records) {
+      this.#least = { ...left, partitions: Math.min(left.partitions, this.#least.partitions) };
+      this.#advancedMs = this.#nowMs();
+    }
+    const targets = [...new Set(moves.flatMap(({ to }) => to))].sort();
+    const copying =
+      records === 0 || targets.length === 0 ? "" : `, ${count(records, "record")} to copy to ${listed(targets)}`;
+    this.#show(`${count(moves.length, "partition")} left to move${copying}`);
+    return `The move of ${partitionsText(moves)} makes no progress. Check the log and the free space of ${targets.length === 0 ? "the remaining boards" : listed(targets)}.`;
+  }
+
+  #show(text: string): void {
+    if (text === this.#lastLine.text || this.#nowMs() - this.#lastLine.atMs < lineEveryMs) return;
+    this.#lastLine = { text, atMs: this.#nowMs() };
+    this.#log(text);
+  }
+}
