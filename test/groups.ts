@@ -94,7 +94,7 @@ const rest: readonly Group[] = [
       "controller/benches/rack/*",
       "controller/benches/netns/{hands,rack}",
       "controller/setup/deploy/*",
-      "test/cards",
+      "test/{cards,serving}",
       "test/advice/*",
       "test/rack/{first-day,operating}",
       "test/page/live",

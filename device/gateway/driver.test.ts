@@ -93,3 +93,23 @@ test("given a port that settles again while it executes, then a gateway's messag
   driver.settle();
   expect(sent).toEqual([1, 2]);
 });
+
+test("given a board that may not serve for a while, then its ports are closed, and nothing passes in that time", () => {
+  const log: string[] = [];
+  const driven = logging("a", log);
+  driven.port.setOpen = (isOpen) => log.push(isOpen ? "opens" : "closes");
+  driven.gateway.message = () => log.push("receives");
+  let mayServe = true;
+  const driver = new GatewayDriver([driven], {
+    nowUs: () => 0,
+    mayServe: () => mayServe,
+    forward: (requests) => log.push(...requests.map(() => "forwards")),
+  });
+  for (mayServe of [false, false, true]) {
+    driven.ask();
+    driver.reply(replyTo("a"));
+    driver.settle();
+    driver.message("a", "pi-2", { header: 1, body: new Uint8Array(0) });
+  }
+  expect(log).toEqual(["closes", "opens", "a sends", "forwards", "receives"]);
+});

@@ -351,9 +351,11 @@ export class Replica {
     running.outgoingSnapshots.release();
     if (!raft.isReceivingSnapshot) this.#incomingSnapshot.abandon();
     const leads = raft.role === "leader";
-    if (leads !== this.#acceptsRequests) {
-      this.#acceptsRequests = leads;
-      this.#settings.wire.takeRequests(leads);
+    // The only voter of a replaced cluster stays its leader, and shares the topic of requests with the successor's.
+    const acceptsRequests = leads && running.cards.replacedBy === null;
+    if (acceptsRequests !== this.#acceptsRequests) {
+      this.#acceptsRequests = acceptsRequests;
+      this.#settings.wire.takeRequests(acceptsRequests);
     }
     // Not only after a change: a board may win, propose and be deposed within one batch.
     if (!leads) requests.leadershipLost();

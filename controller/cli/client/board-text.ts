@@ -18,9 +18,9 @@ export function tableOf(boards: readonly BoardRow[], paint: Paint, columns: numb
   return rows.map((row, at) => lineOf(row, padded[at] ?? [], paint, columns));
 }
 
-/** Whether a board is online, and leads. */
+/** Whether a board is online, and leads a cluster that has not been replaced. */
 export function isLeading({ presence, status }: BoardRow): boolean {
-  return presence === "online" && status?.role === "leader";
+  return presence === "online" && status?.role === "leader" && status.replacedBy === undefined;
 }
 
 /** How full the cluster is, according to its leader; `null` if no leader reports it. */
@@ -45,7 +45,7 @@ function rowOf({ board, presence, status, lastSeenMs, brokers }: BoardRow): read
   const leads = isOnline && status?.role === "leader";
   return [
     { text: board, ...(leads ? { colour: "bold" } : dimmed) },
-    isOnline && status !== null ? roleCell(status.role) : { text: presence, colour: "red" },
+    isOnline && status !== null ? roleCell(status) : { text: presence, colour: "red" },
     { text: status === null ? "-" : String(status.term), ...dimmed },
     { text: status === null ? "-" : grouped(status.commitIndex), ...dimmed },
     { text: status?.leader ?? "-", ...dimmed },
@@ -55,7 +55,8 @@ function rowOf({ board, presence, status, lastSeenMs, brokers }: BoardRow): read
   ];
 }
 
-function roleCell(role: string): Cell {
+function roleCell({ role, replacedBy }: NonNullable<BoardRow["status"]>): Cell {
+  if (replacedBy !== undefined) return { text: "replaced", colour: "yellow" };
   if (role === "leader") return { text: role, colour: "green" };
   return role === "follower" ? { text: role } : { text: wordOf(role), colour: "yellow" };
 }

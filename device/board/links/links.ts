@@ -132,6 +132,7 @@ export class Links {
     this.twins = new Twins({
       nowMs,
       status: settings.status,
+      founding: () => settings.cards()?.stamp.founding ?? null,
       others: () => boards.flatMap(({ name }) => this.#inbound.statusOf(name)?.status ?? []),
       publishStatus: () => this.publishStatus(),
       onTwin: handlers.twin,

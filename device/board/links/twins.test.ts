@@ -4,13 +4,26 @@ import { Twins } from "./twins.ts";
 /** A broker that passes each status to all processes of one name. */
 function createBench() {
   const bench = { nowMs: 0, statuses: [], processes: [], stopped: [] };
-  const start = (name: string, hasLeader: boolean, card = {}) => {
+  const start = (name: string, hasLeader: boolean, card = {}, founding = { id: "a" }) => {
     const status = () => ({ member: "pi-3", founding: "a", leader: hasLeader ? "pi-1" : null, ...card });
     const others = () => [{ founding: "a", voters: ["pi-1", "pi-3"], learners: [] }];
     const publishStatus = () =>
-      bench.statuses.push({ life: twins.life, online: true, twin: twins.notice ?? undefined });
+      bench.statuses.push({
+        life: twins.life,
+        online: true,
+        formatMax: 8,
+        stamp: { founding },
+        twin: twins.notice ?? undefined,
+      });
     const onTwin = (_place: string, mustStop: boolean) => mustStop && bench.stopped.push(name);
-    const twins = new Twins({ nowMs: () => bench.nowMs, status, others, publishStatus, onTwin });
+    const twins = new Twins({
+      nowMs: () => bench.nowMs,
+      status,
+      founding: () => founding,
+      others,
+      publishStatus,
+      onTwin,
+    });
     bench.processes.push(twins);
     publishStatus();
     return twins;
@@ -77,3 +90,12 @@ test.each([true, false])(
     expect([twins.takesPart, twins.copies, bench.stopped]).toEqual([true, null, []]);
   },
 );
+
+test("given a process whose cluster replaces that of an older follower, then the follower stops", () => {
+  const { bench, start, deliver } = createBench();
+  start("replaced", true);
+  bench.nowMs = 5_000;
+  start("successor", false, { founding: "b" }, { id: "b", lineage: { index: 9, roots: ["a"] } });
+  deliver();
+  expect(bench.stopped).toEqual(["replaced"]);
+});

@@ -2,6 +2,8 @@
 
 import { randomInt } from "node:crypto";
 import { networkInterfaces } from "node:os";
+import { type Founding, lineageFormat } from "../../founding.ts";
+import { cardRules } from "../../replica/cards/rules.ts";
 import type { BoardStatus, StatusEnvelope, TwinNotice } from "../../transport/envelope.ts";
 
 /** Settings of `Twins`. */
@@ -9,6 +11,7 @@ export type TwinsSettings = {
   /** Milliseconds on the board's own monotonic clock. */
   readonly nowMs: () => number;
   readonly status: () => BoardStatus;
+  readonly founding: () => Founding | null;
   /** The statuses of the other boards that are online. */
   readonly others: () => readonly BoardStatus[];
   readonly publishStatus: () => void;
@@ -57,7 +60,8 @@ export class Twins {
   }
 
   /** Call with each status under this board's name. */
-  note({ life, online, twin }: StatusEnvelope, isRetained: boolean): void {
+  note(envelope: StatusEnvelope, isRetained: boolean): void {
+    const { life, online, twin } = envelope;
     if (life === undefined || life === this.life || !online) return;
     const { publishStatus, onTwin } = this.#settings;
     const status = this.#settings.status();
@@ -76,11 +80,20 @@ export class Twins {
     }
     if (twin?.life !== this.life) return;
     this.#proven = { life, place: twin.place, atMs: nowMs };
-    const mustStop = (this.notice.seniority - twin.seniority || this.life - life) < 0;
+    const bySuccession = compareClusters(this.#settings.founding(), envelope);
+    const mustStop = (bySuccession || this.notice.seniority - twin.seniority || this.life - life) < 0;
     if (mustStop) this.#waitsUntilMs = Number.POSITIVE_INFINITY;
     else publishStatus();
     onTwin(twin.place, mustStop);
   }
+}
+
+/** 1 if the own cluster has replaced the other process's, -1 for the reverse, and otherwise 0. */
+function compareClusters(own: Founding | null, { stamp, formatMax = 0 }: StatusEnvelope): number {
+  // Both processes must come to the same result, and an earlier release compares only seniorities.
+  if (stamp === undefined || formatMax < lineageFormat) return 0;
+  if (own !== null && cardRules.replaces(own, stamp.founding)) return 1;
+  return stamp.founding !== null && cardRules.replaces(stamp.founding, own) ? -1 : 0;
 }
 
 /** A card that the other boards count as their member beats an older process with any other card. */

@@ -39,6 +39,7 @@ export class TestCluster extends GatewayCluster<TestBoard> {
   obstacle: string | null = null;
   /** The newest format that all members read. */
   membersFormat = 6;
+  removedBoards: readonly string[] = [];
   /** What the boards that are restarted from now on have for scripts. */
   scripting: Pick<GatewayHost, "sha1" | "startThread"> = {};
   readonly a: TestBoard;
@@ -170,6 +171,7 @@ export class TestCluster extends GatewayCluster<TestBoard> {
       name: `${name}.redis.${this.#boots}`,
       whyNotUsable: (machine, command = null) =>
         this.obstacle ?? (formatOf(machine, command) > this.membersFormat ? "c needs an update" : null),
+      removedBoards: () => this.removedBoards,
       membersFormat: () => this.membersFormat,
       founding: () => "0123456789abcdef",
       ...this.scripting,

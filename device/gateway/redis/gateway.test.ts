@@ -450,3 +450,16 @@ describe("a board that reaches no leader", () => {
     expect(client.replies.slice(1)).toEqual(["one", "two"]);
   });
 });
+
+test.each(["SENTINEL sentinels mymaster", "SENTINEL replicas mymaster", "INFO replication", "ROLE"])(
+  "given a removed board that is still a candidate, then %s does not name it",
+  (command) => {
+    const cluster = new TestCluster();
+    const client = cluster.connect();
+    client.call("SET x 1");
+    cluster.pass(1_000);
+    expect(JSON.stringify(client.call(command))).toContain("c.test");
+    cluster.removedBoards = ["c"];
+    expect(JSON.stringify(client.call(command))).not.toContain("c.test");
+  },
+);

@@ -1,0 +1,91 @@
+import { expect, test } from "vitest";
+import { simpleConfiguration } from "../../raft/index.ts";
+import { stampValidUs } from "../../transport/stamp.ts";
+import { startBoard } from "../board.fixture.ts";
+
+const boards = ["pi-1", "pi-2", "pi-3"];
+const plain = { member: "pi-2", life: 1, founding: { id: "a" }, started: 0, saved: 0 };
+const reporting = { ...plain, removed: { boards: ["pi-1"], index: 2, term: 1 } };
+const all = simpleConfiguration(boards);
+const without = (board: string) =>
+  simpleConfiguration(
+    boards.filter((other) => other !== board),
+    [],
+    [board],
+  );
+
+/** Sends pi-1 a log with these configurations. */
+function append({ replica, disk }, configurations, commit = configurations.length): void {
+  const entries = configurations.map((configuration, at) => ({
+    kind: "configuration",
+    index: at + 1,
+    term: 1,
+    configuration,
+  }));
+  const route = { from: "pi-2", to: "pi-1", term: 1 };
+  replica.receive({ type: "append", ...route, prevIndex: 0, prevTerm: 0, entries, commit }, plain);
+  disk.settle();
+}
+
+function startFollower() {
+  const board = startBoard("pi-1", boards);
+  append(board, [all]);
+  return board;
+}
+
+test.each(["stampReported", "stampOverheard"])(
+  "given a removal by %s, then the board answers no stale read, even after a restart without its peers",
+  (input) => {
+    const before = startFollower();
+    before.replica[input]("pi-2", reporting);
+    before.disk.settle();
+    for (const { replica, replies } of [before, startBoard("pi-1", boards, before.disk)]) {
+      const query = { op: "read", key: "x" };
+      replica.request({ type: "query", client: "c", request: 1, machine: "kv", query, mode: "stale" }, 0);
+      expect(replies).toMatchObject([{ outcome: { kind: "retry", error: expect.stringContaining("removed") } }]);
+    }
+  },
+);
+
+test("given a board that is added again, then it serves once it has that entry, whatever a lagging board reports", () => {
+  const board = startFollower();
+  board.replica.stampReported("pi-2", reporting);
+  append(board, [all, without("pi-1")]);
+  expect(board.replica.waiting).toEqual({ isRemoved: true });
+  append(board, [all, without("pi-1"), all]);
+  for (const { replica } of [board, startBoard("pi-1", boards, board.disk)]) {
+    replica.stampReported("pi-3", { ...reporting, member: "pi-3" });
+    expect(replica.whyNotServing).toBeNull();
+  }
+});
+
+test("given a longer log of a deposed leader, then the report still counts", () => {
+  const board = startFollower();
+  append(board, [all, all, all], 1);
+  board.replica.stampReported("pi-2", { ...plain, removed: { ...reporting.removed, term: 2 } });
+  expect(board.replica.waiting).toEqual({ isRemoved: true });
+});
+
+test("given a report from another cluster, then the board ignores it", () => {
+  const { replica } = startFollower();
+  replica.stampReported("pi-2", { ...reporting, founding: { id: "b" } });
+  expect(replica.whyNotServing).toBeNull();
+});
+
+test("given a report from a spare card that is gone, then the board serves again while it has a leader", () => {
+  const board = startFollower();
+  board.replica.stampReported("pi-3", { ...reporting, member: "pi-3" });
+  append(board, [all]);
+  expect(board.replica.waiting).toEqual({ isRemoved: true });
+  board.pass(stampValidUs + 1);
+  append(board, [all]);
+  expect(board.replica.whyNotServing).toBeNull();
+});
+
+test("given another board's removal, then the stamp names it only when it is committed", () => {
+  const board = startFollower();
+  append(board, [all, without("pi-3")], 1);
+  expect(board.replica.cards.stamp.removed).toBeUndefined();
+  append(board, [all, without("pi-3")]);
+  expect(board.replica.cards.stamp.removed).toEqual({ boards: ["pi-3"], index: 2, term: 1 });
+});

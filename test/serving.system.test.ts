@@ -1,0 +1,151 @@
+/** Boards that must serve no client, as real processes: removed ones, and those of a replaced cluster. */
+
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, renameSync, writeFileSync } from "node:fs";
+import { connect as connectTcp, type Socket } from "node:net";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { startAdrift } from "../controller/base/adrift-process.fixture.ts";
+import { reservePort } from "../controller/benches/local/ports.ts";
+import { findPrograms } from "../controller/benches/local/programs.ts";
+import { connect } from "../device/mqtt/client.ts";
+import { useTemporaryFolder } from "./folders.fixture.ts";
+
+const root = useTemporaryFolder();
+const boards = ["pi-1", "pi-2", "pi-3"];
+const protocols = ["zookeeper", "redis", "kafka"];
+const host = "127.0.0.1";
+const patience = { timeout: 90_000, interval: 250 };
+
+/** Writes each board's `NAME.yaml`, and returns the boards' addresses by protocol. */
+async function configure(folder: string, url: string, replication: string) {
+  const addresses = { zookeeper: [], redis: [], kafka: [] };
+  for (const list of Object.values(addresses)) {
+    for (const board of boards) list.push({ board, host, port: await reservePort() });
+  }
+  for (const [at, board] of boards.entries()) {
+    const configuration = {
+      board,
+      cluster: "lab",
+      data: board,
+      boards: boards.map((name) => ({ name, inbox: "hub" })),
+      brokers: [{ name: "hub", url }],
+      timing: { heartbeatMs: 150, electionMinMs: 1_000, electionMaxMs: 2_000 },
+      raft: { replication },
+      zookeeper: { host, port: addresses.zookeeper[at].port },
+      redis: { host, port: addresses.redis[at].port, addresses: addresses.redis },
+      kafka: { host, port: addresses.kafka[at].port, addresses: addresses.kafka },
+    };
+    writeFileSync(join(folder, `${board}.yaml`), JSON.stringify(configuration));
+  }
+  return addresses;
+}
+
+/** Starts a broker and three boards, which have all stored `x = "old"` on return. */
+async function startCluster(replication = "push") {
+  const cwd = mkdtempSync(join(root, "lab-"));
+  const port = await reservePort();
+  const url = `mqtt://${host}:${port}`;
+  const addresses = await configure(cwd, url, replication);
+  const program = (await findPrograms()).board;
+  writeFileSync(join(cwd, "bench.yaml"), "name: lab\nboards: 3\n");
+  const broker = startAdrift(["broker", "--bench", "bench.yaml", "--port", String(port)], { cwd });
+  const running = new Map([["hub", broker.child]]);
+  const wordsOf = (board: string) => [program, "--config", `${board}.yaml`];
+  const start = (...names: string[]): void => {
+    for (const name of names) running.set(name, spawn(process.execPath, wordsOf(name), { cwd, stdio: "ignore" }));
+  };
+  const stop = async (...names: string[]): Promise<void> => {
+    for (const name of names) if (running.get(name).kill("SIGINT")) await once(running.get(name), "exit");
+  };
+  onTestFinished(() => stop(...[...running.keys()].reverse()));
+  for (const board of boards) execFileSync(process.execPath, [...wordsOf(board), "--provision"], { cwd });
+  start(...boards);
+
+  const client = await connect({
+    cluster: "lab",
+    brokers: [url],
+    name: "controller",
+    connectWithinMs: patience.timeout,
+  });
+  onTestFinished(() => client.close());
+  const statusOf = (board: string | null) =>
+    vi.waitFor(() => client.inquire({ board, ask: { type: "status" } }), patience);
+  await vi.waitFor(() => client.write("x", "old"), patience);
+  const { commitIndex } = await statusOf(null);
+  for (const board of boards)
+    await vi.waitUntil(async () => (await statusOf(board)).appliedIndex >= commitIndex, patience);
+
+  /** Connects to those ports of a board that accept clients. */
+  const socketsOf = async (board: string): Promise<Socket[]> => {
+    const sockets = protocols.map((protocol) =>
+      connectTcp(addresses[protocol][boards.indexOf(board)]).on("error", () => undefined),
+    );
+    for (const socket of sockets) onTestFinished(() => void socket.destroy());
+    const results = await Promise.allSettled(sockets.map((socket) => once(socket.resume(), "connect")));
+    return sockets.filter((_, at) => results[at].status === "fulfilled");
+  };
+  const expectShut = async (board: string, status: object): Promise<void> => {
+    await expect.poll(() => statusOf(board), patience).toMatchObject(status);
+    await expect.poll(async () => (await socketsOf(board)).length, patience).toBe(0);
+  };
+  const adrift = (line: string) =>
+    startAdrift(line.split(" "), { cwd, env: { ...process.env, XDG_STATE_HOME: cwd } }).ended;
+  const ask = (line: string) => adrift(`${line} --broker ${url} --cluster lab`);
+  return { cwd, client, start, stop, statusOf, socketsOf, expectShut, adrift, ask };
+}
+
+test.each([
+  ["leader", "push"],
+  ["follower", "pull"],
+  ["stopped follower", "push"],
+])("given a removed %s with %s, then its ports stay closed until it is added again", async (role, replication) => {
+  const { client, start, stop, statusOf, socketsOf, expectShut, ask } = await startCluster(replication);
+  const leader = (await statusOf(null)).member;
+  const removed = role === "leader" ? leader : boards.find((board) => board !== leader);
+  const voters = boards.filter((board) => board !== removed);
+  const sockets = await socketsOf(removed);
+  expect(sockets.length).toBe(3);
+  if (role === "stopped follower") await stop(removed);
+  await client.inquire({ board: null, ask: { type: "changeMembers", voters, learners: [] } });
+  if (role === "stopped follower") start(removed);
+  await expectShut(removed, { isRemoved: true });
+  await expect.poll(() => sockets.every(({ closed }) => closed), patience).toBe(true);
+
+  await stop(...voters, removed);
+  start(removed);
+  await expectShut(removed, { isRemoved: true });
+  expect((await ask("status")).err).toContain(`${removed}: an operator has removed it`);
+
+  start(...voters);
+  await vi.waitFor(() => client.write("x", "new"), patience);
+  expect(await ask(`members add ${removed} --yes`)).toMatchObject({ status: 0 });
+  await expect.poll(async () => (await socketsOf(removed)).length, patience).toBe(3);
+});
+
+test("given an old majority beside a recovered board, then only that board serves, until it is switched off", async () => {
+  const { cwd, client, start, stop, statusOf, socketsOf, expectShut, adrift, ask } = await startCluster();
+  const read = () => vi.waitFor(() => client.read("x"), patience);
+  await stop(...boards);
+  expect(await adrift("recover --config pi-2.yaml --without pi-1 --without pi-3 --yes")).toMatchObject({ status: 0 });
+  start("pi-2");
+  await vi.waitFor(() => client.write("x", "new"), patience);
+  start("pi-1", "pi-3");
+  for (const board of ["pi-1", "pi-3"]) await expectShut(board, { replacedBy: "pi-2" });
+  expect([await read(), (await socketsOf("pi-2")).length]).toEqual(["new", 3]);
+  const { err } = await ask("status");
+  expect(err).toMatch(/^pi-1: it serves no client/m);
+  expect(err).not.toMatch(/^pi-2: its card/m);
+
+  await stop("pi-2");
+  expect(await read()).toBe("old");
+
+  await stop("pi-1");
+  renameSync(join(cwd, "pi-1"), join(cwd, "pi-1-old"));
+  start("pi-2");
+  await expectShut("pi-3", { replacedBy: "pi-2" });
+  start("pi-1");
+  await expect.poll(() => statusOf("pi-1"), patience).toMatchObject({ founding: (await statusOf("pi-2")).founding });
+  expect(await read()).toBe("new");
+});
