@@ -1,28 +1,18 @@
 /** The event log's records: verified, and written to a founder's disk. */
 
-import { joinBytes } from "../bytes.ts";
 import { batchesIn, hasValidChecksum } from "../partitions/batch/index.ts";
 import { encodeCheckpoint, type SavedMark } from "../partitions/log/checkpoint.ts";
-import { type Log, type Logs, openLogs, type Read } from "../partitions/log/index.ts";
+import { type Logs, openLogs } from "../partitions/log/index.ts";
 import { withFounding } from "../partitions/log/log-disk.ts";
 import { checkpointFile } from "../partitions/log/names.ts";
 import { type Done, type SegmentDisk, success } from "../storage/disk.ts";
 import { encodeOwner, ownerFile } from "../storage/owner-file.ts";
 import { DiskFailure, type Task, wait } from "../storage/task.ts";
-import { type Backup, partBytes, type Records } from "./backup.ts";
+import type { Backup, Records } from "./backup.ts";
 import { partitionsOf } from "./event-log-state.ts";
 
 /** The folder of the partitions in a data folder. */
 export const recordsFolder = "kafka";
-
-/** Reads the next batches from `offset` on, or from the log's start if that is later; `null` if they are unreadable. */
-export function* readFrom(log: Log, offset: number): Task<Records | null> {
-  const { name, startOffset, endOffset } = log;
-  const read = yield* wait<Read>((done) =>
-    log.read(Math.max(offset, startOffset), endOffset, partBytes, (value) => done({ ok: true, value })),
-  );
-  return read.kind === "batches" ? { log: name, startOffset, batches: joinBytes(read.batches) } : null;
-}
 
 /** Verifies batches, and returns their end offset. @throws {DiskFailure} if they are damaged */
 export function endOf({ log, startOffset, batches }: Records): number {

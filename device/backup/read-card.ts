@@ -3,16 +3,15 @@
 import { type Founding, settledIdOf } from "../founding.ts";
 import { isCount, objectOr, parseJson } from "../json.ts";
 import type { MachineHost } from "../machine/host.ts";
-import { withFounding } from "../partitions/log/log-disk.ts";
 import { type Configuration, type LogIndex, simpleConfiguration, type Term } from "../raft/index.ts";
 import { bootFile, decodeBootRecord, encodeBootRecord } from "../storage/boot-record.ts";
 import type { BootRecord, Disk, OnRecoveredPart } from "../storage/index.ts";
 import { type RecoveryResult, recover } from "../storage/recovery.ts";
 import { attempt, DiskFailure, type Task, wait } from "../storage/task.ts";
 import type { Backup, CardDisks } from "./backup.ts";
+import { type MergeRules, mergeRules } from "./event-log-merge.ts";
+import { readReplicas } from "./event-log-replicas.ts";
 import { readOnly } from "./read-only.ts";
-import { readReplicas } from "./read-replicas.ts";
-import { type RestoreRules, restoreRules } from "./rules.ts";
 
 /** What a card holds. `name` is the caller's, for messages. */
 export type Card = UsedCard | (Place & ({ readonly kind: "blank" } | Unreadable));
@@ -74,7 +73,7 @@ export function* backupOfCards(
   best: UsedCard,
   cards: readonly Card[],
   machines: MachineHost,
-  rules: RestoreRules = restoreRules,
+  rules: MergeRules = mergeRules,
 ): Task<Backup> {
   let restore = machines.restore();
   const { found } = yield* readLog(best.disks.log, (number, part) => {
@@ -94,7 +93,7 @@ export function* backupOfCards(
   const holders = cards.flatMap((card) => {
     if (card.kind === "blank" || card.boot === null || card.disks.records === null) return [];
     const founding = settledIdOf((card.kind === "used" ? card : best).founding);
-    return [{ board: card.boot.board, disk: withFounding(card.disks.records, () => founding) }];
+    return [{ board: card.boot.board, disk: card.disks.records, founding }];
   });
   return { origin, machines, ...(yield* readReplicas(machines, holders, rules)) };
 }

@@ -1,7 +1,7 @@
 /** The rules of a restore, each a pure function, so that a mutant can replace one. */
 
 import type { LogIndex, Term } from "../raft/index.ts";
-import type { LostRange } from "./backup.ts";
+import { mergeRules } from "./event-log-merge.ts";
 import type { Refusal, RunningBoard } from "./survey.ts";
 
 /** A new cluster starts below this index. A zxid is exact for 2^37 entries, of which this leaves an eighth. */
@@ -19,6 +19,8 @@ type LogEnd = { readonly lastIndex: LogIndex; readonly lastTerm: Term };
 
 /** The correct rules. */
 export const restoreRules = {
+  ...mergeRules,
+
   /** The new cluster has a random identity, so that cards from before stay out. */
   identityOf(drawn: string, _former: string | null): string {
     return drawn;
@@ -36,26 +38,6 @@ export const restoreRules = {
   /** What is added to counters of 32 bits: leader epochs, generations and the numbers of sequential nodes. */
   leapOf(skippedEntries: number): number {
     return Math.ceil(skippedEntries / entriesPerLeap);
-  },
-
-  /** The replicas of a partition that may supply batches, of those in `ranked`, where the most up-to-date one is first. */
-  replicasToMerge<Replica>(ranked: readonly Replica[]): readonly Replica[] {
-    return ranked;
-  },
-
-  /** A replica supplies only batches that provably belong to the partition's history. Its later ones may have diverged. */
-  trustedOffset(provenOffset: number, _endOffset: number): number {
-    return provenOffset;
-  },
-
-  /** The intact batches behind a lost one are kept. */
-  continuesAfterLoss(): boolean {
-    return true;
-  },
-
-  /** The plan names all offsets that a partition has lost. */
-  reportedLosses(losses: readonly LostRange[]): readonly LostRange[] {
-    return losses;
   },
 
   /** Positive if `one` is more up to date (§3.6.1). The best log has every committed entry that any of them has. */

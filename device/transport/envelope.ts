@@ -66,9 +66,28 @@ export type BackupRequest = {
   readonly transfer: number;
   readonly position: number;
   readonly bytesMax: number;
-  /** A partition instead of the state, from a board that has applied the entry at `index`. */
-  readonly records?: { readonly topic: number; readonly partition: number; readonly index: number };
+  /** The controller has all text before this position. Default: `position`. */
+  readonly received?: number;
+  /** Records instead of the state. */
+  readonly records?: RequestedRecords;
 };
+
+/** A partition, from a board that has applied the entry at `index`. Version 0.4.0 ignores the optional fields. */
+export type RequestedRecords = {
+  readonly topic: number;
+  readonly partition: number;
+  readonly index: number;
+  /** Further partitions, of which the board may send any. If this is present, it reports damage and continues. */
+  readonly more?: readonly { readonly topic: number; readonly partition: number }[];
+  /** Only the batches of this leader epoch at these offsets, which a follower may send too. */
+  readonly range?: { readonly fromOffset: number; readonly endOffset: number; readonly epoch: number };
+};
+
+/** A piece of a backup has at most this size, whatever `bytesMax` is. */
+export const pieceBytesMax = 64 * 1_024;
+
+/** The limit for `RequestedRecords.more`. */
+export const morePartitionsMax = 512;
 
 /** The time of a board. Its monotonic clock is that of its flight recorder. */
 export type BoardTime = {

@@ -7,6 +7,7 @@
 import { type Json, toAsciiJson } from "../json.ts";
 import { type Decoded, dropped } from "./decoded.ts";
 import type { AnyRequest, BoardTime, RequestEnvelope } from "./envelope.ts";
+import { morePartitionsMax, type RequestedRecords } from "./envelope.ts";
 import type { Fields } from "./fields.ts";
 import { openPayload, validated, wrongSender } from "./payload.ts";
 import type { ReadMode } from "./protocol.ts";
@@ -126,10 +127,10 @@ export function readRequest(fields: Fields, client: string): AnyRequest {
     case "flight":
       return { type, client, request, after: fields.whole("after") };
     case "backup": {
-      const at = fields.has("records") ? fields.object("records") : null;
-      const records = at && { topic: at.whole("topic"), partition: at.whole("partition"), index: at.whole("index") };
       const piece = { position: fields.whole("position"), bytesMax: fields.whole("bytesMax") };
-      return { type, client, request, transfer: fields.whole("transfer"), ...piece, ...(records && { records }) };
+      const received = fields.has("received") && { received: fields.whole("received") };
+      const records = fields.has("records") && { records: readRequestedRecords(fields.object("records")) };
+      return { type, client, request, transfer: fields.whole("transfer"), ...piece, ...received, ...records };
     }
     case "identify": {
       const forMs = fields.whole("forMs");
@@ -137,6 +138,18 @@ export function readRequest(fields: Fields, client: string): AnyRequest {
       return { type, client, request, forMs };
     }
   }
+}
+
+function readRequestedRecords(fields: Fields): RequestedRecords {
+  const partitionIn = (each: Fields) => ({ topic: each.whole("topic"), partition: each.whole("partition") });
+  const more = fields.has("more") && { more: fields.objects("more", morePartitionsMax, 0).map(partitionIn) };
+  const range = fields.has("range") && { range: readEpochRange(fields.object("range")) };
+  return { ...partitionIn(fields), index: fields.whole("index"), ...more, ...range };
+}
+
+/** Reads the offsets of records that a backup needs from another replica. */
+export function readEpochRange(fields: Fields): NonNullable<RequestedRecords["range"]> {
+  return { fromOffset: fields.whole("fromOffset"), endOffset: fields.whole("endOffset"), epoch: fields.whole("epoch") };
 }
 
 /** Reads the clocks of a board. */

@@ -243,7 +243,7 @@ describe("recovery", () => {
     bench.edit(segment(2), flipped(100));
     bench.cutPower();
     expect(bench.read(2)).toMatchObject({ kind: "batches", batches: { length: 1 } });
-    expect(bench.read(3)).toEqual({ kind: "damaged", message: expect.stringContaining(segment(2)) });
+    expect(bench.read(3)).toEqual({ kind: "damaged", resumeOffset: 4, message: expect.stringContaining(segment(2)) });
     bench.value((done) => bench.log.truncate(3, done));
     expect(bench.texts()).toEqual(["0:k=0", "1:k=1", "2:k=2"]);
   });

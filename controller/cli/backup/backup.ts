@@ -2,6 +2,7 @@
 
 import { existsSync, lstatSync, statSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
+import { type Backup, partitionsOf } from "../../../device/backup/index.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { removePath } from "../../base/file-system.ts";
@@ -46,21 +47,32 @@ export async function backup(shell: Shell, file: string, options: BackupOptions)
     if (!options.json) shell.err.write(`Copying the state of ${cluster}, then its records, to ${file} …\n`);
     // On a slow link, early repetitions would only add to the queue.
     const connection = { name: controllerName, retryAfterMs: options.timeout / 3 };
-    await withClient(target, options, (client) => download({ ...settings, client }), connection);
+    const damaged = await withClient(target, options, (client) => download({ ...settings, client }), connection);
     const saved = readBackupFile(unfinished);
     requireFree(path);
     publishNew(unfinished, path, mode);
     await flushFolderOf(path);
     const [{ index }, bytes, partitions] = [saved.origin, statSync(path).size, saved.ends.size];
     const content = `${cluster} up to entry ${grouped(index)}, ${count(partitions, "partition")}, ${count(bytes, "byte")}`;
-    const json = JSON.stringify({ file: path, cluster, index, bytes, partitions, missing: missingPartitions(saved) });
-    shell.out.write(`${options.json ? json : [`${file}: ${content}, verified.`, ...missingText(saved)].join("\n")}\n`);
+    const problems = { missing: missingPartitions(saved), lost: lostOffsets(saved), damaged };
+    const json = JSON.stringify({ file: path, cluster, index, bytes, partitions, ...problems });
+    const lines = [
+      `${file}: ${content}, verified.`,
+      ...damaged.map(({ board, partition }) => `${board} cannot read all of ${partition}. Check its card or disk.`),
+      ...missingText(saved),
+    ];
+    shell.out.write(`${options.json ? json : lines.join("\n")}\n`);
     return exitStatus.done;
   } catch (error) {
     throw error instanceof BenchFailure ? new BenchFailure(`${error.message}\n${file} was not written.`) : error;
   } finally {
     removePath(unfinished);
   }
+}
+
+function lostOffsets({ machines, losses }: Backup): readonly object[] {
+  const titles = new Map(partitionsOf(machines).map(({ log, title }) => [log, title]));
+  return losses.map(({ log, ...offsets }) => ({ partition: titles.get(log), ...offsets }));
 }
 
 function requireFree(path: string): void {

@@ -14,7 +14,7 @@ export function addBackupCommands(program: Command, shell: Shell, exitWith: Exit
   addClientOptions(program.command("backup"), "controller")
     .description("write the data of all services to one file, while the cluster runs")
     .argument("<file>", "the file to create")
-    .option("--partial", "leave out the partitions that have no leader, instead of failing")
+    .option("--partial", "leave out the records whose boards are unavailable, instead of failing")
     .action((file: string, options: BackupOptions) =>
       exitWith(import("./backup.ts").then(({ backup }) => backup(shell, file, options))),
     );
@@ -22,6 +22,7 @@ export function addBackupCommands(program: Command, shell: Shell, exitWith: Exit
   addRestoreOptions(program.command("restore"))
     .description("found a new cluster from a backup, and set the boards' present data aside")
     .argument("[backup...]", "a backup's file, copies of data folders, or a folder that contains such copies")
+    .option("--partial", "restore the intact records of a damaged file, instead of failing")
     .action((paths: readonly string[], options: RestoreOptions) =>
       exitWith(import("./restore.ts").then(({ restore }) => restore(shell, paths, options))),
     );

@@ -31,6 +31,7 @@ export type RestoreOptions = {
   readonly from?: string;
   readonly above?: number;
   readonly abandon?: true;
+  readonly partial?: true;
   readonly dryRun?: true;
   readonly yes?: true;
 };

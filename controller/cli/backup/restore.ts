@@ -22,7 +22,7 @@ export async function restore(shell: Shell, paths: readonly string[], options: R
   if (paths[0] === undefined) throw new UserError("Name the backup: its file, or copies of data folders.");
   const first = resolve(shell.folder, paths[0]);
   const isFile = paths.length === 1 && statSync(first, { throwIfNoEntry: false })?.isDirectory() === false;
-  const ofFile = isFile ? readBackupFile(first) : null;
+  const ofFile = isFile ? readBackupFile(first, options.partial) : null;
   return await runCall(shell, options, async (call) =>
     restoreFrom(call, ofFile ?? (await readFolders(shell, paths, options.from))),
   );

@@ -1,19 +1,20 @@
 /** The file of `adrift backup`: lines of JSON between a label and a checksum. See `docs/reference/backups.md`. */
 
 import { createHash } from "node:crypto";
-import { statSync } from "node:fs";
-import { endOf } from "../../../device/backup/event-log-records.ts";
-import { type Backup, partitionsOf, type Records } from "../../../device/backup/index.ts";
+import { appendFileSync, statSync, writeFileSync } from "node:fs";
+import { type Backup, partitionsOf } from "../../../device/backup/index.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { parseFounding } from "../../../device/founding.ts";
 import { createMachineHost, type MachineHost } from "../../../device/machine/host.ts";
 import { contentOfSnapshot, formatMax } from "../../../device/machine/labels.ts";
 import { createMachines } from "../../../device/machine/machines.ts";
-import { Fields, parseObject } from "../../../device/transport/fields.ts";
+import { parseObject } from "../../../device/transport/fields.ts";
 import { readBytes } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
+import { decodeLine, hasValidCrc, isRecordLine, parse, type RecordLine, summarize } from "./event-log-lines.ts";
 
 const label = 8;
+const unsetDigest = "0".repeat(64);
 const lastLineBytes = "sha256 \n".length + 64;
 const stepBytes = 1_024 * 1_024;
 
@@ -22,9 +23,18 @@ export function emptyMachines(): MachineHost {
   return createMachineHost({ machines: createMachines, isComplete: true });
 }
 
-/** The lines before those from the boards. */
+/** The lines before those from the boards. `sealFile` completes them. */
 export function firstLines(cluster: string, timeMs: number): string {
-  return `adrift-backup ${label}\n${JSON.stringify({ cluster, timeMs })}\n`;
+  return `adrift-backup ${label}\n${JSON.stringify({ cluster, timeMs, stateSha256: unsetDigest })}\n`;
+}
+
+/** Writes both checksums into a file that has all other lines. */
+export function sealFile(path: string): void {
+  const { size } = statSync(path);
+  const [, made = ""] = linesOf(path, size);
+  const sealed = JSON.stringify({ ...parseObject(made), stateSha256: digestsOfState(path, size).computed });
+  writeFileSync(path, `adrift-backup ${label}\n${sealed}`, { flag: "r+" });
+  appendFileSync(path, lastLine(path, size), { flush: true });
 }
 
 /** The line that follows these bytes of a file. */
@@ -34,8 +44,11 @@ export function lastLine(path: string, lengthBytes: number): string {
   return `sha256 ${hash.digest("hex")}\n`;
 }
 
-/** Verifies a whole file, and loads its state. The records stay in the file. @throws {UserError} if it is not intact */
-export function readBackupFile(path: string): Backup {
+/**
+ * Verifies a whole file, and loads its state. The records stay in the file. With `isPartial`, damaged records count as losses.
+ * @throws {UserError} for any other damage
+ */
+export function readBackupFile(path: string, isPartial = false): Backup {
   const stat = statSync(path);
   const [, found] = /^adrift-backup (\d+)\s/.exec(stat.isFile() ? readBytes(path, 0, 32).toString("latin1") : "") ?? [];
   if (found === undefined) {
@@ -43,18 +56,25 @@ export function readBackupFile(path: string): Backup {
   }
   if (Number(found) > label) throw new UserError(`${path} has format ${found}. ${updateAdvice}`);
   const lengthBytes = Math.max(0, stat.size - lastLineBytes);
-  if (readBytes(path, lengthBytes, lastLineBytes).toString("latin1") !== lastLine(path, lengthBytes)) {
-    throw new UserError(
-      `${path} is incomplete or damaged: its checksum is wrong. Copy it again without converting its line ends, or use another backup.`,
-    );
-  }
-  return readContent(path, lengthBytes);
+  const isIntact = readBytes(path, lengthBytes, lastLineBytes).toString("latin1") === lastLine(path, lengthBytes);
+  if (isIntact) return readContent(path, lengthBytes);
+  const { stored, computed } = digestsOfState(path, stat.size);
+  if (stored === computed && isPartial) return readContent(path, stat.size, true);
+  const lastResort = stored === computed ? " To restore its state and its intact records, add --partial." : "";
+  throw new UserError(
+    `${path} is incomplete or damaged: its checksum is wrong. Copy it again without converting its line ends, or use another backup.${lastResort}`,
+  );
 }
 
 /** Loads the lines in the first bytes of a file, whose checksum is not verified. */
-export function readContent(path: string, lengthBytes: number): Backup {
+export function readContent(path: string, lengthBytes: number, isDamaged = false): Backup {
+  function* recordLines(): Generator<RecordLine, void> {
+    for (const line of linesOf(path, lengthBytes)) {
+      if (isDamaged ? hasValidCrc(line) : isRecordLine(line)) yield decodeLine(line);
+    }
+  }
   try {
-    const lines = linesOf(path, lengthBytes);
+    const lines = linesBeforeRecords(path, lengthBytes);
     const [, made = "", moment = "", head = ""] = Array.from({ length: 4 }, () => lines.next().value ?? "");
     const origin = parse({ ...parseObject(made), ...parseObject(moment) }, (fields) => ({
       cluster: fields.name("cluster"),
@@ -67,28 +87,18 @@ export function readContent(path: string, lengthBytes: number): Backup {
     if (format > formatMax) throw new Error(`its state has format ${format}`);
     const machines = emptyMachines();
     const restore = machines.restore();
-    const ends = new Map<string, number>();
     let data = head;
     for (const line of lines) {
-      const records = recordsIn(line);
-      if (records === null) {
-        restore({ data, isLast: false });
-        data = line;
-      } else ends.set(records.log, Math.max(ends.get(records.log) ?? 0, endOf(records)));
+      restore({ data, isLast: false });
+      data = line;
     }
     restore({ data, isLast: true });
     return {
       origin,
       machines,
-      ends,
-      losses: partitionsOf(machines).flatMap(({ log }) =>
-        ends.has(log) ? [] : [{ log, fromOffset: 0, endOffset: null }],
-      ),
+      ...summarize(recordLines(), partitionsOf(machines), isDamaged),
       *readRecords(visit) {
-        for (const line of linesOf(path, lengthBytes)) {
-          const records = recordsIn(line);
-          if (records !== null) yield* visit(records);
-        }
+        for (const { records } of recordLines()) yield* visit(records);
       },
     };
   } catch (error) {
@@ -98,20 +108,21 @@ export function readContent(path: string, lengthBytes: number): Backup {
 
 const updateAdvice = "Install the version of Adrift that wrote it, or a later one.";
 
-function recordsIn(line: string): Records | null {
-  if (!line.startsWith('{"log":')) return null;
-  return parse(parseObject(line), (fields) => ({
-    log: fields.matching("log", /^\d+-\d+$/, "a topic's id and a partition"),
-    startOffset: fields.whole("startOffset"),
-    batches: Buffer.from(fields.asciiText("batches"), "base64"),
-  }));
+/** The checksum of all between the label and the records. Files of version 0.4.0 store none. */
+function digestsOfState(path: string, lengthBytes: number): { readonly stored: unknown; readonly computed: string } {
+  const lines = linesBeforeRecords(path, lengthBytes);
+  lines.next();
+  const { stateSha256: stored, ...made } = parseObject(lines.next().value ?? "") ?? {};
+  const hash = createHash("sha256").update(`${JSON.stringify(made)}\n`);
+  for (const line of lines) hash.update(`${line}\n`);
+  return { stored, computed: hash.digest("hex") };
 }
 
-function parse<Value>(object: ReturnType<typeof parseObject>, read: (fields: Fields) => Value): Value {
-  const fields = new Fields(object ?? {});
-  const value = read(fields);
-  if (fields.problem !== null) throw new Error(fields.problem);
-  return value;
+function* linesBeforeRecords(path: string, lengthBytes: number): Generator<string, void> {
+  for (const line of linesOf(path, lengthBytes)) {
+    if (isRecordLine(line) || line.startsWith("sha256 ")) return;
+    yield line;
+  }
 }
 
 function* linesOf(path: string, lengthBytes: number): Generator<string, void> {

@@ -36,7 +36,8 @@ async function fetchFrom(boardFor: (requests: number) => ReturnType<typeof creat
     async inquire({ ask }) {
       requests += 1;
       const { serve } = boardFor(requests);
-      const outcome = await serve(ask).then(() => serve(ask));
+      const request = { ...ask, request: requests };
+      const outcome = await serve(request).then(() => serve(request));
       if (outcome.kind !== "ok") throw new DefiniteError(outcome.error);
       return outcome.value;
     },
@@ -75,12 +76,19 @@ test("a leader of an earlier release is named", async () => {
 });
 
 test("a board releases an abandoned transfer", async () => {
-  vi.useFakeTimers();
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
   onTestFinished(() => void vi.useRealTimers());
   const { serve } = createLeader();
   expect(await serve(first)).toMatchObject({ kind: "ok" });
   vi.advanceTimersByTime(60_000);
   expect(await serve({ ...first, position: 10 })).toMatchObject({ kind: "refused" });
+});
+
+test("a board repeats a piece until the controller confirms it, and reads only a limited way ahead", async () => {
+  const { serve } = createLeader();
+  const [piece] = await Promise.all([serve(first), serve({ ...first, request: 2, position: 10, received: 0 })]);
+  expect(await serve(first)).toEqual(piece);
+  expect(await serve({ ...first, position: 1e9, received: 0 })).toMatchObject({ kind: "refused" });
 });
 
 test("a board accepts the request only from the controller", () => {

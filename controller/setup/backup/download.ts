@@ -1,15 +1,16 @@
 /** Fetches a backup from a running cluster: the state from Raft's leader, then each partition from its own leader. */
 
-import { createHash, randomInt } from "node:crypto";
 import { appendFileSync, statSync, truncateSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { type PlacedPartition, partitionsOf } from "../../../device/backup/index.ts";
-import { isText, listOr, objectOr } from "../../../device/json.ts";
-import { type ConnectedClient, DefiniteError, IndefiniteError } from "../../../device/mqtt/client.ts";
-import type { BackupRequest } from "../../../device/transport/envelope.ts";
+import { listOr } from "../../../device/json.ts";
+import type { ConnectedClient } from "../../../device/mqtt/client.ts";
+import { morePartitionsMax, type RequestedRecords } from "../../../device/transport/envelope.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import type { Interruption } from "../../base/shell.ts";
-import { emptyMachines, firstLines, lastLine, readContent } from "./backup-file.ts";
+import { emptyMachines, firstLines, readContent, sealFile } from "./backup-file.ts";
+import { type Copied, type CopySettings, copyPartitions } from "./event-log-copy.ts";
+import { isTransient, TransferFailure, transferText } from "./transfer.ts";
 
 /** Settings of a download. */
 export type DownloadSettings = {
@@ -19,7 +20,7 @@ export type DownloadSettings = {
   readonly path: string;
   /** How long a failed transfer is tried again. */
   readonly patienceMs: number;
-  /** Whether to leave out the partitions that stay unavailable. */
+  /** Whether to leave out the records that stay unavailable. */
   readonly isPartial: boolean;
   readonly interruption: Interruption;
 };
@@ -27,41 +28,50 @@ export type DownloadSettings = {
 /** The first format whose boards send backups. */
 const backupFormat = 7;
 const retryMs = 250;
-/** Pieces shrink while one takes longer than this, since heartbeats wait behind it on a slow link. */
-const pieceMsMax = 40;
-const pieceBytes = { min: 4_096, max: 65_536 };
 
-/** Another attempt may succeed. */
-class TransferFailure extends Error {}
-
-/** Writes the whole file. @throws {BenchFailure} if the cluster does not deliver it */
-export async function download(settings: DownloadSettings): Promise<void> {
+/** Writes the whole file. Returns the damaged replicas that it met. @throws {BenchFailure} if the cluster does not deliver it */
+export async function download(settings: DownloadSettings): Promise<Copied["damaged"]> {
   const { client, cluster, path } = settings;
   appendFileSync(path, firstLines(cluster, Date.now()));
   const problem = await persist(settings, async () => {
     // A leader that was replaced cannot answer this read.
     await client.read("backup");
-    await transfer(settings, client.answeredBy());
+    for await (const text of transfer(settings, client.answeredBy())) appendFileSync(path, text);
   });
   if (problem !== null) throw new BenchFailure(`No leader has delivered the cluster's state (${problem})`);
+  const damaged = await downloadRecords(settings);
+  sealFile(path);
+  return damaged;
+}
 
+async function downloadRecords(settings: DownloadSettings): Promise<Copied["damaged"]> {
+  const { path } = settings;
   const { machines, origin } = readContent(path, statSync(path).size);
+  const fetch: CopySettings["fetch"] = (board, records) =>
+    transfer(settings, board, { ...records, index: origin.index });
   let current = partitionsOf(machines);
   let { patienceMs } = settings;
-  for (const { topic, partition, log, title } of partitionsOf(machines)) {
+  const pending = new Map(current.map(({ log, title }) => [log, title]));
+  const copies: Copied[] = [];
+  for (const [log, title] of pending) {
+    pending.delete(log);
     const failure = await persist({ ...settings, patienceMs }, async (isRepeated) => {
       if (isRepeated) current = await askPartitions(settings);
-      const now = current.find((each) => each.log === log);
+      const first = current.find((each) => each.log === log);
       // A topic that was deleted meanwhile stays in the backup, without records.
-      if (now === undefined) return;
-      await transfer(settings, now.leader, { topic, partition, index: origin.index });
+      if (first === undefined) return;
+      // Small partitions share a transfer. After a failure this one goes alone, since another may have been the cause.
+      const more = isRepeated ? [] : current.filter((each) => each.leader === first.leader && pending.has(each.log));
+      const copied = await copyPartitions({ ...settings, fetch }, [first, ...more.slice(0, morePartitionsMax)]);
+      for (const each of copied.logs) pending.delete(each);
+      copies.push(copied);
     });
     if (failure === null) continue;
     const advice = "Start its boards, or leave it out with --partial.";
     if (!settings.isPartial) throw new BenchFailure(`The partition ${title} is unavailable (${failure}) ${advice}`);
     patienceMs = 0;
   }
-  appendFileSync(path, lastLine(path, statSync(path).size), { flush: true });
+  return copies.flatMap(({ damaged }) => damaged);
 }
 
 /** Repeats an attempt, each time without the text of the failed one. Returns the last problem if none succeeds. */
@@ -76,8 +86,7 @@ async function persist(
       await attempt(untilMs !== null);
       return null;
     } catch (error) {
-      if (!(error instanceof TransferFailure || error instanceof DefiniteError || error instanceof IndefiniteError))
-        throw error;
+      if (!isTransient(error)) throw error;
       truncateSync(path, size);
       if (untilMs !== null && performance.now() >= untilMs) return error.message;
       untilMs ??= performance.now() + patienceMs;
@@ -85,31 +94,17 @@ async function persist(
   }
 }
 
-async function transfer(
+async function* transfer(
   settings: DownloadSettings,
   board: string | null,
-  records?: BackupRequest["records"],
-): Promise<void> {
-  const { client, path, interruption } = settings;
+  records?: RequestedRecords,
+): AsyncGenerator<string, void> {
   if (board === null) throw new TransferFailure("It has no leader.");
-  requireUpdated(settings, board);
-  const ask = { type: "backup", transfer: randomInt(2 ** 47), ...(records && { records }) } as const;
-  const hash = createHash("sha256");
-  for (let position = 0, bytesMax = pieceBytes.min; ; ) {
-    stopIfRequested(interruption);
-    const askedMs = performance.now();
-    const { text, sha256 } = objectOr(await client.inquire({ board, ask: { ...ask, position, bytesMax } }));
-    const factor = performance.now() - askedMs < pieceMsMax ? 2 : 0.5;
-    bytesMax = Math.min(Math.max(factor * bytesMax, pieceBytes.min), pieceBytes.max);
-    if (!isText(text)) break;
-    appendFileSync(path, text);
-    hash.update(text);
-    position += text.length;
-    if (sha256 === null) continue;
-    if (sha256 === hash.digest("hex")) return;
-    break;
+  if (records?.range === undefined) requireUpdated(settings, board);
+  for await (const text of transferText(settings.client, board, records)) {
+    stopIfRequested(settings.interruption);
+    yield text;
   }
-  throw new TransferFailure(`The data of ${board} was damaged on its way.`);
 }
 
 async function askPartitions({ client }: DownloadSettings): Promise<readonly PlacedPartition[]> {

@@ -1,11 +1,12 @@
-/** Sends the lines of a backup to the controller, one requested piece at a time. See `docs/reference/backups.md`. */
+/** Sends the lines of a backup to the controller, in the pieces that it requests. See `docs/reference/backups.md`. */
 
 import { createHash, type Hash } from "node:crypto";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { partsOf } from "../../backup/backup.ts";
 import { messageOf } from "../../errors.ts";
 import type { Gateway } from "../../gateway/gateway.ts";
 import type { Replica } from "../../replica/replica.ts";
-import type { BackupRequest } from "../../transport/envelope.ts";
+import { type BackupRequest, pieceBytesMax } from "../../transport/envelope.ts";
 import type { Outcome, Reply } from "../../transport/protocol.ts";
 import { partitionLines } from "./event-log-lines.ts";
 
@@ -14,17 +15,21 @@ type Transfer = {
   /** Of all text that was taken from `lines`. */
   readonly hash: Hash;
   readonly expiry: NodeJS.Timeout;
-  /** The text from `position` on that was taken. It stays until a later piece is requested, since a reply may be lost. */
+  /** The text from `position` on that was taken. It stays until the controller confirms it, since a reply may be lost. */
   text: string;
   position: number;
   isTaken: boolean;
-  isReading: boolean;
+  /** The numbers of the requests that wait for their reply. */
+  readonly waiting: Set<number>;
+  /** Resolves after the last of those replies. */
+  queue: Promise<void>;
 };
 
 /** A transfer of the state keeps all values in memory that have been replaced since its start. */
 const transfersMax = 3;
 const idleMsMax = 60_000;
-const pieceBytesMax = 64 * 1_024;
+const unconfirmedBytesMax = 1_024 * 1_024;
+const dropped: Outcome = { kind: "refused", error: "The board has dropped the transfer." };
 
 /** The transfers of one board. */
 export class BackupTransfers {
@@ -43,16 +48,29 @@ export class BackupTransfers {
     const reply = (outcome: Outcome): void => send({ client: request.client, request: request.request, outcome });
     const { transfer: id, position } = request;
     const transfer = this.#transfers.get(id) ?? (position === 0 ? this.#open(request) : null);
-    if (transfer === null) return reply({ kind: "refused", error: "The board has dropped the transfer." });
-    if (transfer.isReading || position < transfer.position) return;
+    if (transfer === null) return reply(dropped);
+    if (transfer.waiting.has(request.request)) return;
     this.#transfers.delete(id);
     this.#transfers.set(id, transfer);
     transfer.expiry.refresh();
+    transfer.waiting.add(request.request);
+    transfer.queue = transfer.queue.then(async () => {
+      // With one piece in each turn of the event loop, heartbeats and clients wait for at most one.
+      await nextTurn();
+      if (position >= transfer.position) reply(await this.#answer(transfer, request));
+      transfer.waiting.delete(request.request);
+    });
+    await transfer.queue;
+  }
+
+  async #answer(transfer: Transfer, request: BackupRequest): Promise<Outcome> {
+    // After a failure, `lines` would seem to be complete.
+    if (this.#transfers.get(request.transfer) !== transfer) return dropped;
     try {
-      reply({ kind: "ok", value: await readPiece(transfer, position, Math.min(request.bytesMax, pieceBytesMax)) });
+      return { kind: "ok", value: await readPiece(transfer, request) };
     } catch (error) {
-      this.#release(id);
-      reply({ kind: "refused", error: messageOf(error) });
+      this.#release(request.transfer);
+      return { kind: "refused", error: messageOf(error) };
     }
   }
 
@@ -62,7 +80,16 @@ export class BackupTransfers {
     if (all.length >= transfersMax) this.#release(dispensable);
     const lines = records ? partitionLines(this.#replica, this.#gateways, records) : stateLines(this.#replica);
     const expiry = setTimeout(() => this.#release(id), idleMsMax).unref();
-    return { lines, hash: createHash("sha256"), expiry, text: "", position: 0, isTaken: false, isReading: false };
+    return {
+      lines,
+      hash: createHash("sha256"),
+      expiry,
+      text: "",
+      position: 0,
+      isTaken: false,
+      waiting: new Set(),
+      queue: Promise.resolve(),
+    };
   }
 
   #release(id: number): void {
@@ -71,20 +98,24 @@ export class BackupTransfers {
   }
 }
 
-async function readPiece(transfer: Transfer, position: number, bytesMax: number) {
-  transfer.text = transfer.text.slice(position - transfer.position);
-  transfer.position = position;
-  transfer.isReading = true;
-  while (!transfer.isTaken && transfer.text.length <= bytesMax) {
+async function readPiece(transfer: Transfer, { position, bytesMax, received = position }: BackupRequest) {
+  const confirmedBytes = Math.max(0, Math.min(received, position) - transfer.position);
+  if (confirmedBytes > transfer.text.length || position - received > unconfirmedBytesMax) {
+    throw new Error(`The position ${position} is too far ahead.`);
+  }
+  transfer.text = transfer.text.slice(confirmedBytes);
+  transfer.position += confirmedBytes;
+  const start = position - transfer.position;
+  const end = start + Math.min(bytesMax, pieceBytesMax);
+  while (!transfer.isTaken && transfer.text.length <= end) {
     const { done = false, value } = await transfer.lines.next();
     const text = done ? "" : `${value}\n`;
     transfer.isTaken = done;
     transfer.text += text;
     transfer.hash.update(text);
   }
-  transfer.isReading = false;
-  const isLast = transfer.text.length <= bytesMax;
-  return { text: transfer.text.slice(0, bytesMax), sha256: isLast ? transfer.hash.copy().digest("hex") : null };
+  const sha256 = transfer.text.length <= end ? transfer.hash.copy().digest("hex") : null;
+  return { text: transfer.text.slice(start, end), sha256, isPipelined: true };
 }
 
 /** A leader that has applied an entry of its own term has all writes that it, or an earlier leader, has acknowledged. */

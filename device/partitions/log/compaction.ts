@@ -181,7 +181,8 @@ export class Compactor {
   }
 
   *#readerOf(segment: Segment, position: number): Task<FrameReader> {
-    if (yield* this.#stored.isOwnFile(segment)) return new FrameReader(this.#stored.disk, segment.file, position);
+    if (!(yield* this.#stored.isForeignFile(segment)))
+      return new FrameReader(this.#stored.disk, segment.file, position);
     throw new DiskFailure({ kind: "failed", message: damageMessage(segment, 0) });
   }
 

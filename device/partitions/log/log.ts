@@ -69,6 +69,8 @@ export interface Log {
    * If all batches have higher epochs, `epoch` itself and the start of the first.
    */
   endOfEpoch(epoch: number): { readonly epoch: number; readonly endOffset: number };
+  /** The leader epoch of the last batch that starts below `offset`; -1 if there is none. */
+  epochBelow(offset: number): number;
 
   /**
    * Durably removes all batches that end after `offset`, and reverts epochs and producers. Until `done`, the log shows
@@ -143,14 +145,15 @@ export type SequenceCheck =
       readonly maxTimestamp: number;
     };
 
-/** The result of a read. The caller must not change the batches. */
+/** The result of a read. The caller must not change the batches. `resumeOffset` is the next one that may be readable. */
 export type Read =
   | { readonly kind: "batches"; readonly batches: readonly Uint8Array[] }
   /** The offset is below `startOffset` or above `endOffset`. */
   | { readonly kind: "out-of-range" }
   /** The stored batch at the offset is damaged. `truncate` to that offset removes it, so that it can be fetched again. */
-  | { readonly kind: "damaged"; readonly message: string }
-  | { readonly kind: "failed"; readonly error: DiskError };
+  | { readonly kind: "damaged"; readonly message: string; readonly resumeOffset: number }
+  /** Without `resumeOffset`, the log was busy and the disk was not read. */
+  | { readonly kind: "failed"; readonly error: DiskError; readonly resumeOffset?: number };
 
 /** A record found by its time, with the leader epoch of its batch. */
 export type TimedOffset = { readonly offset: number; readonly timestampMs: number; readonly leaderEpoch: number };

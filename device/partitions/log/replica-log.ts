@@ -89,7 +89,7 @@ export class ReplicaLog implements Log {
     this.#stored = new StoredLog(shared.disk, name, recovered);
     this.#compactor = this.#createCompactor();
     this.#derive();
-    const valid = saved.filter(([offset, epoch]) => offset <= this.endOffset && this.#epochBelow(offset) === epoch);
+    const valid = saved.filter(([offset, epoch]) => offset <= this.endOffset && this.epochBelow(offset) === epoch);
     this.#ages = new Ages(valid.map(([offset, , ageMs]) => ({ offset, ageMs })));
     // A log that has lost committed records must not pass its end off as the high watermark.
     this.recoveredHighWatermark = valid.at(-1) === saved.at(-1) ? (valid.at(-1)?.[0] ?? 0) : 0;
@@ -178,6 +178,10 @@ export class ReplicaLog implements Log {
     return { epoch: this.#epochs[count - 1]?.epoch ?? epoch, endOffset: this.#epochs[count]?.offset ?? this.endOffset };
   }
 
+  epochBelow(offset: number): number {
+    return this.#epochs[countLeading(this.#epochs, (start) => start.offset < offset) - 1]?.epoch ?? -1;
+  }
+
   read(offset: number, boundOffset: number, bytesMax: number, done: (result: Read) => void): void {
     run(this.#read(offset, boundOffset, Math.max(0, Math.min(bytesMax, readBytesMax))), (result) =>
       done(result.ok ? result.value : { kind: "failed", error: result.error }),
@@ -233,7 +237,7 @@ export class ReplicaLog implements Log {
   /** This log's part of the checkpoint. */
   savedMarks(): readonly SavedMark[] {
     const marks = this.#ages.marks.filter(({ offset }) => offset > this.startOffset);
-    return marks.map(({ offset, ageMs }) => [offset, this.#epochBelow(offset), ageMs]);
+    return marks.map(({ offset, ageMs }) => [offset, this.epochBelow(offset), ageMs]);
   }
 
   /** Writes the appended batches. Those that arrive during a flush share the next one. */
@@ -241,11 +245,6 @@ export class ReplicaLog implements Log {
     if (this.#queued.has("write")) return;
     this.#queued.add("write");
     this.#start(this.#stored.locks.access.hold(this.#writeQueued()));
-  }
-
-  /** The leader epoch of the last batch that starts below `offset`; -1 if there is none. */
-  #epochBelow(offset: number): number {
-    return this.#epochs[countLeading(this.#epochs, (start) => start.offset < offset) - 1]?.epoch ?? -1;
   }
 
   get #segmentBytes(): number {
@@ -318,6 +317,7 @@ export class ReplicaLog implements Log {
       from = Math.max(from, segment?.offsetOfTime(timestampMs) ?? this.durableOffset);
       const read = yield* this.#read(from, boundOffset, stepBytes);
       if (read.kind === "damaged") throw this.#failure(read.message);
+      if (read.kind === "failed") throw new DiskFailure(read.error);
       if (read.kind === "out-of-range" && from < this.startOffset) continue;
       if (read.kind !== "batches" || read.batches.length === 0) return null;
       for (const bytes of read.batches) {

@@ -2,7 +2,7 @@
 
 import { countLeading } from "../../lists.ts";
 import { attempt, DiskFailure, Lock, type Task, unlessMissing, wait } from "../../storage/task.ts";
-import type { BatchHeader } from "../batch/index.ts";
+import type { Batch, BatchHeader } from "../batch/index.ts";
 import { FrameReader, sealFrame } from "./frames.ts";
 import type { LogDamage, Read } from "./log.ts";
 import { type LogDisk, saltOf } from "./log-disk.ts";
@@ -119,14 +119,25 @@ export class StoredLog {
   /** See `Log.read`. It reads from one segment; `offset` must be below the end of the durable batches. */
   *read(offset: number, boundOffset: number, bytesMax: number): Task<Read> {
     const segment = this.segmentAt(offset);
+    const read = yield* attempt(this.#readSegment(segment, offset, boundOffset, bytesMax));
+    if (read.ok) return read.value;
+    const resumeOffset = segment.points.offsets.find((each) => each > offset) ?? segment.endOffset;
+    return { kind: "failed", error: read.error, resumeOffset };
+  }
+
+  *#readSegment(segment: Segment, offset: number, boundOffset: number, bytesMax: number): Task<Read> {
     const position = segment.positionOf(offset);
     const chunkBytes = Math.min(pointSpacingBytes + bytesMax, segment.sizeBytes - position);
     const reader = new FrameReader(this.disk, segment.file, position, chunkBytes);
-    let batch = yield* reader.next();
-    while (batch !== null && batch.header.lastOffset < offset) batch = yield* reader.next();
-    if (batch === null) return { kind: "damaged", message: damageMessage(segment, reader.position) };
-    if (batch.header.baseOffset > offset && !(yield* this.isOwnFile(segment)))
-      return { kind: "damaged", message: damageMessage(segment, 0) };
+    const found = yield* seek(reader, offset);
+    let { batch } = found;
+    const resumeOffset = Math.min(batch?.header.baseOffset ?? Infinity, segment.endOffset);
+    if (resumeOffset > offset) {
+      if (found.damagedPosition !== null) return damaged(segment, found.damagedPosition, resumeOffset);
+      // Only in the segment's own file is a gap the work of compaction.
+      const isForeign = resumeOffset === segment.endOffset || (yield* this.isForeignFile(segment));
+      if (isForeign) return damaged(segment, 0, segment.endOffset);
+    }
     const batches: Uint8Array[] = [];
     let leftBytes = bytesMax;
     while (batch !== null && batch.header.lastOffset < Math.min(boundOffset, segment.endOffset)) {
@@ -138,9 +149,10 @@ export class StoredLog {
     return { kind: "batches", batches };
   }
 
-  /** Whether a segment's file begins with its first batch. Another segment's frames would be valid too, and look like compaction. */
-  *isOwnFile({ file, firstOffset }: Segment): Task<boolean> {
-    return (yield* new FrameReader(this.disk, file, 0, 0).next())?.header.baseOffset === firstOffset;
+  /** Whether a segment's file begins with another batch than its first. Another segment's frames are valid in it too. */
+  *isForeignFile({ file, firstOffset }: Segment): Task<boolean> {
+    const first = yield* new FrameReader(this.disk, file, 0, 0).next();
+    return first !== null && first.header.baseOffset !== firstOffset;
   }
 
   /** Drops the closed segments below `offset`, on purpose. Their files become garbage. */
@@ -234,6 +246,23 @@ export class StoredLog {
     this.#isRolling = false;
     this.#hasLostFile = damage?.kind === "lost";
   }
+}
+
+/** Finds the first intact batch that ends after `offset`, and the start of any damage directly before it. */
+function* seek(reader: FrameReader, offset: number): Task<{ batch: Batch | null; damagedPosition: number | null }> {
+  let damagedPosition: number | null = null;
+  for (;;) {
+    const batch = yield* reader.next();
+    if (batch === null) {
+      damagedPosition ??= reader.position;
+      if (!(yield* reader.skip())) return { batch, damagedPosition };
+    } else if (batch.header.lastOffset < offset) damagedPosition = null;
+    else return { batch, damagedPosition };
+  }
+}
+
+function damaged(segment: Segment, position: number, resumeOffset: number): Read {
+  return { kind: "damaged", message: damageMessage(segment, position), resumeOffset };
 }
 
 /** Describes a frame that is not valid although it is durable. */

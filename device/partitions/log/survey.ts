@@ -17,7 +17,7 @@ export type EpochRange = OffsetRange & { readonly epoch: number };
 export type Extent = OffsetRange & { readonly file: string; readonly position: number };
 
 /** What the files of a log contain. */
-export type Survey = {
+export type LogSurvey = {
   /** The records below it were deleted on purpose. */
   readonly startOffset: number;
   /** In the order of their offsets, without overlaps. */
@@ -33,7 +33,7 @@ export type Survey = {
 type Draft = { extents: Extent[]; epochs: Map<number, EpochRange>; reachedOffset: number; hasIntactEnd: boolean };
 
 /** Verifies every batch in `files`, which are those of one log. A failed read counts as damage to the rest of its file. */
-export function* surveyLog(disk: LogDisk, log: string, files: readonly string[]): Task<Survey> {
+export function* surveyLog(disk: LogDisk, log: string, files: readonly string[]): Task<LogSurvey> {
   const draft: Draft = { extents: [], epochs: new Map(), reachedOffset: 0, hasIntactEnd: true };
   const segments = findSegments(files);
   for (const [place, found] of segments.entries()) {

@@ -6,12 +6,37 @@
  */
 
 import type { SavedMark } from "../partitions/log/checkpoint.ts";
-import type { EpochRange, Extent, OffsetRange, Survey } from "../partitions/log/survey.ts";
+import type { EpochRange, Extent, LogSurvey, OffsetRange } from "../partitions/log/survey.ts";
 import type { LostRange } from "./backup.ts";
-import type { RestoreRules } from "./rules.ts";
+
+/** The part of `restoreRules` that concerns records. */
+export const mergeRules = {
+  /** The replicas of a partition that may supply batches, of those in `ranked`, where the most up-to-date one is first. */
+  replicasToMerge<Replica>(ranked: readonly Replica[]): readonly Replica[] {
+    return ranked;
+  },
+
+  /** A replica supplies only batches that provably belong to the partition's history. Its later ones may have diverged. */
+  trustedOffset(provenOffset: number, _endOffset: number): number {
+    return provenOffset;
+  },
+
+  /** The intact batches behind a lost one are kept. */
+  continuesAfterLoss(): boolean {
+    return true;
+  },
+
+  /** The plan names all offsets that a partition has lost. */
+  reportedLosses(losses: readonly LostRange[]): readonly LostRange[] {
+    return losses;
+  },
+};
+
+/** The set of rules that a merge uses. */
+export type MergeRules = typeof mergeRules;
 
 /** One replica of a partition. */
-export type ReplicaCopy = Survey & {
+export type ReplicaCopy = LogSurvey & {
   /** The last high watermark that its board has saved. */
   readonly mark: SavedMark | undefined;
   /** Whether the metadata shows that it had all committed records. */
@@ -44,7 +69,7 @@ type Trusted<Copy> = Source<Copy> & { readonly trustedOffset: number };
 export function mergeReplicas<Copy extends ReplicaCopy>(
   copies: readonly Copy[],
   consumedOffset: number,
-  rules: RestoreRules,
+  rules: MergeRules,
 ): MergedPartition<Copy> {
   const sources = trust(rules.replicasToMerge(rank(copies.map(sourceOf))), rules);
   const startOffset = startOf(sources);
@@ -92,7 +117,7 @@ function rank<Copy>(sources: readonly Source<Copy>[]): readonly Source<Copy>[] {
 }
 
 /** Each replica's trusted part adds to the known history, and can so vouch for an older replica. */
-function trust<Copy>(ranked: readonly Source<Copy>[], rules: RestoreRules): readonly Trusted<Copy>[] {
+function trust<Copy>(ranked: readonly Source<Copy>[], rules: MergeRules): readonly Trusted<Copy>[] {
   const history = [...(ranked[0]?.epochs ?? [])];
   return ranked.map((source) => {
     const { epochs, committedOffset, endOffset } = source;

@@ -3,14 +3,14 @@ import { expect, test } from "vitest";
 import { startFile } from "../partitions/log/names.ts";
 import { wait } from "../storage/task.ts";
 import { finish } from "./cards.fixture.ts";
-import { readReplicas } from "./read-replicas.ts";
+import { readReplicas } from "./event-log-replicas.ts";
 import { boards, frameBytes, log, replicaOf, stateWithTopic, summaryOf } from "./replicas.fixture.ts";
 import { restoreRules } from "./rules.ts";
 
 type Replica = ReturnType<typeof replicaOf>;
 
 function merge(replicas: readonly Replica[], { consumedOffset = 0, names = boards } = {}): string {
-  const holders = replicas.map(({ disk }, place) => ({ board: names[place], disk }));
+  const holders = replicas.map(({ disk }, place) => ({ board: names[place], disk, founding: "abc" }));
   return summaryOf(finish(readReplicas(stateWithTopic(1, consumedOffset), holders, restoreRules)));
 }
 

@@ -7,25 +7,25 @@ import { isTopic } from "../machine/groups/command.ts";
 import type { MachineHost } from "../machine/host.ts";
 import { readCheckpoint } from "../partitions/log/checkpoint.ts";
 import { FrameReader } from "../partitions/log/frames.ts";
-import type { LogDisk } from "../partitions/log/log-disk.ts";
+import { type LogDisk, withFounding } from "../partitions/log/log-disk.ts";
 import { listKnownFiles } from "../partitions/log/logs.ts";
 import { logOf } from "../partitions/log/names.ts";
 import { type Extent, surveyLog } from "../partitions/log/survey.ts";
 import { nameOf } from "../partitions/replication/replica.ts";
+import type { SegmentDisk } from "../storage/disk.ts";
 import { DiskFailure, type Task } from "../storage/task.ts";
 import { type Backup, type Loss, partBytes } from "./backup.ts";
+import { type MergedPartition, type MergeRules, mergeReplicas, type ReplicaCopy } from "./event-log-merge.ts";
 import { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
-import { type MergedPartition, mergeReplicas, type ReplicaCopy } from "./merge-replicas.ts";
-import type { RestoreRules } from "./rules.ts";
 
-type Holder = { readonly board: string; readonly disk: LogDisk };
-type Copy = ReplicaCopy & Holder & { readonly log: string };
+type Holder = { readonly board: string; readonly disk: SegmentDisk; readonly founding: string | null };
+type Copy = ReplicaCopy & { readonly board: string; readonly disk: LogDisk; readonly log: string };
 
 /** Verifies all replicas, and takes each batch from one on which it is intact. */
 export function* readReplicas(
   machines: MachineHost,
   holders: readonly Holder[],
-  rules: RestoreRules,
+  rules: MergeRules,
 ): Task<Pick<Backup, "ends" | "losses" | "readRecords">> {
   const partitions = partitionsOf(machines);
   const all: Copy[] = [];
@@ -52,7 +52,9 @@ export function* readReplicas(
   };
 }
 
-function* surveyDisk({ board, disk }: Holder, partitions: readonly PlacedPartition[]): Task<readonly Copy[]> {
+function* surveyDisk(holder: Holder, partitions: readonly PlacedPartition[]): Task<readonly Copy[]> {
+  const { board, founding } = holder;
+  const disk = withFounding(holder.disk, () => founding);
   const files = yield* listKnownFiles(disk);
   const checkpoint = yield* readCheckpoint(disk, files);
   const filesByLog = groupBy(files, logOf);
@@ -82,7 +84,7 @@ function consumedOffsets({ machines }: MachineHost): ReadonlyMap<string, number>
 }
 
 /** Visits the batches that end within the extent's offsets, several at a time. */
-function* readExtent({ board, disk }: Holder, extent: Extent, visit: (batches: Uint8Array) => Task<void>): Task<void> {
+function* readExtent({ board, disk }: Copy, extent: Extent, visit: (batches: Uint8Array) => Task<void>): Task<void> {
   const reader = new FrameReader(disk, extent.file, extent.position);
   for (let offset = 0; offset < extent.endOffset; ) {
     const batches: Uint8Array[] = [];
