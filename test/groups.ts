@@ -96,7 +96,7 @@ const rest: readonly Group[] = [
       "controller/setup/deploy/*",
       "test/{cards,serving}",
       "test/advice/*",
-      "test/rack/{first-day,operating}",
+      "test/rack/{first-day,operating,resizing}",
       "test/page/live",
       "test/upgrades/rolling-earlier",
       "test/{documents-live,lab-on-real-bench}",

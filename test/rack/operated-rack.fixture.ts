@@ -23,10 +23,15 @@ export const onLaptop: Clients = {
   kcat: "kcat -b 127.0.0.1:9092",
 };
 
+/** A board's name ends in a digit, which gives its address. */
+export function addressOf(board: string): string {
+  return `192.168.7.1${board.at(-1)}`;
+}
+
 export class OperatedRack {
   readonly room: Classroom;
 
-  /** Plugs in these boards, with blank cards. A board's name ends in a digit, which gives its address. */
+  /** Plugs in these boards, with blank cards. */
   static async create(boards: readonly string[]): Promise<OperatedRack> {
     const rack = new OperatedRack(await Classroom.create(boards));
     await rack.type("cp /downloads/* .");
@@ -77,7 +82,7 @@ export class OperatedRack {
       name: "rack",
       timing: "sd-card",
       protocols: { zookeeper: true, redis: true, kafka: true },
-      boards: boards.map((name) => ({ name, address: `192.168.7.1${name.at(-1)}` })),
+      boards: boards.map((name) => ({ name, address: addressOf(name) })),
       brokers: boards.map((board) => ({ name: `inbox-${board}`, board })),
     };
     await this.type(`echo '${JSON.stringify(bench)}' >bench.yaml`);

@@ -108,6 +108,15 @@ describe.skipIf(lacks(...parts))("an owner follows docs/guide/operating.md", () 
     expect(await ask("client", backup)()).toContain("Timed out");
   });
 
+  test("a restore that is killed while it sets data aside can be abandoned", async () => {
+    await rack.write("kept");
+    await rack.killAt(restore, "pi-2", "mv", "*set-aside/*/log*");
+    expect(await rack.adrift("recover", 1)).toContain("A majority still has its data");
+    await rack.type(`${restore} --abandon`);
+    await rack.expectVoters(founders);
+    await rack.expectWords(["saved", "kept"]);
+  });
+
   test.each([
     ["copies the new data", "chown", "*staged-*"],
     ["moves the new data into place", "mv", "*incoming-*/log*"],
@@ -147,6 +156,11 @@ describe.skipIf(lacks(...parts))("an owner follows docs/guide/operating.md", () 
     await expect
       .poll(screenOf(status))
       .toMatch(new RegExp(`majority that is lost.*\n.*${recover.replace("npx adrift", "")}"`));
+    const starts = () => rack.room.board("pi-2").sh(`journalctl | grep '"msg":"started"'`);
+    const before = starts();
+    expect(await rack.type(`${recover} --dry-run`)).toContain("continues from pi-2");
+    await rack.type(`echo no | ${recover}`, 1);
+    expect(starts()).toBe(before);
     expect(await rack.type(recover)).toContain("continues from pi-2");
     await rack.expectVoters(founders);
     await rack.expectWords(["saved", "second"]);
