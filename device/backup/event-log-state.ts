@@ -6,7 +6,6 @@ import type { MachineHost } from "../machine/host.ts";
 import {
   type Board,
   boardTimeoutMsMax,
-  minIsrOf,
   type Partition,
   replicationFactorOf,
   type Topic,
@@ -27,23 +26,23 @@ export type PlacedPartition = {
   /** Those that have all committed records: the ISR and the ELR. */
   readonly completeBoards: readonly string[];
   readonly leader: string | null;
-  readonly minIsr: number;
+  readonly replicationFactor: number;
 };
 
 /** All partitions of a state. */
 export function partitionsOf({ machines }: Pick<MachineHost, "machines">): readonly PlacedPartition[] {
   const view = machines.get("topics");
   if (!(view instanceof TopicsMachine)) return [];
-  return [...view.topics()].flatMap(({ id, name, settings, partitions }) =>
-    partitions.map((each, partition) => ({
-      topic: id,
+  return [...view.topics()].flatMap((topic) =>
+    topic.partitions.map((each, partition) => ({
+      topic: topic.id,
       partition,
-      log: nameOf(id, partition),
-      title: `${name}/${partition}`,
+      log: nameOf(topic.id, partition),
+      title: `${topic.name}/${partition}`,
       boards: each.replicas.flatMap((number) => view.board(number)?.name ?? []),
       completeBoards: [...each.isr, ...each.elr].flatMap((number) => view.board(number)?.name ?? []),
       leader: view.board(each.leader ?? 0)?.name ?? null,
-      minIsr: minIsrOf(settings, each),
+      replicationFactor: replicationFactorOf(topic),
     })),
   );
 }

@@ -1,14 +1,12 @@
 /** Decides whether a cluster has lost its majority for good, so that `recover` may continue from a survivor. */
 
 import { settledIdOf } from "../founding.ts";
-import { membersOf } from "../raft/configuration.ts";
 import { type MemberId, simpleConfiguration } from "../raft/index.ts";
 import type { Task } from "../storage/task.ts";
-import { boardOf } from "../transport/message-codec.ts";
 import { isOlderCopy, type Progress, readProgress } from "./older-copies.ts";
 import type { Card, UsedCard } from "./read-card.ts";
 import { type RestoreRules, restoreRules } from "./rules.ts";
-import { type Refusal, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
+import { membersOn, type Refusal, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
 import { hasMajority } from "./survivors.ts";
 
 /** The data from which a recovery would continue. */
@@ -72,7 +70,7 @@ function* refusalsOf(
   if (!isNamed && hasMajority(configuration, others)) yield { kind: "doubtedMajority", best };
 
   const unknown = unknownBoards(survey);
-  const unseen = membersOf(configuration).filter((member) => unknown.includes(boardOf(member)));
+  const unseen = membersOn(unknown, configuration);
   if (hasMajority(configuration, [...intact, ...unseen])) yield { kind: "possibleMajority", unknown };
 
   const board = running.find((each) => rules.mayHaveBetterLog(each, best));

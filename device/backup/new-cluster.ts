@@ -5,7 +5,7 @@ import { type LogIndex, simpleConfiguration } from "../raft/index.ts";
 import type { NewCluster, Origin } from "./backup.ts";
 import type { Card, UsedCard } from "./read-card.ts";
 import { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
-import { type Refusal, type RunningBoard, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
+import { membersOn, type Refusal, type RunningBoard, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
 import { hasMajority } from "./survivors.ts";
 
 /** What a new cluster follows. */
@@ -19,16 +19,27 @@ export type Past = {
   readonly nowMs: number;
 };
 
-/** Refuses if the boards that keep their data could serve beside the new cluster. */
-export function checkNoSecondCluster(survey: Survey, rules: RestoreRules = restoreRules): Refusal | null {
+/** Refuses if the boards that keep their data could serve beside the new cluster. `cards` are those that it replaces. */
+export function checkNoSecondCluster(
+  survey: Survey,
+  cards: readonly Card[],
+  rules: RestoreRules = restoreRules,
+): Refusal | null {
   const running = runningElsewhere(survey);
   const members = running.map(({ member }) => member);
   const canElect = running.some(({ voters }) => hasMajority(simpleConfiguration(voters), members));
   if (canElect && rules.refuses("secondCluster")) return { kind: "secondCluster", members };
 
   const unknown = unknownBoards(survey);
-  const boards = survey.founders.length + survey.absent.length;
-  const mayElect = unknown.length > 0 && 2 * (unknown.length + running.length) >= boards;
+  if (unknown.length === 0) return null;
+  const configurations = [
+    ...[...survey.statuses.values()].flatMap(({ voters }) => (voters.length > 0 ? simpleConfiguration(voters) : [])),
+    ...cards.flatMap((card) => (card.kind === "used" ? (card.configuration ?? []) : [])),
+  ];
+  // The known configurations may be outdated, so half of all boards count as a majority too.
+  const isHalf = 2 * (unknown.length + running.length) >= survey.founders.length + survey.absent.length;
+  const mayElect =
+    isHalf || configurations.some((each) => hasMajority(each, [...members, ...membersOn(unknown, each)]));
   return mayElect && rules.refuses("possibleSecondCluster") ? { kind: "possibleSecondCluster", unknown } : null;
 }
 

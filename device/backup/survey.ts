@@ -1,8 +1,10 @@
 /** The input and the refusals that the decisions of `restore` and `recover` share. */
 
-import type { MemberId } from "../raft/index.ts";
+import { membersOf } from "../raft/configuration.ts";
+import type { Configuration, MemberId } from "../raft/index.ts";
+import type { BootRecord } from "../storage/index.ts";
 import type { BoardStatus } from "../transport/envelope.ts";
-import type { UsedCard } from "./read-card.ts";
+import { boardOf } from "../transport/message-codec.ts";
 
 /** The part of a board's status that the decisions use. */
 export type RunningBoard = Pick<
@@ -27,18 +29,25 @@ export type Survey = {
 export type Refusal =
   | { readonly kind: "workingMajority"; readonly leader: RunningBoard }
   /** The best log belongs to a cluster of another name. */
-  | { readonly kind: "otherCluster"; readonly best: UsedCard; readonly expected: string }
+  | { readonly kind: "otherCluster"; readonly best: Survivor; readonly expected: string }
   | { readonly kind: "intactMajority"; readonly members: readonly MemberId[] }
   /** The others are a majority, and only the best log's sightings make them older copies. */
-  | { readonly kind: "doubtedMajority"; readonly best: UsedCard }
+  | { readonly kind: "doubtedMajority"; readonly best: Survivor }
   | { readonly kind: "possibleMajority"; readonly unknown: readonly string[] }
   | { readonly kind: "betterLog"; readonly board: RunningBoard }
   | { readonly kind: "secondCluster"; readonly members: readonly MemberId[] }
   | { readonly kind: "possibleSecondCluster"; readonly unknown: readonly string[] };
 
+type Survivor = { readonly name: string; readonly boot: BootRecord };
+
 /** The absent boards that do not answer, and for which the operator has not vouched. They may have their data. */
 export function unknownBoards({ absent, without, statuses }: Survey): readonly string[] {
   return absent.filter((board) => (statuses.get(board)?.role ?? "opening") === "opening" && !without.includes(board));
+}
+
+/** The members of a configuration that are on these boards. */
+export function membersOn(boards: readonly string[], configuration: Configuration): readonly MemberId[] {
+  return membersOf(configuration).filter((member) => boards.includes(boardOf(member)));
 }
 
 /** The absent boards that run with data. */

@@ -34,8 +34,7 @@ import { enforce } from "./refusals.ts";
 export type Replacement = { readonly backup: Backup; readonly own: readonly Card[] };
 
 /** What a command proposes. The answer may take hours, so the boards are examined again after it. */
-export type Plan = {
-  readonly backup: Backup;
+export type Plan = Replacement & {
   readonly survey: Survey;
   readonly unfinished: readonly Unfinished[];
   readonly namesLosses: boolean;
@@ -49,15 +48,15 @@ export type Plan = {
 export async function foundCluster(call: Call, plan: Plan): Promise<void> {
   const { shell, site, options } = call;
   const { backup } = plan;
-  enforce(checkNoSecondCluster(plan.survey));
+  enforce(checkNoSecondCluster(plan.survey, plan.own));
   // Refuses an impossible `--above` before the question.
-  drawCluster(call, plan.survey, { backup, own: [] });
+  drawCluster(call, plan.survey, plan);
   const storesLineage = await checkReleases(call, backup);
   shell.out.write(`${planText(site, backup).join("\n")}\n`);
   if (!(await mayProceed(call, await mustAsk(call, plan)))) return;
 
   const survey = await plan.surveyAgain();
-  enforce(checkNoSecondCluster(survey));
+  enforce(checkNoSecondCluster(survey, plan.own));
   const interruption = shell.noteInterruption();
   await whileStopped(foldersOf(site), async () => {
     const replacement = await plan.readStopped(survey);

@@ -36,20 +36,15 @@ function rangeText({ fromOffset, endOffset }: Loss): string {
 
 /** The new cluster, and what becomes of each board. */
 export function planText({ cluster, founders, former, absent }: Site, backup: Backup): readonly string[] {
-  const partitions = partitionsOf(backup.machines);
-  const boards = founders.length + absent.length;
-  const shrunk = partitions.filter((each) => each.boards.length > boards);
-  const waiting = partitions.filter(({ minIsr }) => Math.min(minIsr, boards) > founders.length);
-  const about = (some: typeof partitions, text: string) =>
-    some.length === 0 ? [] : [`These partitions ${text}: ${shortened(listed(some.map(({ title }) => title)), 200)}.`];
+  const shrunk = partitionsOf(backup.machines).filter(({ replicationFactor }) => replicationFactor > founders.length);
+  const titles = shortened(listed(shrunk.map(({ title }) => title)), 200);
   return [
     ...missingText(backup),
     `The cluster ${cluster} gets a new identity. All sessions, locks and ephemeral nodes end.`,
     ...founders.map(({ board, place }) => `  ${board}: gets the data and a vote, in ${place}`),
     ...former.map(({ board }) => `  ${board}: is not in the bench, and gets no data`),
     ...absent.map((board) => `  ${board}: stays out with a card from before, and joins with an empty one`),
-    ...about(shrunk, "get fewer replicas, one on each board"),
-    ...about(waiting, "refuse acks=all until more boards have joined"),
+    ...(shrunk.length === 0 ? [] : [`These partitions get fewer replicas until more boards have joined: ${titles}.`]),
     "Any present data moves to set-aside/ in its data folder.",
   ];
 }

@@ -52,15 +52,15 @@ export async function recoverFrom(
   const survey = await takeSurvey();
   // A rack's boards keep running until the operator has confirmed.
   const locked = site.stopsBoards ? [] : foldersOf(site);
-  const { backup } = await whileStopped(locked, () => readSurvivors(call, survey, copies, shell.out));
+  const shown = await whileStopped(locked, () => readSurvivors(call, survey, copies, shell.out));
   const readStopped = async (latest: Survey): Promise<Replacement> => {
     const replacement = await readSurvivors(call, latest, copies, { write: () => undefined });
-    if (isSamePlan(backup, replacement.backup)) return replacement;
+    if (isSamePlan(shown.backup, replacement.backup)) return replacement;
     throw new BenchFailure(
       "The boards' data differs from the plan by now, so nothing was changed. Repeat this command.",
     );
   };
-  await foundCluster(call, { backup, survey, unfinished, namesLosses: true, surveyAgain: takeSurvey, readStopped });
+  await foundCluster(call, { ...shown, survey, unfinished, namesLosses: true, surveyAgain: takeSurvey, readStopped });
 }
 
 async function readSurvivors(

@@ -36,13 +36,14 @@ async function restoreFrom(call: Call, backup: Backup): Promise<void> {
   const moment = `entry ${grouped(index)}${timeMs === 0 ? "" : ` (${new Date(timeMs).toUTCString()})`}`;
   shell.out.write(`The backup holds ${cluster} up to ${moment}. The new cluster lacks all later writes.\n`);
   const takeSurvey = async () => surveyOf(call, site.absent.length === 0 ? new Map() : await site.statuses());
+  const read = async () => ({ backup, own: await readSettled(foldersOf(site), ["log"]) });
   await foundCluster(call, {
-    backup,
+    ...(await read()),
     survey: await takeSurvey(),
     unfinished,
     namesLosses: missingText(backup).length > 0,
     surveyAgain: takeSurvey,
-    readStopped: async () => ({ backup, own: await readSettled(foldersOf(site), ["log"]) }),
+    readStopped: read,
   });
 }
 
