@@ -98,17 +98,21 @@ row(
   "uncleanElections: true",
 );
 
-test.each([false, true])(
-  "given flushFirst: %s, when the only other replica is removed and the leader loses power, then only unflushed records are lost",
-  (flushFirst) => {
+test.each([
+  [true, "stays away", ""],
+  [false, "returns with the last complete copy", "- { fault: add-member, target: pi-2, at: 5500ms }"],
+])(
+  "given flushFirst: %s, when the only other replica is removed, the leader loses power, and that replica %s, then no record is lost",
+  (flushFirst, _, lastFault) => {
     const concluded = run(`
 duration: 6s
 workload: { kind: event-log, operationsPerSecond: 40, consumers: 1, replicas: 2, minIsr: 2, flushFirst: ${flushFirst} }
 faults:
   - { fault: remove-member, target: partition-follower, at: 2s }
-  - { fault: power-cut, target: partition-leader, at: 2800ms, for: 2s }`);
+  - { fault: power-cut, target: partition-leader, at: 2800ms, for: 2s }
+  ${lastFault}`);
     expect(concluded.judgement).toMatchObject({ verdict: "valid", findings: [] });
-    expect(figureOf(concluded, "lost") > 0).toBe(!flushFirst);
+    expect(figureOf(concluded, "lost")).toBe(0);
   },
 );
 

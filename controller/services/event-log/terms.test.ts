@@ -64,6 +64,13 @@ describe("with acks=1, a loss is", () => {
 describe("with acks=all, a loss is", () => {
   const lastReplica = [fault("cut", "23", 48, 60), fault("power-cut", "1", 53)];
 
+  test("allowed if removals have left one replica, and that loses its disk", () => {
+    const faults = [fault("remove-member", "23"), fault("wipe", "1", 55)];
+    const events = rolesOf("123 1").map((event) => ({ ...event, replicas: event.isr }));
+    expect(judged("acks: all", faults, "", { events })).toBe("allowed");
+    expect(judged("acks: all", faults.slice(0, 1), "", { events })).toBe("refused");
+  });
+
   test.each([true, false])("refused with the default settings, whatever happens (simulated: %s)", (isSimulated) => {
     for (const kind of ["cut", "power-cut", "wipe"]) {
       expect(judged("acks: all", [fault(kind, "123")], "123 12 1/2 3", { isSimulated })).toBe("refused");

@@ -120,13 +120,18 @@ function unreplicatedLosses(trouble: Trouble, run: Run): readonly AllowedLoss[] 
 function destroyedLosses(trouble: Trouble, run: Run): readonly AllowedLoss[] {
   const { topic } = run.settings;
   const replicas = Math.min(run.settings.replicas, run.bench.boards.length);
-  const minIsr = Math.min(topic.minIsr, replicas);
+  const roles = rolesIn(trouble, run).flat();
+  // Removals may leave a partition with fewer replicas than its minimum ISR.
+  const minIsr = roles.reduce(
+    (least, state) => Math.min(least, state.replicas.length),
+    Math.min(topic.minIsr, replicas),
+  );
   if (topic.flushFirst && minIsr >= 2) return [];
   const destroyed = destroyedIn(trouble, run);
   // An ELR remembers the other replicas that have all committed records.
   if (destroyed.size < (topic.eligibleLeaders ? minIsr : 1)) return [];
   const period = { fromUs: oldestDestroyedUs(withoutOtherDisks(trouble, run), run), toUs: trouble.toUs, read: true };
-  const sets = rolesIn(trouble, run).flatMap((states) => states.map(({ isr, elr }) => [...isr, ...elr]));
+  const sets = roles.map(({ isr, elr }) => [...isr, ...elr]);
   const hit = sets.filter((boards) => boards.length > 0 && boards.every((board) => destroyed.has(board)));
   const [complete] = hit.sort((one, other) => other.length - one.length);
   if (complete !== undefined) {

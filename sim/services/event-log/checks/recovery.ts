@@ -1,6 +1,6 @@
 /** Liveness: on a healed bench, each partition that still has enough replicas gets them all in sync, with the same log. */
 
-import { type Board, minIsrOf, topicsRules } from "../../../../device/machine/topics/index.ts";
+import { type Board, topicsRules } from "../../../../device/machine/topics/index.ts";
 import { consensusViewOf } from "../../../../device/replica/view.ts";
 import type { LivenessFailure } from "../../../checks/violation.ts";
 import type { SimBoard } from "../../../cluster/sim-board.ts";
@@ -29,12 +29,10 @@ export function membersOf<T extends Pick<Board, "name">>(
   return boards.filter(({ name }) => members.includes(name) || !replica.raft?.configuration.pinned.includes(name));
 }
 
-/** Whether a partition rightly serves no producer: no member may lead it, or too few are left for its minimum ISR. */
+/** Whether a partition rightly serves no producer: no member may lead it. */
 export function isStranded({ partition, settings }: PartitionChecks, members: readonly Board[]): boolean {
   const candidates = topicsRules.candidates(partition, settings);
-  const canLead = members.some(({ number }) => candidates.includes(number));
-  // Any member can take over a removed board's replica.
-  return !canLead || members.length < minIsrOf(settings, partition);
+  return !members.some(({ number }) => candidates.includes(number));
 }
 
 /** Waits until all replicas are in sync, then reads each log from its start. */
