@@ -3,7 +3,7 @@
 import type { ElectionKind } from "./command.ts";
 import type { TopicsRules } from "./rules.ts";
 import type { TopicSettings } from "./settings.ts";
-import { type BoardNumber, minIsrOf, originalReplicas, type Partition } from "./state.ts";
+import { type BoardNumber, minIsrOf, originalReplicas, type Partition, targetReplicas } from "./state.ts";
 
 /** What a board may have lost of a replica: nothing, the end of its log, or all of it. */
 export type Loss = "nothing" | "tail" | "disk";
@@ -57,9 +57,9 @@ export function without(
   let next = withIsr(partition, others(partition.isr), settings, holdsElr && comparesLogs);
   if (next.leader === board) next = { ...next, leader: null, leaderEpoch: next.leaderEpoch + 1 };
   if (loss !== "nothing") next = { ...next, elr: others(next.elr) };
+  const isReplicated = originalReplicas(next).length > 1 || targetReplicas(next).length > 1;
   // As a leader, a board with an empty disk would make the other replicas delete their copies.
-  if (loss === "disk" && next.lastLeader === board && originalReplicas(next).length > 1)
-    next = { ...next, lastLeader: null };
+  if (loss === "disk" && next.lastLeader === board && isReplicated) next = { ...next, lastLeader: null };
   return next;
 }
 

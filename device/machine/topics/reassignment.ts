@@ -36,12 +36,11 @@ export function mayCompleteReassignment(
 }
 
 /** Drops the old replicas from `replicas`. The caller updates the ISR. */
-export function completeReassignment(partition: Partition): Partition {
-  const { reassignment: _, ...settled } = partition;
-  const replicas = targetReplicas(partition);
-  // A dropped replica may be deleted and added again, so the leader must forget its progress.
-  const leaderEpoch = partition.leaderEpoch + (replicas.length < partition.replicas.length ? 1 : 0);
-  return { ...settled, replicas, leaderEpoch };
+export function completeReassignment(partition: Partition, isLive: (board: BoardNumber) => boolean): Partition {
+  const { reassignment, ...settled } = partition;
+  // A running board may delete its replica and get it again. Its earlier fetches must not count then.
+  const leaderEpoch = partition.leaderEpoch + (reassignment?.removing.some(isLive) ? 1 : 0);
+  return { ...settled, replicas: targetReplicas(partition), leaderEpoch };
 }
 
 /** Whether a replica is still being copied from one that may return. An unclean election must not choose it. */

@@ -57,7 +57,7 @@ export type Partition = {
   readonly replicas: readonly BoardNumber[];
   /** A member of the ISR; `null` if that is empty. */
   readonly leader: BoardNumber | null;
-  /** Rises with each change of `leader`, and when replicas are dropped. */
+  /** Rises with each change of `leader`, and when the replica of a running board is dropped. */
   readonly leaderEpoch: number;
   /** Rises with each change of the partition, and with each request of its leader. */
   readonly partitionEpoch: number;

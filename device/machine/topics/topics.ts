@@ -312,7 +312,7 @@ export class TopicsMachine implements Machine, TopicsView {
       return partition.isr.includes(number) || (board !== undefined && this.#rules.mayEnterIsr(board, epoch));
     });
     const isr = admitted.map(([number]) => number);
-    const before = change.completes ? completeReassignment(partition) : partition;
+    const before = change.completes ? completeReassignment(partition, this.#isLive) : partition;
     if (!isr.some((number) => before.isr.includes(number) && before.replicas.includes(number))) return;
     const { leader, leaderEpoch } = partition;
     const staysLeader = leader !== null && isr.includes(leader) && before.replicas.includes(leader);

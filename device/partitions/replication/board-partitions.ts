@@ -147,7 +147,7 @@ export class BoardPartitions implements Partitions {
   }
 
   recordsToMove(): number {
-    return [...this.#roles.leaders.values()].reduce((sum, { recordsToMove }) => sum + recordsToMove, 0);
+    return [...this.#roles.leaders.values()].reduce((sum, { reassigner }) => sum + reassigner.recordsToMove, 0);
   }
 
   message(from: string, { header, body }: PartitionsMessage, nowUs: number): void {

@@ -113,11 +113,11 @@ export class Cluster {
   }
 
   /** A cluster with one topic. `a` leads its first partition, and `b` is next in line. */
-  static withTopic(settings: Partial<TopicSettings> = {}, rules: Rules = {}, partitions = 1): Cluster {
+  static withTopic(settings: Partial<TopicSettings> = {}, rules: Rules = {}, partitions = 1, replicas = 3): Cluster {
     const cluster = new Cluster(rules);
     cluster.on("a").use();
     cluster.run(30);
-    cluster.topic = cluster.submit({ op: "create", name: "t", partitions, replicas: 3, settings });
+    cluster.topic = cluster.submit({ op: "create", name: "t", partitions, replicas, settings });
     cluster.run(30);
     return cluster;
   }

@@ -1,31 +1,14 @@
 /** A replica as the leader of one epoch: it appends, tracks its followers, and moves the high watermark. */
 
 import { hasSameItems } from "../../lists.ts";
-import { type Board, type BoardNumber, type IsrChange, minIsrOf, targetReplicas } from "../../machine/topics/index.ts";
+import { type Board, type BoardNumber, type IsrChange, minIsrOf } from "../../machine/topics/index.ts";
 import type { DeleteRecords, Outcome, PartitionError, Produce, Produced } from "../partitions.ts";
 import { isBetter, isInDoubt } from "./comparison.ts";
 import type { Fetch, FetchPart } from "./messages.ts";
+import type { Progress } from "./progress.ts";
+import { Reassigner } from "./reassigner.ts";
 import type { Replica } from "./replica.ts";
 import { commandRepeatUs, deletionsMax, type ReplicationSettings, waitersMax } from "./settings.ts";
-
-/** A follower's progress, as reported by its fetches in this leader epoch. */
-type Progress = {
-  /** The follower's board epoch in its last fetch; 0 before the first. */
-  boardEpoch: number;
-  /** The follower has the leader's records below this offset. */
-  safeOffset: number;
-  startOffset: number;
-  /** When its last fetch arrived. At first, the start of the leadership. */
-  fetchedUs: number;
-  /** Whether its disk has the room to lead. */
-  hasRoom: boolean;
-  /** The latest time whose whole log the follower has. At first, the start of the leadership. */
-  caughtUpUs: number;
-  /** Whether it has reached a goal within the allowed lag. False at first, and from the tick at which it lags or is fenced. */
-  isClose: boolean;
-  /** The end of the leader's log at a later time. Under steady writes, a follower reaches only such past ends. */
-  goal: { readonly offset: number; readonly atUs: number };
-};
 
 /** A client's request that waits for replicas or the disk. */
 type Waiter = {
@@ -49,6 +32,7 @@ export type LeaderHost = {
 export class Leader {
   readonly replica: Replica;
   readonly epoch: number;
+  readonly reassigner: Reassigner;
   readonly #host: LeaderHost;
   readonly #epochStartOffset: number;
   readonly #startUs: number;
@@ -66,13 +50,14 @@ export class Leader {
     this.replica = replica;
     this.epoch = partition.leaderEpoch;
     this.#host = host;
+    this.reassigner = new Reassigner(replica, this.#followers, host.board, host.settings.rules);
     this.#epochStartOffset = log.endOffset;
     this.#startUs = nowUs;
     // A leader must keep its whole log. Its next read of a damaged batch reports that again.
     replica.damagedOffset = null;
     // A start of the board ends its epoch as a leader, and takes it out of the ISR.
     replica.isCompared ||= this.epoch === 0 || partition.isr.length > 1;
-    this.#addFollowers(nowUs);
+    this.#updateFollowers(nowUs);
     this.advance();
     this.#reviewIsr(nowUs);
   }
@@ -115,18 +100,6 @@ export class Leader {
     for (const [board, { boardEpoch, safeOffset }] of this.#followers)
       if (!this.#hasEnded(board, boardEpoch)) offset = Math.min(offset, safeOffset);
     return offset;
-  }
-
-  /** The offsets that the new replicas of a reassignment have yet to copy, together. */
-  get recordsToMove(): number {
-    const { partition, log } = this.replica;
-    if (partition.reassignment === undefined) return 0;
-    const lagOf = (board: BoardNumber): number =>
-      log.endOffset - Math.max(log.startOffset, this.#followers.get(board)?.safeOffset ?? 0);
-    return targetReplicas(partition).reduce(
-      (sum, board) => sum + (partition.isr.includes(board) ? 0 : lagOf(board)),
-      0,
-    );
   }
 
   /** Whether it answers the fetches of a follower. One that `neededOffset` ignores must register again first. */
@@ -242,7 +215,7 @@ export class Leader {
 
   /** Called after the metadata has changed within this leader epoch. */
   updated(nowUs: number): void {
-    this.#addFollowers(nowUs);
+    this.#updateFollowers(nowUs);
     if (this.#successor !== null && !this.#isCurrent(this.#successor.board, this.#successor.epoch))
       this.#successor = null;
     this.replica.isCompared ||= this.replica.partition.isr.length > 1 && !this.#isYielding;
@@ -254,7 +227,8 @@ export class Leader {
 
   /** Handles deadlines. */
   tick(nowUs: number): void {
-    for (const [board, progress] of this.#followers) progress.isClose &&= !this.#lags(progress, nowUs) && this.#isCurrent(board, progress.boardEpoch);
+    for (const [board, progress] of this.#followers)
+      progress.isClose &&= !this.#lags(progress, nowUs) && this.#isCurrent(board, progress.boardEpoch);
     if (this.replica.partition.reassignment !== undefined) this.advance();
     this.#reviewIsr(nowUs);
     this.#recordCommonStart();
@@ -268,7 +242,10 @@ export class Leader {
       const requested = this.#requested?.change.isr.map(([board]) => board) ?? null;
       let offset = replica.safeOffset;
       const { isr, elr } = replica.partition;
-      for (const board of this.#host.settings.rules.countedReplicas(isr.concat(elr, this.#closeTargets()), requested))
+      for (const board of this.#host.settings.rules.countedReplicas(
+        isr.concat(elr, this.reassigner.closeTargets),
+        requested,
+      ))
         offset = Math.min(offset, this.#followers.get(board)?.safeOffset ?? offset);
       if (offset > replica.highWatermark) {
         replica.highWatermark = offset;
@@ -289,13 +266,6 @@ export class Leader {
     return partition.isr.length >= minIsrOf(settings, partition);
   }
 
-  /** Under steady writes, a reassignment's replicas reach the high watermark, and so the ISR, only if it waits for them. */
-  #closeTargets(): readonly BoardNumber[] {
-    const { partition } = this.replica;
-    if (partition.reassignment === undefined) return [];
-    return targetReplicas(partition).filter((board) => this.#followers.get(board)?.isClose);
-  }
-
   #lags({ caughtUpUs }: Progress, nowUs: number): boolean {
     return nowUs - caughtUpUs > this.#host.settings.lagMaxMs * 1_000;
   }
@@ -311,10 +281,11 @@ export class Leader {
     });
   }
 
-  #addFollowers(nowUs: number): void {
+  #updateFollowers(nowUs: number): void {
     const { partition, log } = this.replica;
     const goal = { offset: log.endOffset, atUs: nowUs };
     const first = { boardEpoch: 0, safeOffset: 0, startOffset: 0, hasRoom: false, isClose: false, goal };
+    for (const board of this.#followers.keys()) if (!partition.replicas.includes(board)) this.#followers.delete(board);
     for (const board of partition.replicas) {
       if (board !== partition.leader && !this.#followers.has(board))
         this.#followers.set(board, { ...first, fetchedUs: nowUs, caughtUpUs: nowUs });
@@ -339,7 +310,7 @@ export class Leader {
     const { log, settings, partition } = this.replica;
     const { rules } = this.#host.settings;
     const isLeaving = this.#requested?.change.isr.every(([board]) => board !== partition.leader) === true;
-    if (this.#isYielding || isLeaving || this.#isHandingOver) return { error: "notLeader" };
+    if (this.#isYielding || isLeaving || this.reassigner.isHandingOver) return { error: "notLeader" };
     if (batch.length > settings.batchBytesMax) return { error: "tooLarge" };
     if (this.isBusy) return { error: "busy" };
     if (acks === -1 && !this.#hasMinIsr) return { error: "notEnoughReplicas" };
@@ -395,39 +366,10 @@ export class Leader {
     });
     // Any request ends an ELR that the controller has kept beside a sufficient ISR.
     const holdsElr = partition.elr.length > 0 && this.#hasMinIsr;
-    return hasSameItems(wanted, partition.isr) && !holdsElr ? this.#completion(nowUs) : this.#changeTo(wanted);
-  }
-
-  /** The request that completes a reassignment, once the remaining replicas have shown that they have the records. */
-  #completion(nowUs: number): IsrChange | null {
-    if (!this.#mayComplete || !this.isFollowed(nowUs)) return null;
-    const { partition, log, highWatermark } = this.replica;
-    const remaining = targetReplicas(partition).filter((board) => partition.isr.includes(board));
-    const offset = this.#isHandingOver
-      ? this.#host.settings.rules.offsetAwaitedByHandover(log.endOffset, highWatermark)
-      : highWatermark;
-    const hasRecords = (board: BoardNumber): boolean => {
-      const progress = this.#followers.get(board);
-      return progress === undefined || (this.#isCurrent(board, progress.boardEpoch) && progress.safeOffset >= offset);
-    };
-    return remaining.length > 0 && remaining.every(hasRecords)
-      ? { ...this.#changeTo(remaining), completes: true }
-      : null;
-  }
-
-  /** Whether the ISR allows the end of a reassignment, and one of the remaining replicas has the room to lead. */
-  get #mayComplete(): boolean {
-    const { partition, settings } = this.replica;
-    if (partition.reassignment === undefined || !this.isConfirmed) return false;
-    const isLive = (board: BoardNumber): boolean => this.#host.board(board)?.isFenced === false;
-    const canLead = targetReplicas(partition).some((board) => this.#followers.get(board)?.hasRoom ?? true);
-    return canLead && this.#host.settings.rules.mayCompleteReassignment(partition, settings, isLive);
-  }
-
-  /** Whether it is about to be dropped. It then accepts no batch, so that its followers reach the end of its log. */
-  get #isHandingOver(): boolean {
-    const { reassignment, leader } = this.replica.partition;
-    return reassignment?.removing.some((board) => board === leader) === true && this.#mayComplete;
+    if (!hasSameItems(wanted, partition.isr) || holdsElr) return this.#changeTo(wanted);
+    const { finalIsr } = this.reassigner;
+    if (finalIsr === null || !this.isConfirmed || !this.isFollowed(nowUs)) return null;
+    return { ...this.#changeTo(finalIsr), completes: true };
   }
 
   #changeTo(wanted: readonly BoardNumber[]): IsrChange {

@@ -85,8 +85,12 @@ class Witness {
 
   /** Returns the number of acknowledged records. */
   checkLogs(): number {
-    const [a = [], b, c] = names.map((name) => this.#cluster.records(name, this.#partition));
-    check(JSON.stringify([b, c]) === JSON.stringify([a, a]), "all replicas end with the same log");
+    const { replicas } = this.#cluster.partition(this.#partition);
+    const [a = [], ...others] = replicas.map((board) => this.#cluster.records(names[board - 1], this.#partition));
+    check(
+      others.every((other) => JSON.stringify(other) === JSON.stringify(a)),
+      "all replicas end with the same log",
+    );
     check(
       a.every(({ offset }, place) => offset === place),
       "offsets have no gaps",
@@ -126,12 +130,15 @@ function injectFault(cluster: Cluster, random: Random, spareDisks: Name[]): void
   ])();
 }
 
-/** Runs ten seconds with the default settings, in which one disk may be lost. Throws at a violation. */
-function run(seed: number, rules: Rules = {}): number {
+/**
+ * Runs ten seconds with the default settings, in which one disk may be lost. With fewer than three replicas, one board after
+ * the other is drained meanwhile. Throws at a violation.
+ */
+function run(seed: number, rules: Rules = {}, replicas = 3): number {
   const random = createRandom(seed);
-  const cluster = Cluster.withTopic({ segmentBytes: 2_000 }, rules, partitions.length);
+  const cluster = Cluster.withTopic({ segmentBytes: 2_000 }, rules, partitions.length, replicas);
   const witnesses = partitions.map((partition) => new Witness(cluster, partition));
-  const spareDisks = [random.pick(names)];
+  const spareDisks = replicas === 1 ? [] : [random.pick(names)];
   const lossPercent = random.pick([0, 2, 10]);
   cluster.fate = () => (random.chance(lossPercent, 100) ? "lose" : random.chance(1, 4) ? "hold" : "deliver");
   cluster.afterStep = () => {
@@ -141,10 +148,14 @@ function run(seed: number, rules: Rules = {}): number {
   while (cluster.nowUs < 10_000_000) {
     cluster.run(random.pick([10, 50, 300, 1_200]));
     injectFault(cluster, random, spareDisks);
+    if (replicas === 3 || random.chance(1, 2)) continue;
+    cluster.submit({ op: "undrain", boards: [1, 2, 3] });
+    cluster.submit({ op: "drain", boards: [random.between(1, 4)] });
   }
   cluster.fate = () => "deliver";
   cluster.recover();
-  cluster.until(() => partitions.every((partition) => cluster.roles(partition).isr === "abc"));
+  const isWhole = ({ isr, reassignment }) => isr.length === replicas && reassignment === undefined;
+  cluster.until(() => partitions.every((partition) => isWhole(cluster.partition(partition))));
   cluster.afterStep = () => {};
   cluster.run(500);
   return witnesses.reduce((sum, witness) => sum + witness.checkLogs(), 0);
@@ -154,6 +165,10 @@ const seeds = Array.from({ length: inject("isThorough") ? 60 : 3 }, (_, seed) =>
 
 test.each(seeds)("under cuts, power losses and lost messages, committed records stay (seed %i)", (seed) => {
   expect(run(seed)).toBeGreaterThan(5);
+});
+
+test.each(seeds)("they also stay while one or two replicas move (seed %i)", (seed) => {
+  expect(run(seed, {}, 1) + run(seed, {}, 2)).toBeGreaterThan(5);
 });
 
 test("these runs notice a leader that acknowledges too early", () => {

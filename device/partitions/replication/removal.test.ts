@@ -5,11 +5,7 @@ import { Cluster, type Name, type Rules } from "./cluster.fixture.ts";
 
 /** The board `a` leads a partition with the record `x`. */
 function withRecord(replicas: number, settings: Partial<TopicSettings> = {}, rules: Rules = {}): Cluster {
-  const cluster = new Cluster(rules);
-  cluster.on("a").use();
-  cluster.run(30);
-  cluster.topic = cluster.submit({ op: "create", name: "t", partitions: 1, replicas, settings });
-  cluster.run(30);
+  const cluster = Cluster.withTopic(settings, rules, 1, replicas);
   expect(cluster.write("a", "x").result).toMatchObject({ error: null });
   return cluster;
 }
@@ -109,6 +105,15 @@ describe("a board that is drained", () => {
     expect([untilMoved(cluster), cluster.partition().replicas]).toEqual(["a", [1]]);
     cluster.run(1_500);
     expect([hasLog(cluster, "b"), cluster.setAside]).toEqual([false, []]);
+  });
+
+  test("keeps its records if it returns to a last replica that has just lost its disk", () => {
+    const cluster = withRecord(3);
+    cluster.submit({ op: "drain", boards: [2, 3] });
+    cluster.replaceDisk(untilMoved(cluster));
+    cluster.submit({ op: "undrain", boards: [2, 3] });
+    cluster.recover();
+    expect([cluster.roles().leader, cluster.logs()]).toEqual([null, { a: "", b: "x", c: "x" }]);
   });
 
   test("keeps serving if no board stays", () => {
