@@ -6,7 +6,8 @@
  */
 
 import type { SavedMark } from "../partitions/log/checkpoint.ts";
-import type { EpochRange, Extent, LogSurvey, OffsetRange } from "../partitions/log/survey.ts";
+import { clip, contradicts, type EpochRange, type OffsetRange } from "../partitions/log/ranges.ts";
+import type { Extent, LogSurvey } from "../partitions/log/survey.ts";
 import type { LostRange } from "./backup.ts";
 
 /** The part of `restoreRules` that concerns records. */
@@ -132,12 +133,6 @@ function trust<Copy>(ranked: readonly Source<Copy>[], rules: MergeRules): readon
   });
 }
 
-/** Whether `range` cannot be in one log with `others`, since epochs never fall within a log. */
-function contradicts(range: EpochRange, others: readonly EpochRange[]): boolean {
-  const falls = (early: EpochRange, late: EpochRange) => early.epoch < late.epoch && early.endOffset > late.fromOffset;
-  return others.some((other) => falls(range, other) || falls(other, range));
-}
-
 /** A deletion counts even if only one replica has recorded it, unless that replica may have another history. */
 function startOf(sources: readonly Trusted<ReplicaCopy>[]): number {
   const best = sources[0]?.copy;
@@ -173,11 +168,4 @@ function lossesAfter(endOffset: number, sources: readonly Trusted<ReplicaCopy>[]
   const isVouchedFor = sources.some(({ copy }) => copy.isComplete && copy.hasIntactEnd);
   const isCertain = isVouchedFor && knownOffset === endOffset && (best?.endOffset ?? 0) <= endOffset;
   return isCertain ? losses : [...losses, { fromOffset: knownOffset, endOffset: null }];
-}
-
-/** The parts of `ranges` between two offsets. */
-function clip<Range extends OffsetRange>(ranges: readonly Range[], from: number, end: number): readonly Range[] {
-  return ranges
-    .map((each) => ({ ...each, fromOffset: Math.max(each.fromOffset, from), endOffset: Math.min(each.endOffset, end) }))
-    .filter(({ fromOffset, endOffset }) => fromOffset < endOffset);
 }

@@ -82,3 +82,28 @@ test("an end that no replica reaches is named", () => {
   expect(merge([full()], { names: ["out-of-sync"] })).toBe("1111122222 100..");
   expect(merge([replicaOf("")])).toBe("0..");
 });
+
+test("the batches that a start has removed behind damage are kept", () => {
+  expect(merge([full().lose(1).restart().restart()])).toBe("1111----22 40..80 100..");
+  expect(merge([full().flip(8).restart()])).toBe("11111222-2 80..90");
+  expect(merge([full().lose(1).restart().append("1"), full().lose(2).restart()])).toBe("1111122222");
+});
+
+test("so are those that a leader has removed after a failed read", () => {
+  const replica = full().flip(2);
+  const own = replica.logs.log(log);
+  own.read(20, 100, 1_000, () => own.truncate(20, () => {}));
+  replica.memory.settle();
+  expect(own.endOffset).toBe(20);
+  expect(merge([replica])).toBe("11-1122222 20..30");
+});
+
+test("they are deleted once the log has them again, or with the log, and never follow other records", () => {
+  const kept = ({ memory }: Replica) => [...memory.files.keys()].filter((file) => file.endsWith(".remnant"));
+  expect(kept(full().lose(1).restart().append("122222"))).toEqual([]);
+  const diverged = full().lose(1).restart().append("33");
+  expect(merge([diverged])).toBe("111133");
+  expect(kept(diverged.append("3333").restart())).toHaveLength(1);
+  finish(wait((done) => diverged.logs.remove(log, done)));
+  expect(kept(diverged)).toEqual([]);
+});

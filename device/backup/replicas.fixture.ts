@@ -67,6 +67,21 @@ export function replicaOf(epochs: string, names = [log]) {
     segments,
     /** Opened again, so that no batch is in memory. */
     logs: open(),
+    /** Opens the logs again, which repairs them. */
+    restart() {
+      this.logs = open();
+      return this;
+    },
+    /** Continues the log, and does its periodic work. */
+    append(more: string) {
+      const own = this.logs.log(log);
+      for (const epoch of more) own.append(batchAt(own.endOffset, Number(epoch)));
+      this.logs.flush();
+      memory.settle();
+      own.maintain({ nowMs: 0, highWatermark: 0, isLeader: false, neededOffset: 0 });
+      memory.settle();
+      return this;
+    },
     /** Flips a bit in the frame of a stored batch, by default in its records. */
     flip(batch: number, at = frameBytes - 3) {
       memory.files.get(segments[batch >> 2])[(batch % 4) * frameBytes + at] ^= 1;

@@ -105,6 +105,10 @@ test("a batch that a stopped board may have is left out only with --partial", as
   expect((await backUp([full().flip(2)], { isPartial: true })).summary).toBe("11-1122222 20..30");
 });
 
+test("a backup names the end that the only replica has lost at its start", async () => {
+  expect((await backUp([full().lose(1).restart()], { isPartial: true })).summary).toBe("1111 40..100");
+});
+
 test("a controller of version 0.4.0 gets no partition with a gap", async () => {
   const ask = { type: "backup", request: 1, transfer: 1, position: 0, bytesMax: 4_096 };
   const records = { topic: 5, partition: 0, index: 1 };

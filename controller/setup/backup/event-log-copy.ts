@@ -4,7 +4,7 @@ import { appendFileSync, statSync, truncateSync } from "node:fs";
 import { endOf } from "../../../device/backup/event-log-records.ts";
 import type { PlacedPartition } from "../../../device/backup/index.ts";
 import { messageOf } from "../../../device/errors.ts";
-import type { EpochRange } from "../../../device/partitions/log/survey.ts";
+import type { EpochRange } from "../../../device/partitions/log/ranges.ts";
 import type { RequestedRecords } from "../../../device/transport/envelope.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { listed } from "../../base/words.ts";

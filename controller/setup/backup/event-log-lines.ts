@@ -3,7 +3,7 @@
 import { endOf } from "../../../device/backup/event-log-records.ts";
 import type { Backup, Loss, PlacedPartition, Records } from "../../../device/backup/index.ts";
 import { crc32cOfText } from "../../../device/crc32c.ts";
-import type { EpochRange } from "../../../device/partitions/log/survey.ts";
+import type { EpochRange } from "../../../device/partitions/log/ranges.ts";
 import { Fields, parseObject } from "../../../device/transport/fields.ts";
 import { readEpochRange } from "../../../device/transport/request-codec.ts";
 

@@ -6,7 +6,7 @@ import type { Gateway } from "../../gateway/gateway.ts";
 import { KafkaGateway } from "../../gateway/kafka/gateway.ts";
 import { batchesIn } from "../../partitions/batch/index.ts";
 import type { Log, Read } from "../../partitions/log/index.ts";
-import type { EpochRange } from "../../partitions/log/survey.ts";
+import type { EpochRange } from "../../partitions/log/ranges.ts";
 import type { PartitionId } from "../../partitions/partitions.ts";
 import { nameOf } from "../../partitions/replication/replica.ts";
 import type { Replica } from "../../replica/replica.ts";
@@ -79,6 +79,11 @@ async function* readAsLeader(log: Log, epochNow: () => number | null): AsyncGene
     yield step;
     offset = step.endOffset;
   } while (offset < endOffset);
+  // A leader without a successor serves what a repair has left. Until new records reuse the offsets, they count as missing.
+  const remnant = log.remnants.at(-1);
+  if (remnant !== undefined && remnant.epoch >= log.lastEpoch && remnant.endOffset > offset) {
+    yield gap(log, { fromOffset: offset, endOffset: remnant.endOffset, epoch: remnant.epoch });
+  }
 }
 
 /** An offset and a leader epoch identify a batch, so even a diverged replica supplies only the right ones. */

@@ -8,6 +8,7 @@
  *     partition1.LOG.BASE.index                describes a closed segment, so that a start need not read it
  *     partition1.LOG.start                     the start offset, written before the segments below it are deleted
  *     partition1.LOG.lost                      empty; exists from a loss of durable batches until the next flush
+ *     partition1.LOG.….END.EPOCH.remnant       a segment that a repair has removed: see `remnants.ts`
  *     checkpoint                               the high watermarks and the ages of all logs, a few seconds or minutes ago
  *
  * A frame is two big-endian uint32 and a batch as received. The first number is the CRC-32C of the next 25 bytes, XOR

@@ -1,6 +1,7 @@
 /** The interface of a replica's log, and of all logs of a board. */
 
 import type { DiskError, Done } from "../../storage/index.ts";
+import type { Remnant } from "./names.ts";
 
 /** All logs on one disk. They share one limit for memory. */
 export interface Logs {
@@ -40,6 +41,8 @@ export interface Log {
   readonly sizeBytes: number;
   /** What the last recovery cut off, at the start or in `truncate`. Each start repeats a loss until the next flush. */
   readonly damage: LogDamage | null;
+  /** The segments that repairs have removed, and whose batches the log has not fetched again. */
+  readonly remnants: readonly Remnant[];
   /** Why a follower's `append` would fail now; `null` if it would succeed. */
   readonly refusal: Refusal | null;
   /** Whether the disk works, and has the room for a leader's `append`, which needs more than a follower's. */

@@ -28,6 +28,35 @@ export function lostFile(log: string): string {
   return `${label}.${log}.lost`;
 }
 
+/** Whether a name is that of `batchesFile`. */
+export function isBatchesFile(file: string): boolean {
+  return file.endsWith(".batches");
+}
+
+/** The copy that a repair keeps of a segment's file, named after the end and the epoch of its last intact batch. */
+export function remnantFile(segmentFile: string, endOffset: number, epoch: number): string {
+  return segmentFile.replace(/batches$/, `${endOffset}.${epoch}.remnant`);
+}
+
+/** What the name of such a copy states. */
+export type Remnant = {
+  readonly file: string;
+  readonly baseOffset: number;
+  readonly generation: number;
+  readonly endOffset: number;
+  readonly epoch: number;
+};
+
+/** The remnants among the files of one log, in the order of their offsets. */
+export function findRemnants(files: Iterable<string>): readonly Remnant[] {
+  return [...files].sort().flatMap((file) => {
+    const numbers = /\.(\d{16})\.(\d+)\.(\d+)\.(\d+)\.remnant$/.exec(file)?.map(Number);
+    if (numbers === undefined) return [];
+    const [, baseOffset = 0, generation = 0, endOffset = 0, epoch = 0] = numbers;
+    return [{ file, baseOffset, generation, endOffset, epoch }];
+  });
+}
+
 /** The log to which a file belongs; `null` if to none. */
 export function logOf(file: string): string | null {
   const [first, log = ""] = file.split(".");

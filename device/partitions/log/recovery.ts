@@ -8,8 +8,18 @@ import { batchHeaderBytes } from "../batch/index.ts";
 import { FrameReader } from "./frames.ts";
 import type { LogDamage } from "./log.ts";
 import type { LogDisk } from "./log-disk.ts";
-import { batchesFile, type FoundSegment, findSegments, indexFile, logOf, lostFile, startFile } from "./names.ts";
+import {
+  batchesFile,
+  type FoundSegment,
+  findRemnants,
+  findSegments,
+  indexFile,
+  logOf,
+  lostFile,
+  startFile,
+} from "./names.ts";
 import { type ProducerBatch, Producers } from "./producers.ts";
+import { keepingRemnants } from "./remnants.ts";
 import type { LogRules } from "./rules.ts";
 import { decodeIndex, decodeStart, encodeIndex, encodeStart, type Index, Segment } from "./segment.ts";
 
@@ -21,6 +31,8 @@ export type Recovered = {
   readonly startOffset: number;
   readonly recordedStartOffset: number;
   readonly damage: LogDamage | null;
+  /** The names of its remnants. */
+  readonly remnants: ReadonlySet<string>;
 };
 
 /** A log without batches. */
@@ -32,6 +44,7 @@ export function emptyLog(log: string, offset: number, damage: LogDamage | null =
     startOffset: offset,
     recordedStartOffset: offset,
     damage,
+    remnants: new Set(),
   };
 }
 
@@ -64,9 +77,11 @@ export function* recover(
     leftovers.filter((file) => !kept.has(file)),
   );
   const openIndex = files.filter((file) => file === indexFile(log, open.baseOffset));
-  yield* removeFromEnd(disk, log, found.filter(isLater), openIndex);
+  const remnants = new Set(findRemnants(files).map(({ file }) => file));
+  const cutting = kind === null ? disk : keepingRemnants(disk, remnants);
+  yield* removeFromEnd(cutting, log, found.filter(isLater), openIndex);
   // This also flushes what a crashed process left in the operating system's cache.
-  if (files.includes(open.file)) yield* wait((done) => disk.truncate(open.file, open.sizeBytes, done));
+  if (files.includes(open.file)) yield* wait((done) => cutting.truncate(open.file, open.sizeBytes, done));
 
   const { baseOffset } = closed[0] ?? open;
   const recordedStartOffset = rules.recordedStart(yield* readStart(disk, log, files), baseOffset);
@@ -76,10 +91,10 @@ export function* recover(
   if (suspect !== null) damage = describeSuspect(suspect);
   else if (recordedStartOffset < startOffset && !isLost)
     damage = describeMissingStart(log, recordedStartOffset, startOffset);
-  if (startOffset <= endOffset) return { closed, open, producers, startOffset, recordedStartOffset, damage };
+  if (startOffset <= endOffset) return { closed, open, producers, startOffset, recordedStartOffset, damage, remnants };
   const offset = Math.min(endOffset, recordedStartOffset);
   yield* erase(disk, log, offset);
-  return emptyLog(log, offset, damage);
+  return { ...emptyLog(log, offset, damage), remnants };
 }
 
 /** Removes all batches of a log, which then starts and ends at `offset`. */

@@ -12,10 +12,10 @@ import { frameOf, prefixBytes, stepBytes } from "./frames.ts";
 import type { Log, LogDamage, LogSettings, Maintenance, Read, Refusal, SequenceCheck, TimedOffset } from "./log.ts";
 import { defaultLogSettings } from "./log.ts";
 import type { LogDisk } from "./log-disk.ts";
-import { lostFile } from "./names.ts";
+import { findRemnants, type Remnant } from "./names.ts";
 import { Producers } from "./producers.ts";
 import { RecordWalker } from "./record-walker.ts";
-import { type Recovered, removeAll } from "./recovery.ts";
+import type { Recovered } from "./recovery.ts";
 import { deleteBefore, type Round, retain } from "./retention.ts";
 import type { LogRules } from "./rules.ts";
 import { addEpoch, type EpochStart, segmentBytesMax } from "./segment.ts";
@@ -127,6 +127,10 @@ export class ReplicaLog implements Log {
 
   get damage(): LogDamage | null {
     return this.#stored.damage;
+  }
+
+  get remnants(): readonly Remnant[] {
+    return findRemnants(this.#stored.remnants);
   }
 
   get refusal(): Refusal | null {
@@ -339,12 +343,19 @@ export class ReplicaLog implements Log {
 
   *#retain(round: Round): Task<void> {
     if (this.#isCut) return;
+    this.#stored.discardRemnants((remnant) => this.#isObsolete(remnant));
     const retained = yield* attempt(retain(this.#stored, round, this.#shared.rules));
     if (retained.ok) return;
     // Closing a segment flushes it, so batches may have to be written again.
     this.#mustFlush = true;
     this.write();
     throw new DiskFailure(retained.error);
+  }
+
+  /** A log that has the last batch of a remnant has also fetched all before it. */
+  #isObsolete({ endOffset, epoch }: Remnant): boolean {
+    const isFetched = endOffset <= this.durableOffset && this.epochBelow(endOffset) === epoch;
+    return isFetched || endOffset <= this.recordedStartOffset;
   }
 
   *#compact(compactor: Compactor, round: Round): Task<void> {
@@ -388,8 +399,8 @@ export class ReplicaLog implements Log {
   }
 
   *#remove(): Task<void> {
-    yield* this.#reset(0);
-    yield* removeAll(this.#shared.disk, [lostFile(this.name)]);
+    yield* this.#stored.remove();
+    this.tail.truncate(0);
     this.#isRemoved = true;
   }
 

@@ -6,9 +6,10 @@ import type { Batch, BatchHeader } from "../batch/index.ts";
 import { FrameReader, sealFrame } from "./frames.ts";
 import type { LogDamage, Read } from "./log.ts";
 import { type LogDisk, saltOf } from "./log-disk.ts";
-import { batchesFile, findSegments, indexFile, lostFile } from "./names.ts";
+import { batchesFile, findRemnants, findSegments, indexFile, lostFile, type Remnant } from "./names.ts";
 import { Producers } from "./producers.ts";
 import { emptyLog, erase, filesOf, type Recovered, recover, removeAll, writeStart } from "./recovery.ts";
+import { keepingRemnants } from "./remnants.ts";
 import type { LogRules } from "./rules.ts";
 import { encodeIndex, pointSpacingBytes, Segment } from "./segment.ts";
 import type { Entry } from "./tail.ts";
@@ -37,6 +38,10 @@ export class StoredLog {
   damage: LogDamage | null = null;
   /** Files to remove, in this order, before any other segment is removed or rewritten. */
   readonly garbage: string[] = [];
+  /** The names of the remnants on the disk. */
+  readonly remnants: Set<string> = new Set();
+  /** Whether the files have damage that the next truncation or reset is meant to repair. */
+  #awaitsRepair = false;
   /** The batches in the open file after its durable part. Empty after a flush, also after one that failed. */
   #unflushed: BatchHeader[] = [];
   #unflushedBytes = 0;
@@ -120,6 +125,7 @@ export class StoredLog {
   *read(offset: number, boundOffset: number, bytesMax: number): Task<Read> {
     const segment = this.segmentAt(offset);
     const read = yield* attempt(this.#readSegment(segment, offset, boundOffset, bytesMax));
+    this.#awaitsRepair ||= read.ok && read.value.kind === "damaged";
     if (read.ok) return read.value;
     const resumeOffset = segment.points.offsets.find((each) => each > offset) ?? segment.endOffset;
     return { kind: "failed", error: read.error, resumeOffset };
@@ -194,15 +200,35 @@ export class StoredLog {
     yield* attempt(this.flush());
     yield* this.#repair();
     if (offset >= this.open.endOffset) return offset;
-    this.#adopt(yield* recover(this.disk, this.name, yield* filesOf(this.disk, this.name), rules, offset));
+    this.#adopt(yield* recover(this.#cuttingDisk, this.name, yield* filesOf(this.disk, this.name), rules, offset));
     return this.open.endOffset;
   }
 
-  /** Removes all batches. At offset 0, only the record of a loss remains on the disk. */
+  /** Removes all batches. At offset 0, only remnants and the record of a loss stay on the disk. */
   *reset(offset: number): Task<void> {
     yield* this.sweep();
-    yield* erase(this.disk, this.name, offset);
+    yield* erase(this.#cuttingDisk, this.name, offset);
     this.#adopt(emptyLog(this.name, offset, this.damage));
+  }
+
+  /** Removes all files. */
+  *remove(): Task<void> {
+    this.#awaitsRepair = false;
+    this.discardRemnants(() => true);
+    yield* this.reset(0);
+    yield* removeAll(this.disk, [lostFile(this.name)]);
+  }
+
+  /** Adds some remnants to the garbage. */
+  discardRemnants(isObsolete: (remnant: Remnant) => boolean): void {
+    for (const { file } of findRemnants(this.remnants).filter(isObsolete)) {
+      this.remnants.delete(file);
+      this.garbage.push(file);
+    }
+  }
+
+  get #cuttingDisk(): LogDisk {
+    return this.#awaitsRepair ? keepingRemnants(this.disk, this.remnants) : this.disk;
   }
 
   /** Renames the empty open segment for a first batch that follows a gap, as in the copy of a compacted log. */
@@ -231,7 +257,7 @@ export class StoredLog {
     this.startOffset = Math.max(this.startOffset, offset);
   }
 
-  #adopt({ closed, open, producers, startOffset, recordedStartOffset, damage }: Recovered): void {
+  #adopt({ closed, open, producers, startOffset, recordedStartOffset, damage, remnants }: Recovered): void {
     this.closed = [...closed];
     this.open = open;
     // An index does not record whether producers had been dropped.
@@ -240,6 +266,8 @@ export class StoredLog {
     this.recordedStartOffset = recordedStartOffset;
     this.savedStartOffset = recordedStartOffset;
     this.damage = damage;
+    for (const file of remnants) this.remnants.add(file);
+    this.#awaitsRepair = damage?.kind === "lost" && damage.offset < open.endOffset;
     this.#unflushed = [];
     this.#unflushedBytes = 0;
     this.#isTorn = false;

@@ -3,15 +3,10 @@
 import { attempt, type Task } from "../../storage/task.ts";
 import { FrameReader, prefixBytes } from "./frames.ts";
 import type { LogDisk } from "./log-disk.ts";
-import { type FoundSegment, findSegments, lostFile } from "./names.ts";
+import { type FoundSegment, findRemnants, findSegments, lostFile, type Remnant } from "./names.ts";
+import { clip, contradicts, type EpochRange, type OffsetRange } from "./ranges.ts";
 import { readIndex, readStart } from "./recovery.ts";
 import { Segment } from "./segment.ts";
-
-/** The offsets from `fromOffset` up to, but without, `endOffset`. */
-export type OffsetRange = { readonly fromOffset: number; readonly endOffset: number };
-
-/** Offsets whose records were written in one leader epoch. */
-export type EpochRange = OffsetRange & { readonly epoch: number };
 
 /** Consecutive intact frames from `position` on. The offsets include the gaps that compaction has left. */
 export type Extent = OffsetRange & { readonly file: string; readonly position: number };
@@ -34,18 +29,23 @@ type Draft = { extents: Extent[]; epochs: Map<number, EpochRange>; reachedOffset
 
 /** Verifies every batch in `files`, which are those of one log. A failed read counts as damage to the rest of its file. */
 export function* surveyLog(disk: LogDisk, log: string, files: readonly string[]): Task<LogSurvey> {
-  const draft: Draft = { extents: [], epochs: new Map(), reachedOffset: 0, hasIntactEnd: true };
+  const draft = emptyDraft(0);
   const segments = findSegments(files);
   for (const [place, found] of segments.entries()) {
     const isLeftover = found.baseOffset < draft.reachedOffset;
     if (!isLeftover) yield* addSegment(draft, disk, log, found, segments[place + 1]?.baseOffset ?? Infinity);
   }
+  for (const remnant of findRemnants(files)) yield* addRemnant(draft, disk, log, remnant);
   const recorded = yield* attempt(readStart(disk, log, files));
   // Releases before format 6, whose clusters had no identity, did not record what retention deleted.
   const impliedStart = disk.founding?.() ? 0 : (segments[0]?.baseOffset ?? 0);
   const startOffset = Math.max(recorded.ok ? recorded.value : 0, impliedStart);
   const isCut = files.includes(lostFile(log)) || draft.reachedOffset < startOffset;
   return { ...draft, epochs: [...draft.epochs.values()], startOffset, hasIntactEnd: draft.hasIntactEnd && !isCut };
+}
+
+function emptyDraft(reachedOffset: number): Draft {
+  return { extents: [], epochs: new Map(), reachedOffset, hasIntactEnd: true };
 }
 
 function* addSegment(draft: Draft, disk: LogDisk, log: string, found: FoundSegment, nextOffset: number): Task<void> {
@@ -57,15 +57,25 @@ function* addSegment(draft: Draft, disk: LogDisk, log: string, found: FoundSegme
     addEpoch(draft, { epoch, fromOffset: offset, endOffset });
   }
   draft.reachedOffset = segment.baseOffset;
-  const scanned = yield* attempt(addFrames(draft, disk, segment, nextOffset));
+  const scanned = yield* attempt(addFrames(draft, disk, segment.file, segment, nextOffset));
   draft.reachedOffset = Math.max(draft.reachedOffset, segment.endOffset);
   // An index exists only while the next segment does.
   draft.hasIntactEnd = scanned.ok && scanned.value && !found.hasIndex;
 }
 
+/** A remnant continues the log, unless that has been continued with other records since. */
+function* addRemnant(draft: Draft, disk: LogDisk, log: string, { file, baseOffset, generation }: Remnant): Task<void> {
+  const own = emptyDraft(baseOffset);
+  yield* attempt(addFrames(own, disk, file, new Segment(log, baseOffset, generation), Infinity));
+  const epochs = [...own.epochs.values()];
+  if (epochs.some((range) => contradicts(range, [...draft.epochs.values()]))) return;
+  for (const range of epochs) addEpoch(draft, range);
+  draft.extents.push(...clip(own.extents, draft.extents.at(-1)?.endOffset ?? 0, Infinity));
+  draft.reachedOffset = Math.max(draft.reachedOffset, own.reachedOffset);
+}
+
 /** Returns whether only zeros follow the last intact frame. */
-function* addFrames(draft: Draft, disk: LogDisk, segment: Segment, nextOffset: number): Task<boolean> {
-  const { file } = segment;
+function* addFrames(draft: Draft, disk: LogDisk, file: string, segment: Segment, nextOffset: number): Task<boolean> {
   const reader = new FrameReader(disk, file);
   const latestFirstOffset = Math.max(segment.firstOffset, segment.baseOffset + segment.generation);
   let intactBytes = 0;
