@@ -12,7 +12,7 @@ export type Backup = {
   readonly machines: MachineHost;
   /** The end offset of each partition that has a copy, by the name of its log. */
   readonly ends: ReadonlyMap<string, number>;
-  /** The records that it lacks, each partition's in order. Includes the partitions without a copy. */
+  /** The records that it lacks, an open range last for each partition. Includes the partitions without a copy. */
   readonly losses: readonly Loss[];
   /** Passes all records to `visit`, each partition's in order. May be called again. */
   readRecords(visit: (records: Records) => Task<void>): Task<void>;

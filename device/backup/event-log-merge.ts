@@ -167,5 +167,9 @@ function lossesAfter(endOffset: number, sources: readonly Trusted<ReplicaCopy>[]
   const losses: LostRange[] = knownOffset > endOffset ? [{ fromOffset: endOffset, endOffset: knownOffset }] : [];
   const isVouchedFor = sources.some(({ copy }) => copy.isComplete && copy.hasIntactEnd);
   const isCertain = isVouchedFor && knownOffset === endOffset && (best?.endOffset ?? 0) <= endOffset;
-  return isCertain ? losses : [...losses, { fromOffset: knownOffset, endOffset: null }];
+  if (isCertain) return losses;
+  // A replica that was not in sync may end with uncommitted records, in whose place a later leader has written others.
+  const mayHaveDiverged = best !== undefined && !best.copy.isComplete && !isVouchedFor;
+  const fromOffset = mayHaveDiverged ? Math.max(best.copy.startOffset, ...committed) : knownOffset;
+  return [...losses, { fromOffset, endOffset: null }];
 }

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { startFile } from "../partitions/log/names.ts";
+import { encodeOwner, ownerFile } from "../storage/owner-file.ts";
 import { wait } from "../storage/task.ts";
 import { finish } from "./cards.fixture.ts";
 import { readReplicas } from "./event-log-replicas.ts";
@@ -79,8 +80,17 @@ test("deleted records are no loss, and do not return from another replica", () =
 test("an end that no replica reaches is named", () => {
   expect(merge([full().commit(100).lose(2)])).toBe("11111222 80..100 100..");
   expect(merge([full()], { consumedOffset: 120 })).toBe("1111122222 100..120 120..");
-  expect(merge([full()], { names: ["out-of-sync"] })).toBe("1111122222 100..");
-  expect(merge([replicaOf("")])).toBe("0..");
+});
+
+test("a replica that was not in sync is kept whole, but may lack records from its high watermark on", () => {
+  expect(merge([full().commit(80)], { names: ["out-of-sync"] })).toBe("1111122222 80..");
+});
+
+test("a new disk in a board that was in sync does not pass for an empty partition", () => {
+  const empty = replicaOf("");
+  expect(merge([empty])).toBe("");
+  empty.memory.files.set(ownerFile, encodeOwner("member", "2"));
+  expect(merge([empty])).toBe("0..");
 });
 
 test("the batches that a start has removed behind damage are kept", () => {

@@ -13,6 +13,7 @@ import { logOf } from "../partitions/log/names.ts";
 import { type Extent, surveyLog } from "../partitions/log/survey.ts";
 import { nameOf } from "../partitions/replication/replica.ts";
 import type { SegmentDisk } from "../storage/disk.ts";
+import { ownerFile, readOwner } from "../storage/owner-file.ts";
 import { DiskFailure, type Task } from "../storage/task.ts";
 import { type Backup, type Loss, partBytes } from "./backup.ts";
 import { type MergedPartition, type MergeRules, mergeReplicas, type ReplicaCopy } from "./event-log-merge.ts";
@@ -57,14 +58,17 @@ function* surveyDisk(holder: Holder, partitions: readonly PlacedPartition[]): Ta
   const disk = withFounding(holder.disk, () => founding);
   const files = yield* listKnownFiles(disk);
   const checkpoint = yield* readCheckpoint(disk, files);
+  const [, diskId] = files.includes(ownerFile) ? yield* readOwner(disk) : [];
   const filesByLog = groupBy(files, logOf);
   const copies: Copy[] = [];
-  for (const { log, boards, completeBoards } of partitions) {
-    // A replica without records has no files, but its disk has at least the file that names its owner.
-    if (!filesByLog.has(log) && (!boards.includes(board) || files.length === 0)) continue;
+  for (const { log, completeBoards } of partitions) {
+    // The metadata may still describe the board's former disk.
+    const isComplete = completeBoards.some((each) => each.name === board && each.disk === diskId);
+    // A replica without records has no files.
+    if (!filesByLog.has(log) && !isComplete) continue;
     const survey = yield* surveyLog(disk, log, filesByLog.get(log) ?? []);
     const mark = checkpoint.get(log)?.at(-1);
-    copies.push({ ...survey, board, disk, log, mark, isComplete: completeBoards.includes(board) });
+    copies.push({ ...survey, board, disk, log, mark, isComplete });
   }
   return copies;
 }

@@ -24,7 +24,7 @@ export type PlacedPartition = {
   readonly title: string;
   readonly boards: readonly string[];
   /** Those that have all committed records: the ISR and the ELR. */
-  readonly completeBoards: readonly string[];
+  readonly completeBoards: readonly Board[];
   readonly leader: string | null;
   readonly replicationFactor: number;
 };
@@ -40,7 +40,7 @@ export function partitionsOf({ machines }: Pick<MachineHost, "machines">): reado
       log: nameOf(topic.id, partition),
       title: `${topic.name}/${partition}`,
       boards: each.replicas.flatMap((number) => view.board(number)?.name ?? []),
-      completeBoards: [...each.isr, ...each.elr].flatMap((number) => view.board(number)?.name ?? []),
+      completeBoards: [...each.isr, ...each.elr].flatMap((number) => view.board(number) ?? []),
       leader: view.board(each.leader ?? 0)?.name ?? null,
       replicationFactor: replicationFactorOf(topic),
     })),

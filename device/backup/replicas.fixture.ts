@@ -7,6 +7,7 @@ import { prefixBytes } from "../partitions/log/frames.ts";
 import { defaultLogSettings, type Logs, openLogs } from "../partitions/log/index.ts";
 import { withFounding } from "../partitions/log/log-disk.ts";
 import { findSegments } from "../partitions/log/names.ts";
+import { encodeOwner, ownerFile } from "../storage/owner-file.ts";
 import { wait } from "../storage/task.ts";
 import type { Backup } from "./backup.ts";
 import { emptyDisks, finish, machines } from "./cards.fixture.ts";
@@ -49,6 +50,7 @@ export const frameBytes = prefixBytes + batchAt(0, 0).length;
 export function replicaOf(epochs: string, names = [log]) {
   const { records: memory } = emptyDisks();
   const disk = withFounding(memory, () => "abc");
+  memory.files.set(ownerFile, encodeOwner("member", "1"));
   const open = () => finish(wait<Logs>((done) => openLogs(disk, {}, done)));
   const logs = open();
   for (const name of names) {

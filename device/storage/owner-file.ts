@@ -40,7 +40,7 @@ export function* claimFolder(disk: Disk, { member, newId, inherit, setAside }: C
 }
 
 /** The member and the id; neither if the file is damaged. */
-function* readOwner(disk: Disk): Task<readonly string[]> {
+export function* readOwner(disk: Disk): Task<readonly string[]> {
   const unsealed = unsealText(ownerKind, yield* wait<Uint8Array>((done) => disk.read(ownerFile, done)));
   if (unsealed.kind !== "unknown") return unsealed.kind === "valid" ? unsealed.text.trim().split(" ") : [];
   const message = `${ownerFile}: ${unsealed.reason}. Install the version of adrift that ran here last.`;

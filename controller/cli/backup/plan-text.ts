@@ -22,14 +22,17 @@ export function missingPartitions({ machines, ends }: Backup): readonly string[]
 /** The records that a backup lacks, with a line for each partition. */
 export function missingText({ machines, ends, losses }: Backup): readonly string[] {
   const lines = partitionsOf(machines).flatMap(({ log, title }) => {
-    const ranges = losses.filter((loss) => loss.log === log).map(rangeText);
+    const ranges = losses.filter((loss) => loss.log === log).map((loss) => rangeText(loss, ends.get(log) ?? 0));
     const remark = ends.has(log) ? "" : " (the partition has no copy, and starts empty)";
     return ranges.length === 0 ? [] : [`  ${title}: ${listed(ranges)}${remark}`];
   });
   return lines.length === 0 ? [] : ["These records are missing, since no intact copy was found:", ...lines];
 }
 
-function rangeText({ fromOffset, endOffset }: Loss): string {
+function rangeText({ fromOffset, endOffset }: Loss, keptOffset: number): string {
+  if (endOffset === null && fromOffset < keptOffset) {
+    return `any records from offset ${fromOffset} on that only other replicas had (the copy ends at ${keptOffset - 1})`;
+  }
   if (endOffset === null) return `any records from offset ${fromOffset} on`;
   return endOffset === fromOffset + 1 ? `offset ${fromOffset}` : `offsets ${fromOffset} to ${endOffset - 1}`;
 }
