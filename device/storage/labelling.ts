@@ -53,7 +53,7 @@ export class LabellingWriter implements Writer {
   }
 
   #saveWithLabel(batch: SaveBatch, done: Done<null>): void {
-    let label = labelFor(batch.entries, this.#labels, this.#label);
+    let label = labelFor(batch.entries, this.#labels, Math.max(this.#label, batch.labelMin ?? 0));
     if (batch.founding !== undefined) label = Math.max(label, formatOfFounding(batch.founding));
     for (const { part, data } of batch.parts) if (part === 0) label = Math.max(label, this.#labels.ofSnapshot(data));
     if (label === this.#label) {

@@ -77,6 +77,8 @@ export type SaveBatch = {
   readonly hardState: HardState | null;
   /** The cluster's new identity. It is durable no earlier than the hard state, and no later than snapshot and entries. */
   readonly founding?: Founding;
+  /** Raises the label to this format, for content that the caller then writes to a file of its own. */
+  readonly labelMin?: number;
   /** Entries without a gap. Existing entries from the first one's index on are replaced (§3.5). */
   readonly entries: readonly Entry[];
   /** Parts of a snapshot from the leader, in order. Part 0 starts a new one. */

@@ -138,7 +138,7 @@ describe.skipIf(lacks(...parts))("an owner follows docs/guide/operating.md", () 
     expect(await rack.type(restore, 1)).toContain("--without pi-3");
     await follow("Restore");
     await rack.switchOn(["pi-3"]);
-    await expect.poll(screenOf(next("A card from the drawer"))).toMatch(/^pi-3: .*another/m);
+    await expect.poll(screenOf(next("A card from the drawer"))).toMatch(/^pi-3: .*has replaced its own/m);
     await rack.expectVoters(["pi-1", "pi-2"]);
     await rack.expectWords(["saved"]);
     await replaceCards(["pi-3"]);

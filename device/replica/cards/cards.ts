@@ -53,7 +53,7 @@ export class Cards {
   ) {
     this.identity = new ClusterIdentity(raft, settings, formats, storage.founding);
     this.doubts = doubts;
-    this.removal = new Removal(raft, witness, settings);
+    this.removal = new Removal(raft, { storage, witness, formats }, settings);
     this.successors = new Successors(settings);
     this.#hasFounders = boot.founders !== undefined;
     this.#raft = raft;

@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
+import { contentLabels } from "../../machine/labels.ts";
 import { simpleConfiguration } from "../../raft/index.ts";
 import { stampValidUs } from "../../transport/stamp.ts";
 import { startBoard } from "../board.fixture.ts";
+import { defaultReplicaOptions } from "../options.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 const plain = { member: "pi-2", life: 1, founding: { id: "a" }, started: 0, saved: 0 };
@@ -28,7 +30,7 @@ function append({ replica, disk }, configurations, commit = configurations.lengt
 }
 
 function startFollower() {
-  const board = startBoard("pi-1", boards);
+  const board = startBoard("pi-1", boards, undefined, { ...defaultReplicaOptions, storage: { labels: contentLabels } });
   append(board, [all]);
   return board;
 }
@@ -88,4 +90,17 @@ test("given another board's removal, then the stamp names it only when it is com
   expect(board.replica.cards.stamp.removed).toBeUndefined();
   append(board, [all, without("pi-3")]);
   expect(board.replica.cards.stamp.removed).toEqual({ boards: ["pi-3"], index: 2, term: 1 });
+});
+
+test.each([
+  [7, {}],
+  [8, { isRemoved: true }],
+])("given members that read format %i, then the label stays at that, and a restart finds %j", (format, stored) => {
+  const { replica, disk } = startFollower();
+  replica.formats.common = () => format;
+  replica.stampReported("pi-2", reporting);
+  expect(replica.waiting).toEqual({ isRemoved: true });
+  disk.settle();
+  const restarted = startBoard("pi-1", boards, disk).replica;
+  expect([restarted.formats.inUse(), restarted.waiting]).toEqual([format, stored]);
 });

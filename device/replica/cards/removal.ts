@@ -5,22 +5,36 @@
 
 import { settledIdOf } from "../../founding.ts";
 import type { Raft } from "../../raft/index.ts";
+import { emptyBatch, type Storage } from "../../storage/index.ts";
 import { type EntryId, type Stamp, stampValidUs } from "../../transport/stamp.ts";
+import type { MemberFormats } from "../member-formats.ts";
 import { removedBoardsOf } from "../members.ts";
 import type { ReplicaSettings } from "../settings.ts";
 import type { Witness } from "./witness.ts";
 
+/** The first format in which a board stores its removal. */
+const removalFormat = 8;
+
+type Store = { readonly storage: Storage; readonly witness: Witness; readonly formats: MemberFormats };
+
 /** One board's knowledge of removals. The witness stores its own removal, so that it lasts through a restart. */
 export class Removal {
   readonly #raft: Raft;
+  readonly #storage: Storage;
   readonly #witness: Witness;
+  readonly #formats: MemberFormats;
   readonly #settings: ReplicaSettings;
   /** When a stamp last named this board; the start of this boot before the first. */
   #reportedAtUs: number;
+  /** Whether the label allows a stored removal. It stays `raising` after a failed write. */
+  #label: "low" | "raising" | "raised";
 
-  constructor(raft: Raft, witness: Witness, settings: ReplicaSettings) {
+  constructor(raft: Raft, { storage, witness, formats }: Store, settings: ReplicaSettings) {
     this.#raft = raft;
+    this.#storage = storage;
     this.#witness = witness;
+    this.#formats = formats;
+    this.#label = storage.label >= removalFormat ? "raised" : "low";
     this.#settings = settings;
     this.#reportedAtUs = settings.clock.monotonicUs();
   }
@@ -45,12 +59,26 @@ export class Removal {
     this.#witness.enter(settledIdOf(own.founding));
     if (removed?.boards.includes(board) && !this.#logContains(removed)) {
       this.#reportedAtUs = nowUs;
-      this.#witness.setRemoval(this.#reported ?? { index: removed.index, term: removed.term }, nowUs);
+      this.#witness.removal = this.#reported ?? { index: removed.index, term: removed.term };
+      this.#store();
     } else if (this.#witness.removal !== null) {
       // A spare card may report a removal that the running cluster has never logged.
       const isRefuted = this.#raft.leader !== null && nowUs - this.#reportedAtUs > stampValidUs;
-      this.#witness.setRemoval(isRefuted ? null : this.#reported, nowUs);
+      this.#witness.removal = isRefuted ? null : this.#reported;
+      this.#store();
     }
+  }
+
+  /** Waits until all members are updated: if this board is added again, its label counts as the format in use. */
+  #store(): void {
+    if (this.#label === "raised") this.#witness.storeRemoval(this.#settings.clock.monotonicUs());
+    if (this.#label !== "low" || this.#formats.common() < removalFormat) return;
+    this.#label = "raising";
+    this.#storage.save({ ...emptyBatch, labelMin: removalFormat }, ({ ok }) => {
+      if (!ok) return;
+      this.#label = "raised";
+      this.#store();
+    });
   }
 
   /** The entry at which this board was reported as removed; `null` once its own log has that entry, and so decides. */

@@ -21,12 +21,14 @@ const membersMax = 64;
 
 /** The sightings of one board. */
 export class Witness {
+  /** The entry at which this board was reported as removed, if it was. Only `storeRemoval` puts it into the file. */
+  removal: EntryId | null = null;
   readonly #disk: Disk;
   /** The cluster to which the sightings belong. */
   #founding: string | null = null;
   /** In the order of the members' last starts. */
   readonly #sightings = new Map<MemberId, Sighting>();
-  #removal: EntryId | null = null;
+  #storedRemoval: EntryId | null = null;
   #isUnsaved = false;
   #isWriting = false;
   #nextWriteUs = 0;
@@ -40,11 +42,6 @@ export class Witness {
     return this.#founding;
   }
 
-  /** The entry at which this board was reported as removed, if it was. */
-  get removal(): EntryId | null {
-    return this.#removal;
-  }
-
   /** Reads the file. One that is missing or damaged counts as empty. */
   load(done: () => void): void {
     this.#disk.read(file, (read) => {
@@ -52,7 +49,8 @@ export class Witness {
       const content = unsealed?.kind === "valid" ? parseJson(unsealed.text) : null;
       const { founding, members, removal } = objectOr(content);
       const { index, term } = objectOr(removal);
-      this.#removal = isCount(index) && isCount(term) ? { index, term } : null;
+      this.removal = isCount(index) && isCount(term) ? { index, term } : null;
+      this.#storedRemoval = this.removal;
       this.#founding = isText(founding) ? founding : null;
       for (const row of listOr(members)) {
         const [member, life, saved] = listOr(row);
@@ -73,13 +71,14 @@ export class Witness {
     if (founding === null || founding === this.#founding) return;
     this.#founding = founding;
     this.#sightings.clear();
-    this.#removal = null;
+    this.removal = null;
+    this.#storedRemoval = null;
   }
 
-  /** Sets `removal`, and writes the file at once if that is a change. */
-  setRemoval(removal: EntryId | null, nowUs: number): void {
-    if (removal !== this.#removal) {
-      this.#removal = removal;
+  /** Writes the file at once if `removal` has changed. */
+  storeRemoval(nowUs: number): void {
+    if (this.removal !== this.#storedRemoval) {
+      this.#storedRemoval = this.removal;
       this.#isUnsaved = true;
       this.#nextWriteUs = 0;
     }
@@ -118,7 +117,8 @@ export class Witness {
   #writeIfDue(nowUs: number): void {
     if (!this.#isUnsaved || this.#isWriting || nowUs < this.#nextWriteUs) return;
     const members = Array.from(this.#sightings, ([member, { life, saved }]) => [member, life, saved]);
-    const content = { founding: this.#founding, members, ...(this.#removal && { removal: this.#removal }) };
+    const removal = this.#storedRemoval;
+    const content = { founding: this.#founding, members, ...(removal && { removal }) };
     this.#isUnsaved = false;
     this.#isWriting = true;
     this.#nextWriteUs = nowUs + writeEveryUs;
