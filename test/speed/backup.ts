@@ -65,7 +65,7 @@ async function produce(local: LocalBench, numPartitions: number): Promise<void> 
   await Promise.all([admin.disconnect(), producer.disconnect()]);
 }
 
-/** Times the whole command, with its start and its verification of the file. */
+/** Times the command from its connection to its exit, which includes the verification of the file. */
 async function backUp(local: LocalBench, client: ConnectedClient): Promise<object> {
   const proxy = createServer((near) => {
     const far = connectSocket(Number(new URL(local.brokers[0].url).port), "127.0.0.1");
@@ -76,7 +76,7 @@ async function backUp(local: LocalBench, client: ConnectedClient): Promise<objec
   const broker = `mqtt://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
   const terms = new Set<number>();
   client.onStatus(({ status }) => status !== null && terms.add(status.term));
-  const startMs = performance.now();
+  const connected = once(proxy, "connection").then(() => performance.now());
   const { child, ended } = startAdrift(["backup", "file", "--broker", broker, "--cluster", bench.cluster], {
     cwd: local.runFolder,
   });
@@ -89,7 +89,7 @@ async function backUp(local: LocalBench, client: ConnectedClient): Promise<objec
   }
   const { status, err } = await ended;
   if (status !== 0) throw new Error(err);
-  const ms = Math.round(performance.now() - startMs);
+  const ms = Math.round(performance.now() - (await connected));
   const fileBytes = statSync(join(local.runFolder, "file")).size;
   return { ms, fileBytes, dataKbPerSecond: Math.round(dataBytes / ms), slowestWriteMs, elections: terms.size - 1 };
 }

@@ -43,7 +43,7 @@ export async function* transferText(
     const reply = request(Math.min(Math.max(share, pieceBytesMin), pieceBytesMax));
     const inFlightBytes = requested - received;
     const sentMs = performance.now();
-    reply.then(() => window.record(inFlightBytes, performance.now() - sentMs), ignore);
+    reply.then(() => window.record(inFlightBytes, sentMs, performance.now()), ignore);
     inFlight.push(reply);
   };
 

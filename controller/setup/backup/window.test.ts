@@ -17,13 +17,22 @@ function fetchThrough(bytesPerMs: number, roundTripMs: number) {
     const piece = inFlight.shift();
     nowMs = piece.arrivesMs;
     received += piece.bytes;
-    window.record(piece.inFlightBytes, nowMs - piece.sentMs);
+    window.record(piece.inFlightBytes, piece.sentMs, nowMs);
   }
   return { bytesPerMs: received / nowMs, queueMsMax };
 }
 
 test("distance alone does not slow a transfer", () => {
   expect(fetchThrough(12_500, 50).bytesPerMs).toBeGreaterThan(5_000);
+});
+
+test("late replies shrink the window only if they persist", () => {
+  const window = new TransferWindow();
+  window.record(100_000, 0, 50);
+  for (let sentMs = 0; sentMs < 1_000; sentMs += 10) window.record(100_000, sentMs, sentMs + 300);
+  expect(window.bytes).toBe(180_000);
+  window.record(100_000, 3_000, 3_300);
+  expect(window.bytes).toBe(30_000);
 });
 
 test.each([
