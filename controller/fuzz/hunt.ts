@@ -2,6 +2,7 @@
 
 import type { Replication } from "../../hardware/model.ts";
 import { lawful, type Mutant } from "../../sim/laws.ts";
+import { ownerMutants } from "../../sim/owner/mutants.ts";
 import { drawScenario } from "./scenario.ts";
 import { failureOfSeed, isHostileSeed } from "./seed.ts";
 import type { Failure } from "./seed-run.ts";
@@ -55,8 +56,10 @@ export function firstFailure(
 }
 
 /** Whether the part with the broken rule runs in this seed. */
-function usesRuleOf({ laws, service }: Mutant, seed: number): boolean {
+function usesRuleOf(mutant: Mutant, seed: number): boolean {
+  const { laws, service } = mutant;
   if (isHostileSeed(seed)) return laws.rules !== lawful.rules;
+  if (ownerMutants.includes(mutant)) return drawScenario(seed).hasOwner;
   return service === undefined || drawScenario(seed).service?.name === service;
 }
 

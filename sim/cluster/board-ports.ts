@@ -19,7 +19,13 @@ import type { Port, Stream } from "../network/streams.ts";
 import type { Ports, SimBoard } from "./sim-board.ts";
 
 /** The gateway of a service, and the service's random numbers. */
-export type PortSettings = { readonly service: string; readonly gateway: ServiceGateway; readonly random: Random };
+export type PortSettings = {
+  readonly service: string;
+  readonly gateway: ServiceGateway;
+  readonly random: Random;
+  /** Distinguishes this process from all others with the board's name. Default: the board's count of boots. */
+  readonly boot?: number;
+};
 
 /** A service's gateway on the boards. */
 export type ServiceGateway = {
@@ -31,7 +37,7 @@ export type ServiceGateway = {
   get?(request: HttpGet, done: (result: HttpResult) => void): void;
 };
 
-type PortsWorld = { readonly queue: EventQueue; readonly boards: readonly SimBoard[] };
+type PortsWorld = { readonly queue: EventQueue; readonly boards: readonly Pick<SimBoard, "name">[] };
 
 /** All ports of one process. */
 export class BoardPorts implements Ports {
@@ -207,7 +213,7 @@ function hostOf(board: SimBoard, settings: PortSettings, isCongested: GatewayHos
     },
     diskId,
     decompressors: {},
-    name: `${board.name}.${settings.gateway.protocol}.${board.boots}`,
+    name: `${board.name}.${settings.gateway.protocol}.${settings.boot ?? board.boots}`,
     board: board.name,
     machine: (name) => board.replica?.machines?.machines.get(name),
     standing: () => (board.status?.role === "leader" ? "leader" : "follower"),

@@ -1,11 +1,12 @@
 /** What an owner does to a running cluster, rightly or by mistake. Each action starts and ends with a settled one. */
 
-import { hasSameItems } from "../../device/lists.ts";
 import { shuffled } from "../../device/random.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import { witnessUs } from "../checks/cards/bad-card.ts";
+import { completeRemoval, planRemoval } from "./membership.ts";
 import type { Owner } from "./owner.ts";
-import { type Card, places, second } from "./rack.ts";
+import { type Card, places, second, statusesUs } from "./rack.ts";
+import { settle } from "./settle.ts";
 
 /** Updates a cluster of the older release. Between two boards all are switched off, and one of them starts late. */
 export function update(owner: Owner): void {
@@ -23,30 +24,6 @@ export function update(owner: Owner): void {
     owner.start([late]);
   }
   owner.until(() => rack.cards.every(({ board }) => typeof board.replica?.founding === "string"));
-}
-
-/** Adds the new boards and then removes the others, and repeats each request until it has taken effect. */
-export function changeMembers(owner: Owner): void {
-  const { rack } = owner;
-  const wanted = owner.drawPlaces();
-  owner.story.push(`changes the members to ${wanted.join(" ")}`);
-  owner.start(wanted.filter((place) => !owner.members.includes(place)).map((place) => rack.createCard(place, wanted)));
-  for (const boards of [owner.members, wanted]) {
-    requestVoters(owner, boards);
-    owner.mayInterrupt();
-    owner.until(() => requestVoters(owner, boards));
-  }
-  owner.pause();
-  owner.drawer.push(...places.flatMap((place) => (wanted.includes(place) ? [] : (rack.takeOut(place) ?? []))));
-}
-
-/** Returns whether these boards are the voters. Otherwise asks the leader for that. */
-function requestVoters({ rack, configuration, leader }: Owner, boards: readonly string[]): boolean {
-  const voters = boards.flatMap((place) => rack.cardAt(place)?.board.replica?.raft?.id ?? []);
-  if (configuration === null || voters.length < boards.length) return false;
-  if (hasSameItems(voters, configuration.voters)) return true;
-  leader?.board.request({ type: "changeMembers", client: "owner", request: 0, voters, learners: [] }, 0);
-  return false;
 }
 
 /** Edits the list in each `board.yaml` while one board is behind, and prepares the added boards as founders. */
@@ -70,50 +47,47 @@ export function editList(owner: Owner): void {
   owner.start(running);
 }
 
-/** Gives a board an empty card, or by mistake a founder's. */
-export function replaceCard(owner: Owner): void {
-  const { rack, random, members } = owner;
-  const former = random.pick(rack.cards);
-  const { name } = former.board;
-  owner.story.push(`replaces the card of ${name}`);
-  owner.drawer.push(former);
-  const isFounder = former.board.status?.member === name && random.chance(1, 2);
-  rack.insert(isFounder ? rack.provision(name, members) : rack.createCard(name, members));
-  owner.mayInterrupt();
-}
-
 /** Tries a card from the drawer for a while, and waits until the cluster has settled. */
 export function tryFormerCard(owner: Owner): void {
-  if (owner.drawer.length > 0) tryCard(owner, owner.random.pick(owner.drawer));
-  owner.settle();
+  if (owner.drawer.length === 0) return;
+  tryCard(owner, owner.random.pick(owner.drawer));
+  settle(owner);
   // An empty card in a free place joins as a new voter. Unless the owner removes that, the next lost card may cost the majority.
   const voters = owner.leader?.board.replica?.raft?.configuration.voters ?? [];
   if (voters.length <= owner.members.length) return;
   // A removed board cannot join by itself again, so its place is no longer new.
   for (const voter of voters) owner.used.add(boardOf(voter));
-  owner.until(() => requestVoters(owner, owner.members));
-  owner.settle();
+  completeRemoval(
+    owner,
+    planRemoval(
+      owner,
+      voters.map(boardOf).filter((board) => !owner.members.includes(board)),
+    ),
+  );
+  settle(owner);
 }
 
 /** Takes all cards back to copies of them, without a new identity. Then tries one that has seen the later state. */
 export function copyBack(owner: Owner): void {
-  const { rack, ledger } = owner;
+  const { rack, ledger, records } = owner;
   owner.story.push("puts copies of all cards back");
   const members = owner.members.map((place) => rack.cardAt(place)?.board.status?.member);
   const originals = rack.takeOutAll();
-  const copies = originals.map((card) => copyOf(owner, card));
+  const copies = originals.map((card) => rack.copy(card));
   const promised = [...ledger.promised];
+  const guaranteed = [...records.guaranteed];
   owner.start(originals);
-  owner.settle();
+  settle(owner);
   // No board can detect copies whose later state it has not stored.
   rack.runFor(witnessUs);
   rack.takeOutAll();
   ledger.promised = promised;
+  records.guaranteed = guaranteed;
   owner.start(copies);
-  owner.settle();
+  settle(owner);
   // The others forget its progress when it doubts them, which may take until their next statuses.
-  tryCard(owner, owner.random.pick(originals), 1.2 * second);
-  owner.settle();
+  tryCard(owner, owner.random.pick(originals), statusesUs);
+  settle(owner);
   const erased = copies.find(({ board }, place) => board.status?.member !== members[place]);
   if (erased !== undefined) ledger.report("a former card costs no other its data", erased, "it has started over");
 }
@@ -125,13 +99,5 @@ function tryCard(owner: Owner, card: Card, durationUsMin = second / 10): void {
   rack.runFor(random.between(durationUsMin, 5 * second));
   if (present === undefined) rack.takeOut(card.board.name);
   else rack.insert(present);
-}
-
-function copyOf({ rack }: Owner, { board, founders, era }: Card): Card {
-  const copy = rack.createCard(board.name, founders);
-  copy.era = era;
-  for (const [file, bytes] of board.disk.content()) copy.board.disk.overwrite(file, bytes);
-  for (const [file, bytes] of board.disk.folder("peers").content())
-    copy.board.disk.folder("peers").overwrite(file, bytes);
-  return copy;
+  owner.records.takeAway(card);
 }

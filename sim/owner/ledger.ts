@@ -13,8 +13,10 @@ export class Ledger implements RackListener {
   promised: string[] = [];
   /** The first invariant that is broken. */
   broken: (BrokenInvariant & { readonly board: string }) | null = null;
-  /** The cluster that the owner has founded last. */
-  era: Era = { founders: [] };
+  /** The cluster that the owner has founded last; `null` while two restores compete, when no write is guaranteed. */
+  era: Era | null = null;
+  /** The cards that have answered a client of any service since the last `probe`. */
+  readonly serving = new Set<Card>();
   #requests = 0;
   /** Open sessions that have not written yet. */
   #sessions: number[] = [];
@@ -44,8 +46,18 @@ export class Ledger implements RackListener {
     }
   }
 
+  /** Sends each board a read that it could answer alone. */
+  probe(cards: readonly Card[]): void {
+    this.serving.clear();
+    const read = { machine: "kv", query: { op: "read", key: "any" }, mode: "stale" } as const;
+    for (const { board } of cards)
+      board.request({ type: "query", client: "probe", request: this.#nextRequest(), ...read }, 0);
+  }
+
   replied(card: Card, { client: receiver, request, outcome }: Reply): void {
-    if (receiver !== client || outcome.kind !== "ok") return;
+    if (outcome.kind !== "ok") return;
+    this.serving.add(card);
+    if (receiver !== client || this.era === null) return;
     if (card.era !== this.era) this.report("only the owner's cluster answers", card, "it leads another one");
     const { value } = outcome;
     if (typeof value !== "number") {

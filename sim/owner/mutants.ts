@@ -3,6 +3,7 @@
 import { restoreRules } from "../../device/backup/rules.ts";
 import { memberRules } from "../../device/replica/members.ts";
 import { lawful, type Mutant } from "../laws.ts";
+import { recordMutants } from "./event-log-mutants.ts";
 
 /** Only campaigns offer them, since no experiment has such actions. */
 export const ownerMutants: readonly Mutant[] = [
@@ -55,4 +56,72 @@ export const ownerMutants: readonly Mutant[] = [
     decision: "chose a survivor without comparing the logs",
     laws: { ...lawful, restoreRules: { ...restoreRules, compareLogs: () => 0 } },
   },
+  {
+    name: "recovers-from-the-longest-log",
+    section: "§3.6.1",
+    consequence: "A deposed leader's log wins over that of a running board, and acknowledged writes vanish.",
+    decision: "compared a running board's log by its length alone",
+    laws: {
+      ...lawful,
+      restoreRules: { ...restoreRules, mayHaveBetterLog: (running, best) => running.lastIndex > best.lastIndex },
+    },
+  },
+  {
+    name: "takes-the-unreachable-for-dead",
+    section: "§3.8",
+    consequence: "A restore or a recovery behind a network partition creates a second cluster.",
+    decision: "went on although the boards that did not answer could be a majority",
+    laws: {
+      ...lawful,
+      restoreRules: {
+        ...restoreRules,
+        refuses: (kind) => kind !== "possibleMajority" && kind !== "possibleSecondCluster",
+      },
+    },
+  },
+  {
+    name: "completes-every-interrupted-restore",
+    section: "§3.8",
+    consequence: "A later command undoes the writes that the former cluster has acknowledged since the interruption.",
+    decision: "completed an interrupted restore although the former data was still in use",
+    laws: { ...lawful, restoreRules: { ...restoreRules, completesInterrupted: () => true } },
+  },
+  {
+    name: "serves-after-its-removal",
+    section: "§4.2",
+    consequence: "A removed board acknowledges records that the cluster never gets.",
+    decision: "ignored the other boards' reports of its removal",
+    laws: { ...lawful, memberRules: { ...memberRules, isRemoved: (byOwnLog) => byOwnLog } },
+  },
+  {
+    name: "serves-beside-its-successor",
+    section: "§3.8",
+    consequence: "Boards that missed a restore acknowledge writes that the restored cluster never gets.",
+    decision: "ignored the cluster that had replaced its own",
+    laws: { ...lawful, memberRules: { ...memberRules, replaces: () => false } },
+  },
+  {
+    name: "lets-two-restores-serve",
+    section: "§3.8",
+    consequence: "Two restores of one backup both acknowledge writes, although they see each other.",
+    decision: "ignored a later restore because its own cluster was restored too",
+    laws: {
+      ...lawful,
+      memberRules: {
+        ...memberRules,
+        replaces: (later, former) => former?.lineage === undefined && memberRules.replaces(later, former),
+      },
+    },
+  },
+  {
+    name: "yields-to-replaced-boards",
+    section: "§3.8",
+    consequence: "A recovered cluster stops serving when a majority of the former boards returns.",
+    decision: "counted the boards of the cluster that its own had replaced as a majority against it",
+    laws: {
+      ...lawful,
+      memberRules: { ...memberRules, isOutnumbered: (strangers, _replaced, boards) => 2 * strangers > boards },
+    },
+  },
+  ...recordMutants,
 ];

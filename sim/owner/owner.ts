@@ -3,12 +3,18 @@
 import { type Configuration, isJoint } from "../../device/raft/index.ts";
 import { type Random, shuffled } from "../../device/random.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
+import type { BrokenInvariant } from "../checks/violation.ts";
 import type { Laws } from "../laws.ts";
+import { EventLogBoards } from "./event-log-boards.ts";
+import { type GuaranteedRecord, RecordLedger } from "./event-log-ledger.ts";
 import { Ledger } from "./ledger.ts";
 import { type Card, places, Rack, second } from "./rack.ts";
 
 /** Ends a trial at its first broken invariant, which the ledger has. */
 export class TrialEnded extends Error {}
+
+/** The keys and records that a cluster must have. */
+export type Acknowledged = { readonly promised: readonly string[]; readonly guaranteed: readonly GuaranteedRecord[] };
 
 const settleWithinUs = 20 * second;
 
@@ -17,6 +23,8 @@ export class Owner {
   readonly random: Random;
   readonly laws: Laws;
   readonly ledger = new Ledger();
+  readonly records: RecordLedger;
+  readonly boards: EventLogBoards;
   readonly rack: Rack;
   /** The former cards. Any of them may return. */
   readonly drawer: Card[] = [];
@@ -24,11 +32,16 @@ export class Owner {
   readonly used = new Set<string>();
   /** What the owner has done, for the message of a failure. */
   readonly story: string[] = [];
+  /** The first index of the latest restore, which the commands keep in a file. */
+  usedIndex = 0;
 
-  constructor(random: Random, laws: Laws, options: ReplicaOptions) {
+  constructor(random: Random, laws: Laws, options: ReplicaOptions, hasEventLog: boolean) {
     this.random = random;
     this.laws = laws;
-    this.rack = new Rack(random.fork("rack"), laws, options, this.ledger);
+    this.boards = new EventLogBoards(laws);
+    const service = hasEventLog ? this.boards : null;
+    this.rack = new Rack(random.fork("rack"), { laws, options, service }, this.ledger);
+    this.records = new RecordLedger(this.rack, this.ledger);
     this.rack.every(second / 5, () => this.ledger.work(this.rack.cards));
   }
 
@@ -37,8 +50,11 @@ export class Owner {
     return places.filter((place) => this.rack.cardAt(place) !== undefined);
   }
 
+  /** The leader of the latest term. */
   get leader(): Card | undefined {
-    return this.rack.cards.find(({ board }) => board.status?.role === "leader");
+    const termOf = ({ board }: Card): number => board.status?.term ?? 0;
+    const leaders = this.rack.cards.filter(({ board }) => board.status?.role === "leader");
+    return leaders.toSorted((one, other) => termOf(other) - termOf(one))[0];
   }
 
   /** The leader's configuration, unless a change is in progress. */
@@ -54,12 +70,14 @@ export class Owner {
     return shuffled(places, this.random, this.random.pick([3, 3, 4, 5])).toSorted();
   }
 
-  /** Starts the cards of a new cluster, which must have these keys. */
-  found(cards: readonly Card[], promised: readonly string[]): void {
-    this.ledger.begin({ founders: cards.map(({ board }) => board.name) }, promised);
+  /** Makes the cluster of these founders the one whose answers count. */
+  begin(cards: readonly Card[], { promised, guaranteed }: Acknowledged): void {
+    const era = { founders: cards.map(({ board }) => board.name) };
+    for (const card of cards) card.era = era;
+    this.ledger.begin(era, promised);
+    this.records.guaranteed = [...guaranteed];
     this.used.clear();
-    for (const card of cards) card.era = this.ledger.era;
-    this.start(cards);
+    for (const place of era.founders) this.used.add(place);
   }
 
   /** Starts cards in a random order, with pauses. */
@@ -76,42 +94,65 @@ export class Owner {
     this.rack.runFor(this.random.between(1_000, this.random.pick([10_000, 100_000, second / 2, 2 * second])));
   }
 
-  /** In half of the calls, some or all boards soon lose their power for a while. */
+  /** In half of the calls, a fault follows soon. */
   mayInterrupt(): void {
     if (this.random.chance(1, 2)) return;
     this.pause();
+    this.interrupt();
+  }
+
+  /** Some or all boards lose their power for a while, or a network partition begins that outlasts this call, or both. */
+  interrupt(): void {
     const { members, random, rack } = this;
-    this.start(
-      shuffled(members, random, random.between(1, members.length + 1)).flatMap((place) => rack.takeOut(place) ?? []),
-    );
+    const drawBoards = (countMax: number) => shuffled(members, random, random.between(1, countMax + 1));
+    const fault = random.pick(["power", "network", "both"]);
+    if (fault !== "power") rack.cut(drawBoards(Math.ceil(members.length / 2)), random.between(second / 10, 3 * second));
+    if (fault !== "network") this.start(drawBoards(members.length).flatMap((place) => rack.takeOut(place) ?? []));
   }
 
-  /** Waits until the boards in the rack are the voters, have all writes, and have seen each other's statuses. */
-  settle(): void {
+  /** Waits until the network is whole, a write succeeds, and all boards in the rack vote. */
+  untilAllVote(): void {
     const { rack, ledger } = this;
+    this.until(() => !rack.isCut);
     const before = ledger.promised.length;
-    const votes = ({ board }: Card) => this.configuration?.voters.includes(board.status?.member ?? "") === true;
+    const votes = ({ board }: Card) => this.configuration?.voters.includes(board.replica?.raft?.id ?? "") === true;
     this.until(() => ledger.promised.length > before && rack.cards.every(votes));
-    const keys = [...ledger.promised];
-    const commitIndex = this.leader?.board.status?.commitIndex ?? 0;
-    this.until(() => rack.cards.every(({ board }) => (board.status?.appliedIndex ?? 0) >= commitIndex));
-    for (const card of rack.cards) ledger.checkKeys(card, keys);
-    rack.runFor(1.2 * second);
-    this.until(() => this.leader !== undefined);
   }
 
-  /** Throws `TrialEnded` if an invariant is broken, or the condition does not come true. */
-  until(condition: () => boolean): void {
+  /** The boards that answer a read or a producer now. */
+  findServing(): readonly Card[] {
+    this.ledger.probe(this.rack.cards);
+    this.records.sendTo(places);
+    this.rack.runFor(second / 10);
+    return [...this.ledger.serving];
+  }
+
+  /** Waits until `find` has a result. */
+  untilFound<Value>(find: () => Value | null): Value {
+    this.until(() => find() !== null);
+    return find() ?? this.fail(this.#standstill());
+  }
+
+  /** Ends the trial with an invariant that concerns the whole cluster. */
+  fail(broken: BrokenInvariant): never {
+    this.ledger.broken ??= { ...broken, board: this.members[0] ?? "pi-1" };
+    throw new TrialEnded();
+  }
+
+  /** Throws `TrialEnded` if an invariant is broken, or with `failure` if the condition does not come true. */
+  until(condition: () => boolean, failure = (): BrokenInvariant => this.#standstill()): void {
     const { rack, ledger } = this;
     const untilUs = rack.queue.nowUs + settleWithinUs;
     while (ledger.broken === null) {
       if (condition()) return;
       rack.runFor(second / 10);
-      const [first] = rack.cards;
-      if (first !== undefined && rack.queue.nowUs > untilUs)
-        ledger.report("a cluster outlasts its owner's actions", first, rack.cards.map(describe).join(", "));
+      if (rack.queue.nowUs > untilUs) this.fail(failure());
     }
     throw new TrialEnded();
+  }
+
+  #standstill(): BrokenInvariant {
+    return { invariant: "a cluster outlasts its owner's actions", detail: this.rack.cards.map(describe).join(", ") };
   }
 }
 

@@ -1,21 +1,27 @@
 /**
  * Five places for boards, whose cards an owner exchanges. A `World` checks one log with fixed founders. Here one cluster follows
- * another, boards run two releases, and the network never fails.
+ * another, and boards run two releases.
  */
 
+import { recordsFolder } from "../../device/backup/index.ts";
 import { foundingFormat } from "../../device/founding.ts";
+import type { Json } from "../../device/json.ts";
 import { contentLabels, formatMax } from "../../device/machine/labels.ts";
+import type { Machine } from "../../device/machine/machine.ts";
 import type { Random } from "../../device/random.ts";
 import type { ReplicaEvent, Wire } from "../../device/replica/host.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
-import { formatStorage } from "../../device/storage/index.ts";
+import { type DiskResult, formatStorage } from "../../device/storage/index.ts";
+import { run, type Task } from "../../device/storage/task.ts";
 import type { PeerMessage, Reply } from "../../device/transport/protocol.ts";
 import type { Stamp } from "../../device/transport/stamp.ts";
+import { BoardPorts, type ServiceGateway } from "../cluster/board-ports.ts";
 import { SimBoard } from "../cluster/sim-board.ts";
 import { BoardClock } from "../kernel/clock.ts";
 import { goodDiskTiming, SimDisk } from "../kernel/disk.ts";
 import { EventQueue } from "../kernel/queue.ts";
 import type { Laws } from "../laws.ts";
+import { type ClientEnd, Stream } from "../network/streams.ts";
 
 /** The names of the boards. */
 export const places: readonly string[] = ["pi-1", "pi-2", "pi-3", "pi-4", "pi-5"];
@@ -23,6 +29,8 @@ export const places: readonly string[] = ["pi-1", "pi-2", "pi-3", "pi-4", "pi-5"
 export const clusterName = "owned";
 /** In microseconds. */
 export const second = 1_000_000;
+/** The time in which each board receives a status of every other one. */
+export const statusesUs = 1.2 * second;
 
 /** One founding, as the owner knows it. */
 export type Era = { readonly founders: readonly string[] };
@@ -48,7 +56,22 @@ export type RackListener = {
   replied(card: Card, reply: Reply): void;
 };
 
+/** The service whose port the boards open. */
+export type RackService = { createMachines(): readonly Machine[]; gatewayOf(card: Card): ServiceGateway };
+
+/** What the boards run. `service` is `null` for the key-value store alone. */
+export type RackSettings = {
+  readonly laws: Laws;
+  readonly options: ReplicaOptions;
+  readonly service: RackService | null;
+};
+
 const olderFormat = foundingFormat - 1;
+const hopUs = second / 1_000;
+const portName = "service";
+/** The client that sends the commands of `submit`. */
+const operator = "operator";
+const ignore = (): void => undefined;
 
 /** The cards in their places, and the network between them. */
 export class Rack {
@@ -58,9 +81,21 @@ export class Rack {
   readonly #laws: Laws;
   readonly #options: ReplicaOptions;
   readonly #listener: RackListener;
+  readonly #service: RackService | null;
+  /** The delay between gateways. Raft's messages may overtake theirs, as they overtake data on real links. */
+  readonly #gatewayHopUs: number;
+  /** The commands of `submit` that wait for their session, by the number of its request. */
+  readonly #submitted = new Map<number, { readonly machine: string; readonly command: Json }>();
+  /** The latest network partition separates these places from the others. */
+  #cut: { readonly side: readonly string[]; readonly untilUs: number } = { side: [], untilUs: 0 };
   #created = 0;
+  #boots = 0;
+  #streams = 0;
+  #requests = 0;
 
-  constructor(random: Random, laws: Laws, options: ReplicaOptions, listener: RackListener) {
+  constructor(random: Random, { laws, options, service }: RackSettings, listener: RackListener) {
+    this.#service = service;
+    this.#gatewayHopUs = hopUs * random.pick([1, 10, 30]);
     this.#random = random;
     this.#laws = laws;
     this.#options = { ...options, storage: { labels: contentLabels } };
@@ -74,6 +109,10 @@ export class Rack {
     return [...this.#inserted.values()];
   }
 
+  get isCut(): boolean {
+    return this.queue.nowUs < this.#cut.untilUs;
+  }
+
   cardAt(place: string): Card | undefined {
     return this.#inserted.get(place);
   }
@@ -84,13 +123,12 @@ export class Rack {
     this.#created += 1;
     const random = this.#random.fork(`card ${this.#created}`);
     const lists = { founders: [...founders], boards: [...places] };
-    const ignore = (): void => undefined;
     const schedule = (delayUs: number, completion: () => void): void =>
       this.after(delayUs, () => {
         completion();
         board.arm();
       });
-    const board = new SimBoard({
+    const board: SimBoard = new SimBoard({
       name,
       index: places.indexOf(name),
       cluster: clusterName,
@@ -106,13 +144,13 @@ export class Rack {
         doubted: () => this.#listener.event(card, { type: "doubted" }),
         saving: ignore,
         saved: ignore,
-        restored: ignore,
-        applied: ignore,
+        restored: () => board.ports?.driver.restored(),
+        applied: ({ index }, applied) => applied && board.ports?.driver.applied(index, applied),
         compacted: ignore,
       },
       laws: this.#laws,
-      openPorts: () => null,
-      createServiceMachines: () => [],
+      openPorts: () => this.#openPorts(card, random),
+      createServiceMachines: () => this.#service?.createMachines() ?? [],
     });
     const card: Card = { board, ...lists, formats: new Map(), isOlder: false, era: null };
     return card;
@@ -128,12 +166,22 @@ export class Rack {
     return card;
   }
 
+  /** A card with the files that another one has now. */
+  copy({ board, founders, era }: Card): Card {
+    const copy = this.createCard(board.name, founders);
+    copy.era = era;
+    copyFiles(board.disk, copy.board.disk);
+    for (const name of ["peers", recordsFolder]) copyFiles(board.disk.folder(name), copy.board.disk.folder(name));
+    return copy;
+  }
+
   /** Starts a card in its place. Returns the card that was there. */
   insert(card: Card): Card | undefined {
     const former = this.takeOut(card.board.name);
     this.#inserted.set(card.board.name, card);
     card.formats.clear();
     card.board.start();
+    this.#passRetainedStatuses(card);
     return former;
   }
 
@@ -144,12 +192,53 @@ export class Rack {
     this.#inserted.delete(place);
     card.board.end("off");
     card.board.disk.cutPower();
-    for (const other of places) this.#deliver(other, ({ board }) => board.boardGone(place));
+    for (const other of places) this.#deliver(card, other, ({ board }) => board.boardGone(place));
     return card;
   }
 
   takeOutAll(): readonly Card[] {
     return places.flatMap((place) => this.takeOut(place) ?? []);
+  }
+
+  /** Separates these places from the others for a while, instead of any earlier cut. Clients reach both sides. */
+  cut(side: readonly string[], durationUs: number): void {
+    this.#cut = { side, untilUs: this.queue.nowUs + durationUs };
+  }
+
+  heal(): void {
+    this.cut([], 0);
+  }
+
+  reaches(from: string, to: string): boolean {
+    const { side } = this.#cut;
+    return !this.isCut || side.includes(from) === side.includes(to);
+  }
+
+  /** Connects a client to the service's port in a place, which must have a card. */
+  connect(place: string, client: ClientEnd): Stream {
+    const board = this.cardAt(place)?.board;
+    if (board === undefined) throw new Error(`A client connects to ${place}, which has no card.`);
+    const timing = { queue: this.queue, random: this.#random, hopUsMin: 100, hopUsMax: hopUs };
+    const network = { ...timing, reaches: () => true, arrived: ignore };
+    const portOf = ({ ports }: SimBoard) => (ports instanceof BoardPorts ? ports.portOf(portName) : null);
+    this.#streams += 1;
+    return new Stream(this.#streams, { from: "client", board }, network, { client, portOf });
+  }
+
+  /** Sends a command once, in a session of its own. */
+  submit({ board }: Card, machine: string, command: Json): void {
+    this.#requests += 1;
+    this.#submitted.set(this.#requests, { machine, command });
+    board.request({ type: "register", client: operator, request: this.#requests }, 0);
+  }
+
+  /** Lets time pass until a task on the disks has ended. Throws if it fails. */
+  complete<Value>(task: Task<Value>): Value {
+    const results: DiskResult<Value>[] = [];
+    run(task, (result) => results.push(result));
+    while (results[0] === undefined) this.queue.step();
+    if (!results[0].ok) throw new Error(results[0].error.message);
+    return results[0].value;
   }
 
   runFor(durationUs: number): void {
@@ -170,16 +259,47 @@ export class Rack {
   #createWire(card: () => Card): Wire {
     return {
       send: (to, message) => this.#send(card(), to, message),
-      reply: (_via, reply) => this.#listener.replied(card(), reply),
+      reply: (_via, reply) => this.#onReply(card(), reply),
+      forwardReply: (reply) => card().board.ports?.driver.reply(reply),
       takeRequests: () => undefined,
-      publishStatus: () => this.#publishStatus(card()),
+      publishStatus: () => {
+        this.#publishStatus(card());
+        card().board.ports?.driver.leaderChanged();
+      },
       formatOf: (other) => (card().isOlder ? olderFormat : card().formats.get(other)),
     };
   }
 
+  #onReply(card: Card, reply: Reply): void {
+    this.#listener.replied(card, reply);
+    const { client, outcome } = reply;
+    const submitted = client === operator ? this.#submitted.get(reply.request) : undefined;
+    if (submitted === undefined || outcome.kind !== "ok") return;
+    this.#submitted.delete(reply.request);
+    this.#requests += 1;
+    const numbers = { session: Number(outcome.value), request: this.#requests, firstPending: this.#requests };
+    this.after(hopUs, () => card.board.request({ type: "command", client, ...numbers, ...submitted }, 0));
+  }
+
+  #openPorts(sender: Card, random: Random): BoardPorts | null {
+    if (this.#service === null) return null;
+    const { name } = sender.board;
+    this.#boots += 1;
+    const port = { service: portName, gateway: this.#service.gatewayOf(sender), random, boot: this.#boots };
+    const world = { queue: this.queue, boards: places.map((place) => ({ name: place })) };
+    return new BoardPorts(sender.board, [port], world, (protocol, message) => {
+      const receive = ({ board, boards }: Card): void => {
+        if (!boards.includes(name)) return;
+        board.ports?.driver.message(protocol, name, message);
+        board.arm();
+      };
+      this.#deliver(sender, message.to, receive, this.#gatewayHopUs);
+    });
+  }
+
   #send(sender: Card, to: string, message: PeerMessage): void {
     const stamp = stampOf(sender);
-    this.#deliver(to, (card) => {
+    this.#deliver(sender, to, (card) => {
       if (!card.boards.includes(sender.board.name)) return;
       card.board.receive(message, card.isOlder ? undefined : stamp);
       this.#listener.received(card, sender);
@@ -190,18 +310,29 @@ export class Rack {
     const { board, isOlder } = sender;
     const stamp = stampOf(sender);
     for (const other of places.filter((place) => place !== board.name)) {
-      this.#deliver(other, (card) => {
+      this.#deliver(sender, other, (card) => {
         card.formats.set(board.name, isOlder ? olderFormat : formatMax);
         if (!card.isOlder && stamp !== undefined) card.board.replica?.stampReported(board.name, stamp);
+        card.board.arm();
       });
     }
   }
 
+  #passRetainedStatuses(card: Card): void {
+    const { name, replica } = card.board;
+    if (card.isOlder) return;
+    for (const other of this.cards) {
+      const stamp = stampOf(other);
+      if (stamp && this.reaches(other.board.name, name)) replica?.stampOverheard(other.board.name, stamp);
+    }
+  }
+
   /** Only the process that runs now gets a payload. */
-  #deliver(place: string, receive: (card: Card) => void): void {
+  #deliver(sender: Card, place: string, receive: (card: Card) => void, delayUs = hopUs): void {
+    if (!this.reaches(sender.board.name, place)) return;
     const card = this.#inserted.get(place);
     const replica = card?.board.replica;
-    this.after(second / 1_000, () => {
+    this.after(delayUs, () => {
       if (card !== undefined && card.board.replica === replica) receive(card);
     });
   }
@@ -215,6 +346,10 @@ export class Rack {
       if (card.board.replica === replica) this.insert(card);
     });
   }
+}
+
+function copyFiles(from: SimDisk, to: SimDisk): void {
+  for (const [file, bytes] of from.content()) to.overwrite(file, bytes);
 }
 
 function stampOf({ board, isOlder }: Card): Stamp | null | undefined {

@@ -1,124 +1,152 @@
-/** The owner's backups, restores and recoveries, by the code that the commands use. */
+/** Restores of a backup, by the decisions of `adrift restore`. */
 
-import { partsOf } from "../../device/backup/backup.ts";
 import {
-  type Backup,
-  backupOfCards,
-  chooseSurvivor,
-  inspectCard,
+  checkNoSecondCluster,
+  chooseCluster,
+  type NewCluster,
+  type ReplacementStep,
   renew,
   restoreRules,
+  settlementOf,
   writeCard,
 } from "../../device/backup/index.ts";
-import { createFirstMachines } from "../../device/machine/first-machines.ts";
-import { createMachineHost, type MachineHost } from "../../device/machine/host.ts";
 import { shuffled } from "../../device/random.ts";
-import { bootFile } from "../../device/storage/boot-record.ts";
-import type { DiskResult } from "../../device/storage/index.ts";
-import { run, type Task } from "../../device/storage/task.ts";
-import { hasKey } from "./ledger.ts";
+import { run } from "../../device/storage/task.ts";
+import { disksOf, emptyMachines, inspect, type Saved } from "./backups.ts";
+import { surveyOf } from "./cluster-state.ts";
+import { growToThree } from "./membership.ts";
 import type { Owner } from "./owner.ts";
-import { type Card, clusterName, second } from "./rack.ts";
+import { type Card, places, second, statusesUs } from "./rack.ts";
 
-/** A backup, the identity of its cluster, and the keys that it must have. */
-export type Saved = { readonly backup: Backup; readonly founding: string | null; readonly promised: readonly string[] };
-
-/** Copies the state of the leader of a settled cluster. */
-export function takeBackup({ leader, ledger, story }: Owner): Saved {
-  story.push("takes a backup");
-  const replica = leader?.board.replica;
-  if (!replica?.machines) throw new Error("A settled cluster has no leader.");
-  const machines = emptyMachines();
-  const restorePart = machines.restore();
-  for (const part of partsOf(replica.machines)) restorePart(part);
-  const { appliedIndex: index, term } = replica.status;
-  const origin = { cluster: clusterName, index, term, timeMs: 0 };
-  const backup: Backup = { origin, machines, ends: new Map(), losses: [], *readRecords() {} };
-  return { backup, founding: replica.founding, promised: [...ledger.promised] };
-}
-
-/** Founds a cluster on three to five boards. The cards of an interrupted attempt go into the drawer too. */
+/** Restores onto one to five boards, possibly behind a cut. The former cluster's other boards stop only if the command insists. */
 export function restore(owner: Owner, saved: Saved): void {
   const { rack, random, drawer } = owner;
-  const founders = owner.drawPlaces();
-  owner.story.push(`restores onto ${founders.join(" ")}`);
-  const former = rack.takeOutAll();
-  drawer.push(...former);
-  const usedIndex = Math.max(0, ...inspect(owner, former).map((card) => (card.kind === "used" ? card.lastIndex : 0)));
+  const founders = shuffled(places, random, random.pick([1, 2, 2, 3, 3, 4, 5])).toSorted();
+  const former = rack.cards;
+  const others = former.filter(({ board }) => !founders.includes(board.name));
+  const isCut = others.length > 0 && random.chance(1, 2);
+  owner.story.push(`restores onto ${founders.join(" ")}${isCut ? " behind a cut" : ""}`);
+  if (isCut) rack.cut(founders, Infinity);
+  const survey = surveyOf(rack, founders);
+  const replaced = founders.flatMap((place) => rack.takeOut(place) ?? []);
+  if (checkNoSecondCluster(survey, inspect(owner, replaced), owner.laws.restoreRules) !== null) rack.takeOutAll();
   const write = (durationUs: number): readonly Card[] => {
-    const rules = owner.laws.restoreRules ?? restoreRules;
-    const { origin } = saved.backup;
-    const founding = rules.identityOf(random.between(0, Number.MAX_SAFE_INTEGER).toString(16), saved.founding);
-    const index = rules.firstIndex(origin.index, usedIndex, 0);
-    const next = { cluster: clusterName, founding, index, term: origin.term, founders, absent: [] };
-    const state = renew(saved.backup, next, emptyMachines(), rules);
-    const cards = founders.map((place) => rack.createCard(place, founders));
-    for (const card of cards) run(writeCard(disksOf(card), card.board.name, next, state), () => undefined);
-    rack.runFor(durationUs);
-    for (const card of cards) card.board.disk.cutPower();
-    return cards;
+    const next = planCluster(owner, saved, founders, replaced);
+    owner.usedIndex = next.index;
+    return writeCards(owner, saved, next, durationUs);
   };
-  if (random.chance(1, 2)) drawer.push(...write(random.between(0, 10_000)));
-  owner.found(write(second), saved.promised);
+  // The cards of an interrupted attempt go into the drawer too.
+  if (random.chance(1, 2)) drawer.push(...write(random.between(0, 20_000)));
+  const cards = write(second);
+  owner.begin(cards, saved);
+  owner.start(cards);
+  rack.heal();
+  if (others.length > 0) meetSuccessor(owner, others);
+  drawer.push(...former);
   owner.mayInterrupt();
+  growToThree(owner);
 }
 
-/** A majority of the cards dies, while one survivor is behind. The owner tries new cards, and then recovers. */
-export function recover(owner: Owner): void {
-  const { rack, random, ledger, members } = owner;
-  const cards = shuffled(rack.cards, random);
-  const survivors = cards.slice(0, Math.floor(cards.length / 2));
-  owner.story.push(`loses all cards but ${survivors.map(({ board }) => board.name).join(" ")}`);
-  const behind = survivors.slice(1);
-  for (const card of behind) leaveBehind(owner, card);
-  rack.runFor(2 * second);
-  const dead = cards.slice(survivors.length).flatMap(({ board }) => rack.takeOut(board.name) ?? []);
-  const promised = ledger.promised.filter((key) => survivors.some(({ board }) => hasKey(board.replica?.machines, key)));
-  const cure = random.pick(["damaged", "empty", "founder"]);
-  if (cure === "damaged") for (const { board } of dead) board.disk.overwrite(bootFile, null);
-  else owner.drawer.push(...dead);
-  const replace = ({ board: { name } }: Card) =>
-    cure === "empty" ? rack.createCard(name, members) : rack.provision(name, members);
-  owner.start([...behind, ...(cure === "damaged" ? dead : dead.map(replace))]);
-  rack.runFor(2 * second);
-  const chosen = chooseSurvivor(inspect(owner, rack.takeOutAll()), undefined, owner.laws.restoreRules);
-  if (chosen.kind !== "chosen") {
-    for (const card of survivors)
-      ledger.report("a recovery finds its survivor", card, `the choice is "${chosen.kind}"`);
-    return;
+/**
+ * A restore blocks all boards, and then installs their new data. Here it is interrupted in either phase. The boards that can
+ * start serve for a while, until the next command settles which data they keep.
+ */
+export function interruptRestore(owner: Owner, saved: Saved): void {
+  const { rack, random, members } = owner;
+  const isInstalling = random.chance(1, 2);
+  owner.story.push(`interrupts a restore ${isInstalling ? "while" : "before"} it installs the data`);
+  const former = rack.takeOutAll();
+  const next = planCluster(owner, saved, members, former);
+  owner.usedIndex = next.index;
+  const restored = writeCards(owner, saved, next, second);
+  const reached = random.between(1, members.length);
+  const [done, pending]: readonly [ReplacementStep, ReplacementStep] = isInstalling
+    ? ["installed", "blocked"]
+    : ["blocked", "untouched"];
+  const steps = members.map((_, place) => (place < reached ? done : pending));
+  if (isInstalling) owner.begin(restored, saved);
+  owner.start(isInstalling ? restored.slice(0, reached) : former.slice(reached));
+  rack.runFor(second);
+  rack.takeOutAll();
+  owner.start(settlementOf(steps, owner.laws.restoreRules) === "complete" ? restored : former);
+}
+
+/** Two operators restore one backup on both sides of a cut. After it has healed, the trial goes on with the one that serves. */
+export function restoreTwice(owner: Owner, saved: Saved): void {
+  const { rack, random, ledger } = owner;
+  const side = shuffled(places, random, random.between(1, 3));
+  const otherSide = places.filter((place) => !side.includes(place)).slice(0, random.between(1, 4));
+  owner.story.push(`restores onto ${side.join(" ")} and also onto ${otherSide.join(" ")}`);
+  owner.drawer.push(...rack.takeOutAll());
+  const plans = [side, otherSide].map((founders) => planCluster(owner, saved, founders, []));
+  owner.usedIndex = Math.max(...plans.map(({ index }) => index));
+  const cards = plans.flatMap((next) => writeCards(owner, saved, next, second));
+  ledger.era = null;
+  rack.cut(side, Infinity);
+  owner.start(cards);
+  rack.heal();
+  rack.runFor(statusesUs);
+
+  const serving = owner.findServing();
+  const [winner] = serving;
+  if (winner === undefined || serving.some(({ era }) => era !== winner.era)) {
+    const names = serving.map(({ board }) => board.name).join(" ");
+    owner.fail({ invariant: "one of two restores serves", detail: `clients are served by ${names || "no board"}` });
   }
-  owner.drawer.push(...survivors);
-  const backup = complete(owner, backupOfCards(chosen.best, chosen.cards, emptyMachines()));
-  restore(owner, { backup, founding: chosen.best.founding?.id ?? null, promised });
+  for (const card of cards.filter(({ era }) => era !== winner.era)) {
+    if (card.era === null) ledger.report("a replaced cluster keeps its data", card, "it has started over");
+    rack.takeOut(card.board.name);
+  }
+  owner.begin(rack.cards, saved);
+  growToThree(owner);
 }
 
-/** Takes a card out. A leader first logs many entries alone, so that its log is the longest and yet outdated. */
-function leaveBehind(owner: Owner, card: Card): void {
+/** Runs boards of the replaced cluster beside the new one, even if they are its majority. Then takes them out. */
+function meetSuccessor(owner: Owner, cards: readonly Card[]): void {
   const { rack, ledger } = owner;
-  const others = rack.cards.filter((other) => other !== card);
-  for (const { board } of others) rack.takeOut(board.name);
-  for (let entries = 0; entries < 100; entries += 1) ledger.work([card]);
   rack.runFor(second / 10);
-  rack.takeOut(card.board.name);
-  owner.start(others);
+  owner.start(cards.filter((card) => !rack.cards.includes(card)));
+  rack.runFor(statusesUs);
+  const serving = owner.findServing();
+  for (const card of rack.cards) {
+    if (!cards.includes(card)) {
+      if (!serving.includes(card))
+        ledger.report("a successor serves among former boards", card, "it answers no client");
+      continue;
+    }
+    if (serving.includes(card)) ledger.report("a replaced cluster serves no client", card, "it has answered one");
+    if (card.era === null) ledger.report("a replaced cluster keeps its data", card, "it has started over");
+    rack.takeOut(card.board.name);
+  }
 }
 
-function inspect(owner: Owner, cards: readonly Card[]) {
-  return cards.map((card) => complete(owner, inspectCard(card.board.name, disksOf(card))));
+function planCluster(owner: Owner, saved: Saved, founders: readonly string[], replaced: readonly Card[]): NewCluster {
+  const { rack, random, usedIndex } = owner;
+  const rules = owner.laws.restoreRules ?? restoreRules;
+  const founding = rules.identityOf(
+    random.between(0, Number.MAX_SAFE_INTEGER).toString(16),
+    saved.backup.origin.founding?.id ?? null,
+  );
+  const past = { origin: saved.backup.origin, cards: inspect(owner, replaced), usedIndex, nowMs: 0 };
+  const next = chooseCluster(surveyOf(rack, founders), past, founding, rules);
+  if (next === null) throw new Error("The restores of one trial have used up all indexes.");
+  return next;
 }
 
-function complete<Value>({ rack }: Owner, task: Task<Value>): Value {
-  const results: DiskResult<Value>[] = [];
-  run(task, (result) => results.push(result));
-  while (results[0] === undefined) rack.queue.step();
-  if (!results[0].ok) throw new Error(results[0].error.message);
-  return results[0].value;
-}
-
-function disksOf({ board }: Card) {
-  return { log: board.disk.mount(), records: null };
-}
-
-function emptyMachines(): MachineHost {
-  return createMachineHost({ machines: createFirstMachines });
+/** Writes the founders' cards, and cuts their power after `durationUs`. */
+function writeCards(owner: Owner, { backup }: Saved, next: NewCluster, durationUs: number): readonly Card[] {
+  const { rack } = owner;
+  const { founders } = next;
+  const state = renew(backup, next, emptyMachines(owner), owner.laws.restoreRules);
+  const cards = founders.map((place) => rack.createCard(place, founders));
+  const era = { founders };
+  for (const card of cards) {
+    run(writeCard(disksOf(card), card.board.name, next, state), (result) => {
+      if (!result.ok) throw new Error(result.error.message);
+      card.era = era;
+    });
+  }
+  rack.runFor(durationUs);
+  for (const card of cards) card.board.disk.cutPower();
+  return cards;
 }

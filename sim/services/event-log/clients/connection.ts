@@ -17,6 +17,11 @@ import { type Context, Timer } from "./context.ts";
 /** `parkedMs`: how long the board may hold the request on purpose. */
 export type Target = { readonly board: NodeName; readonly parkedMs?: number };
 
+type ConnectionContext = Pick<Context, "versionOf"> & {
+  readonly place: Pick<Context["place"], "name" | "queue" | "open">;
+  readonly workload: Pick<Context["workload"], "retryAfterUs">;
+};
+
 type Pending = { readonly sentUs: number; readonly parkedUs: number; finish(frame: Uint8Array | null): void };
 
 /** The wait for a response grows up to this, unless it is longer from the start. */
@@ -24,7 +29,7 @@ const patienceUsMax = 2_000_000;
 
 /** Connects with the first request, and again after a failure or for another board. */
 export class Connection {
-  readonly #context: Context;
+  readonly #context: ConnectionContext;
   readonly #timeout: Timer;
   #open: { readonly board: NodeName; readonly stream: ClientConnection } | null = null;
   /** The requests without a response, oldest first. Empty while the connection is closed. */
@@ -33,7 +38,7 @@ export class Connection {
   /** How long a response may take beyond its parking. Grows while there are none, and shrinks with each one. */
   #patienceUs: number;
 
-  constructor(context: Context) {
+  constructor(context: ConnectionContext) {
     this.#context = context;
     this.#timeout = new Timer(context);
     this.#patienceUs = context.workload.retryAfterUs;

@@ -29,7 +29,7 @@ export class Timer {
   readonly #queue: EventQueue;
   #ticket: Ticket = noTicket;
 
-  constructor({ place }: Context) {
+  constructor({ place }: { readonly place: Pick<ClientPlace, "queue"> }) {
     this.#queue = place.queue;
   }
 
