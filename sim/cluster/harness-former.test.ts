@@ -23,6 +23,13 @@ describe("scenarios with the options of an earlier release", () => {
     expect(bench.boards.map((board) => bench.status(board)?.term)).toEqual([0, 0, 0]);
   });
 
+  test("given rules of membership without those that were added later, then the boards serve", () => {
+    const { isRemoved: _isRemoved, isOutnumbered: _isOutnumbered, ...memberRules } = lawful.memberRules;
+    const bench = simulate({ boards: 3, laws: { ...lawful, memberRules } });
+    expect(bench.boards).toContain(bench.expectReady().board);
+    bench.expectAnswer({ op: "write", key: "x", value: 1 });
+  });
+
   test("given snapshotChunkBytes, then a snapshot is sent in parts of that size", () => {
     const parts = new Set<number>();
     const bench = simulate({

@@ -26,15 +26,21 @@ export type SimulateOptions = Omit<CurrentOptions, "raft" | "replica" | "laws"> 
     readonly promoteLearners?: boolean;
   };
   /** The rules that boards follow. Default: the correct ones. */
-  readonly laws?: Laws | LawsWithTreeRules | FormerLaws;
+  readonly laws?: GivenLaws | LawsWithTreeRules | FormerLaws;
   /** @deprecated Use `onEvent`. */
   readonly tell?: (event: FormerEvent) => void;
   /** @deprecated Use `onMessage`. */
   readonly overhear?: (message: Message | JoinRequest) => void;
 };
 
+/** Later releases add rules to these two sets. Missing ones are the correct ones. */
+type GivenLaws = Omit<Laws, "memberRules" | "restoreRules"> & {
+  readonly memberRules: Partial<Laws["memberRules"]>;
+  readonly restoreRules?: Partial<NonNullable<Laws["restoreRules"]>>;
+};
+
 /** `machines` replaces `treeRules`. The other two never had an effect, since these boards have no gateways. @deprecated Use `Laws`. */
-type LawsWithTreeRules = Omit<Laws, "machines"> &
+type LawsWithTreeRules = Omit<GivenLaws, "machines"> &
   CoordinationRules & { readonly treeRules: (monotonicUs: () => number) => TreeRules };
 
 /** The world of a simulated bench. */
@@ -78,8 +84,8 @@ export function currentOptions(options: SimulateOptions): CurrentOptions {
 }
 
 function currentLaws(laws: NonNullable<SimulateOptions["laws"]>): Laws {
-  if ("treeRules" in laws) return { ...laws, machines: withTreeRules(laws.treeRules).machines };
-  if ("memberRules" in laws) return laws;
+  if ("treeRules" in laws) return completed({ ...laws, machines: withTreeRules(laws.treeRules).machines });
+  if ("memberRules" in laws) return completed(laws);
   // The former rule for snapshots returned a format that is no longer written.
   const { snapshotSessions } = lawful.sessionRules;
   return {
@@ -87,4 +93,9 @@ function currentLaws(laws: NonNullable<SimulateOptions["laws"]>): Laws {
     rules: () => ({ ...rules, ...laws.rules }),
     sessionRules: { ...lawful.sessionRules, ...laws.sessionRules, snapshotSessions },
   };
+}
+
+/** These benches restore nothing, so they need no rules for that. */
+function completed({ restoreRules: _, ...laws }: GivenLaws): Laws {
+  return { ...laws, memberRules: { ...lawful.memberRules, ...laws.memberRules } };
 }
