@@ -1,12 +1,17 @@
-import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import type { Inheritance } from "../../storage/disk.ts";
-import { openGatewayFolder, setAsideFrom } from "./gateway-folder.ts";
+import { resultOf } from "./finish-task.ts";
+import { openGatewayFolder } from "./gateway-folder.ts";
+
+function open(path: string, member: string, inheritance: Inheritance | null = null) {
+  return openGatewayFolder(path, { member, inherit: () => inheritance, openFilesMax: 4, onSetAside: () => undefined });
+}
 
 async function idOf(path: string, member: string, inheritance: Inheritance | null = null): Promise<string | undefined> {
-  const opened = await openGatewayFolder(path, { member, inherit: () => inheritance, setAside: setAsideFrom(path) }, 4);
+  const opened = await open(path, member, inheritance);
   await opened?.disk.close();
   return opened?.id;
 }
@@ -63,4 +68,18 @@ test("given an owner in a later format, then the folder is refused, and stays as
   writeFileSync(join(path, "owner"), "00000000 adrift-owner 3\n");
   await expect(idOf(path, "pi-1")).rejects.toThrow("owner: it has format 3, which this version does not know");
   expect(files()).toEqual(["owner", "segment"]);
+});
+
+test("given an open file that was set aside, then its name starts a new file", async () => {
+  const path = join(temporaryFolder(), "port");
+  const { disk, setAside } = await open(path, "pi-1");
+  const write = (text: string) => {
+    disk.append("segment", Buffer.from(text));
+    return resultOf((done) => disk.flush("segment", done));
+  };
+  await write("former");
+  const aside = await resultOf<string>((done) => setAside((file) => file === "segment", done));
+  await write("present");
+  await disk.close();
+  expect([aside, path].map((folder) => readFileSync(join(folder, "segment"), "utf8"))).toEqual(["former", "present"]);
 });

@@ -3,55 +3,62 @@
 import { randomBytes } from "node:crypto";
 import { rename } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import type { SetAside } from "../../storage/disk.ts";
+import type { Disk, Done, SetAside } from "../../storage/disk.ts";
 import { type Claim, claimFolder } from "../../storage/owner-file.ts";
 import { diskFailure } from "./disk-failure.ts";
 import { type FileDisk, openFileDisk } from "./file-disk.ts";
-import { finishTask } from "./finish-task.ts";
+import { finishTask, resultOf } from "./finish-task.ts";
 import { Folder, makeFolder } from "./folder.ts";
 import { retryWhileBusy } from "./while-busy.mjs";
 
 /** An open folder, and a random id that changes whenever its content may have been lost. */
-export type GatewayFolder = { readonly disk: FileDisk; readonly id: string };
+export type GatewayFolder = { readonly disk: FileDisk; readonly id: string; readonly setAside: SetAside };
 
-/** Opens the folder for a member, and creates it if necessary. Returns `null` while `claim.inherit` cannot decide. */
-export async function openGatewayFolder(
-  path: string,
-  claim: Omit<Claim, "newId">,
-  openFilesMax: number,
-): Promise<GatewayFolder | null> {
+/** Settings of `openGatewayFolder`. */
+export type GatewayFolderSettings = Pick<Claim, "member" | "inherit"> & {
+  readonly openFilesMax: number;
+  /** Also receives the result of each move to `set-aside/`. */
+  readonly onSetAside: Done<string>;
+};
+
+/** Opens the folder for a member, and creates it if necessary. Returns `null` while `inherit` cannot decide. */
+export async function openGatewayFolder(path: string, settings: GatewayFolderSettings): Promise<GatewayFolder | null> {
+  const { member, inherit, openFilesMax, onSetAside } = settings;
   const disk = await openFileDisk(path, { openFilesMax });
+  const setAside: SetAside = (isChosen, done) => {
+    const finish: Done<string> = (result) => {
+      onSetAside(result);
+      done(result);
+    };
+    void moveAside(path, disk, isChosen).then(
+      (value) => finish({ ok: true, value }),
+      (error: unknown) => finish({ ok: false, error: diskFailure(path, "set aside", error) }),
+    );
+  };
   let id: string | null = null;
   try {
-    id = await finishTask(claimFolder(disk, { ...claim, newId: randomBytes(8).toString("hex") }));
-    return id === null ? null : { disk, id };
+    id = await finishTask(claimFolder(disk, { member, inherit, setAside, newId: randomBytes(8).toString("hex") }));
+    return id === null ? null : { disk, id, setAside };
   } finally {
     if (id === null) await disk.close();
   }
 }
 
-/** Moves files of a gateway's folder below `set-aside/` in the same data folder. */
-export function setAsideFrom(path: string): SetAside {
-  return (isChosen, done) => {
-    const name = `${new Date().toISOString().slice(0, 10)}-${randomBytes(4).toString("hex")}`;
-    const target = join(dirname(path), "set-aside", name, basename(path));
-    void moveFiles(path, target, isChosen).then(
-      () => done({ ok: true, value: target }),
-      (error: unknown) => done({ ok: false, error: diskFailure(target, "write", error) }),
-    );
-  };
-}
-
-async function moveFiles(from: string, to: string, isChosen: (file: string) => boolean): Promise<void> {
-  await makeFolder(to);
-  const source = await Folder.open(from);
+/** Moves files to a new folder below `set-aside/` in the same data folder, and returns its path. */
+async function moveAside(path: string, disk: Disk, isChosen: (file: string) => boolean): Promise<string> {
+  const files = (await resultOf<readonly string[]>((done) => disk.list(done))).filter(isChosen);
+  const name = `${new Date().toISOString().slice(0, 10)}-${randomBytes(4).toString("hex")}`;
+  const aside = join(dirname(path), "set-aside", name, basename(path));
+  await makeFolder(aside);
+  const target = await Folder.open(aside);
   try {
-    for (const file of (await source.list()).filter(isChosen))
-      await retryWhileBusy(() => rename(join(from, file), join(to, file)));
-    const target = await Folder.open(to);
-    await target.flush().finally(() => target.close());
-    await source.flush();
+    for (const file of files) {
+      await retryWhileBusy(() => rename(join(path, file), join(aside, file)));
+      // The disk may have the file open, and would append to the moved one when the name is used again.
+      await target.flush().finally(() => resultOf<null>((done) => disk.remove(file, done)));
+    }
   } finally {
-    await source.close();
+    await target.close();
   }
+  return aside;
 }

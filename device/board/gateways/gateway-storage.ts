@@ -2,8 +2,8 @@
 
 import { messageOf } from "../../errors.ts";
 import type { StoringHost } from "../../gateway/gateway.ts";
-import type { Inherit, SegmentDisk, SetAside } from "../../storage/disk.ts";
-import { type GatewayFolder, openGatewayFolder, setAsideFrom } from "../disk/gateway-folder.ts";
+import type { Done, Inherit, SegmentDisk, SetAside } from "../../storage/disk.ts";
+import { type GatewayFolder, openGatewayFolder } from "../disk/gateway-folder.ts";
 import { prepareDecompressors } from "./decompressors.ts";
 import { openFilesLimit } from "./figures.ts";
 
@@ -19,6 +19,8 @@ export type GatewayStorageSettings = {
   readonly warn: StoringHost["warn"];
 };
 
+type Opened = GatewayFolder & { readonly faulty: SegmentDisk };
+
 const retryMs = 1_000;
 
 /** Each open file has two descriptors, and half of them are left for connections. */
@@ -28,7 +30,7 @@ const openFilesMax = 2_048;
 /** The folder of one gateway during one boot. */
 export class GatewayStorage {
   readonly #settings: GatewayStorageSettings;
-  #opened: (GatewayFolder & { readonly faulty: SegmentDisk }) | null = null;
+  #opened: Opened | null = null;
   /** The latest attempt to open the folder; `null` if another may begin. */
   #attempt: Promise<void> | null = null;
   #retry: NodeJS.Timeout | undefined;
@@ -45,22 +47,10 @@ export class GatewayStorage {
   }
 
   get disk(): SegmentDisk {
-    if (this.#opened === null) throw new Error("A gateway has used its disk before that had an id.");
-    return this.#opened.faulty;
+    return this.#folder.faulty;
   }
 
-  /** Also logs the result, since only an operator can free that space. */
-  readonly setAside: SetAside = (isChosen, done) => {
-    const { folder, warn } = this.#settings;
-    setAsideFrom(folder)(isChosen, (result) => {
-      if (result.ok)
-        warn("set aside records that may be the only copy: delete them if nothing is missing", {
-          folder: result.value,
-        });
-      else warn("could not set records aside", { reason: result.error.message });
-      done(result);
-    });
-  };
+  readonly setAside: SetAside = (isChosen, done) => this.#folder.setAside(isChosen, done);
 
   async close(): Promise<void> {
     await this.#attempt;
@@ -68,12 +58,24 @@ export class GatewayStorage {
     await this.#opened?.disk.close();
   }
 
+  get #folder(): Opened {
+    if (this.#opened === null) throw new Error("A gateway has used its disk before that had an id.");
+    return this.#opened;
+  }
+
+  /** Only an operator can free that space. */
+  readonly #onSetAside: Done<string> = (result) => {
+    const { warn } = this.#settings;
+    if (!result.ok) warn("could not set records aside", { reason: result.error.message });
+    else warn("set former records aside: delete them if no topic lacks any", { folder: result.value });
+  };
+
   async #open(member: string, inherit: Inherit): Promise<void> {
     const { folder, withFaults, onChange, warn } = this.#settings;
     try {
       await prepareDecompressors();
       const filesMax = Math.min(openFilesMax, (openFilesLimit() ?? Number.POSITIVE_INFINITY) / descriptorsPerFile);
-      const opened = await openGatewayFolder(folder, { member, inherit, setAside: this.setAside }, filesMax);
+      const opened = await openGatewayFolder(folder, { member, inherit, openFilesMax: filesMax, onSetAside: this.#onSetAside });
       this.#opened = opened && { ...opened, faulty: withFaults(opened.disk) };
     } catch (error) {
       warn("could not open the folder of a gateway", { folder, reason: messageOf(error) });
