@@ -44,6 +44,6 @@ export function problemsOf(
 
 /** The problem of a board whose removal is under way, or was interrupted. */
 export function drainProblem(board: string): Problem {
-  const cure = `Complete the removal with "${clientCommand("members", "remove", board)}", or cancel it with "${clientCommand("members", "add", board)}".`;
-  return { board, kind: "draining", what: "its removal has begun, and other boards take over its partitions", cure };
+  const cure = `Start it if it is down. Then complete the removal with "${clientCommand("members", "remove", board)}", or cancel it with "${clientCommand("members", "add", board)}".`;
+  return { board, kind: "draining", what: "its removal has begun, but is not complete", cure };
 }

@@ -50,7 +50,9 @@ export function toleranceText({ failures, weakTopics }: Tolerance): string {
     ([copies, topics]) => {
       const names = listed(topics.map(({ topic }) => topic));
       const subject = topics.length === 1 ? `topic ${names} has` : `topics ${names} have`;
-      if (copies === 0) return `${subject} records that are on no running member`;
+      const holders = [...new Set(topics.flatMap(({ missing }) => missing))];
+      const cure = holders.length === 0 ? "" : ` (bring back ${listed(holders)})`;
+      if (copies === 0) return `${subject} records that are on no running member${cure}`;
       return `${subject} only ${copies} complete ${copies === 1 ? "copy" : "copies"}`;
     },
   );

@@ -1,5 +1,6 @@
 /** The answer to "can these boards go?", for Raft's log and for all partitions. */
 
+import { groupBy } from "../lists.ts";
 import { type Copies, copiesAfterMoves, copiesOn, type Metadata } from "./event-log-copies.ts";
 import { type DepartureRules, departureRules } from "./rules.ts";
 
@@ -30,8 +31,11 @@ export type Departure = Margins & {
 /** The failures that lose no data, and the topics that survive fewer than Raft's log, with their fewest copies. */
 export type Tolerance = {
   readonly failures: number;
-  readonly weakTopics: readonly { readonly topic: string; readonly copies: number }[];
+  readonly weakTopics: readonly WeakTopic[];
 };
+
+/** `missing`: the boards that are not up, and have further copies of its weakest partitions. */
+export type WeakTopic = Pick<Copies, "topic" | "copies" | "missing">;
 
 /** What happens if these boards stop now, while they are still members. Without boards, it gives the present margins. */
 export function canGo(
@@ -64,11 +68,15 @@ export function forecast(cluster: ClusterState, added: readonly string[], remove
 
 /** How many boards may be lost for good, whichever they are. */
 export function failuresSurvived({ spareVoters, partitions }: Margins): Tolerance {
-  const fewest = new Map<string, number>();
-  for (const { topic, copies } of partitions) {
-    if (copies <= Math.max(0, spareVoters)) fewest.set(topic, Math.min(copies, fewest.get(topic) ?? copies));
-  }
-  const weakTopics = Array.from(fewest, ([topic, copies]) => ({ topic, copies }));
+  const weak = partitions.filter(({ copies }) => copies <= Math.max(0, spareVoters));
+  const weakTopics = [...groupBy(weak, ({ topic }) => topic)].map(([topic, own]): WeakTopic => {
+    const copies = Math.min(...own.map((each) => each.copies));
+    return {
+      topic,
+      copies,
+      missing: [...new Set(own.flatMap((each) => (each.copies === copies ? each.missing : [])))],
+    };
+  });
   return { failures: Math.max(0, Math.min(spareVoters, ...weakTopics.map(({ copies }) => copies - 1))), weakTopics };
 }
 

@@ -37,8 +37,8 @@ test("a replica that is down, or still copies to a new disk, lowers the failures
   const survived = (...down: string[]) => failuresSurvived(canGo(stateOf(topics, down), []));
   expect(survived()).toEqual({ failures: 2, weakTopics: [] });
   register("b", "second");
-  expect(survived()).toEqual({ failures: 1, weakTopics: [{ topic: "t", copies: 2 }] });
-  expect(survived("c")).toEqual({ failures: 0, weakTopics: [{ topic: "t", copies: 1 }] });
+  expect(survived()).toEqual({ failures: 1, weakTopics: [{ topic: "t", copies: 2, missing: [] }] });
+  expect(survived("c")).toEqual({ failures: 0, weakTopics: [{ topic: "t", copies: 1, missing: ["c"] }] });
   expect(failuresSurvived(forecast(stateOf(topics), [], ["a", "c"]))).toEqual({ failures: 1, weakTopics: [] });
 });
 

@@ -93,7 +93,7 @@ describe.skipIf(lacks("kcat"))("the only replica of a topic, on three boards", (
   test("is named before its dead board is removed, and returns with that board", async () => {
     const board = await holder();
     await adrift(`cut ${board} --for 10m`);
-    await expect.poll(() => adrift("status"), patience).toContain("topic orders has records that are on no running");
+    await expect.poll(() => adrift("status"), patience).toContain(`on no running member (bring back ${board})`);
     expect(await adrift(`members remove ${board} --yes`)).toMatch(/^0 .*Records are lost .* topic orders/s);
     await adrift(`heal ${board}`);
     await expect.poll(() => adrift(`members add ${board} --dry-run`), patience).toMatch(/^0 /);

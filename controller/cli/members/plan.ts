@@ -102,7 +102,7 @@ export function planAddition(survey: FullSurvey, boards: readonly string[], rack
     'report its list. Before you extend "boards" there, set "founders" to the initial members.';
   const answering = boards.filter((board) => survey.statuses.has(board));
   return withRemarks(plan, {
-    notes: unknown.length > 0 ? [advice] : [],
+    notes: unknown.length > 0 && cancelled.length < boards.length ? [advice] : [],
     obstacles: [...unfit, ...unlisted(survey, answering)],
   });
 }

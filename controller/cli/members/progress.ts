@@ -55,7 +55,10 @@ export class Progress {
     const copying =
       records === 0 || targets.length === 0 ? "" : `, ${count(records, "record")} to copy to ${listed(targets)}`;
     this.#show(`${count(moves.length, "partition")} left to move${copying}`);
-    return `The move of ${partitionsText(moves)} makes no progress. Check the log and the free space of ${targets.length === 0 ? "the remaining boards" : listed(targets)}.`;
+    const sources = [...statuses].flatMap(([board, { recordsToMove }]) => (recordsToMove ? [board] : []));
+    const space = `Check the free space of ${targets.length === 0 ? "the remaining boards" : listed(targets)}.`;
+    const damage = ` Also look for damaged records in the log of ${listed(sources)}: a backup and a restore get past those.`;
+    return `The move of ${partitionsText(moves)} makes no progress. ${space}${sources.length === 0 ? "" : damage}`;
   }
 
   #show(text: string): void {

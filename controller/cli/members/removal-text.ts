@@ -49,7 +49,7 @@ export function obstacleText(obstacle: RemovalObstacle): string {
       ).join("\n");
     case "unplannedLoss": {
       const holders = listed([...new Set(obstacle.partitions.flatMap(({ missing }) => missing))]);
-      return `Since the plan was shown, no running member has all records of ${partitionsText(obstacle.partitions)}. Start ${holders}.`;
+      return `Since the plan was shown, no running member has all records of ${partitionsText(obstacle.partitions)}. Start ${holders} before you continue, or the next plan gives those records up.`;
     }
     default:
       return obstacle satisfies never;
@@ -67,8 +67,10 @@ function shortageNotes({ statuses, topics }: FullSurvey, boards: readonly string
   const short = partitions.filter(({ copies, replicationFactor }) => copies > 0 && copies < replicationFactor);
   const weakest = new Map(short.toSorted((one, other) => other.copies - one.copies).map((each) => [each.topic, each]));
   return Array.from(weakest.values(), ({ topic, copies, replicationFactor, minIsr }) => {
-    const note = `Topic ${topic} will have only ${copies} of its ${count(replicationFactor, "replica")}, until more boards run.`;
-    return copies >= minIsr ? note : `${note} That is below its min.insync.replicas.`;
+    const note = `Topic ${topic} will have only ${copies} of its ${count(replicationFactor, "replica")}, until you add or start other boards.`;
+    return copies >= minIsr
+      ? note
+      : `${note} That is below its min.insync.replicas, so acks=all gives fewer copies than the topic asks for.`;
   });
 }
 

@@ -15,7 +15,7 @@ import { retryWhileBusy } from "./while-busy.mjs";
 export type GatewayFolder = { readonly disk: FileDisk; readonly id: string; readonly setAside: SetAside };
 
 /** Settings of `openGatewayFolder`. */
-export type GatewayFolderSettings = Pick<Claim, "member" | "inherit"> & {
+export type GatewayFolderSettings = Omit<Claim, "newId" | "setAside"> & {
   readonly openFilesMax: number;
   /** Also receives the result of each move to `set-aside/`. */
   readonly onSetAside: Done<string>;

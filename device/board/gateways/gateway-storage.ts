@@ -75,7 +75,12 @@ export class GatewayStorage {
     try {
       await prepareDecompressors();
       const filesMax = Math.min(openFilesMax, (openFilesLimit() ?? Number.POSITIVE_INFINITY) / descriptorsPerFile);
-      const opened = await openGatewayFolder(folder, { member, inherit, openFilesMax: filesMax, onSetAside: this.#onSetAside });
+      const opened = await openGatewayFolder(folder, {
+        member,
+        inherit,
+        openFilesMax: filesMax,
+        onSetAside: this.#onSetAside,
+      });
       this.#opened = opened && { ...opened, faulty: withFaults(opened.disk) };
     } catch (error) {
       warn("could not open the folder of a gateway", { folder, reason: messageOf(error) });
