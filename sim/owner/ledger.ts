@@ -110,6 +110,8 @@ export class Ledger implements RackListener {
     const raft = card.board.replica?.raft;
     const founders = card.era?.founders;
     if (raft?.configurationIndex !== 0 || !founders?.includes(raft.id)) return;
+    // A card that was provisioned by mistake has its own list until it stores an entry, even if it has met the leader.
+    if (raft.lastIndex === 0) return;
     const { voters } = raft.configuration;
     if (!hasSameItems(voters, founders))
       this.report("only the log changes who votes", card, `it starts with ${voters.join(", ")}`);

@@ -10,6 +10,10 @@ test.each(["push", "pull"] as const)(
   },
 );
 
+test("given a card that was provisioned by mistake and restarts before its first entry, then no check blames its voters", () => {
+  expect(runOwnerTrial(189, "pull")).toBeNull();
+});
+
 test("given an empty card that has joined while it was tried, then the owner removes it before going on", () => {
   expect(runOwnerTrial(429, "pull")).toBeNull();
 });
