@@ -17,11 +17,6 @@ export const mergeRules = {
     return ranked;
   },
 
-  /** A replica supplies only batches that provably belong to the partition's history. Its later ones may have diverged. */
-  trustedOffset(provenOffset: number, _endOffset: number): number {
-    return provenOffset;
-  },
-
   /** The intact batches behind a lost one are kept. */
   continuesAfterLoss(): boolean {
     return true;
@@ -63,7 +58,7 @@ type Source<Copy> = {
   readonly endOffset: number;
 };
 
-/** A replica whose records below `trustedOffset` belong to the history. */
+/** A replica whose records below `trustedOffset` belong to the history. Its later ones may have diverged. */
 type Trusted<Copy> = Source<Copy> & { readonly trustedOffset: number };
 
 /** Merges any number of replicas. `consumedOffset` is the highest that a group has committed. */
@@ -72,7 +67,7 @@ export function mergeReplicas<Copy extends ReplicaCopy>(
   consumedOffset: number,
   rules: MergeRules,
 ): MergedPartition<Copy> {
-  const sources = trust(rules.replicasToMerge(rank(copies.map(sourceOf))), rules);
+  const sources = trust(rules.replicasToMerge(rank(copies.map(sourceOf))));
   const startOffset = startOf(sources);
   const runs = sources.flatMap(runsOf);
   const pieces: (Extent & { readonly copy: Copy })[] = [];
@@ -118,10 +113,10 @@ function rank<Copy>(sources: readonly Source<Copy>[]): readonly Source<Copy>[] {
 }
 
 /** Each replica's trusted part adds to the known history, and can so vouch for an older replica. */
-function trust<Copy>(ranked: readonly Source<Copy>[], rules: MergeRules): readonly Trusted<Copy>[] {
+function trust<Copy>(ranked: readonly Source<Copy>[]): readonly Trusted<Copy>[] {
   const history = [...(ranked[0]?.epochs ?? [])];
   return ranked.map((source) => {
-    const { epochs, committedOffset, endOffset } = source;
+    const { epochs, committedOffset } = source;
     let provenOffset = clip(epochs, 0, committedOffset).some((own) => contradicts(own, history)) ? 0 : committedOffset;
     for (const own of epochs) {
       for (const known of history) {
@@ -129,7 +124,7 @@ function trust<Copy>(ranked: readonly Source<Copy>[], rules: MergeRules): readon
       }
     }
     history.push(...clip(epochs, 0, provenOffset));
-    return { ...source, trustedOffset: rules.trustedOffset(provenOffset, endOffset) };
+    return { ...source, trustedOffset: provenOffset };
   });
 }
 

@@ -8,6 +8,7 @@ import { dirname, join } from "node:path";
 import * as z from "zod/mini";
 import { recordsFolder } from "../../../device/backup/index.ts";
 import {
+  asideName,
   type FoundLog,
   findLog,
   isEmptyDataFolder,
@@ -37,7 +38,6 @@ export type ClusterMembers = {
 };
 
 const recordName = "bench.json";
-const asideName = "set-aside";
 
 const record = z.object({
   format: z.literal(1),

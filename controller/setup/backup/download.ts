@@ -3,6 +3,7 @@
 import { appendFileSync, statSync, truncateSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { type PlacedPartition, partitionsOf } from "../../../device/backup/index.ts";
+import { metadataQuestion } from "../../../device/departure/index.ts";
 import { listOr } from "../../../device/json.ts";
 import type { ConnectedClient } from "../../../device/mqtt/client.ts";
 import { morePartitionsMax, type RequestedRecords } from "../../../device/transport/envelope.ts";
@@ -108,12 +109,7 @@ async function* transfer(
 }
 
 async function askPartitions({ client }: DownloadSettings): Promise<readonly PlacedPartition[]> {
-  const outcome = await client.submit({
-    kind: "query",
-    machine: "topics",
-    query: { op: "describe" },
-    mode: "linearizable",
-  });
+  const outcome = await client.submit({ kind: "query", ...metadataQuestion, mode: "linearizable" });
   if (outcome.type !== "ok") throw new TransferFailure(outcome.error);
   const host = emptyMachines();
   for (const item of listOr(outcome.result)) host.machines.get("topics")?.restore(item);

@@ -12,7 +12,7 @@
 
 import { join } from "node:path";
 import { type Backup, type NewCluster, recordsFolder, writeCard } from "../../../device/backup/index.ts";
-import { incomingPrefix } from "../../../device/board/disk/data-folder.ts";
+import { asideName, incomingPrefix } from "../../../device/board/disk/data-folder.ts";
 import { openFileDisk } from "../../../device/board/disk/file-disk.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { type BoardFolder, foldersOf, type Site } from "./site.ts";
@@ -21,7 +21,7 @@ import { type BoardFolder, foldersOf, type Site } from "./site.ts";
 export const stagedPrefix = "staged-";
 
 /** With a replacement's id, the folder of the former data. */
-export const asidePrefix = "set-aside/";
+export const asidePrefix = `${asideName}/`;
 
 /** The subfolders that make up a card. The log comes last, so that a card with its new log is complete. */
 export const cardFolders: readonly string[] = [recordsFolder, "log"];

@@ -5,6 +5,7 @@ import { rename } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { Disk, Done, SetAside } from "../../storage/disk.ts";
 import { type Claim, claimFolder } from "../../storage/owner-file.ts";
+import { asideName } from "./data-folder.ts";
 import { diskFailure } from "./disk-failure.ts";
 import { type FileDisk, openFileDisk } from "./file-disk.ts";
 import { finishTask, resultOf } from "./finish-task.ts";
@@ -48,7 +49,7 @@ export async function openGatewayFolder(path: string, settings: GatewayFolderSet
 async function moveAside(path: string, disk: Disk, isChosen: (file: string) => boolean): Promise<string> {
   const files = (await resultOf<readonly string[]>((done) => disk.list(done))).filter(isChosen);
   const name = `${new Date().toISOString().slice(0, 10)}-${randomBytes(4).toString("hex")}`;
-  const aside = join(dirname(path), "set-aside", name, basename(path));
+  const aside = join(dirname(path), asideName, name, basename(path));
   await makeFolder(aside);
   const target = await Folder.open(aside);
   try {

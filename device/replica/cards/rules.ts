@@ -2,7 +2,7 @@
 
 import { type Founding, rootsOf, settledIdOf } from "../../founding.ts";
 import type { LogIndex, MemberId } from "../../raft/index.ts";
-import type { Stamp, Successor } from "../../transport/stamp.ts";
+import type { Stamp } from "../../transport/stamp.ts";
 
 /** Whether two cards may belong to the same founding. Both boards come to the same result. */
 function isSameCluster(one: Stamp, other: Stamp): boolean {
@@ -35,11 +35,6 @@ function replaces({ id, lineage }: Founding, former: Founding | null): boolean {
     roots === null || formerRoots === null || [former.id, ...formerRoots].some((root) => roots.includes(root));
   const formerIndex = former.lineage?.index ?? 0;
   return isRelated && (lineage.index === formerIndex ? id > former.id : lineage.index > formerIndex);
-}
-
-/** Another board's report counts too: otherwise a majority would serve of which only a part sees the successor. */
-function successorOf(seen: Successor | null, relayed: Successor | null): Successor | null {
-  return seen ?? relayed;
 }
 
 /** A board among a majority of strangers has the wrong card, unless its cluster has replaced theirs. */
@@ -81,7 +76,6 @@ function formatOfMember(reported: number | undefined, inUse: number): number {
 export const cardRules = {
   isSameCluster,
   replaces,
-  successorOf,
   isOutnumbered,
   hasGoneBack,
   maySettleIdentity,

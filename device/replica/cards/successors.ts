@@ -50,7 +50,8 @@ export class Successors {
 
   /** A successor of `former` that this board or another one sees. */
   knownOf(former: Founding | null): Successor | null {
-    return this.#settings.memberRules.successorOf(this.seenOf(former), this.#relayedOf(former));
+    // Without the reports of others, a majority would serve of which only a part sees the successor.
+    return this.seenOf(former) ?? this.#relayedOf(former);
   }
 
   #relayedOf(former: Founding | null): Successor | null {
