@@ -9,7 +9,7 @@ import { licenceComment } from "./licences.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** Shows `adrift deploy` the highest label of a data folder that the program opens. */
-const labelMark = "// adrift-label-max 7\n";
+const labelMark = "// adrift-label-max 8\n";
 
 /**
  * Writes `board.mjs`, `lua.mjs` and `broker.mjs` into a folder.
