@@ -15,6 +15,12 @@ export type TableData = {
 export type Tone = number;
 
 /**
+ * The number of a value among those that compete, from 1. It gives the value the colour of that tone and a symbol of its own, so
+ * that "Tea" and "Soup" differ at a glance, also for colour-blind readers. It takes precedence over a tone. 0 is none.
+ */
+export type Variant = number;
+
+/**
  * A machine and its card. The card has room for each part that is present, even an empty one, so a supplier that always gives the
  * same parts gets a picture that stands still. About 18 characters fit into a line on a phone.
  */
@@ -26,11 +32,17 @@ export type Machine = {
   /** Default: its name. */
   readonly title?: string;
   readonly tone?: Tone;
-  /** `strong` frames the card in its tone, as for a leader. */
-  readonly look?: "plain" | "strong" | "off";
+  /** `strong` fills the card's head with its tone, as for a leader. `off` is dark. `failed` has a red frame, as after an exception. */
+  readonly look?: "plain" | "strong" | "off" | "failed";
+  /** A red tag on the upper edge, such as `liar`. */
+  readonly badge?: string;
+  /** Below the title, such as `leader`. */
+  readonly role?: Pick<Line, "text" | "look">;
   readonly dial?: Dial;
   /** In large type, such as `x = 1`. */
   readonly value?: string;
+  /** That of `value`. */
+  readonly variant?: Variant;
   readonly lines?: readonly Line[];
   /** The card shows as many of the last cells as fit: three on a phone. */
   readonly log?: readonly Cell[];
@@ -48,8 +60,18 @@ export type Line = {
   readonly text: string;
   /** `wrong` is red: a belief that no longer holds, or a loss. */
   readonly look?: "plain" | "strong" | "wrong";
-  /** A row of marks, of which `count` are filled. */
-  readonly tally?: { readonly count: number; readonly of: number };
+  readonly variant?: Variant;
+  readonly tally?: Tally;
+};
+
+/** A row of marks after a line's text, of which `count` are filled. */
+export type Tally = {
+  readonly count: number;
+  readonly of: number;
+  /** A bar stands after this many marks, such as a majority. */
+  readonly needed?: number;
+  /** Who was counted. A mark shows the number in its name: 3 for `pi-3`. */
+  readonly names?: readonly string[];
 };
 
 /** An entry of a log. */
@@ -57,6 +79,7 @@ export type Cell = {
   readonly index: number;
   readonly text: string;
   readonly tone?: Tone;
+  readonly variant?: Variant;
   /** `final` is solid, `open` is dashed, and `lost` is struck out. */
   readonly state: "final" | "open" | "lost";
 };
@@ -87,6 +110,7 @@ export type Message = {
   /** A second line of the label. */
   readonly detail?: string;
   readonly tone?: Tone;
+  readonly variant?: Variant;
   readonly isReply?: boolean;
   /** Routine traffic leaves no trail. */
   readonly isRoutine?: boolean;
