@@ -3,15 +3,17 @@
 import type { Body } from "../../../../device/node/index.ts";
 import type { Message, TableData } from "../../table/model.ts";
 import type { Timeline } from "../../table/timeline.ts";
+import type { Past } from "./past.ts";
 
 /** The table after one move of a script. */
 export type Frame = Omit<TableData, "messages"> & {
   /** Those that arrived or were lost in this move, and those that are held. A message keeps its `id`. */
-  readonly messages: readonly (Message & { readonly id: number })[];
+  readonly messages: readonly (Message & { readonly id: number; readonly sentMove: number })[];
   /** The number of the move, from 0. */
   readonly move: number;
   readonly calls: readonly ScriptedCall[];
   readonly timeline?: Timeline;
+  readonly past?: Past;
 };
 
 /** A client's request. Its times are numbers of moves; `answer` and `toMove` are `null` while the client waits. */

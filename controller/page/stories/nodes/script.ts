@@ -8,6 +8,7 @@ import type { Cable, Machine, Message } from "../../table/model.ts";
 import { connections, type Wiring, wire } from "../../table/wiring.ts";
 import { required } from "../scene.ts";
 import type { Clip, Frame, ScriptedCall } from "./frames.ts";
+import { type Note, PastRecorder, type RowState } from "./past.ts";
 
 export type ScriptSettings = {
   readonly ids: readonly string[];
@@ -17,6 +18,8 @@ export type ScriptSettings = {
   readonly clients?: Readonly<Record<string, readonly string[]>>;
   /** A running node's card. A dead node keeps its last one. */
   readonly cardOf: (id: string, world: NodeWorld) => Partial<Machine>;
+  /** A running node's row in the space-time diagram. Without it, the story has no diagram. */
+  readonly rowOf?: (id: string, world: NodeWorld) => RowState;
   /** `null` lets a message pass at once and unseen, as a node's messages to itself do. */
   readonly labelOf: (body: Body) => string | Look | null;
 };
@@ -26,7 +29,7 @@ type Look = Pick<Message, "label" | "detail" | "tone" | "isReply">;
 /** Selects among the messages that were sent and have not arrived. `label` is the beginning of their label. */
 export type Selection = { readonly [End in "from" | "to"]?: string | readonly string[] } & { readonly label?: string };
 
-type Sent = { readonly id: number; readonly flight: Flight; isHeld: boolean };
+type Sent = { readonly id: number; readonly sentMove: number; readonly flight: Flight; isHeld: boolean };
 
 /** With more nodes, a cable between every two would fill the table, so they get a switch. */
 const meshNodesMax = 4;
@@ -42,6 +45,7 @@ export class Script {
   readonly #cards = new Map<string, Partial<Machine>>();
   /** By `msg_id`. */
   readonly #calls: ScriptedCall[] = [];
+  readonly #past: PastRecorder;
   /** The moves since the last `takeClip`. */
   #clip: Clip;
   #moves = 0;
@@ -49,7 +53,8 @@ export class Script {
   #read = 0;
 
   constructor(settings: ScriptSettings) {
-    const { ids, program, seed = 1 } = settings;
+    const { ids, program, seed = 1, clients = {} } = settings;
+    this.#past = new PastRecorder([...Object.keys(clients), ...ids]);
     this.#settings = settings;
     this.world = new NodeWorld({ ids, seed, start: hostOf(program), holdsOwnMessages: true, onDeparture() {} });
     this.#runNodes();
@@ -121,9 +126,15 @@ export class Script {
     this.#endMove();
   }
 
+  /** Marks the next move on a node's row of the diagram. */
+  note(row: string, note: Note | string): void {
+    this.#past.mark(typeof note === "string" ? { row, label: note } : { row, ...note });
+  }
+
   /** Of the node's messages, only those that are held have left it. */
   crash(id: string): void {
     this.world.crash(id);
+    this.#past.mark({ row: id, look: "crash" });
     for (const sent of this.#matching({ from: id })) if (!sent.isHeld) this.#sent.delete(sent);
     this.#endMove();
   }
@@ -190,7 +201,7 @@ export class Script {
       const event = world.log[this.#read];
       if (event?.kind === "fails") throw event.error;
       if (event?.kind !== "message") continue;
-      const sent = { id: this.#read, flight: event, isHeld: false };
+      const sent = { id: this.#read, sentMove: this.#moves, flight: event, isHeld: false };
       const { dest, body } = event.message;
       if (dest !== event.by && isShown(dest) && isShown(event.by) && labelOf(body) !== null) this.#sent.add(sent);
       else this.#arrive(sent);
@@ -204,11 +215,31 @@ export class Script {
 
   #frameOf(ended: Frame["messages"]): Frame {
     const held = [...this.#sent].filter(({ isHeld }) => isHeld).map((sent) => this.#shown(sent, heldShare, false));
-    return { ...this.#wiring(), messages: [...ended, ...held], move: this.#moves++, calls: [...this.#calls] };
+    const frame = { ...this.#wiring(), messages: [...ended, ...held], move: this.#moves++, calls: [...this.#calls] };
+    const { ids, rowOf } = this.#settings;
+    if (rowOf === undefined) return frame;
+    const nodes = ids.map((row) => {
+      const isAlive = this.world.isAlive(row);
+      const cutFrom = ids.filter((other) => this.#cuts.has(cableBetween(row, other)));
+      return { row, isAlive, cutFrom, ...(isAlive && rowOf(row, this.world)) };
+    });
+    return { ...frame, past: this.#past.add(frame.messages, nodes) };
   }
 
-  #shown({ id, flight: { by, message } }: Sent, progress: number, isLost: boolean): Frame["messages"][number] {
-    return { ...this.#lookOf(message.body), id, from: by, to: message.dest, progress, ...(isLost && { loss: "lost" }) };
+  #shown(
+    { id, sentMove, flight: { by, message } }: Sent,
+    progress: number,
+    isLost: boolean,
+  ): Frame["messages"][number] {
+    return {
+      ...this.#lookOf(message.body),
+      id,
+      sentMove,
+      from: by,
+      to: message.dest,
+      progress,
+      ...(isLost && { loss: "lost" }),
+    };
   }
 
   #lookOf(body: Body): Look {

@@ -1,0 +1,98 @@
+/** The past of a scripted run, as a space-time diagram that grows with each move. */
+
+import type { Arrow, Band, DiagramData, Mark } from "../../diagram/model.ts";
+import type { Message } from "../../table/model.ts";
+
+/** Words at a moment of a node's row. */
+export type Note = Pick<Mark, "tone" | "look"> & { readonly label: string };
+
+/** What a running node's row shows. */
+export type RowState = {
+  /** A role that lasts, such as `locked`. */
+  readonly band?: Pick<Band, "label" | "tone"> | null;
+  /** What the node knows or has done. Each is marked at the move that adds it to this list. */
+  readonly notes?: readonly (Note | string)[];
+};
+
+/** The diagram after a move. The pasts of one run share their `rows`. */
+export type Past = DiagramData & { readonly now: number };
+
+type NodeState = RowState & { readonly row: string; readonly isAlive: boolean; readonly cutFrom: readonly string[] };
+type MovedMessage = Message & { readonly id: number; readonly sentMove: number };
+type OpenBand = Omit<Band, "start" | "end">;
+
+/** The time that a move takes in the diagram. */
+const durations = { travel: 1, change: 0.5, other: 0.25 } as const;
+
+/** Collects the moves of one run. */
+export class PastRecorder {
+  #past: Past;
+  /** By move. */
+  readonly #times: number[] = [];
+  /** By message. An arrow keeps its place in the list. */
+  readonly #arrows = new Map<number, Arrow>();
+  /** By row, in the last move in which its node ran. */
+  readonly #labels = new Map<string, readonly string[]>();
+  readonly #pending: Omit<Mark, "at">[] = [];
+
+  constructor(rows: readonly string[]) {
+    this.#past = { rows, arrows: [], bands: [], marks: [], now: 0 };
+  }
+
+  /** Adds a mark to the next move. */
+  mark(mark: Omit<Mark, "at">): void {
+    this.#pending.push(mark);
+  }
+
+  /** Adds a move, with its ended and held messages, and the states after it. */
+  add(messages: readonly MovedMessage[], nodes: readonly NodeState[]): Past {
+    const before = this.#past;
+    const marks = [...this.#pending.splice(0), ...nodes.flatMap((node) => this.#newNotes(node))];
+    const lasting = nodes.flatMap((node) => bandsOf(node, nodes));
+    const begun = lasting.filter((band) => !before.bands.some((old) => old.end === null && isSame(old, band)));
+    const otherwise = marks.length + begun.length > 0 ? durations.change : durations.other;
+    const now = before.now + (messages.some(({ progress }) => progress === 1) ? durations.travel : otherwise);
+    for (const { id, sentMove, from, to, label, tone = 0, isReply = false, progress, loss } of messages) {
+      const start = this.#arrows.get(id)?.start ?? this.#times[sentMove] ?? before.now;
+      const end = progress === 1 ? now : null;
+      this.#arrows.set(id, { from, to, label, tone, isReply, start, end, isLost: loss !== undefined });
+    }
+    this.#times.push(now);
+    const isOver = (old: Band): boolean => old.end === null && !lasting.some((band) => isSame(old, band));
+    this.#past = {
+      rows: before.rows,
+      now,
+      arrows: [...this.#arrows.values()],
+      bands: [
+        ...before.bands.map((band) => (isOver(band) ? { ...band, end: now } : band)),
+        ...begun.map((band) => ({ ...band, start: now, end: null })),
+      ],
+      marks: [...before.marks, ...marks.map((mark) => ({ ...mark, at: now }))],
+    };
+    return this.#past;
+  }
+
+  #newNotes({ row, isAlive, notes = [] }: NodeState): readonly Omit<Mark, "at">[] {
+    if (!isAlive) return [];
+    const all = notes.map((note) => (typeof note === "string" ? { row, label: note } : { row, ...note }));
+    const known = this.#labels.get(row) ?? [];
+    const labels = all.map(({ label }) => label);
+    this.#labels.set(row, labels);
+    return all.filter(({ label }) => label !== "" && !known.includes(label));
+  }
+}
+
+/** A cut is shown on the side that has lost more of its peers. */
+function bandsOf({ row, isAlive, band, cutFrom }: NodeState, nodes: readonly NodeState[]): readonly OpenBand[] {
+  if (!isAlive) return [{ row, look: "down", label: "down" }];
+  const bands: OpenBand[] = band ? [{ ...band, row, look: "bar" }] : [];
+  if (nodes.some((other) => cutFrom.includes(other.row) && other.cutFrom.length <= cutFrom.length)) {
+    const label = cutFrom.length === nodes.length - 1 ? "cut off" : `cut off from ${cutFrom.join(", ")}`;
+    bands.push({ row, look: "cut", label });
+  }
+  return bands;
+}
+
+function isSame(one: OpenBand, other: OpenBand): boolean {
+  return one.row === other.row && one.look === other.look && one.label === other.label && one.tone === other.tone;
+}
