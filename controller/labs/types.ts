@@ -39,15 +39,15 @@ export type Thread = Generator<Step, void, number>;
 
 // Lab 6: a schedule
 
-/** Five boards, n1 to n5. Entries move only when you say so. */
+/** Five nodes, n1 to n5. Entries move only when you say so. */
 export type Bench = {
-  /** Lets a board ask all others for their votes. */
+  /** Lets a node ask all others for their votes. */
   lead(id: string): void;
   /** A client writes a value to the leader. */
   write(id: string, value: string): void;
-  /** The leader sends a board the next entry that it lacks, and receives the answer. */
+  /** The leader sends a node the next entry that it lacks, and receives the answer. */
   copy(leader: string, id: string): void;
-  /** Cuts a board's cable. Messages in flight are lost. */
+  /** Cuts a node's cable. Messages in flight are lost. */
   cut(id: string): void;
   /** Heals all cables. */
   heal(): void;
@@ -99,13 +99,13 @@ export type Write = {
 export type LogBench = {
   /** A producer beside the leader sends it a record. A tenth of a second passes: enough for copies and an answer. */
   send(value: string): void;
-  /** Cuts a board's cable. */
+  /** Cuts a node's cable. */
   cut(id: string): void;
   /** Heals all cables. */
   heal(): void;
-  /** Two seconds pass: enough to notice a silent board, and to elect another leader. */
+  /** Two seconds pass: enough to notice a silent node, and to elect another leader. */
   wait(): void;
-  /** Destroys a board with its disk. Allowed only once. */
+  /** Destroys a node with its disk. Allowed only once. */
   destroy(id: string): void;
 };
 

@@ -62,7 +62,7 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
 
     await replaceCode(page, fileOfLab("wrong/does-not-forward.ts"));
     await problem(page, 'n2 delivered "A", but n3 never delivered it.').waitFor();
-    await page.getByRole("heading", { name: "1 of 3 promises holds" }).waitFor();
+    await page.getByRole("heading", { name: "1 of 3 guarantees holds" }).waitFor();
     await page.getByText('"reliable": if one surviving node delivers').waitFor();
     await button(page, "show").nth(1).click();
     await page.getByText("n1 is down").waitFor();

@@ -197,7 +197,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     const report = await open(reportAddress());
     const page = report.frameLocator("iframe");
     await page.getByRole("heading", { name: "Invalid" }).waitFor();
-    await page.getByText("The promise “linearizable” is broken.").first().waitFor();
+    await page.getByText("The guarantee “linearizable” is broken.").first().waitFor();
     await page.locator(".card", { hasText: /^3n0\s*runs/ }).waitFor();
     await button(page, "Legend and keys").focus();
     await report.keyboard.press("/");

@@ -106,7 +106,7 @@ function noteRefused(call: Call, entry: Entry, earliest: Earliest): void {
     property: "a refused request is never committed",
     nodes: [...new Set([call.node, event.node])],
     problem:
-      `${call.node} answered "${commandText({ body: call.request })}" with ${answerText(call)}, which promises that the request ` +
+      `${call.node} answered "${commandText({ body: call.request })}" with ${answerText(call)}, which guarantees that the request ` +
       `has no effect, now or later. But it was committed: ${event.node} commits ${entryText(entry)}.`,
     rule: rules.refuse,
     reports: [entry.first.event, event],

@@ -107,7 +107,7 @@ const oldCopies: LongCase = {
     endDelays(run, ids, messages);
     return run.finding(broadcastJudge("best-effort"), [
       `People at n1 write ${count(messages, "message")}, from "1" to "${messages}".`,
-      "All that n3 sends is late, and so is all that is sent to n1.",
+      "All messages from n3 are late, and so are all messages to n1.",
       "After a year, the late copies arrive.",
     ]);
   },

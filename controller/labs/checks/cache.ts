@@ -42,14 +42,14 @@ const judges = {
     const waiting = sent.find(({ isBeforeCut, value }) => isBeforeCut && value === 0);
     if (waiting !== undefined) return `A write to "${waiting.key}" never gets an answer, although it has been copied.`;
     if (lost.length <= lostMax) return null;
-    return `${grouped(lost.length)} answered writes are gone: only n1 had them. The shop accepts ${lostMax}.`;
+    return `${grouped(lost.length)} answered writes are gone: only n1 had them. The shop can afford to lose ${lostMax}.`;
   },
   "quick-answers"({ sent }: ShopRun) {
     if (waitUsOf(sent) <= waitUsMax) return null;
     const visits = visitsBeforeCut(sent);
     const slow = visits.filter((each) => each.waitUs > waitUsMax).length;
     const which = slow > 0.9 * visits.length ? "Nearly all" : `${slow} of ${visits.length}`;
-    return `${which} visits before the cut waited for a copy, and took more than ${waitUsMax / 1_000} ms. The shop accepts that for 1 of 10.`;
+    return `${which} visits before the cut waited for a copy, and took more than ${waitUsMax / 1_000} ms. Only 1 visit in 10 may be that slow.`;
   },
   "no-lost-order"({ lost }: ShopRun) {
     const orders = ordersIn(lost);

@@ -61,7 +61,7 @@ export function rowCheck(acks: Cell["acks"]): Check {
 /** The check that the faults destroy no board where cables are enough. */
 export const cablesCheck: Check = cellsCheck([0, 1], "6 faults cut only cables", (cell, fault) => {
   if (fault === null || !fault.steps.some(({ kind }) => kind === "destroy")) return null;
-  return failureOf(cell, fault, "The fault destroys a board. With these settings, a cable is enough.");
+  return failureOf(cell, fault, "The fault destroys a node. With these settings, a cable is enough.");
 });
 
 function cellsCheck(
@@ -155,7 +155,7 @@ function whyNotAllowed(step: FaultStep, earlier: readonly FaultStep[]): string |
   }
   if (!replicas.includes(subject)) return `${valueText(subject)} has no replica. Choose "n1", "n2" or "n3".`;
   const isSecond = kind === "destroy" && earlier.some((each) => each.kind === "destroy");
-  return isSecond ? "A fault may destroy only one board." : null;
+  return isSecond ? "A fault may destroy only one node." : null;
 }
 
 /** The latest runs, by their settings and steps: a change of the file seldom affects all cells. */
@@ -172,7 +172,7 @@ function runOf(cell: Cell, fault: Fault | null): PlayedFault {
 }
 
 function whyNotLost({ done }: PlayedFault): string {
-  const reason = done.length === 0 ? "the producer counts no record as written" : `a board still has ${quoted(done)}`;
+  const reason = done.length === 0 ? "the producer counts no record as written" : `a node still has ${quoted(done)}`;
   return `Nothing is lost: ${reason}. Change the fault or, if no fault can lose a record here, write "safe".`;
 }
 
@@ -193,7 +193,7 @@ function failureOfStop(recording: Recording | undefined, cell: Cell, fault: Faul
 function unsafeFailure(cell: Cell, { lost }: PlayedFault): Failure {
   const story = plainStory([
     "The lab tries a fault of its own, with the same steps that you may use.",
-    `The producer counts ${quoted(lost.slice(-1))} as written, but in the end no board has it.`,
+    `The producer counts ${quoted(lost.slice(-1))} as written, but in the end no node has it.`,
   ]);
   const problem = 'This cell is not safe. Replace "safe" by a fault that loses a record.';
   return { problem, found: nameOf(cell), picture: [], story, again: null };

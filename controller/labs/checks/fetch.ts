@@ -115,7 +115,7 @@ function wrongCount({ heldByFollower, heldByLeader }: CommitRules, length: numbe
   const wrong = (problem: string) => findingOf(problem, [`The leader's entries have the terms ${log.join(", ")}.`]);
   for (let has = 0; has <= length; has += 1) {
     const own = heldByLeader(has, length);
-    if (own !== has) return wrong(`The leader has ${has} of them on its disk, but counts ${own} for itself.`);
+    if (own !== has) return wrong(`The leader has ${has} of its entries on its disk, but counts ${own} for itself.`);
     for (let term = 1; term <= current; term += 1) {
       // A term begins at the same entry in all logs.
       if (has === 0 || has <= log.indexOf(term)) continue;
@@ -123,7 +123,7 @@ function wrongCount({ heldByFollower, heldByLeader }: CommitRules, length: numbe
       // Entries of earlier terms need no count: they are committed with a later one.
       if (held === proven || (held < proven && term < current)) continue;
       return wrong(
-        `A fetch from entry ${has + 1}, after an entry of term ${term}, proves ${proven} of them. You count ${held}.`,
+        `A follower fetches from entry ${has + 1}, and its last entry has term ${term}. So it has ${proven} of the leader's entries, but you count ${held}.`,
       );
     }
   }
@@ -136,7 +136,7 @@ function wrongCommit({ mayCommit }: CommitRules, current: number): Finding | nul
   if (!mayCommit(current, current)) return findingOf(`${leader} never commits an entry of its own term.`, []);
   const old = Array.from({ length: current - 2 }, (_, place) => place + 1).find((term) => mayCommit(term, current));
   if (old === undefined) return null;
-  return findingOf(`A board with an entry of term ${old + 1} can still be elected, and replace the committed entry.`, [
+  return findingOf(`A node with an entry of term ${old + 1} can still be elected, and replace the committed entry.`, [
     `${leader} commits an entry of term ${old} that a majority has, and dies.`,
   ]);
 }

@@ -67,7 +67,7 @@ function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Fail
   const percent = `${Math.round(drift * 1_000) / 10} %`;
   const clocks =
     drift === 0 ? "All clocks are right." : `n1's clock is ${percent} slow, the others' are ${percent} fast.`;
-  const asks = `At ${grouped(startedAt)} on its clock, n1 asks whether it still leads. n2 and n3 agree, and for ${timeoutMs} ms of their clocks they vote for no other board.`;
+  const asks = `At ${grouped(startedAt)} on its clock, n1 asks whether it still leads. n2 and n3 agree, and for ${timeoutMs} ms of their clocks they vote for no other node.`;
   const answered = `n1 has their answers after ${answerMs} ms.`;
   const recording = recordingOf(learner, ["n1", ...others]);
   if (recording !== undefined) recordQuestion(recording, clocks, asks);
@@ -89,7 +89,7 @@ function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Fail
   const end = endMs === Number.POSITIVE_INFINITY ? "never ends" : `ends after ${Number(endMs.toFixed(1))} ms`;
   const lease = `${answered} Its lease ${end}.`;
   const outcome = isLongest
-    ? `Until ${next} have passed, no other board can lead.`
+    ? `Until ${next} have passed, no other node can lead.`
     : `After ${next}, n2 is elected, and a client writes "new". Then a client reads at n1.`;
   recording?.set("n1", lined('leads, has "old"', "has a lease that", end));
   recording?.tell(lease, answers);
@@ -98,7 +98,7 @@ function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Fail
   return {
     ...run,
     problem: isLongest
-      ? "The lease ends too early: n1 asks the others before it answers a read, although no other board can lead yet."
+      ? "The lease ends too early: n1 asks the others before it answers a read, although no other node can lead yet."
       : 'n1 still has its lease, and answers "old", although "new" has been written.',
     ...(isLongest
       ? rowsOf(["n1", "asks"], ["n1", "lease ends"], ["n2", "can lead"])

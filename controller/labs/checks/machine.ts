@@ -147,7 +147,7 @@ function manyAccounts(start: Start): LongCase {
         if (answer === answers[place]) continue;
         return findingOf(differs, [
           ...story,
-          `To ${deposit.account}, n1 answers: ${answers[place]}. n2 answers: ${answer}.`,
+          `For a payment to ${deposit.account}, n1 answers: ${answers[place]}. n2 answers: ${answer}.`,
         ]);
       }
       return null;
@@ -170,7 +170,7 @@ function failureOf(learner: Learner, start: Start, again: Again, found: string):
 
   const recording = recordingOf(learner, ids);
   recording?.set("log");
-  recording?.tell("Both boards start with an empty bank.");
+  recording?.tell("Both nodes start with an empty bank.");
 
   function note(text: string, ...messages: readonly TracedMessage[]): void {
     story.push({ text, place: null });
@@ -254,7 +254,7 @@ function nameOf(account: string): string {
   return /^(Ada|Bob|guest\d+)$/.test(account) ? account : `"${shortened(account, 40)}"`;
 }
 
-const differs = "The boards answer the same payment differently.";
+const differs = "The nodes answer the same payment differently.";
 
 /** A board with the learner's machine. */
 class Board {

@@ -225,7 +225,7 @@ function readAtN3(run: ScriptedRun, story: readonly string[]): Finding | null {
   run.isLate = ({ src, dest }) => src === "n3" && dest === "n1";
   const reading = run.request("n3", { type: "read" });
   endDelays(run);
-  const ending = ["A client reads at n3, whose question to n1 is late.", ...answerText(reading)];
+  const ending = ["A client reads at n3. The request from n3 to n1 is late.", ...answerText(reading)];
   return run.finding((ended) => judge(ended, "atomic"), [...story, ...ending]);
 }
 

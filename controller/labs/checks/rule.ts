@@ -81,7 +81,7 @@ const scenarios: readonly Scenario[] = [
       scene.campaign("n1");
       scene.exchange("n1", "n2", () => false);
       scene.exchange("n1", "n3", () => cluster.raft("n3").lastIndex === 2);
-      scene.note("n1 sends its entry of term 2 to n3. Now three of five boards have it.");
+      scene.note("n1 sends its entry of term 2 to n3. Now three of five nodes have it.");
       scene.cut("n1");
       scene.campaign("n5");
       scene.settle();
@@ -139,7 +139,7 @@ const manyTerms: LongCase = {
         const termMax = name === "isEarlierTerm" || name === "mayCommitByCounting" ? other : Number.POSITIVE_INFINITY;
         const term = wideNumbers.find((each) => each <= termMax && own[name](each, other) !== rules[name](each, other));
         if (term === undefined) continue;
-        const problem = `\`${name}\` decides wrongly for the terms ${grouped(term)} and ${grouped(other)}.`;
+        const problem = `\`${name}\` returns the wrong result for the terms ${grouped(term)} and ${grouped(other)}.`;
         return findingOf(problem, [`\`${name}(${term}, ${other})\` returns ${own[name](term, other)}.`]);
       }
     }

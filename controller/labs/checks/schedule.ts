@@ -35,8 +35,8 @@ export const figure8Check: Check = {
     if (loss === null) {
       const problem =
         dropped === undefined
-          ? "Your schedule replaces no entry that a board has applied."
-          : `"${dropped}" was replaced, but no board had applied it yet.`;
+          ? "Your schedule replaces no entry that a node has applied."
+          : `"${dropped}" was replaced, but no node had applied it yet.`;
       return failureOfScene(scene, problem, "with the broken rule", null);
     }
     const correctRun = runSchedule(learner, correct);
@@ -55,7 +55,7 @@ function runSchedule(learner: Learner, tested: Rules) {
   const areConnected = (one: string, other: string) => one !== other && !cutOff.has(one) && !cutOff.has(other);
   const needBoard = (id: string) => {
     if (!scene.ids.includes(id))
-      throw new LearnerMistake(`There is no board ${valueText(id)}. The boards are "n1" to "n5".`);
+      throw new LearnerMistake(`There is no node ${valueText(id)}. The nodes are "n1" to "n5".`);
   };
   const needLeader = (id: string) => {
     needBoard(id);
@@ -75,7 +75,7 @@ function runSchedule(learner: Learner, tested: Rules) {
     write(id, value) {
       needLeader(id);
       if (!["string", "number"].includes(typeof value)) {
-        throw new LearnerMistake(`\`write\` needs a value after the board, such as "A", but got ${valueText(value)}.`);
+        throw new LearnerMistake(`\`write\` needs a value after the node, such as "A", but got ${valueText(value)}.`);
       }
       scene.write(id, value);
       written.push({ value, index: cluster.raft(id).lastIndex, term: cluster.raft(id).term });

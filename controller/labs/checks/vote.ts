@@ -62,14 +62,14 @@ const manyBoards: LongCase = {
       const votes = majorityOf(size);
       if (votes === rules.majorityOf(size)) continue;
       const harm = 2 * votes > size ? "The smallest majority cannot elect a leader." : "Two candidates can both win.";
-      return findingOf(harm, [`With ${count(size, "board")}, a candidate needs ${count(votes, "vote")}.`]);
+      return findingOf(harm, [`With ${count(size, "node")}, a candidate needs ${count(votes, "vote")}.`]);
     }
     const ids = [...boardsOf(12), "pi-1", "pi-2"];
     for (const first of ids) {
       const second = ids.find((id) => id !== first && isVoteFree(first, id));
       if (second === undefined) continue;
       return findingOf("Two candidates can both win.", [
-        `A board votes for ${first}, and in the same term for ${second}.`,
+        `A node votes for ${first}, and in the same term for ${second}.`,
       ]);
     }
     return null;
@@ -205,7 +205,7 @@ function elect(
   for (const id of candidates) {
     const formerLeader = boardsOf(logs.length).findLast((other) => other !== id) ?? id;
     const stop = startElection(cluster, id, formerLeader, lastTerm);
-    const candidacy = `${id} asks all boards for their votes in term ${lastTerm + 1}.`;
+    const candidacy = `${id} asks all nodes for their votes in term ${lastTerm + 1}.`;
     sentences.push(candidacy);
     recording?.tell(candidacy);
     if (stop !== null) throw stop;

@@ -21,7 +21,7 @@ export const terminalTasks = {
   "own-raft": {
     needs: 19,
     guide: "own-node.md#your-own-raft",
-    task: "Once lab 19 passes, run your Raft as real processes, with real timers. Does it still keep its promises?",
+    task: "Once lab 19 passes, run your Raft as real processes, with real timers. Does it still keep its guarantees?",
     commands: [`${adrift} lab 19 --bench local`],
   },
   "multi-paxos": {

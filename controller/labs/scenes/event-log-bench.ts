@@ -166,7 +166,7 @@ class LogBench {
     const { leader, epoch } = this.#roles();
     const log = this.#logOn(leader);
     if (leader === null || log === undefined) {
-      this.#note(`The producer cannot send "${value}": no running board leads.`, index);
+      this.#note(`The producer cannot send "${value}": no running node leads.`, index);
       return;
     }
     this.#note(`The producer sends "${value}" to ${leader}${acks === 0 ? ", and expects no answer" : ""}.`, index, {

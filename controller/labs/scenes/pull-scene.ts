@@ -103,7 +103,7 @@ export class PullScene {
     if (commitIndex > committed) return ` ${to} commits entry ${commitIndex}.`;
     const counted = this.#held < prevIndex ? ` ${to} counts ${count(this.#held, "entry", "entries")} for it.` : "";
     const isParked = this.problem === null && cluster.messages({ from: to, to: from }).length === 0;
-    return isParked ? `${counted} ${to} has no news, and parks the fetch.` : "";
+    return isParked ? `${counted} ${to} has nothing new to send, so the fetch waits.` : "";
   }
 
   #unsafeCommitOf(id: string): string | null {
@@ -132,7 +132,7 @@ export class PullScene {
     this.#held = held;
     if (prevIndex <= leader.lastIndex) return true;
     if (held > 0 && follower.term === leader.term && follower.termAt(held) !== leader.termAt(held)) {
-      this.problem ??= `${to} counts its entry ${held} for ${from}, which has another one there.`;
+      this.problem ??= `${to} assumes that ${from} has its entry ${held}, but ${from} has a different entry at that index.`;
     }
     return false;
   }

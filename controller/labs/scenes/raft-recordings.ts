@@ -49,7 +49,7 @@ export class ClusterRecording extends Recording {
     this.#cluster = cluster;
     this.#committed = committed;
     for (const id of ids) this.set(id, { look: "off", ...lined("dead") });
-    this.tell("The boards start. A log's entries are dashed until they are committed.");
+    this.tell("The nodes start. A log's entries are dashed until they are committed.");
   }
 
   onMessage(message: Message, isLost: boolean): void {

@@ -128,7 +128,7 @@ export class Scene {
         const first = firstApplied.get(index);
         if (first === undefined) firstApplied.set(index, { id, term });
         else if (first.term !== term) {
-          return `As entry ${index}, ${first.id} has applied one of term ${first.term}, and ${id} one of term ${term}.`;
+          return `${first.id} and ${id} have applied different entries at index ${index}: ${first.id}'s is from term ${first.term}, and ${id}'s is from term ${term}.`;
         }
       }
     }
@@ -159,9 +159,9 @@ export function play(learner: Learner, scene: Scene, action: () => string | null
     // Raft's errors pass through a learner's schedule.
     const cause = error instanceof Stop ? error.cause : error;
     if (cause instanceof InvariantViolation) {
-      return scene.problem ?? `A board stops, because "${cause.invariant}" does not hold.`;
+      return scene.problem ?? `A node stops, because "${cause.invariant}" does not hold.`;
     }
-    if (!(error instanceof Stop)) return scene.problem ?? `A board stops: ${messageOf(error)}`;
+    if (!(error instanceof Stop)) return scene.problem ?? `A node stops: ${messageOf(error)}`;
     scene.isStopped = true;
     return endWithStop(scene, error);
   }

@@ -181,7 +181,7 @@ function contradictionOf(
   );
   if (shown.length === 0) return null;
   const atUs = Math.max(...shown.map(({ toUs }) => toUs ?? endUs));
-  return { atUs, reason: broken.reason, operations: shown, text: `The promise “${broken.name}” is broken.` };
+  return { atUs, reason: broken.reason, operations: shown, text: `The guarantee “${broken.name}” is broken.` };
 }
 
 function storyOf(

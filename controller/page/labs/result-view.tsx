@@ -28,7 +28,7 @@ function verdictOf({ lab, source, isPassed, isChecking, fault, result: { value: 
   if (source === startOf(lab)) return ["", "›", "Your turn"];
   const held = result.results.filter((each) => each.isPassed).length;
   if (held === 0) return ["fails", "✕", "Fails"];
-  return ["fails", "✕", `${held} of ${lab.checks.length} promises ${held === 1 ? "holds" : "hold"}`];
+  return ["fails", "✕", `${held} of ${lab.checks.length} guarantees ${held === 1 ? "holds" : "hold"}`];
 }
 
 export function Verdict({ attempt }: { readonly attempt: Attempt }) {
@@ -120,7 +120,7 @@ function Hints({ attempt, promise }: { readonly attempt: Attempt; readonly promi
   const shown = attempt.hintsShown.value;
   return (
     <div class="hints" aria-live="polite">
-      <span class="small">The promise {promise}. </span>
+      <span class="small">The guarantee {promise}. </span>
       {hints.slice(0, shown).map((hint, at) => (
         <Markdown key={at} text={hint} />
       ))}

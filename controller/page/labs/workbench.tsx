@@ -13,7 +13,7 @@ import { startOf } from "./store/code.ts";
 import type { LabEditor, MarkedLine } from "./tools.ts";
 import { VersionList } from "./version-list.tsx";
 
-/** The paragraph that sets the task, with its numbered promises. */
+/** The paragraph that sets the task, with its numbered guarantees. */
 const briefPattern = /\*\*Your task.*?(?=\n\r?\n(?!1\.))/s;
 
 export function Workbench({ attempt }: { readonly attempt: Attempt }) {

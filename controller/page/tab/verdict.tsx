@@ -76,6 +76,6 @@ function lossWords(answers: number, lost: number, isAllowed: boolean, isOver: bo
   const all = count(answers, "answer");
   const loss = `${grouped(lost)} lost${isAllowed ? ", as this setting allows" : ""}`;
   if (isOver) return { isInvalid: false, title: "✓ Valid", text: `${all}; ${loss}` };
-  if (isAllowed) return { isInvalid: false, title: loss, text: `${all}; no promise is broken so far` };
+  if (isAllowed) return { isInvalid: false, title: loss, text: `${all}; no guarantee is broken so far` };
   return { isInvalid: false, title: `? ${loss}`, text: `${all}; this setting may not allow the loss` };
 }

@@ -89,7 +89,7 @@ export function trialCaveats({
   const caveats = [...new Set(idle), ...(result.remarks ?? []), ...shortfallOf(result)];
   const { verdict, lostWrites = 0 } = judged;
   if (verdict === "valid" && lostWrites > 0) {
-    const why = result.hasNetwork === true ? "losses are allowed" : "its promise allows old reads";
+    const why = result.hasNetwork === true ? "losses are allowed" : "its guarantee allows old reads";
     caveats.push(`The final reads lack ${count(lostWrites, "acknowledged write")}. The run is valid because ${why}.`);
   }
   const isCut = faults.some(({ kind }) => cutKinds.has(kind));

@@ -5,10 +5,10 @@ file: votes.ts
 
 question:
   text: |
-    Each entry in a board's log has the term in which it was written. n1 has three entries, of the terms 1, 1 and 1. n2 and n3 have only
+    Each entry in a node's log has the term in which it was written. n1 has three entries, of the terms 1, 1 and 1. n2 and n3 have only
     two, of the terms 1 and 2. Their entry of term 2 is committed, and a client was told so.
 
-    Suppose that boards vote by a simple rule: the longest log wins. In term 3, n1 asks for votes. What happens?
+    Suppose that nodes vote by a simple rule: the longest log wins. In term 3, n1 asks for votes. What happens?
   choices:
     a: n1 leads, and all is well, because it has the most entries
     b: n1 leads, and the committed entry is lost
@@ -16,28 +16,28 @@ question:
   run: { program: wrong/prefers-the-longer-log.ts, check: complete-log }
   answer: |
     n1 leads, and the committed entry is lost: a leader never takes entries from others, so n1 overwrites entry 2 on n2 and n3. So the
-    simple rule is wrong, and n2 and n3 must refuse their votes. That costs entries 2 and 3 of n1, but they reached no other board, so no
+    simple rule is wrong, and n2 and n3 must refuse their votes. That costs entries 2 and 3 of n1, but they reached no other node, so no
     client relies on them.
 
 checks:
   - check: single-leader
     name: one leader
-    promise: a term has at most one leader, and a majority of the boards can elect one
+    promise: a term has at most one leader, and a majority of the nodes can elect one
     hints:
-      - Two boards lead the same term. Which boards have voted for each of them? Has a board voted for both?
-      - "A board has one vote in each term. `votedFor` is the board that has it, or `null`. The same candidate may ask again, because the answer can be lost."
-      - "This only helps if both candidates need the vote of a common board. How many votes must each of them need, so that two groups of voters always overlap?"
+      - Two nodes lead the same term. Which nodes have voted for each of them? Has a node voted for both?
+      - "A node has one vote in each term. `votedFor` is the node that has it, or `null`. The same candidate may ask again, because the answer can be lost."
+      - "This only helps if both candidates need the vote of a common node. How many votes must each of them need, so that two groups of voters always overlap?"
     mistakes:
       half:
         when: '\nn4[^]*both lead'
         hint: |
-          With four boards, each of two candidates has two votes. Half of the boards is not a majority: what is the smallest number that is
-          more than half, for an even and for an odd number of boards?
+          With four nodes, each of two candidates has two votes. Half of the nodes is not a majority: what is the smallest number that is
+          more than half, for an even and for an odd number of nodes?
       too-many:
         when: does not become leader|smallest majority
         hint: |
-          A majority is alive, but its votes are not enough. If you need more votes than necessary, a few dead boards stop the
-          cluster. How many are necessary, so that any two groups of voters share a board?
+          A majority is alive, but its votes are not enough. If you need more votes than necessary, a few dead nodes stop the
+          cluster. How many are necessary, so that any two groups of voters share a node?
   - check: complete-log
     name: nothing is lost
     promise: in addition, a new leader has every committed entry

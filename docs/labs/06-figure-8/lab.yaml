@@ -6,7 +6,7 @@ file: schedule.ts
 question:
   text: |
     At first, only n1 and n2 have an entry of term 2. Then n1 leads again, in a new term, and copies this old entry to one more
-    board. After that, three of five boards have it.
+    node. After that, three of five nodes have it.
 
     Is the entry safe?
   choices:
@@ -23,15 +23,15 @@ checks:
     name: figure 8
     promise: the broken Raft loses an applied entry, with at most 6 faults
     hints:
-      - Which board could win an election although a majority has "A"? What must be in its log?
-      - "A log that ends in a later term wins. So n5 must lead once while n1 is cut off: then it has an entry of its own, which no other board needs to get."
+      - Which node could win an election although a majority has "A"? What must be in its log?
+      - "A log that ends in a later term wins. So n5 must lead once while n1 is cut off: then it has an entry of its own, which no other node needs to get."
       - "Then heal the cables, and let n1 lead again. It copies \"A\" to a majority, and applies it. Cut it off, and let n5 lead once more."
     mistakes:
       too-many:
         when: are enough
         hint: |
-          Each `cut` and each `heal` is a fault. Which of them changes nothing? A board that no longer leads does no harm.
+          Each `cut` and each `heal` is a fault. Which of them changes nothing? A node that no longer leads does no harm.
 
 end: |
-  Raft's rule against this: a leader counts only entries of its own term. As soon as a majority has one of these, no board without it
+  Raft's rule against this: a leader counts only entries of its own term. As soon as a majority has one of these, no node without it
   can win an election, and all entries before it are safe, too.

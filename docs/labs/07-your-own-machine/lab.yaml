@@ -5,27 +5,27 @@ file: bank.ts
 
 question:
   text: |
-    Boards run the same bank. Raft gives all of them the same payments, in the same order. For each payment, every board draws the number
+    Nodes run the same bank. Raft gives all of them the same payments, in the same order. For each payment, every node draws the number
     of the receipt with `Math.random()`.
 
-    Ada deposits 10. What do the boards answer?
+    Ada deposits 10. What do the nodes answer?
   choices:
     a: all the same
     b: the same balance, but other receipts
     c: Raft notices it, and they draw again
   run: { program: start/bank.ts, check: same-machines }
   answer: |
-    The same balance, but other receipts. Raft ensures that all boards apply the same commands, but not that your code does the
+    The same balance, but other receipts. Raft ensures that all nodes apply the same commands, but not that your code does the
     same with them. If the leader dies, the next one does not have Ada's receipt.
 
 checks:
   - check: same-machines
     name: same answers
-    promise: all boards answer each payment in the same way, and no two payments have the same receipt
+    promise: all nodes answer each payment in the same way, and no two payments have the same receipt
     hints:
       - Which part of the answer does not come from the payment, or from earlier ones?
-      - "A board may use neither random numbers nor its own clock. What all boards share is the log, and each payment has its place in it."
-      - "`apply` gets a second argument, the `context` of the log entry. Its `index` is the same on all boards, and different for each payment."
+      - "A node may use neither random numbers nor its own clock. What all nodes share is the log, and each payment has its place in it."
+      - "`apply` gets a second argument, the `context` of the log entry. Its `index` is the same on all nodes, and different for each payment."
     mistakes:
       uses-the-time:
         code: timeMs
@@ -34,7 +34,7 @@ checks:
           A leader can write two payments in the same millisecond. What else does `context` have, which differs for each payment?
   - check: snapshot
     name: from a snapshot
-    promise: a board that starts from a snapshot answers like all others
+    promise: a node that starts from a snapshot answers like all others
     hints:
       - n2 has not seen the payments before the snapshot. What does it know about them?
       - "`snapshot` returns a list of items, as JSON. A new machine gets them in `restore`, one after the other."
@@ -68,4 +68,4 @@ mistakes:
 end: |
   The key-value store of Adrift's boards has the same interface, in device/machine/machine.ts. If all copies start
   in the same state, apply the same commands in the same order, and use nothing else, they reach the same state. But not at the same
-  moment: a board can lag behind without knowing it. So a client may not simply read from any of them.
+  moment: a node can lag behind without knowing it. So a client may not simply read from any of them.

@@ -24,10 +24,10 @@ question:
 checks:
   - check: lease-ends
     name: no old value
-    promise: the lease ends before another board can lead, even if clocks are wrong by up to 5 %
+    promise: the lease ends before another node can lead, even if clocks are wrong by up to 5 %
     hints:
       - n1 answers alone, although n2 already leads. How long is it certain that there is no other leader?
-      - "When the others agree, they vote for no other board for `electionTimeout`. So the lease can last as long, but from which moment?"
+      - "When the others agree, they vote for no other node for `electionTimeout`. So the lease can last as long, but from which moment?"
       - "Begin with `startedAt`: the others may have agreed directly after the question. Then make the lease shorter, because of the clocks."
     mistakes:
       begins-with-the-answer:
@@ -45,12 +45,12 @@ checks:
     name: no needless question
     promise: in addition, the lease lasts as long as it can
     hints:
-      - The lease ends, but no other board can lead yet. By how much is it too short?
+      - The lease ends, but no other node can lead yet. By how much is it too short?
       - "Fast clocks measure `electionTimeout` when only `electionTimeout / (1 + drift)` has passed. What does n1's slow clock show then?"
       - "A slow clock shows `1 - drift` of the time that has passed. Apply both to `electionTimeout`."
     mistakes: {}
 
 end: |
-  A lease replaces a question to the other boards with trust in clocks. If a clock is wrong by more than you allowed for, clients read old
+  A lease replaces a question to the other nodes with trust in clocks. If a clock is wrong by more than you allowed for, clients read old
   values. So Adrift's boards ask a majority, unless you turn leases on. `npx adrift fuzz --mutant leases-that-ignore-clock-drift` shows
   what happens with the usual mistake.

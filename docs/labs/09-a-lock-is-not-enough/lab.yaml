@@ -22,7 +22,7 @@ question:
 checks:
   - check: fenced
     name: no old write
-    promise: after a write of the next holder, the store accepts none of an earlier one
+    promise: once a newer holder of the lock has written, the store refuses writes from older holders
     hints:
       - Anna's write arrives after Ben's. What does the store know about both, apart from the balance?
       - "Each request has the token of its lock, and later locks have greater tokens. What must the store remember, so that it can see that Anna's is old?"

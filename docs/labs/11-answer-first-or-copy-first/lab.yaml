@@ -5,10 +5,10 @@ file: leader.ts
 
 question:
   text: |
-    A shop counts visits and orders in a cache on three boards. n1 leads: it applies each write, and copies it to the others. It can
+    A shop counts visits and orders in a cache on three nodes. n1 leads: it applies each write, and copies it to the others. It can
     answer first and copy afterwards, or copy first and answer afterwards.
 
-    Now n1's cable is cut, and another board takes over. The shop runs beside n1, and sends it about 400 writes a second. How many answered writes
+    Now n1's cable is cut, and another node takes over. The shop runs beside n1, and sends it about 400 writes a second. How many answered writes
     are lost in each way, if the cut lasts for seconds? And how long did a client wait for an answer before the cut?
   choices:
     a: "answer first loses a few; copy first loses none, and waits several times as long"
@@ -61,13 +61,13 @@ checks:
       always-waits:
         when: Nearly all visits
         hint: |
-          Copying first loses nothing, but each answer needs messages to another board and a write to its disk. The shop
+          Copying first loses nothing, but each answer needs messages to another node and a write to its disk. The shop
           accepts the loss of 20 writes. How can you use that?
   - check: no-lost-order
     name: no lost order
     promise: in addition, a cut loses no answered order
     hints:
-      - A lost visit spoils a statistic, but a lost order is a customer who was promised something. Must both follow the same rule?
+      - A lost visit spoils a statistic, but a lost order is a customer who waits in vain. Must both follow the same rule?
       - "Only visits must be quick. `key` tells you which kind of write you are asked about."
       - "Copy first for orders, and keep your limit for visits."
     mistakes:

@@ -8,7 +8,7 @@ question:
     A partition of an event log has replicas on n1, n2 and n3, and n1 leads. The topic has min.insync.replicas=2. A producer uses acks=1:
     it counts a record as written when the leader has acknowledged it.
 
-    Cables can be cut, and one board can be destroyed. Can such a record be lost?
+    Cables can be cut, and one node can be destroyed. Can such a record be lost?
   choices:
     a: no, since min.insync.replicas=2 makes the leader wait for a second copy
     b: no, since the leader has it on its disk
@@ -23,8 +23,8 @@ checks:
     name: acks=0
     promise: in the row acks=0, each fault loses a record, and each "safe" is true
     hints:
-      - Look at the logs at the end. Which boards have the record, and when did they get it?
-      - A record can be lost as long as only one board has it. How can the leader get a record that it cannot pass on?
+      - Look at the logs at the end. Which nodes have the record, and when did they get it?
+      - A record can be lost as long as only one node has it. How can the leader get a record that it cannot pass on?
       - Cut the leader off first, and send then. Give the others time to elect a leader that lacks the record.
     mistakes:
       copied:
@@ -35,7 +35,7 @@ checks:
         when: 'n1''s cable is cut\.\n.* to n1,.*\n.*cables are healed'
         hint: |
           For a moment only n1 had the record. But the cable was healed before the others noticed the cut, so n1 still leads, and they copy
-          its log. What if another board led by then?
+          its log. What if another node led by then?
       new-leader:
         when: 'sends "\w+" to n2'
         hint: |
@@ -46,10 +46,10 @@ checks:
           With acks=0 the producer waits for nothing. Can a setting of the topic change that? A function may stand in several cells.
   - check: acks-1
     name: acks=1
-    promise: the same in the row acks=1
+    promise: in the row acks=1, each fault loses a record, and each "safe" is true
     hints:
-      - How many boards have a record at the moment at which the leader acknowledges it?
-      - The leader acknowledges without asking any other board. Try the fault of the row above.
+      - How many nodes have a record at the moment at which the leader acknowledges it?
+      - The leader acknowledges without asking any other node. Try the fault of the row above.
     mistakes:
       minimum:
         when: is not safe
@@ -58,7 +58,7 @@ checks:
           Read again what min.insync.replicas does. For which value of acks does it cause an error?
   - check: acks-all
     name: acks=all
-    promise: the same in the row acks=all
+    promise: in the row acks=all, each fault loses a record, and each "safe" is true
     hints:
       - The leader waits for all replicas that are in sync. How few can that be in this column?
       - A follower that is cut off is no longer in sync after a while. Then the leader does not wait for it.
@@ -77,23 +77,23 @@ checks:
         when: counts no record as written
         hint: |
           The leader never acknowledged the record: it was waiting for its followers. It stops waiting for one only when a majority of the
-          five boards has agreed that this one is out of sync. That takes time, and the leader's own cable.
+          five nodes has agreed that this one is out of sync. That takes time, and the leader's own cable.
   - check: only-cables
     name: only cables
-    promise: no fault destroys a board where cables are enough
+    promise: no fault destroys a node where cables are enough
     hints:
       - When a replica returns and finds another leader, what does it do with the records that this leader lacks?
-      - Cut the leader off, let it accept a record, and wait until another board leads.
+      - Cut the leader off, let it accept a record, and wait until another node leads.
     mistakes:
       destroys:
         when: is destroyed
         hint: |
           Your fault works, but it makes these settings look better than they are. A record can also vanish from a disk that works. Which
-          board's log counts after an election?
+          node's log counts after an election?
 
 end: |
-  Only acks=all together with min.insync.replicas of at least 2 survives the loss of a board. The price is availability: with 3, a single
+  Only acks=all together with min.insync.replicas of at least 2 survives the loss of a node. The price is availability: with 3, a single
   cut follower stops all writes. So the usual choice, and Adrift's default, is three replicas and a minimum of 2.
 
-  Adrift's replicas confirm a record when it is on their disk. Kafka's do so from memory by default, so a power cut of all boards can lose
+  Adrift's replicas confirm a record when it is on their disk. Kafka's do so from memory by default, so a power cut of all nodes can lose
   records even in the safe cells. `npx adrift run --list` has experiments with the event log, and `npx adrift open latest` shows their replicas.

@@ -33,7 +33,7 @@ checks:
         hint: |
           n2 has only asked for this entry, and its log is still empty. If a follower fetches from entry `from` on, how many does it have?
       diverging:
-        when: 'n2  \[1\]\[1\][^]*(only on the disk of n1|has another one)'
+        when: 'n2  \[1\]\[1\][^]*(only on the disk of n1|has a different entry)'
         hint: |
           n2 has an entry with this number, but compare its term with that of the leader's. Their logs diverge, and n2 will remove its
           entry. What can such a fetch acknowledge?
@@ -51,14 +51,14 @@ checks:
     name: never replaced
     promise: in addition, no later leader replaces a committed entry, and no append is sent
     hints:
-      - Three of five boards had entry 2 when n1 committed it. Why could n5 still win the election?
+      - Three of five nodes had entry 2 when n1 committed it. Why could n5 still win the election?
       - "Voters compare the terms of their last entries. The entry of n5 has a later term than the one that n1 committed. Which entry on n3 would have stopped n5?"
       - "Only an entry of the leader's own term is safe as soon as a majority has it. All earlier entries are committed with it."
     mistakes:
       never:
         when: never commits
         hint: |
-          A majority has the leader's newest entry, which no other board can outvote. `mayCommit` still refuses it.
+          A majority has the leader's newest entry, which no other node can outvote. `mayCommit` still refuses it.
 
 end: |
   Only the direction has changed: a fetch is request, acknowledgement and heartbeat in one, and the commit rule is still Raft's. Kafka itself

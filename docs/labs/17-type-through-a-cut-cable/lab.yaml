@@ -44,7 +44,7 @@ checks:
           1. What must a node know in order to add them?
   - check: list
     name: shopping list
-    promise: what a person removes is gone, and what a person adds after that, or without knowing of it, stays
+    promise: a removed item is gone, unless a person adds it again afterwards, or before the removal has arrived
     hints:
       - A person has removed the milk, and then it comes back. Which copy brought it?
       - "A copy without milk can mean two things: the node has never received it, or has removed it. So a node must also send what was removed."

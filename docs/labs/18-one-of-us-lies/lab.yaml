@@ -68,5 +68,5 @@ mistakes:
       a shortened or changed text can equal another one. A `Map` or a `Set` of whole texts has none of these problems.
 
 end: |
-  Your nodes keep their promises, whatever one of the four does. With three nodes there is no such rule: if you wait for all three, a silent liar stops
+  Your nodes keep their guarantees, whatever one of the four does. With three nodes there is no such rule: if you wait for all three, a silent liar stops
   everything, and if you wait for two, a liar can split the others. To tolerate f liars, you need more than 3f nodes.

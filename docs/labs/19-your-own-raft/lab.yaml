@@ -51,7 +51,7 @@ checks:
     promise: terms, votes and logs survive crashes
     stage: { page: 4-restart.md, answer: steps/restart }
     hints:
-      - What had the node promised to others before it crashed? What does it know of that afterwards?
+      - What had the node confirmed to others before it crashed? What does it know of that afterwards?
       - Find each line that changes the term, the vote or the log. Does a save follow in the same handler?
       - Save all three together, load all three at the start, and report them. Everything else begins anew, the commit index and the store too.
   - check: raft-figure-8

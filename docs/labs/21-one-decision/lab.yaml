@@ -39,14 +39,14 @@ checks:
         `accepted`: at a majority, decide the value that you sent in `accept`.
   - check: paxos-repeats
     name: repeats
-    promise: the same, although messages arrive several times
+    promise: only one value is decided, even if messages arrive several times
     hints:
       - Look for a message that arrives once more. What did its second arrival change?
       - Two answers from one node are not two nodes.
       - Keep the senders of the answers in a `Set` or a `Map`, in both phases, and begin each ballot with empty ones.
   - check: paxos-restarts
     name: restarts
-    promise: the same, although nodes restart
+    promise: only one value is decided, even if nodes restart
     hints:
       - Compare what the node had sent before its restart with what it had saved. On what do the others still rely?
       - A node must remember the highest ballot that it has seen, and the value that it has accepted with its ballot. `node.save` replaces all that was saved before.

@@ -28,21 +28,21 @@ checks:
       - In the second phase, the coordinator sends all shards its decision. That is commit if all have voted yes, and otherwise abort. Only on that message does a shard call `commit()` or `abort()`.
   - check: transfer-network
     name: network
-    promise: also if messages are lost, repeated or late
+    promise: all shards commit or none, even if messages are lost, repeated or late
     hints:
       - Which node waits for the message that is lost or late? And what does a second copy of a message change?
       - Send a message again and again with `node.after`, until it is answered. The decision needs an answer too.
       - Keep the names of the shards that have answered in a `Set`, for each phase. Decide only once, and ignore later votes. Every 100 ms, send the message of the present phase to the shards that are not in the set. A shard answers every copy, `prepare` with its vote and the decision with `done`.
   - check: transfer-crashes
     name: crashes
-    promise: also if nodes crash and start again
+    promise: all shards commit or none, even if nodes crash and start again
     hints:
       - What has the node forgotten in its crash, and which other node relies on it?
-      - Save that the transfer has begun, and later the decision, in the handler that sends those messages.
+      - Save that the transfer has begun, and later the decision, each before you send its messages.
       - Timers end with a crash. Save the coordinator's phase (prepare, commit or abort) whenever it changes. If `node.saved` has a phase at the start, send its message to all shards until each has answered again. A shard that only answers needs to save nothing.
   - check: transfer-patience
     name: patience
-    promise: also if a fault lasts for years
+    promise: all shards commit or none, even if a fault lasts for years
     hints:
       - Does a node give up after some time, or after a number of tries? What can it know about the others then?
       - A coordinator that has not decided may give up and abort. After the decision, the nodes must try until every locked shard has it. Remove every limit on those tries, and every timer that makes a locked shard commit or abort.
@@ -60,3 +60,6 @@ mistakes:
 end: |
   This is two-phase commit. It never leaves half a transfer, but it can block: while the coordinator is dead, a shard that has voted yes
   may have to keep its account locked. If several nodes make the decision by consensus, any majority of them can end that wait.
+
+  Check one thing yourself: does your coordinator save its decision before it sends it? Both orders pass here, because `node` holds back a
+  handler's messages until its state is saved. A real network does not wait. Write the decision to disk first, and only then send it.
