@@ -1,9 +1,20 @@
-/** A run as plain data, which the page plays on the table. It is the same for all protocols. */
+/** A run as plain data, which the page shows step by step. It is the same for all protocols. */
+
+import type { Choices, Play } from "./play.ts";
 
 export type Trace = {
+  /** A failing run ends at its violation. */
   readonly steps: readonly TraceStep[];
   /** States whose logs are also shown side by side, as in a paper's figure. */
   readonly panels: readonly TraceStep[];
+  /** What is wrong at the last step. */
+  readonly problem?: string;
+  /** Repeats the run. Absent if it cannot be taken over. */
+  readonly play?: Play;
+  /** What the user can do after the last step. Only in a run that was played, and has no problem. */
+  readonly choices?: Choices;
+  /** Present if moves no longer apply since an edit: the index of the step before the first of them, and why. */
+  readonly skipped?: { readonly step: number; readonly text: string };
 };
 
 export type TraceStep = {
@@ -16,9 +27,49 @@ export type TraceStep = {
   readonly cards: readonly Card[];
   /** The groups of boards that reach each other. */
   readonly sides: readonly (readonly string[])[];
+  /** Those that arrive or are lost in this step, and the latest of those that are on their way. */
   readonly messages: readonly TracedMessage[];
   /** What the learner's code printed in this step. */
   readonly prints?: readonly Print[];
+
+  // Only runs of nodes have the following fields.
+
+  readonly atUs?: number;
+  /** Absent if no code ran, as in a fault or a loss. */
+  readonly turn?: TracedTurn;
+  /** Sentences on what followed, such as `n1 leads term 2.` */
+  readonly notes?: readonly string[];
+  /** The cables between two nodes that are cut, such as `n1-n2`. */
+  readonly cuts?: readonly string[];
+  /** Whether it repeats an earlier step and changes nothing, as most heartbeats do. */
+  readonly isRoutine?: boolean;
+  /** Whether it led to the problem. */
+  readonly isCause?: boolean;
+  /** How many moves of the trace's `play` lead here. Absent if the run cannot be taken over at this step. */
+  readonly moveCount?: number;
+};
+
+/** One run of a node's code. */
+export type TracedTurn = {
+  readonly node: string;
+  /** What it ran on. */
+  readonly input: "start" | "timer" | TracedMessage;
+  readonly sent: readonly TracedMessage[];
+  /** The saved state after the turn, with its changes. */
+  readonly saved: readonly Field[];
+  /** The first and the last line of the learner's function that ran. */
+  readonly lines?: readonly [first: number, last: number];
+  /** What it threw. Nothing of such a turn is sent or saved. */
+  readonly error?: { readonly text: string; readonly place: string | null };
+};
+
+/** A part of a message or a saved state, such as `term` or `log[2]`. */
+export type Field = {
+  readonly name: string;
+  /** Empty if the turn has removed the field. */
+  readonly text: string;
+  /** Present if the turn has changed the field. Empty if it is new. */
+  readonly before?: string;
 };
 
 /** A line that a learner's code has printed. */
@@ -31,23 +82,38 @@ export type Print = {
   readonly text: string;
 };
 
-/** The fields of the table's `Machine` that traces use, and `state`: what the machine has saved or holds, in full. */
+/** The fields of the cluster view's `Machine` that traces use, and `state`: what the machine has saved or holds. */
 export type Card = {
   readonly name: string;
   readonly kind: "board" | "client";
-  readonly look?: "plain" | "strong" | "off";
+  readonly look?: "plain" | "strong" | "off" | "failed";
   readonly tone?: number;
-  readonly lines?: readonly { readonly text: string }[];
-  readonly log?: readonly { index: number; text: string; tone?: number; state: "final" | "open" }[];
+  readonly role?: CardLine;
+  readonly badge?: string;
+  readonly dial?: { readonly text: string; readonly look: "ring" | "filled" | "dashed" };
+  readonly lines?: readonly CardLine[];
+  readonly log?: readonly { index: number; text: string; tone?: number; state: "final" | "open" | "lost" }[];
   readonly state?: string;
+};
+
+type CardLine = {
+  readonly text: string;
+  readonly look?: "plain" | "strong" | "wrong";
+  readonly tally?: { count: number; of: number; needed?: number; names?: readonly string[] };
 };
 
 /** It arrives in its step, unless it has a `loss` or `isWaiting`. */
 export type TracedMessage = {
+  /** Links a turn's `sent` to the arrival or loss. No turn has sent a client's request. A duplicate has the original's id. */
+  readonly id?: string;
   readonly from: string;
   readonly to: string;
   readonly label: string;
   readonly content?: string;
+  /** The content without its type. */
+  readonly fields?: readonly Field[];
+  /** Its term or ballot. */
+  readonly tone?: number;
   /** The learner's line that sent it. */
   readonly place?: string | null;
   readonly loss?: string;
