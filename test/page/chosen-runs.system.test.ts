@@ -11,7 +11,7 @@ describe.skipIf(lacksBrowser)("exercises with settings, by keyboard on a phone's
   test("timeouts stay for comparison, and one of each kind finishes the step", async () => {
     const page = await open("#try/timeout", { viewport });
     for (const timeout of ["300", "600"]) {
-      await page.getByText("find one with false suspicions").waitFor();
+      await page.getByText("find a timeout with false suspicions").waitFor();
       await button(page, timeout).press("Enter");
       // This skips to the end. If the run is over already, it plays again.
       await page.locator(".step-frame > nav .quiet").press("Enter");

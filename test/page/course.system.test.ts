@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { pathOf, titleOf } from "../../controller/labs/course/course.ts";
+import { effortOf, mainSteps, optionalSteps, pathOf, titleOf } from "../../controller/labs/course/course.ts";
 import { readCourse } from "../../controller/labs/course/read-course.ts";
 import { solutions } from "../../controller/page/tab/tries/solutions.fixture.ts";
 import { button, lacksBrowser } from "../browser.fixture.ts";
@@ -13,16 +13,22 @@ const path = pathOf(course);
 const calm = { reducedMotion: "reduce" } as const;
 const link = (page: Page, name: string | RegExp) => page.getByRole("link", { name, exact: true }).first();
 
+/** Stores steps as passed, as every release does. */
+function storePassed(ids: readonly string[]): void {
+  for (const id of ids) localStorage.setItem(`adrift ${id}`, '{"progress":{"isPassed":true,"earlier":null}}');
+}
+
 describe.skipIf(lacksBrowser)("the course", () => {
   const { open, addressOf } = usePage();
 
-  test.each(course)("Next alone leads through the chapter $title, and into the next one", async ({ title, steps }) => {
+  test.each(course)("Next alone leads through the chapter $title, and into the next one", async (chapter) => {
+    const [steps, main] = [mainSteps(chapter.steps), mainSteps(path)];
     const page = await open(steps[0].address, calm);
     const next = page.locator(".step-frame > nav > .next");
     for (const [at, step] of steps.entries()) {
-      const following = path[path.indexOf(step) + 1];
+      const following = main[main.indexOf(step) + 1];
       await reachStep(page, step);
-      await page.getByText(`${title}, ${at + 1} of ${steps.length}`).waitFor();
+      await page.getByText(`${chapter.title}, ${at + 1} of ${steps.length}`).waitFor();
       while (!(await next.innerText()).startsWith("Next: ")) {
         const { step: part, phase } = await page.locator("main").evaluate(({ dataset }) => ({ ...dataset }));
         await next.press("Enter");
@@ -34,8 +40,36 @@ describe.skipIf(lacksBrowser)("the course", () => {
     }
   });
 
+  test("each optional step is offered by the step before it", async () => {
+    const page = await open("", calm);
+    await page.evaluate(storePassed, ["try moments", "story partial"]);
+    for (const { title, steps } of course) {
+      await page.goto(addressOf(mainSteps(steps).at(-1).address));
+      for (const step of optionalSteps(steps)) {
+        await link(page, `${titleOf(step)} (${effortOf(step)})`).click();
+        await reachStep(page, step);
+        await page.getByText(`${title}, optional`).waitFor();
+      }
+    }
+  });
+
+  test("progress from the earlier order keeps its ticks, and goes on with what it lacks", async () => {
+    const page = await open("", calm);
+    await page.evaluate(storePassed, [
+      "story one-row",
+      "try moments",
+      "lab 01-two-threads",
+      "read report",
+      "story copies",
+    ]);
+    await page.reload();
+    await link(page, /^Go on.*An election/).waitFor();
+    await page.getByText("2 of 3 done").click();
+    await page.getByText("Read the report ✓ done").waitFor();
+  });
+
   test("a story can be skipped, and a try notices a miss and its end", async () => {
-    const page = await open("#story/copies/1", calm);
+    const page = await open("#story/generals/1", calm);
     await link(page, "skip story").click();
     await page.waitForURL(/labs.html#2$/);
     await page.goto(addressOf("#try/overlap"));
@@ -43,7 +77,7 @@ describe.skipIf(lacksBrowser)("the course", () => {
     await page.getByText("Not this one").waitFor();
     const expectNoBarriers = await barrierFinder(page);
     await solve(page, solutions.overlap, () => expectNoBarriers("a try"));
-    await page.getByText("Chapter 1").click();
+    await page.getByText("Chapter 2").click();
     await link(page, "Clients whose operations overlap ✓").waitFor();
     await page.keyboard.press("Escape");
     await button(page, "start again").click();
@@ -67,7 +101,7 @@ describe.skipIf(lacksBrowser)("the course", () => {
     await page.getByRole("heading", { name: "Learn and teach" }).waitFor();
     await page.getByRole("searchbox").fill("quorum");
     expect(await page.locator("main p:has(small) a").first().getAttribute("href")).toContain("glossary.md#");
-    await link(page, "Go on with: The rules beside Figure 2").click();
+    await link(page, "Go on with: The paper's rules in Adrift's code").click();
     await button(page, "Mark as done").click();
     await page.reload();
     await page.getByText("✓ Done").waitFor();

@@ -33,7 +33,7 @@ describe.skipIf(lacksBrowser)("finding the moments", () => {
     }
     await page.getByText("A random history").waitFor();
     await page.goto(addressOf(""));
-    await page.getByRole("link", { name: /^Go on.*Two threads/ }).waitFor();
+    await page.getByText("1 of 3 done").waitFor();
   });
 
   test("keys and the mouse move dots past each other, and wrong answers are explained", async () => {

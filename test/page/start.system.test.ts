@@ -31,7 +31,7 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
     const first = page.locator(".chapters ul li[aria-current=step] a");
     expect(await link(page, /^Start the course/).getAttribute("href")).toBe(await first.getAttribute("href"));
     expect(await link(page, /^Start the course/).textContent()).toContain(await first.textContent());
-    expect(await page.locator(".chapters [open] h3").allTextContents()).toEqual(["1. Concurrency"]);
+    expect(await page.locator(".chapters [open] h3").allTextContents()).toEqual(["1. Crashes and lost messages"]);
     for (const chapter of (await page.locator(".chapters summary").all()).slice(1)) await chapter.press("Enter");
     for (const { id, title } of storyList) {
       expect(await page.locator(`.chapters a[href="${storyLink(id)}"]:visible`).textContent()).toBe(title);

@@ -98,10 +98,10 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
 
   test("the last step counts as progress and leads on, and a wrong address to the nearest place", async () => {
     const page = await open(storyLink("copies", 99), { reducedMotion: "reduce" });
-    await button(page, "Next: Lab 2: It may go away").click();
-    await page.getByRole("heading", { name: "It may go away" }).waitFor();
+    await button(page, "Next: An election").click();
+    await page.getByRole("heading", { name: "An election" }).waitFor();
     await page.getByRole("link", { name: "Adrift" }).click();
-    await page.getByRole("link", { name: "Go on Lab 2" }).waitFor();
+    await page.getByRole("link", { name: "Go on An election" }).waitFor();
     await page.getByText("Why copies ✓ done").waitFor();
     await page.goto(`${address}#story/nothing/1`);
     await page.getByText("There is no story “nothing”.").waitFor();

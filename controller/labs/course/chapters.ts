@@ -7,15 +7,18 @@ import { terminalTasks } from "./terminal-tasks.ts";
 type PlannedChapter = {
   readonly title: string;
   readonly question: string;
+  readonly isBasic?: true;
   /** A number is a lab. */
   readonly steps: readonly (CourseStep | number)[];
+  /** Offered at the end of the chapter. No step in any chapter's `steps` may rest on these. */
+  readonly optional: readonly (CourseStep | number)[];
 };
 
 function story(id: string, title: string, minutes: number): CourseStep {
   return { id: `story ${id}`, kind: "watch", story: id, title, minutes, address: `#story/${id}/1` };
 }
 
-/** A task on the table. `page/tab/tries/tries.ts` has its run and its goals. */
+/** An exercise in the cluster view. `page/tab/tries/tries.ts` has its run and its goals. */
 function onTable(name: string, title: string, minutes: number): CourseStep {
   return { id: `try ${name}`, kind: "try", title, minutes, address: `#try/${name}` };
 }
@@ -51,51 +54,57 @@ export const labOrder: Readonly<Record<number, Pick<CourseStep, "needs" | "canWa
 
 export const chapters: readonly PlannedChapter[] = [
   {
-    title: "Concurrency",
-    question: "What goes wrong when two things happen at once?",
-    steps: [
-      story("one-row", "Two requests, one row", 4),
-      onTable("moments", "Find the moments", 10),
-      questionOf(1, "Two threads lose an update"),
-      1,
-      onTable("overlap", "Clients whose operations overlap", 5),
-      inGuide("report", "Read the report", "experiments.md#read-the-report", 5),
-      paper("linearizability", "Linearizability", 30),
-    ],
-  },
-  {
     title: "Crashes and lost messages",
-    question: "What does a missing answer mean?",
+    question: "What happens when a cable is cut?",
+    isBasic: true,
     steps: [
-      story("copies", "Why copies", 3),
+      story("copies", "Why copies", 4),
+      story("election", "An election", 5),
+      onTable("lost-cable", "A leader loses its cable", 3),
+      story("generals", "Two generals", 5),
       2,
-      story("generals", "Two generals", 3),
       story("detector", "Slow or dead?", 3),
       onTable("timeout", "Choose a timeout", 3),
-      onTable("lost-cable", "A leader loses its cable", 5),
-      inGuide("consensus", "Consensus in ten minutes", "ten-minutes.md", 10),
-      paper("note", "A Note on Distributed Computing", 30),
+    ],
+    optional: [paper("note", "A Note on Distributed Computing", 30)],
+  },
+  {
+    title: "Concurrency",
+    question: "What goes wrong when two things happen at once?",
+    isBasic: true,
+    steps: [
+      story("one-row", "Two requests, one row", 5),
+      onTable("overlap", "Clients whose operations overlap", 2),
+      onTable("moments", "Find the moments", 10),
+    ],
+    optional: [
+      questionOf(1, "Two threads lose an update"),
+      1,
+      inGuide("report", "Read the report", "experiments.md#read-the-report", 5),
+      paper("linearizability", "Linearizability", 30),
     ],
   },
   {
     title: "Raft",
     question: "How do boards agree, although any of them may fail?",
     steps: [
-      story("election", "An election", 4),
-      story("split-vote", "A split vote", 2),
-      onTable("next-leader", "Cut cables, and predict the next leader", 10),
+      onTable("next-leader", "Cut cables, and predict the next leader", 3),
+      story("split-vote", "A split vote", 3),
       3,
-      story("write", "A write", 3),
-      story("split", "Two against three", 4),
+      story("write", "A write", 4),
+      story("split", "Two against three", 6),
+      onTable("rule", "Break a rule", 3),
       4,
       5,
-      story("figure-8", "Figure 8", 4),
+      story("figure-8", "Figure 8", 6),
       6,
       story("pre-vote", "Pre-vote", 3),
       story("partial", "A partial partition", 2),
-      onTable("rule", "Break a rule", 5),
-      inGuide("rules", "The rules beside Figure 2", "experiments.md#read-the-rules-beside-figure-2", 15),
+    ],
+    optional: [
+      inGuide("consensus", "Consensus in ten minutes", "ten-minutes.md", 10),
       paper("raft", "Raft", 60),
+      inGuide("rules", "The paper's rules in Adrift's code", "experiments.md#read-the-rules-beside-figure-2", 15),
     ],
   },
   {
@@ -103,10 +112,12 @@ export const chapters: readonly PlannedChapter[] = [
     question: "Does it hold for your code?",
     steps: [
       { ...onTable("votes", "An election, vote by vote", 3), kind: "watch" },
-      paper("bendersky", "Implementing Raft", 60, "Articles"),
-      inGuide("invariants", "What your Raft must never do", "../reference/invariants.md#in-your-own-raft", 5),
       19,
       inTerminal("own-raft", "Run your Raft as real processes", 5),
+    ],
+    optional: [
+      paper("bendersky", "Implementing Raft", 60, "Articles"),
+      inGuide("invariants", "What your Raft must never do", "../reference/invariants.md#in-your-own-raft", 5),
     ],
   },
   {
@@ -119,6 +130,8 @@ export const chapters: readonly PlannedChapter[] = [
       23,
       inTerminal("experiments", "Run three experiments", 10),
       inTerminal("own-experiment", "Write an experiment", 15),
+    ],
+    optional: [
       inGuide("divergence", "What a real system needs beyond the paper", "../divergence.md", 20),
       paper("state-machines", "The State Machine Approach", 60),
     ],
@@ -127,25 +140,24 @@ export const chapters: readonly PlannedChapter[] = [
     title: "Paxos and two-phase commit",
     question: "How else can nodes agree, and what if all of them must?",
     steps: [
-      story("paxos", "Paxos: one decision", 4),
-      story("duel", "Two proposers, and FLP", 4),
-      inGuide("paxos", "The rules of Paxos", "../reference/algorithms.md#paxos", 5),
+      story("paxos", "Paxos: one decision", 6),
+      story("duel", "Two proposers, and FLP", 5),
       21,
       story("ballots", "Ballots beside terms", 3),
       inTerminal("multi-paxos", "Test a Multi-Paxos", 25),
-      story("commit", "A transfer between two shards", 4),
+      story("commit", "A transfer between two shards", 7),
       22,
+    ],
+    optional: [
+      inGuide("paxos", "The rules of Paxos", "../reference/algorithms.md#paxos", 5),
       paper("paxos", "Paxos Made Simple", 45),
     ],
   },
   {
     title: "Coordination",
     question: "Is a lock enough?",
-    steps: [
-      story("lock", "A lock whose holder sleeps", 3),
-      9,
-      10,
-      onTable("lock", "Cut off the holder of a lock", 5),
+    steps: [story("lock", "A lock whose holder sleeps", 3), 9, 10, onTable("lock", "Cut off the holder of a lock", 5)],
+    optional: [
       inGuide("coordination", "Coordination", "coordination.md", 15),
       paper("chubby", "Chubby", 40),
       paper("zookeeper", "ZooKeeper", 45),
@@ -158,19 +170,20 @@ export const chapters: readonly PlannedChapter[] = [
       story("cache", "Answer first or copy first", 3),
       11,
       onTable("cache", "Lose writes that the cache has confirmed", 5),
-      inGuide("cache", "The cache", "cache.md", 15),
-      paper("memcache", "Scaling Memcache at Facebook", 30),
     ],
+    optional: [inGuide("cache", "The cache", "cache.md", 15), paper("memcache", "Scaling Memcache at Facebook", 30)],
   },
   {
     title: "The event log and Raft that pulls",
     question: "Which records can be lost, and who fetches them?",
     steps: [
-      story("acks", "The event log", 3),
+      story("acks", "The event log", 4),
       12,
       story("pull", "Push and pull", 3),
       13,
       onTable("partition", "Cut off the leader of a partition", 5),
+    ],
+    optional: [
       inGuide("event-log", "Using the event log", "event-log.md", 15),
       inGuide("pull", "Raft that pulls", "pull.md", 10),
       paper("kafka", "Kafka's design", 30, "Documentation"),
@@ -184,9 +197,11 @@ export const chapters: readonly PlannedChapter[] = [
       questionOf(14, "A broadcast that misses a node"),
       story("broadcast", "A message to all", 3),
       14,
-      story("order", "An answer before its question", 3),
+      story("order", "An answer before its question", 5),
       15,
       inTerminal("own-node", "Test a node of your own", 20),
+    ],
+    optional: [
       inGuide("broadcasts", "Kinds of broadcast", "../reference/algorithms.md#broadcasts", 5),
       paper("clocks", "Time, Clocks, and the Ordering of Events", 40),
     ],
@@ -201,6 +216,8 @@ export const chapters: readonly PlannedChapter[] = [
       17,
       story("liar", "A node that lies", 3),
       18,
+    ],
+    optional: [
       inGuide("algorithms", "Small distributed algorithms", "../reference/algorithms.md", 15),
       paper("quorums", "Quorums and eventual consistency", 60, "Lecture notes"),
     ],
@@ -212,6 +229,8 @@ export const chapters: readonly PlannedChapter[] = [
       20,
       { ...inTerminal("real-time", "Run an experiment in real time", 10), kind: "watch" },
       inTerminal("cluster", "A cluster on your laptop", 15),
+    ],
+    optional: [
       inGuide("real-servers", "Real servers", "real-servers.md", 15),
       inGuide("architecture", "The architecture, and then the code", "../architecture.md", 20),
       paper("dissertation", "The dissertation on Raft", 180),

@@ -10,6 +10,7 @@ import {
   effortOf,
   fileOf,
   labsOf,
+  mainSteps,
   nextStep,
   pathOf,
   type StateOf,
@@ -32,22 +33,23 @@ export function courseText(course: readonly Chapter[], stateOf: StateOf, screen:
   };
   const texts = course.map(({ title, question, steps }, at) => {
     const isPresent = steps.some((step) => step === next);
-    const heading = `${paint("bold", `${at + 1}. ${title}`)} (${timeOf(steps)})\n   ${question}\n`;
+    const heading = `${paint("bold", `${at + 1}. ${title}`)} (${timeOf(mainSteps(steps))})\n   ${question}\n`;
     return heading + steps.flatMap((step) => (isPresent || step.lab ? [lineOf(step)] : [])).join("");
   });
-  const way = wayIn(pathOf(course), columns, stateOf) ?? wayTo(course, next, columns, stateOf);
+  const way = wayIn(mainSteps(pathOf(course)), columns, stateOf) ?? wayTo(course, next, columns, stateOf);
   return `${texts.join("")}\n${paint("dim", `The page has all steps of each chapter: ${adrift} open`)}\n${way}`;
 }
 
-/** Leads on from a lab that the learner has just passed. After one that could wait, leads back to the learner's place. */
+/** Leads on from a lab that the learner has just passed. After one that is optional or could wait, leads back to their place. */
 export function textAfterLab(course: readonly Chapter[], number: number, stateOf: StateOf, columns: number): string {
   const labs = labsOf(course);
   const at = labs.findIndex(({ lab }) => lab?.number === number);
   const stateNow: StateOf = (step) => (step === labs[at] ? "passed" : stateOf(step));
-  return wayTo(course, nextStep(labs, stateNow, labs[at]?.canWait ? undefined : at), columns, stateNow);
+  const isDetour = labs[at]?.canWait || labs[at]?.isOptional;
+  return wayTo(course, nextStep(labs, stateNow, isDetour ? undefined : at), columns, stateNow);
 }
 
-/** Sends a learner who has begun no lab to the unfinished stories and tries before the first; otherwise `null`. */
+/** Sends a learner who has begun no lab to the unfinished stories and exercises before the first; otherwise `null`. */
 function wayIn(path: readonly CourseStep[], columns: number, stateOf: StateOf): string | null {
   const first = path.find(({ lab }) => lab);
   if (first?.lab === undefined || path.some((step) => step.lab && stateOf(step) !== "new")) return null;
@@ -62,7 +64,7 @@ function wayIn(path: readonly CourseStep[], columns: number, stateOf: StateOf): 
 /** The command of a lab, the unfinished steps that come just before it, and the way around it if it can wait. */
 function wayTo(course: readonly Chapter[], next: CourseStep | undefined, columns: number, stateOf: StateOf): string {
   if (next === undefined) return "That is the end of the course.\n";
-  const path = pathOf(course);
+  const path = mainSteps(pathOf(course));
   const before = path.slice(0, path.indexOf(next));
   const steps = before
     .slice(before.findLastIndex(({ lab }) => lab) + 1)

@@ -1,7 +1,17 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { readLabs } from "../lab-folders.ts";
-import { effortOf, nextStep, pathOf, stepInstead, timeOf, titleOf } from "./course.ts";
+import {
+  effortOf,
+  mainSteps,
+  nextStep,
+  optionalSteps,
+  pathOf,
+  stepBeside,
+  stepInstead,
+  timeOf,
+  titleOf,
+} from "./course.ts";
 import { courseText, textAfterLab } from "./course-text.ts";
 import { readCourse } from "./read-course.ts";
 
@@ -11,8 +21,29 @@ const path = pathOf(course);
 test("each chapter has something to watch, try, write and read", () => {
   for (const { steps } of course) {
     expect(new Set(steps.map(({ kind }) => kind)).size).toBe(4);
-    expect(new Set(steps.flatMap(({ kind, guide }) => (kind === "read" ? [guide === undefined] : []))).size).toBe(2);
   }
+});
+
+test("each chapter ends with its optional steps, which include all reading and an outside source", () => {
+  for (const { steps } of course) {
+    expect(steps).toEqual([...mainSteps(steps), ...optionalSteps(steps)]);
+    expect(mainSteps(steps).map(({ kind }) => kind)).not.toContain("read");
+    expect(optionalSteps(steps).some(({ paper }) => paper)).toBe(true);
+  }
+});
+
+test.each([
+  ["try moments", "try overlap", "try next-leader"],
+  ["lab 01-two-threads", "watch 1", "try next-leader"],
+  ["try next-leader", "try moments", "story split-vote"],
+  ["terminal cluster", "terminal real-time", undefined],
+])("from %s, Back leads to %s and Next to %s", (id, back, next) => {
+  const step = path.find((each) => each.id === id);
+  expect([stepBeside(path, step, -1)?.id, stepBeside(path, step, 1)?.id]).toEqual([back, next]);
+});
+
+test("the course ends without its optional steps", () => {
+  expect(nextStep(path, ({ isOptional }) => (isOptional ? "new" : "passed"))).toBeUndefined();
 });
 
 test("each lab is in the course once", () => {
@@ -21,11 +52,16 @@ test("each lab is in the course once", () => {
 });
 
 test.each([
-  [{}, "story one-row"],
-  [{ 1: "passed" }, "try overlap"],
-  [{ "story split-vote": "passed" }, "try next-leader"],
+  [{}, "story copies"],
+  [{ 1: "begun" }, "story copies"],
+  [{ "story one-row": "passed", "try moments": "passed", 1: "passed" }, "story copies"],
+  [{ "story copies": "passed", 2: "passed" }, "story election"],
+  [{ "try moments": "passed", 2: "begun" }, 2],
+  [{ "story split-vote": "passed" }, 3],
+  [{ "story partial": "passed" }, "try votes"],
   [{ 1: "passed", 14: "begun" }, 14],
-  [{ "story one-row": "passed", "paper dissertation": "passed" }, "try moments"],
+  [{ "story copies": "passed", "paper raft": "passed" }, "story election"],
+  [{ "story copies": "passed", "terminal cluster": "passed" }, "story election"],
 ])("after %j, the next step is %s", (states, expected) => {
   const idOf = ({ id, lab }) => lab?.number ?? id;
   expect(idOf(nextStep(path, (step) => states[idOf(step)] ?? "new"))).toBe(expected);
@@ -42,11 +78,19 @@ test("the terminal sends a new learner to the page, until they have reached the 
       columns: 200,
     });
   expect(textAfter()).toMatch(
-    /Begin on the page, with "Two requests, one row" and "Find the moments":\s+.* open\s+Then comes Lab 1.*\s+.* lab 1\n$/,
+    /Begin on the page, with "Why copies", .* and "Two generals":\s+.* open\s+Then comes Lab 2.*\s+.* lab 2\n$/,
   );
-  expect(textAfter("story one-row")).toContain('with "Find the moments":');
-  expect(textAfter("story one-row", "try moments")).toContain("Next is Lab 1");
-  expect(textAfter("lab 01-two-threads")).toContain("Next is Lab 2");
+  const stories = ["story copies", "story election", "story generals"];
+  expect(textAfter(...stories)).toContain('with "A leader loses its cable":');
+  expect(textAfter(...stories, "try lost-cable")).toContain("Next is Lab 2");
+  expect(textAfter("lab 02-it-may-go-away")).toContain("Next is Lab 3");
+});
+
+test("the terminal leads past the optional steps, and back from them", () => {
+  const text = textAfterLab(course, 2, () => "new", 400);
+  expect(text).toMatch(/^Next is Lab 3.*"Slow or dead\?".*"Find the moments"/);
+  expect(text).not.toMatch(/Paper|threads|report/);
+  expect(textAfterLab(course, 1, () => "new", 400)).toMatch(/^Next is Lab 2/);
 });
 
 test("a passed lab leads to the steps before the next one", () => {
@@ -103,6 +147,9 @@ test.each(["guide/syllabus.md", "glossary.md"])("all steps that %s names are in 
   }
 });
 
+/** Links from outside may name a chapter by the number that it had in an earlier release. */
+const formerAnchors = { Concurrency: "1-concurrency", "Crashes and lost messages": "2-crashes-and-lost-messages" };
+
 test("the guide shows the course; `vitest -u` writes it", async () => {
   const file = "../../../docs/guide/README.md";
   const [introduction] = readFileSync(new URL(file, import.meta.url), "utf8").split("\n## ");
@@ -116,7 +163,10 @@ test("the guide shows the course; `vitest -u` writes it", async () => {
   };
   const chapters = course.map(({ title, question, steps }, at) => {
     const table = `| step | what | time |\n| --- | --- | --- |\n${steps.map(rowOf).join("")}`;
-    return `\n## ${at + 1}. ${title}\n\n**${question}** This chapter takes about ${timeOf(steps)}.\n\n${table}`;
+    const former = formerAnchors[title];
+    const anchor = former ? `<a id="${former}" data-section="${former}"></a>\n` : "";
+    const time = `This chapter takes about ${timeOf(mainSteps(steps))}.`;
+    return `\n## ${at + 1}. ${title}\n\n${anchor}**${question}** ${time}\n\n${table}`;
   });
   await expect(introduction + chapters.join("")).toMatchFileSnapshot(file);
 });

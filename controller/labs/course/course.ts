@@ -1,4 +1,4 @@
-/** A learner's way through the course. All steps lead on to each other, and count as progress. */
+/** A learner's way through the course. The main steps lead on to each other, and count as progress. */
 
 /** Something to do in a chapter. */
 export type CourseStep = {
@@ -17,6 +17,10 @@ export type CourseStep = {
   readonly paper?: Reading;
   /** Further reading, which `minutes` does not count. */
   readonly companions?: readonly Reading[];
+  /** Offered at the end of its chapter. It is never proposed as the next step, and no total counts it. */
+  readonly isOptional?: true;
+  /** All later chapters rest on the basic steps. So passing one does not skip those before it. */
+  readonly isBasic?: true;
   /** The lab whose code this step continues. Until that is passed, this step is not proposed. */
   readonly needs?: number;
   /** Marks a lab that may be left for later. */
@@ -44,33 +48,49 @@ export function pathOf(chapters: readonly Chapter[]): readonly CourseStep[] {
   return chapters.flatMap(({ steps }) => steps);
 }
 
+/** The steps that are not optional. */
+export function mainSteps(steps: readonly CourseStep[]): readonly CourseStep[] {
+  return steps.filter(({ isOptional }) => !isOptional);
+}
+
+/** The steps that are only offered. */
+export function optionalSteps(steps: readonly CourseStep[]): readonly CourseStep[] {
+  return steps.filter(({ isOptional }) => isOptional);
+}
+
+/** Where Back and Next lead. Next never enters an optional step, and Back does so only from another one. */
+export function stepBeside(path: readonly CourseStep[], step: CourseStep, direction: -1 | 1): CourseStep | undefined {
+  const at = path.indexOf(step);
+  if (direction === 1) return mainSteps(path.slice(at + 1)).at(0);
+  return step.isOptional ? path[at - 1] : mainSteps(path.slice(0, at)).at(-1);
+}
+
 /** The labs in the order of the course, which is not that of their numbers. */
 export function labsOf(chapters: readonly Chapter[]): readonly CourseStep[] {
   return pathOf(chapters).filter(({ lab }) => lab);
 }
 
 /**
- * The first open step from an index on, by default from the furthest step that the learner has reached. After the last
- * step, one that was left out.
+ * The first open main step from an index on, by default from the furthest one that the learner has reached. After the
+ * last step, one that was left out.
  */
 export function nextStep(
   path: readonly CourseStep[],
   stateOf: StateOf,
   from = path.findLastIndex((step) => marksPlace(step, stateOf(step))),
 ): CourseStep | undefined {
-  const open = [...path.slice(Math.max(0, from)), ...path].filter((step) => stateOf(step) !== "passed");
+  const open = mainSteps([...path.slice(Math.max(0, from)), ...path]).filter((step) => stateOf(step) !== "passed");
   const ready = open.filter(({ needs }) => !open.some(({ lab }) => lab && lab.number === needs));
   const [first] = ready;
-  const nextLab = ready.find(({ lab }) => lab);
-  if (nextLab === undefined || stateOf(nextLab) !== "new") return first;
-  const waiting = ready.find(({ returnsBefore }) => returnsBefore === nextLab.lab?.number);
-  // Work in progress also comes before the readings that are left.
-  return waiting && (first === nextLab || stateOf(waiting) === "begun") ? waiting : first;
+  if (first?.lab === undefined || stateOf(first) !== "new") return first;
+  return ready.find(({ returnsBefore }) => returnsBefore === first.lab?.number) ?? first;
 }
 
-/** A learner may finish a lab's sequel early, without meaning to skip the steps between the two. */
-function marksPlace({ needs }: CourseStep, state: StepState): boolean {
-  return state === "begun" || (state === "passed" && needs === undefined);
+/** Whether a step in this state shows that the learner has left the earlier ones behind. */
+function marksPlace({ needs, isOptional, isBasic }: CourseStep, state: StepState): boolean {
+  if (isOptional) return false;
+  // A learner may finish a lab's sequel early, without meaning to skip the steps between the two.
+  return state === "begun" || (state === "passed" && needs === undefined && !isBasic);
 }
 
 /** Where a learner goes on who leaves this step for later, if it can wait. */
@@ -93,7 +113,12 @@ export function timeOf(steps: readonly Pick<CourseStep, "minutes">[]): string {
 
 /** What a step takes, such as `25 min` or `8 h, can wait`. */
 export function effortOf(step: CourseStep): string {
-  return [timeOf([step]), step.needs && `after lab ${step.needs}`, step.canWait && "can wait"]
+  return [
+    timeOf([step]),
+    step.needs && `after lab ${step.needs}`,
+    step.canWait && "can wait",
+    step.isOptional && "optional",
+  ]
     .filter(Boolean)
     .join(", ");
 }

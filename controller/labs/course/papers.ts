@@ -35,7 +35,6 @@ export const papers = {
       sections: "sections 1 and 2",
       question: "When may two operations take effect in either order, and when is only one order acceptable?",
     },
-    notes("sections 1.1 to 1.3", "What do several computers offer that one cannot, and at what price?"),
   ],
   note: [
     {
@@ -44,6 +43,7 @@ export const papers = {
       sections: "section 4, above all 4.3 on partial failure",
       question: "Suppose that the network took no time. Why would a remote call still differ from a local one?",
     },
+    notes("sections 1.1 to 1.3", "What do several computers offer that one cannot, and at what price?"),
     notes("sections 1.4, 2.1, 2.3 and 2.4", "Why can a shop solve its problem, while the two generals cannot?"),
     book("sections 2.4 to 2.6", "What must you assume about time before a timeout proves a crash?"),
   ],

@@ -30,7 +30,10 @@ export function readCourse(): readonly Chapter[] {
       ...labOrder[number],
     };
   };
-  return chapters.map(({ steps, ...chapter }) => {
-    return { ...chapter, steps: steps.map((step) => (typeof step === "number" ? stepOf(step) : step)) };
+  const complete = (step: CourseStep | number): CourseStep => (typeof step === "number" ? stepOf(step) : step);
+  return chapters.map(({ title, question, isBasic, steps, optional }) => {
+    const main = steps.map((step): CourseStep => ({ ...complete(step), ...(isBasic && { isBasic }) }));
+    const offered = optional.map((step): CourseStep => ({ ...complete(step), isOptional: true }));
+    return { title, question, steps: [...main, ...offered] };
   });
 }

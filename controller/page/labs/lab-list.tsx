@@ -22,9 +22,9 @@ export function LabList({ labs }: { readonly labs: readonly TabLab[] }) {
       </nav>
       <h1>Predict, change the code, find out.</h1>
       <p>
-        Each lab is a question about distributed programs, and a file that you change until its promises hold. The labs
-        are the part of <a href="index.html#start">the course</a> in which you write. They stand in its order, not by
-        number.
+        Each lab is a question about distributed programs, and a file that you change until its guarantees hold. The
+        labs are the part of <a href="index.html#start">the course</a> in which you write. They stand in its order, not
+        by number.
       </p>
       <WorkFile labs={labs} onNote={(text) => setNote({ text })} />
       <p role="status">{note.text}</p>

@@ -56,4 +56,4 @@ checks:
 
 end: |
   If a thread stops while it has a lock, all others wait, and they cannot know whether it is slow or dead. Between machines this
-  happens every day. That is lab 2.
+  happens every day, as the story "Slow or dead?" shows.

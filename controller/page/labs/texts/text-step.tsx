@@ -38,7 +38,7 @@ export function TextStep({ step }: { readonly step: CourseStep }) {
           <>
             <h2>{paper.citation}</h2>
             <p>
-              Read {paper.sections}. That takes about {timeOf([step])}. You can also skip it for now.
+              Read {paper.sections}. That takes about {timeOf([step])}. It is optional: no later step needs it.
             </p>
             <section class="errand" aria-label="The question">
               <p>Read it with this question:</p>

@@ -43,11 +43,11 @@ export function runWithQuorums(sizes: QuorumSizes): QuorumRun {
 function explain(outcome: string, { read, write }: QuorumSizes, common: readonly string[]): string {
   const sum = `W + R = ${write + read}`;
   if (outcome === "no answer") {
-    return "The read waits for all 5 nodes, and n5 is down. Such a quorum meets every write, but one failure stops it.";
+    return "The read waits for all 5 nodes, and n5 is down. A read of all nodes never misses a write, but one crash stops it.";
   }
   if (outcome === "old") {
-    return `${sum} is not more than the 5 nodes, so the quorums need not meet. The read used only old copies, and missed a confirmed write.`;
+    return `${sum} is not more than the 5 nodes, so the write and the read need not share a node. The read used only old copies, and missed a confirmed write.`;
   }
   const price = write === ids.length ? " But while n5 is down, no further write can finish." : "";
-  return `${sum} is more than the 5 nodes, so the quorums must meet: here in ${listed(common)}.${price}`;
+  return `${sum} is more than the 5 nodes, so the write and the read must share a node: here ${listed(common)}.${price}`;
 }

@@ -8,7 +8,7 @@ import { ids, outcomes, runWithQuorums } from "./quorum-run.ts";
 import { RunFrame } from "./run-frame.tsx";
 
 const task =
-  "A write of x = new reaches only its quorum of W nodes, counted back from n5, and is confirmed. Then n5 dies. A read waits for R nodes, which answer in order from n1. Choose W and R, and predict the read.";
+  "Five nodes have x = old. A write stores x = new on only the last W of them. Then n5 crashes. A read needs the answers of the first R nodes, and returns the newest value among them. Choose W and R: what does the read return?";
 
 export function QuorumExercise({ step }: { readonly step: CourseStep }) {
   const [sizes, setSizes] = useState<QuorumSizes>({ read: 2, write: 2 });

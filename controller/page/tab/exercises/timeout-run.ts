@@ -26,11 +26,11 @@ export function runWithTimeout(timeoutMs: number): TimeoutRun {
   const text =
     mistakes > 0
       ? `n1 noticed the death after ${noticedMs} ms. But it also suspected the living n2 in ${mistakes} of its ${pausesMs.length} pauses.`
-      : `No false suspicion, but n1 trusted a dead board for ${noticedMs} ms. The longest pause was ${Math.max(...pausesMs)} ms, and tomorrow's may be longer.`;
+      : `No false suspicion, but n1 trusted a dead node for ${noticedMs} ms. The longest pause was ${Math.max(...pausesMs)} ms, and tomorrow's may be longer.`;
   return { ...step(pair.script, { title: `${timeoutMs} ms`, text }), timeoutMs, mistakes, noticedMs };
 }
 
-/** The two boards, without the lines that would show a timeout. */
+/** The two nodes, without the lines that would show a timeout. */
 export function beforeChoice(): NodeStep {
   const run = runWithTimeout(timeoutsMs[0]);
   const [first] = run.clip;

@@ -7,7 +7,7 @@ import { RunFrame } from "./run-frame.tsx";
 import { beforeChoice, runWithTimeout, type TimeoutRun, timeoutsMs } from "./timeout-run.ts";
 
 const task =
-  "n2 sends heartbeats, pauses three times, and then dies. n1 should notice the death soon, but never suspect n2 while it lives. Choose a timeout for n1.";
+  "n2 sends heartbeats, pauses three times, and then dies. n1 suspects that n2 is dead when it hears nothing for a whole timeout. Choose one that notices the death soon, but takes no pause for a death.";
 
 export function TimeoutExercise({ step }: { readonly step: CourseStep }) {
   const [chosenMs, setChosenMs] = useState<number | null>(null);
@@ -20,7 +20,7 @@ export function TimeoutExercise({ step }: { readonly step: CourseStep }) {
     if (isOver) setSeen((before) => new Map(before).set(run.timeoutMs, run));
   }, [run, isOver]);
   const hasSeenBoth = new Set([...seen.values()].map(({ mistakes }) => mistakes > 0)).size === 2;
-  const goal = hasSeenBoth ? null : "find one with false suspicions, and one without";
+  const goal = hasSeenBoth ? null : "find a timeout with false suspicions, and one without";
   const ending = hasSeenBoth ? "No timeout is both quick and certain." : "Try another timeout.";
   const choose = (ms: number): void => {
     setChosenMs(ms);

@@ -1,6 +1,14 @@
 /** The chapters of the course, with the learner's progress. */
 
-import { type CourseStep, effortOf, fileOf, timeOf, titleOf } from "../../../labs/course/course.ts";
+import {
+  type CourseStep,
+  effortOf,
+  fileOf,
+  mainSteps,
+  optionalSteps,
+  timeOf,
+  titleOf,
+} from "../../../labs/course/course.ts";
 import { course, isOffered } from "../page-course.ts";
 import { stateOf } from "../progress.ts";
 
@@ -8,7 +16,8 @@ export function Chapters({ next }: { readonly next: CourseStep | undefined }) {
   return (
     <ol class="chapters">
       {course.map(({ title, question, steps }, at) => {
-        const path = steps.filter(isOffered);
+        const main = mainSteps(steps);
+        const path = main.filter(isOffered);
         const done = path.filter((step) => stateOf(step) === "passed").length;
         return (
           <li key={title}>
@@ -19,13 +28,19 @@ export function Chapters({ next }: { readonly next: CourseStep | undefined }) {
                 </h3>
                 <span>{question}</span>
                 <small>
-                  {timeOf(steps)}
+                  {timeOf(main)}
                   {done > 0 && `, ${done} of ${path.length} done`}
                 </small>
               </summary>
               <ul>
-                {steps.map((step) => (
+                {main.map((step) => (
                   <Step step={step} isNext={step === next} />
+                ))}
+              </ul>
+              <h4>If you want more</h4>
+              <ul>
+                {optionalSteps(steps).map((step) => (
+                  <Step step={step} isNext={false} />
                 ))}
               </ul>
             </details>

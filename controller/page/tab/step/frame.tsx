@@ -2,7 +2,16 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
-import { type CourseStep, stepInstead, timeOf, titleOf } from "../../../labs/course/course.ts";
+import {
+  type CourseStep,
+  effortOf,
+  mainSteps,
+  optionalSteps,
+  stepBeside,
+  stepInstead,
+  timeOf,
+  titleOf,
+} from "../../../labs/course/course.ts";
 import { links } from "../../links.ts";
 import { course, coursePath, hrefOf, manualHref } from "../page-course.ts";
 import { stateOf } from "../progress.ts";
@@ -21,10 +30,10 @@ type FrameProps = {
 };
 
 export function StepFrame({ step, children, heading = titleOf(step), besideTitle, controls, back, next }: FrameProps) {
-  const at = course.findIndex(({ steps }) => steps.includes(step));
-  const { title, steps = [] } = course[at] ?? {};
   const following = wayFrom(step, 1);
   const instead = stateOf(step) === "passed" ? undefined : stepInstead(coursePath, step, stateOf);
+  const adjacent = coursePath[coursePath.indexOf(step) + 1];
+  const isAtEnd = !next || stateOf(step) === "passed";
   useEffect(() => {
     const before = document.title;
     document.title = `${heading}: Adrift`;
@@ -38,21 +47,7 @@ export function StepFrame({ step, children, heading = titleOf(step), besideTitle
         <a class="home" href={hrefOf(links.start)} title="To the course">
           Adrift
         </a>
-        <Menu
-          key={step.id}
-          label={`Chapter ${at + 1}: ${title}, ${steps.indexOf(step) + 1}\u00a0of\u00a0${steps.length}`}
-        >
-          <ol>
-            {steps.map((each) => (
-              <li key={each.id}>
-                <a href={hrefOf(each.address)} aria-current={each === step && "step"}>
-                  {titleOf(each)} {stateOf(each) === "passed" && "✓"}
-                </a>
-              </li>
-            ))}
-          </ol>
-          <a href={hrefOf(links.start)}>The whole course</a>
-        </Menu>
+        <ChapterMenu key={step.id} step={step} />
         <div class="step-title">
           <h1>{heading}</h1>
           {besideTitle}
@@ -71,6 +66,11 @@ export function StepFrame({ step, children, heading = titleOf(step), besideTitle
               Leave this lab for later ({timeOf([step])}), and go to "{titleOf(instead)}"
             </a>
           )}
+          {isAtEnd && adjacent?.isOptional && (
+            <a href={hrefOf(adjacent.address)}>
+              {titleOf(adjacent)} ({effortOf(adjacent)})
+            </a>
+          )}
         </p>
         {next || (
           <a class={stateOf(step) === "passed" ? "next due" : "next"} href={following.href}>
@@ -82,9 +82,32 @@ export function StepFrame({ step, children, heading = titleOf(step), besideTitle
   );
 }
 
+/** The learner's place in the chapter. It unfolds to all steps of the chapter. */
+function ChapterMenu({ step }: { readonly step: CourseStep }) {
+  const at = course.findIndex(({ steps }) => steps.includes(step));
+  const { title, steps = [] } = course[at] ?? {};
+  const main = mainSteps(steps);
+  const place = step.isOptional ? "optional" : `${main.indexOf(step) + 1}\u00a0of\u00a0${main.length}`;
+  const itemOf = (each: CourseStep) => (
+    <li key={each.id}>
+      <a href={hrefOf(each.address)} aria-current={each === step && "step"}>
+        {titleOf(each)} {stateOf(each) === "passed" && "✓"}
+      </a>
+    </li>
+  );
+  return (
+    <Menu label={`Chapter ${at + 1}: ${title}, ${place}`}>
+      <ol>{main.map(itemOf)}</ol>
+      Optional
+      <ul>{optionalSteps(steps).map(itemOf)}</ul>
+      <a href={hrefOf(links.start)}>The whole course</a>
+    </Menu>
+  );
+}
+
 /** The step before or after this one. Both ends lead to the list of chapters. */
 export function wayFrom(step: CourseStep, direction: -1 | 1): { readonly href: string; readonly title: string } {
-  const other = coursePath[coursePath.indexOf(step) + direction];
+  const other = stepBeside(coursePath, step, direction);
   return { href: hrefOf(other?.address ?? links.start), title: other ? titleOf(other) : "The whole course" };
 }
 

@@ -1,4 +1,4 @@
-/** The tasks on the table. Time stands still until the learner acts, and then runs until the goal is reached. */
+/** The exercises in the cluster view. Time stands still until the learner acts, and then runs until the goal is reached. */
 
 import type { Act } from "../../../experiment/acts.ts";
 import type { Scene } from "../../stories/scene.ts";
@@ -65,7 +65,7 @@ export const tries: { readonly [Name in string]?: Try } = {
     hasBars: true,
     goals: [
       {
-        task: "These bars are from a run of Adrift: two programs, the clients, share the value x on one computer, a board. Click a read that overlaps a write, and gets the old value.",
+        task: "One client writes x, which is 1 at first, and another reads it. Each bar is an operation, from request to answer. Click a read that overlaps a write, and still gets the old value.",
         isReached: (now) => readsNewValue(now) === false,
       },
       {
@@ -83,31 +83,35 @@ export const tries: { readonly [Name in string]?: Try } = {
     parts: ["roles", "values"],
     goals: [
       {
-        task: "Three boards have a copy of x. The one that leads answers the clients. Click its cable to cut it.",
+        task: "What does a client notice when the leader is cut off? Three boards have x = 1, and pi-1 leads. Click its cable to cut it.",
         hint: ofLeader,
         isReached: isReplaced,
       },
       {
         task: ({ leader }) =>
-          `The others have chosen ${leader}, but pi-1 does not know that. Sit down at pi-1, where you need no cable, and ask it to change x.`,
+          `The others have elected ${leader}, but pi-1 does not know that. Suppose that you can still reach pi-1. Ask it to change x.`,
         choices: () => [write],
         isReached: (now) => ended(now).some(({ outcome }) => outcome === "unknown"),
       },
       {
-        task: "No answer came. A client cannot see the boards as you do, so it cannot tell whether x has changed. It has to ask.",
+        task: "No answer came. A client cannot see the boards as you do, so it cannot tell whether x has changed. Ask the new leader.",
         choices: read,
         isReached: hasRead,
       },
     ],
     lesson:
-      "This write was lost. Had the cable failed just after pi-1 sent its copies, x could be 2, after the same silence. A missing answer means “unknown”, not “failed”.",
+      "x is still 1. But if the cable had failed just after pi-1 passed your write on, x could be 2, and you would have had no answer either. A missing answer means “unknown”, not “failed”.",
   },
   "next-leader": {
     run: { ...three, bench: "boards-5", acts: opening.slice(0, 1) },
     atUs: 710_000,
     parts: ofElections,
     goals: [
-      { task: "Click the leader's cable to cut it.", hint: ofLeader, isReached: (now) => now.board("pi-1").isCutOff },
+      {
+        task: "Back to Raft: a follower starts an election when its timer runs out. Click the leader's cable to cut it.",
+        hint: ofLeader,
+        isReached: (now) => now.board("pi-1").isCutOff,
+      },
       {
         task: "Look at the timers: which board will lead next?",
         choices: (now) => now.boardsThatAre("follower").map((label) => ({ label })),
@@ -115,7 +119,7 @@ export const tries: { readonly [Name in string]?: Try } = {
       },
       {
         task: ({ leader }) =>
-          `${leader} leads: the first board to time out asks first. Now cut more cables, until no election can succeed.`,
+          `${leader} leads: the first board to time out is the first to ask for votes. Now cut more cables, until no election can succeed.`,
         progress: (now) =>
           `${now.boards.filter((name) => !now.board(name).isCutOff).length} of 5 boards are still connected: enough to elect a leader. Cut another cable.`,
         isReached: (now) => now.boards.every((name) => now.board(name).isCutOff),
@@ -135,7 +139,7 @@ export const tries: { readonly [Name in string]?: Try } = {
         isReached: isReplaced,
       },
       {
-        task: "pi-1 is replaced, but still believes that it leads. Sit down at pi-1, where you need no cable, and write.",
+        task: "pi-1 is replaced, but still believes that it leads. Suppose that you can still reach it, and ask it to change x.",
         choices: () => [write],
         isReached: ({ waiting, nowUs }) => waiting.some(({ fromUs }) => nowUs - fromUs > 300_000),
       },
@@ -165,7 +169,7 @@ export const tries: { readonly [Name in string]?: Try } = {
           [now, now.at(now.nowUs - sessionUs)].every((each) => each.board("pi-1").isCutOff) && hasWritten(now, "c2"),
       },
       {
-        task: "c1's session has expired, and c2 works. Plug the cable in again, and watch how c1 gets the lock back.",
+        task: "c1's session has expired, and c2 holds the lock. Plug the cable in again, and watch how c1 gets the lock back.",
         hint: ofReturn,
         isReached: (now) => hasWritten(now, "c1"),
       },
@@ -179,7 +183,7 @@ export const tries: { readonly [Name in string]?: Try } = {
     speed: 1_000_000,
     goals: [
       {
-        task: "This cache answers first, and copies later. Cut one cable, so that it loses increments that it has confirmed.",
+        task: "This cache answers first, and copies later. Which board must be cut off, so that it answers increments that it cannot copy? Cut its cable.",
         hint: ofLeader,
         isReached: hasLost,
       },
@@ -190,7 +194,7 @@ export const tries: { readonly [Name in string]?: Try } = {
       },
     ],
     lesson:
-      "pi-1 has taken over the new leader's count, and the clients have counted on from there. What pi-1 confirmed alone is gone, and no client got an error.",
+      "pi-1 has adopted the new leader's count, and the clients have counted on from there. What pi-1 confirmed alone is gone, and no client got an error.",
   },
   partition: {
     run: { bench: "three-boards", experiment: "quiet-acks-one", seed: 13 },
@@ -198,7 +202,7 @@ export const tries: { readonly [Name in string]?: Try } = {
     speed: 1_000_000,
     goals: [
       {
-        task: "With acks=1, the leader acknowledges records alone. Cut one cable, so that two records get the same offset.",
+        task: "With acks=1, a record is acknowledged before it is copied. Which board must be cut off, so that acknowledged records are lost? Cut its cable.",
         hint: ofLeader,
         isReached: hasLost,
       },
@@ -209,7 +213,7 @@ export const tries: { readonly [Name in string]?: Try } = {
       },
     ],
     lesson: ({ film, nowUs }) =>
-      `pi-1 has deleted its extra records, and any that reached it only now. It had acknowledged ${film.lostAt(nowUs)} of them, so those are lost. With acks=all, c1 would have waited instead.`,
+      `pi-1 has deleted all records that the new leader lacks. It had acknowledged ${film.lostAt(nowUs)} of them, so those are lost. With acks=all, c1 would have waited instead.`,
   },
   votes: {
     run: { ...three, bench: "boards-5" },
@@ -228,7 +232,7 @@ export const tries: { readonly [Name in string]?: Try } = {
       },
     ],
     lesson:
-      "Each board takes over the higher term, and votes once in it. With 3 of 5 votes, the candidate leads. That is the first stage of lab 19.",
+      "Each board adopts the higher term, and votes once in it. With 3 of 5 votes, the candidate leads. That is the first stage of lab 19.",
   },
 };
 

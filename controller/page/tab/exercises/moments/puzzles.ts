@@ -51,9 +51,10 @@ export const puzzles: readonly Puzzle[] = [
     lesson: "A write has only one moment. Once a read has returned the new value, no later read may get the old one.",
   },
   {
-    task: "Two parcels come back. A and B each add 1 to the stock in one operation, which answers with the new stock. Both get 1.",
+    task: "Two customers each return a teapot. A and B each add 1 to the stock in one operation, which answers with the new stock. Both get 1. Can that be right?",
     calls: [call("A", "add", 1, 1, 7), call("B", "add", 1, 3, 9)],
-    lesson: "Either A or B comes second. This bug is called a lost update, and you will repair one in lab 1.",
+    lesson:
+      "Whichever comes second must get 2. This bug is called a lost update. In the optional lab 1, you can repair one.",
   },
   {
     task: "A and B get no answer, and give up. Such a write may still take effect later, on the dashed part, or never: then it needs no dot.",
