@@ -94,6 +94,7 @@ export const chapters: readonly PlannedChapter[] = [
       story("write", "A write", 4),
       story("split", "Two against three", 6),
       onTable("rule", "Break a rule", 3),
+      story("repair", "Repairing a log", 3),
       4,
       5,
       story("figure-8", "Figure 8", 6),

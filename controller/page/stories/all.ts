@@ -9,6 +9,7 @@ import { figure8 } from "./figure-8.ts";
 import { partial } from "./partial.ts";
 import { preVote } from "./pre-vote.ts";
 import { pull } from "./pull.ts";
+import { repair } from "./repair.ts";
 import { replace } from "./replace.ts";
 import { split } from "./split.ts";
 import { splitVote } from "./split-vote.ts";
@@ -21,6 +22,7 @@ export const stories: Readonly<Record<string, Story>> = {
   "split-vote": splitVote,
   write,
   split,
+  repair,
   "figure-8": figure8,
   "pre-vote": preVote,
   partial,

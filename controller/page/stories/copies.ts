@@ -53,7 +53,7 @@ export const copies: Story = {
       title: "One board",
       run: "one",
       at: () => 1.9 * second,
-      text: "This is pi-1, a small computer: a board. Its job is to remember values for you, its client. The switch between you only joins the cables.",
+      text: "This is pi-1, a small computer: a board. (Algorithms and labs call it a node.) It stores values for you, its client. The switch only joins the cables.",
       show: ["table", "values", "client"],
       hidesRoles: true,
     },
@@ -76,9 +76,9 @@ export const copies: Story = {
     {
       title: "Three copies",
       run: "three",
-      act: { prompt: "So let us start again with three boards, and write the same value.", button: "Write x = 1" },
+      act: { prompt: "Start again with three boards, and write the same value.", button: "Write x = 1" },
       at: (run) => run.when((now) => holders(now, "1").length === 3),
-      text: "The boards pass the value on through their cables. Now each of them has a copy of x = 1.",
+      text: "The boards pass the value on, until each has a copy. This is called replication.",
       hidesRoles: true,
     },
     {
@@ -103,7 +103,7 @@ export const copies: Story = {
         button: "Cut the cable",
       },
       at: () => 7.05 * second,
-      text: `${unlucky} still runs, and still has its copy. But it hears nothing from the other two, and they hear nothing from it.`,
+      text: `${unlucky} still runs, and still has its copy. But no message gets in or out: a network partition.`,
       claims: (run) => ({ "it has its copy": xOn(run, unlucky) === "1", "it is cut off": run.board(unlucky).isCutOff }),
       hidesRoles: true,
     },
@@ -111,7 +111,7 @@ export const copies: Story = {
       title: "The copies disagree",
       act: { prompt: "Now change the value.", button: "Write x = 2" },
       at: (run) => run.when((now) => holders(now, "2").length === 2),
-      text: `Two boards say x = 2, and ${unlucky} still says x = 1. That is the price of copies: they can disagree, so they need rules.`,
+      text: `Two boards have x = 2, and ${unlucky} still has x = 1. That is the price of copies: they can disagree, so they need rules.`,
       claims: (run) => ({ "one is behind": xOn(run, unlucky) === "1" }),
       hidesRoles: true,
     },
@@ -124,12 +124,13 @@ export const copies: Story = {
     },
     {
       title: "Rule 2: a majority",
-      text: "Rule 2: nothing counts until more than half of the boards agree: a majority. 2 of 3 boards have x = 2, so your write counts.",
+      text: "Rule 2: every decision needs more than half of the boards: a majority, or quorum. The leader counted 2 of 3 copies, so it confirmed your write.",
+      show: ["table", "values", "client", "copies"],
       claims: (run) => ({ "it is answered": isAnswered(run, 'write x "2"') }),
       focus: (run) => holders(run, "2"),
     },
     {
-      title: "Ask the lonely board",
+      title: "Ask the cut-off board",
       predict: {
         question: `You walk over to ${unlucky}, which is still cut off, and ask it for x. What will you get?`,
         choices: [
@@ -148,13 +149,13 @@ export const copies: Story = {
     {
       title: "The copies agree again",
       act: { prompt: `Plug the cable of ${unlucky} in again.`, button: "Plug it in" },
-      at: (run) => run.when((now) => holders(now, "2").length === 3),
+      at: (run) => run.when((now) => holders(now, "2").length === 3) + 5_000,
       text: `The leader sends ${unlucky} the write that it missed. All three copies agree again.`,
       hidesReplies: true,
     },
     {
       title: "This is Raft",
-      text: "Copies, one leader, and a majority for every decision: this is Raft, as its paper describes it. The next chapter shows what happens if the leader itself fails.",
+      text: "Copies, one leader, and a majority for every decision: this algorithm is called Raft. In the next story, the leader itself fails.",
     },
   ],
 };

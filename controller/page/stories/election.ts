@@ -59,7 +59,7 @@ export const election: Story = {
       title: "Heartbeats",
       at: amidHeartbeats,
       text: ({ film }) =>
-        `Every ${film.bench.timing.heartbeatMs} ms the leader sends the others a small message through the switch, a heartbeat: “I am still here.” (The Raft paper uses an empty list of new entries for this.)`,
+        `Every ${film.bench.timing.heartbeatMs} ms the leader sends the others a small message through the switch, a heartbeat: “I am still here.”`,
       claims: (run) => ({
         "heartbeats arrive": others(run).every(
           (to) => run.messages({ kind: "heartbeat", from: old, to }, run.nowUs - threeHeartbeatsUs).length >= 3,
@@ -71,7 +71,7 @@ export const election: Story = {
     {
       title: "Timers",
       at: amidHeartbeats,
-      text: "Each follower has a timer: the dark ring. It runs down all the time, and every heartbeat winds it up again, to a random length.",
+      text: "Each follower has a timer: the ring. It runs down all the time, and every heartbeat restarts it, with a random length.",
       show: ["table", "timers"],
       messages: ["heartbeat"],
       hidesReplies: true,
@@ -83,7 +83,7 @@ export const election: Story = {
         button: "Cut the cable",
       },
       at: () => cutUs + 200_000,
-      text: `${old} still sends heartbeats, but they end at the cut. Nothing winds the timers up, so they run down.`,
+      text: `${old} still sends heartbeats, but they end at the cut. Nothing restarts the timers, so they run down.`,
       claims: (run) => ({
         "it sends": run.messages({ kind: "heartbeat", from: old, fate: "lost" }, cutUs).length > 0,
         "none arrives": run.messages({ from: old, fate: "arrived" }, cutUs).length === 0,
@@ -99,7 +99,7 @@ export const election: Story = {
       },
       at: (run) => timeoutUs(run) - 1,
       text: (run) =>
-        `The timer of ${first(run)} ends first. The lengths are random so that two boards rarely act at the same moment.`,
+        `The timer of ${first(run)} ends first: an election timeout. The lengths are random so that two boards rarely act at the same moment.`,
       claims: (run) => ({ "it will win": run.at(electedUs(run)).leader === first(run) }),
       messages: ["heartbeat"],
       hidesReplies: true,
@@ -110,7 +110,7 @@ export const election: Story = {
       at: (run) => run.nextMessage({ kind: "vote", fate: "arrived" }).endUs - 40,
       from: timeoutUs,
       text: (run) =>
-        `Each election has a number, its term, shown in the circles. In slow motion: ${first(run)} starts term 2, votes for itself, and asks the others for their votes.`,
+        `Each election has a number, its term, shown in the circles. ${first(run)} starts term 2 as a candidate: it votes for itself, and asks the others for their votes.`,
       claims: (run) => ({ "the old term is 1": run.board(old).term === 1 }),
       show: ["table", "votes", "timers", "terms"],
       messages: ["vote"],
@@ -126,7 +126,7 @@ export const election: Story = {
       },
       at: electedUs,
       text: (run) =>
-        `The votes of ${supporters(run).toSorted().join(" and ")} reach ${run.leader} first. With its own vote that is 3 of 5, a majority: it leads, without waiting for the rest.`,
+        `The votes of ${supporters(run).toSorted().join(" and ")} reach ${run.leader} first. With its own, it has 3 of 5 votes, a majority: it leads, without waiting for the rest.`,
       claims: (run) => ({ "it has three votes": supporters(run).length === 2 }),
       messages: ["vote"],
     },
@@ -143,7 +143,7 @@ export const election: Story = {
     {
       title: "And the old leader?",
       predict: {
-        question: `${old} is still cut off, and has heard nothing of this. What does it do?`,
+        question: `${old} is still cut off, and has missed all this. What does it do?`,
         choices: [
           {
             text: "It goes on leading",
@@ -186,7 +186,7 @@ export const election: Story = {
     {
       title: "The whole election",
       text: (run) =>
-        `That is an election: silence, a timer, a new term, a majority of votes. ${Math.round((electedUs(run) - cutUs) / 1_000)} ms after the cut there was a new leader. Here each board is a row, and time runs to the right. A hatched leader only believes that it leads.`,
+        `That is an election: silence, a timer, a new term, a majority of votes. ${Math.round((electedUs(run) - cutUs) / 1_000)} ms after the cut there was a new leader. In this timeline, each board is a row, and time runs to the right. Stripes mark a cut-off leader.`,
       show: ["rows", "terms"],
       spanUs: ({ nowUs }) => nowUs - cutUs + 400_000,
     },

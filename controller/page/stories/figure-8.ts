@@ -9,6 +9,8 @@ import type { Cue, Story, StoryRun } from "./story.ts";
 
 const old = "x = 2";
 const four = ["pi-1", "pi-2", "pi-3", "pi-4"];
+const withCopies = ["table", "logs", "lastTerm", "terms", "copies"] as const;
+const withVotes = ["table", "logs", "lastTerm", "terms", "votes"] as const;
 
 /** Time for a board to store an entry, and for its leader to count it. */
 const storedUs = 30_000;
@@ -91,13 +93,13 @@ export const figure8: Story = {
       at: (run) => run.nextAct("cut").atUs - 1,
       text: "These five boards follow a rule that sounds right: “Every entry on a majority is committed.” Figure 8 of the Raft paper shows how it goes wrong.",
       claims: (now) => ({ "x is 1": boardsWithX(now, 1).length === 5, "pi-1 leads": now.leader === "pi-1" }),
-      show: ["table", "logs", "lastTerm", "terms"],
+      show: withCopies,
     },
     {
       title: "Term 1: two copies",
-      at: (run) => run.when((now) => holders(now, old).length === 2),
+      at: (run) => run.when((now) => holders(now, old).length === 2) + 5_000,
       text: (now) =>
-        `It begins like “Two against three”. The network splits, and pi-1 gets x = 2, entry ${indexOf(now, old)}, onto only two boards.`,
+        `It begins like “Two against three”. The network splits, and entry ${indexOf(now, old)}, x = 2, gets only 2 of 5 copies.`,
       claims: (now) => ({ "pi-1 and pi-2 have it": are(holders(now, old), "pi-1", "pi-2") }),
       focus: ["pi-1", "pi-2"],
     },
@@ -126,7 +128,7 @@ export const figure8: Story = {
     {
       title: "An old entry on a majority",
       at: beforeSecondCut,
-      text: "The old entry x = 2, from term 1, is now on four of five boards. pi-1 counts the copies, commits it, and sets its x to 2. We drop the two messages that would bring pi-3 and pi-4 the entry of term 3.",
+      text: "The old entry x = 2, from term 1, now has 4 of 5 copies. So pi-1 commits it, and sets its x to 2. We drop the two messages that would bring pi-3 and pi-4 the entry of term 3.",
       claims: (now) => ({
         "four boards have it": are(holders(now, old), ...four),
         "pi-1 has applied it": boardsWithX(now, 2).includes("pi-1"),
@@ -144,7 +146,8 @@ export const figure8: Story = {
     },
     {
       title: "The rule for votes",
-      text: "The three need a leader, and a board votes only for a log that is at least as new as its own. The term of the last entry decides, and only then the length.",
+      text: "pi-3, pi-4 and pi-5 need a leader. A board votes only for a log that is at least as new as its own. The term of the last entry decides, and only then the length.",
+      show: withVotes,
       focus: ["pi-3", "pi-4", "pi-5"],
       indexes: (now) => [indexOf(now, old)],
     },
@@ -179,11 +182,11 @@ export const figure8: Story = {
       title: "A wrong answer",
       act: { prompt: "Read x twice: first at pi-1, then at pi-5.", button: "Read x twice" },
       at: (run) => run.at(run.nextAnswer("read").toUs).nextAnswer("read").toUs,
-      text: "pi-1 answers 2, and then pi-5 answers 1, although no client wrote 1 again. A value that you have seen is gone: the rule is wrong.",
+      text: "pi-1 answers 2, and then pi-5 answers 1, although no client wrote 1 again. A value that you have seen is gone: that is not linearizable, so the rule is wrong.",
       claims: ({ film: { summary }, nowUs }) => ({
         "the checker finds this answer wrong": summary.contradiction?.atUs === nowUs,
       }),
-      show: ["table", "logs", "lastTerm", "terms", "client"],
+      show: [...withVotes, "client"],
       focus: ["pi-1", "pi-5"],
     },
     {
@@ -191,7 +194,7 @@ export const figure8: Story = {
       at: (run) => required(run.film.summary.failure, "broken invariant").atUs,
       text: "Back to the mistake: pi-1 commits an entry of term 1 only because it has counted the copies. But pi-5, with an entry of term 2, can still be elected and overwrite it.",
       claims: (now) => ({ "pi-1 has just committed it": are(committers(now, old), "pi-1") }),
-      show: ["table", "logs", "lastTerm", "terms"],
+      show: withCopies,
       focus: ["pi-1", "pi-5"],
       indexes: (now) => [indexOf(now, old)],
     },
@@ -199,13 +202,13 @@ export const figure8: Story = {
       title: "The right rule",
       run: "waits",
       at: beforeSecondCut,
-      text: "The same run, now with Raft's real rule: a leader counts copies only of entries from its own term. x = 2 is from term 1, so it stays uncommitted, even on four boards.",
+      text: "The same run, now with Raft's real rule: a leader counts copies only of entries from its own term. x = 2 is from term 1, so it stays uncommitted, even with 4 of 5 copies.",
       claims: (now) => ({
         "pi-1 leads in term 3": now.leader === "pi-1" && now.board("pi-1").term === 3,
         "four boards have it": are(holders(now, old), ...four),
         "it is not committed": committers(now, old).length === 0,
       }),
-      show: ["table", "logs", "lastTerm", "terms"],
+      show: withCopies,
       focus: four,
       indexes: (now) => [indexOf(now, old)],
     },
@@ -252,7 +255,8 @@ export const figure8: Story = {
       },
       at: (run) => run.when((now) => committers(now, old).includes("pi-5")),
       text: ({ leader }) =>
-        `The logs of pi-3 and pi-4 ended in term 3, so pi-5 could not get their votes. ${leader} wins, and x = 2 stays: every majority contains a board that protects it.`,
+        `The logs of pi-3 and pi-4 ended in term 3, so pi-5 could not get their votes. ${leader} wins, and x = 2 stays: every later leader has all committed entries. That guarantee is called leader completeness.`,
+      show: withVotes,
       claims: (now) => ({ "all boards have x = 2": holders(now, old).length === 5 }),
       focus: ["pi-3", "pi-4", "pi-5"],
     },

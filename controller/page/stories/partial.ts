@@ -65,7 +65,7 @@ export const partial: Story = {
       at: (run) => run.when((now) => now.board("pi-2").state === "leader") + 50_000,
       claims: (run) => ({ "it is the last election": run.at(endUs).board("pi-2").term === run.board("pi-2").term }),
       text: (run) =>
-        `The elections end only when pi-2 happens to win, here in term ${run.board("pi-2").term}, since its heartbeats reach both. No client can get a wrong answer from this, but clients wait during each election.`,
+        `The elections end only when pi-2 happens to win, here in term ${run.board("pi-2").term}, since its heartbeats reach both. Safety holds: no client gets a wrong answer. But liveness suffers: clients wait during each election.`,
       spanUs: (run) => run.nowUs - cutUs + 300_000,
       focus: ["pi-2"],
     },

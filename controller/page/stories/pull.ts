@@ -100,10 +100,11 @@ export const pull: Story = {
     {
       title: "Who has the entry?",
       predict: {
-        question: "With push, a follower confirms each entry. With pull, how does the leader learn that it is stored?",
+        question:
+          "With push, a follower acknowledges each entry. With pull, how does the leader learn that it is stored?",
         choices: [
           {
-            text: "From a special confirmation",
+            text: "From a separate acknowledgement",
             happens: (now) => reports(now).some(({ isReply }) => isReply),
           },
           { text: "From the next fetch", happens: (now) => reports(now).some(({ isReply }) => !isReply) },
@@ -112,7 +113,8 @@ export const pull: Story = {
       },
       at: (run) => run.when((now) => committers(now, written).length > 0),
       text: (now) =>
-        `A follower stores entry ${indexOf(now, written)}, and only then asks what comes after it. So its next fetch is the confirmation, and the leader counts fetches to find a majority.`,
+        `A follower stores entry ${indexOf(now, written)}, and only then asks what comes after it. So its next fetch is the acknowledgement, and the leader counts fetches to find a majority.`,
+      show: ["table", "log", "values", "client", "fetches", "copies"],
       messages: ["fetch"],
     },
     {

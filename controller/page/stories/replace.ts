@@ -31,18 +31,18 @@ export const replace: Story = {
     {
       title: "A log only grows",
       at: () => 1_000_000,
-      text: "Every write adds an entry to the log, and so does every new client. After a year, the log would fill the board's memory card, and a new board would need hours to apply it all.",
+      text: "Every write adds an entry to the log, and so does every new client. After a year, the log would fill the board's SD card, and a new board would need hours to apply it all.",
       claims: (now) => ({ "x is 1": boardsWithX(now, 1).length === 3, "pi-1 leads": now.leader === "pi-1" }),
       show: ["table", "log", "values", "client"],
     },
     {
       title: "A snapshot",
       act: {
-        prompt: "These boards shorten their logs after every four entries. Write a fourth.",
+        prompt: "These boards shorten their logs after every four entries. Add the fourth entry.",
         button: "Write x = 2",
       },
       at: (run) => run.when((now) => now.boards.every((board) => hasSnapshot(now, board))),
-      text: "Each board saves the result of its entries, x = 2, as a snapshot. It stands for entries 1 to 4, so the board can delete them. That x was once 1 no longer matters.",
+      text: "Each board saves the result of its entries, x = 2, as a snapshot. It stands for entries 1 to 4, so the board can delete them. This is called log compaction.",
       claims: (now) => ({
         "x is 2": boardsWithX(now, 2).length === 3,
         "it has four entries": now.log("pi-1").last === 4,
@@ -52,7 +52,7 @@ export const replace: Story = {
     {
       title: "A card fails",
       at: () => failsUs + 200_000,
-      text: "The memory card of pi-3 fails for good. The snapshot on it can no longer be read, nor can the record of its votes. The other two are a majority, and go on.",
+      text: "The SD card of pi-3 fails for good. The snapshot on it can no longer be read, nor can the record of its votes. The other two are a majority, and go on.",
       claims: (now) => ({ "pi-3 is off": are(now.boardsThatAre("down"), "pi-3") }),
       messages: [],
       focus: ["pi-3"],
@@ -90,7 +90,7 @@ export const replace: Story = {
     {
       title: "Three voters again",
       at: (run) => run.when((now) => committers(now, asVoter).length === 3),
-      text: "pi-3 has caught up, so a second entry makes it a voter. The list of members is in the log, and all boards agree on it as on any value.",
+      text: "pi-3 has caught up, so a second entry makes it a voter. Such a membership change is an entry in the log, so all boards agree on it as on any value.",
       messages: ["append"],
     },
     {
@@ -102,7 +102,8 @@ export const replace: Story = {
       title: "The new board counts",
       act: { prompt: "Does the new pi-3 count? Switch pi-2 off, and we write x = 3.", button: "Switch it off" },
       at: (run) => run.when((now) => boardsWithX(now, 3).length === 2),
-      text: "pi-1 and the new pi-3 are a majority, and commit x = 3. In this way, all boards can be replaced one by one while the cluster serves its clients.",
+      text: "pi-1 and the new pi-3 hold 2 of 3 copies, so x = 3 is committed. In this way, all boards can be replaced one by one while the cluster serves its clients.",
+      show: ["table", "log", "values", "client", "copies"],
       claims: (now) => ({ "these two have it": are(committers(now, "x = 3"), "pi-1", "pi-3") }),
       messages: ["append"],
       focus: ["pi-1", "pi-3"],

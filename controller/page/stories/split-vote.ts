@@ -55,7 +55,7 @@ export const splitVote: Story = {
     {
       title: "Two at once",
       at: () => tieUs + 1,
-      text: "Sometimes two timers end at the same moment; here we cut two short, to make that happen. pi-1 and pi-5 both start term 2, and each votes for itself.",
+      text: "Sometimes two timers end at the same moment; here we make that happen. pi-1 and pi-5 both start term 2, and each votes for itself.",
       claims: (run) => ({ "both are candidates": are(run.boardsThatAre("candidate"), ...rivals) }),
       focus: rivals,
     },
@@ -70,7 +70,7 @@ export const splitVote: Story = {
       },
       at: () => tieUs + votesUs,
       text: (run) =>
-        `${rivals.map((name) => `${votersOf(run, name, 2)} votes for ${name}`).join(", and ")}. Each board has only one vote in a term, so both candidates have 2, and neither can get 3: a split vote.`,
+        `${rivals.map((name) => `${votersOf(run, name, 2)} votes for ${name}`).join(", and ")}. Each board has only one vote in a term, so both candidates have 2 of 5 votes, and neither can get 3: a split vote.`,
       claims: (run) => ({ "it is a tie": isTie(run, 2) }),
       messages: ["vote"],
     },
@@ -131,9 +131,13 @@ export const splitVote: Story = {
     {
       title: "Why that works",
       at: ({ nowUs }) => nowUs + 100_000,
-      text: "A vote takes a few milliseconds, and timeouts differ by up to hundreds. So a tie is rare, and with new timeouts a second one is just as rare. A split vote costs time, but never data.",
+      text: "A vote takes a few milliseconds, and timeouts differ by up to hundreds. So a tie is rare, and with new timeouts a second one is just as rare.",
       spanUs: 1_200_000,
       messages: [],
+    },
+    {
+      title: "Safety and liveness",
+      text: "No term had two leaders. A guarantee that nothing bad ever happens is called safety. In the end, a leader was elected. A guarantee that something good eventually happens is called liveness. A split vote threatens only liveness.",
     },
   ],
 };

@@ -51,10 +51,11 @@ export const split: Story = {
     {
       title: "A write on the small side",
       act: { prompt: "You can still reach both sides. Ask pi-1 to set x to 2.", button: "Write x = 2 at pi-1" },
-      at: (run) => run.when((now) => holders(now, lost).length === 2),
+      at: (run) => run.when((now) => holders(now, lost).length === 2) + 5_000,
       text: (now) =>
         `pi-1 adds x = 2 as entry ${indexOf(now, lost)}, and pi-2 gets a copy. The copies for the other three cannot pass the cut.`,
       claims: (now) => ({ "the two have the entry": are(holders(now, lost), ...two) }),
+      show: ["table", "terms", "log", "values", "client", "votes", "copies"],
       focus: two,
     },
     {
@@ -67,7 +68,7 @@ export const split: Story = {
         ],
       },
       at: (run) => run.nowUs + 150_000,
-      text: "A commit needs a majority of all five boards, reachable or not: three. With two copies, the entry stays uncommitted, x stays 1, and you get no answer.",
+      text: "A commit needs a majority of all five boards, reachable or not: three. With 2 of 5 copies, the entry stays uncommitted, x stays 1, and you get no answer.",
       claims: (now) => ({
         "pi-1 still leads": now.leader === "pi-1",
         "x is 1": boardsWithX(now, 1).length === 5,
@@ -84,9 +85,10 @@ export const split: Story = {
           { text: "No, they must wait for the cable", happens: (now) => !three.includes(now.leader) },
         ],
       },
-      at: (run) => run.when((now) => three.every((board) => now.log(board).committed === indexOf(now, lost))),
+      at: (run) => run.when((now) => three.every((board) => now.log(board).last === indexOf(now, lost))),
+      messages: ["vote"],
       text: (now) =>
-        `Three votes of five make pi-4 the leader of term 2. It has never seen x = 2, so its own first entry also gets the number ${indexOf(now, lost)}.`,
+        `With 3 of 5 votes, pi-4 becomes the leader of term 2. It has never seen x = 2, so its own first entry also gets the number ${indexOf(now, lost)}.`,
       claims: (now) => ({
         "pi-4 leads in term 2": now.leader === "pi-4" && now.board("pi-4").term === 2,
         "only the two have x = 2": are(holders(now, lost), ...two),
@@ -97,7 +99,7 @@ export const split: Story = {
       title: "A write on the large side",
       act: { prompt: "Now ask the new leader, pi-4, to set x to 3.", button: "Write x = 3 at pi-4" },
       at: (run) => run.when((now) => boardsWithX(now, 3).length === 3),
-      text: "Three copies are a majority. pi-4 commits x = 3 and answers you: the large side works as before.",
+      text: "pi-4 counts 3 of 5 copies, a majority. It commits x = 3 and answers you: the large side works as before.",
       claims: (now) => ({
         "the three have committed it": are(committers(now, kept), ...three),
         "the write succeeded": now.lastAnswer('write x "3"').outcome === "ok",
@@ -106,7 +108,7 @@ export const split: Story = {
     },
     {
       title: "Why not two?",
-      text: "Why is the small side not allowed to commit? If two copies were enough, x would now be 2 on the small side and 3 on the large one, and both would be final.",
+      text: "Why is the small side not allowed to commit? If two copies were enough, x would now be 2 on the small side and 3 on the large one, and both would be final. That failure is called split brain.",
       claims: (now) => ({ "the two still have x = 2": are(holders(now, lost), ...two) }),
     },
     {
@@ -122,7 +124,7 @@ export const split: Story = {
     },
     {
       title: "The shared board",
-      text: "For a majority, pi-1 and pi-2 would need a third board, such as pi-3. But pi-3 is already part of the other majority: any two majorities share a board.",
+      text: "For a majority, pi-1 and pi-2 would need a third board, such as pi-3. But pi-3 is already part of the other majority: any two majorities share a board. This is called quorum intersection.",
       claims: (now) => ({ "pi-3 follows pi-4": now.board("pi-3").words === "follows pi-4" }),
       focus: [...two, "pi-3"],
     },
@@ -167,10 +169,10 @@ export const split: Story = {
       focus: two,
     },
     {
-      title: "No promise was broken",
+      title: "No guarantee was broken",
       at: ({ nowUs }) => nowUs + overwrittenForUs + 1,
       messages: [],
-      text: "Losing x = 2 breaks no promise: it was never committed, and you were never told “Done”. Both committed writes, x = 1 and x = 3, are still there.",
+      text: "Losing x = 2 breaks no guarantee: it was never committed, and you were never told “Done”. Both committed writes, x = 1 and x = 3, are still there.",
       claims: (now) => ({
         "x is 3": boardsWithX(now, 3).length === 5,
         "both committed writes stay": ["x = 1", kept].every((command) => committers(now, command).length === 5),
@@ -179,8 +181,9 @@ export const split: Story = {
     },
     {
       title: "Why a committed entry stays",
-      text: "Could a later leader throw x = 3 away too? No: a board refuses its vote to one whose log is behind its own, and every majority includes a board that has x = 3.",
+      text: "Could a later leader throw x = 3 away too? No: every majority includes a board that has it, and no board votes for a log that is older than its own. The term of the last entry decides which is older, and then the length.",
       claims: (now) => ({ "a majority has x = 3": holders(now, kept).length >= 3 }),
+      show: ["table", "terms", "log", "values", "client", "lastTerm"],
     },
     {
       title: "The whole split",

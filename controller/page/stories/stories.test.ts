@@ -1,17 +1,29 @@
 import { expect, test } from "vitest";
+import { cardParts, raftCard } from "../tab/bench/raft-card.ts";
 import { stories } from "./all.ts";
 import { nodeStories } from "./nodes/all.ts";
 import { stepsOf, storyList, told, transcriptOf } from "./stories.fixture.ts";
 import type { Step } from "./story.ts";
+import type { ToldStep } from "./tell.ts";
 
 /** More does not fit on a phone above the picture. */
 const textLengthMax = 240;
 
 const ids = [...Object.keys(stories), ...Object.keys(nodeStories)];
 
+/** The counts in a step's text, such as "3 of 5 votes", that no board shows. */
+function unshownCounts({ text, branch: { film }, atUs, show, indexes }: ToldStep): readonly string[] {
+  const parts = cardParts.filter((part) => part === "roles" || show.includes(part));
+  const shown = film.bench.boards
+    .flatMap(({ name }) => raftCard(film, name, atUs, parts, indexes[0]).lines ?? [])
+    .map((line) => `${line.tally?.count} of ${line.tally?.of} ${line.text}`);
+  return (text.match(/\d of \d (votes|copies)/g) ?? []).filter((count) => !shown.includes(count));
+}
+
 test.each(ids)("the story %s has all its moments, and its claims are true", async (id) => {
   const steps = await stepsOf(id);
   expect(steps.map(({ text }) => text).filter((text) => text.length > textLengthMax)).toEqual([]);
+  if (id in stories) expect(steps.flatMap(unshownCounts)).toEqual([]);
   await expect(transcriptOf(steps)).toMatchFileSnapshot(`transcripts/${id}.txt`);
 });
 

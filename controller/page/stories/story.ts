@@ -37,7 +37,8 @@ export type Found<Value> = Value | ((scene: Scene) => Value);
 
 /**
  * What a picture can show. `table`: the present, with the named parts on its cards. `client` puts the reader on it. `rows`: the past,
- * small if it is below the table. `logs`: the aligned logs. `detail`: all lines of a service's cards.
+ * small if it is below the table. `logs`: the aligned logs. `detail`: all lines of a service's cards. With `entryTerm`, appends
+ * name their previous entry.
  */
 export type Part = "table" | Exclude<CardPart, "roles"> | "client" | "rows" | "logs" | "detail";
 
@@ -73,7 +74,7 @@ export type Step = {
   readonly hidesRoles?: boolean;
   /** The boards that matter. */
   readonly focus?: Found<readonly string[]>;
-  /** The columns of the aligned logs that matter. */
+  /** The entries that matter. The aligned logs mark them, and the cards describe the first one. */
   readonly indexes?: Found<readonly number[]>;
   /** Asked before the step plays. */
   readonly predict?: Prediction;

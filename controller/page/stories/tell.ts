@@ -10,7 +10,7 @@ import type { Branch } from "../tab/branch.ts";
 import { findRun } from "../tab/found-run.ts";
 import type { Ready } from "../tab/ready.ts";
 import { type ServiceTable, sourceOf } from "../tab/services/service-table.ts";
-import { boardFlights, type MessageFilter } from "../tab/travel/board-flights.ts";
+import { boardFlights, type MessageFilter, withPreviousEntry } from "../tab/travel/board-flights.ts";
 import { clientFlights } from "../tab/travel/client-flights.ts";
 import type { Flight } from "../tab/travel/flight.ts";
 import type { RunDescription } from "../worker/protocol.ts";
@@ -136,6 +136,9 @@ function tellStep(
 function raftFlights(film: Film, fromUs: number, toUs: number, step: Step, show: readonly Part[]): readonly Flight[] {
   if (!show.includes("table")) return [];
   const isWanted = filterOf(step, show);
+  if (show.includes("entryTerm")) {
+    return boardFlights(film, fromUs, toUs, isWanted).map((flight) => withPreviousEntry(film, flight));
+  }
   // Time cannot slow down for heartbeats while the reader watches the timers.
   const betweenBoards = show.includes("timers")
     ? benchFlights(film, fromUs, toUs, { isWanted, isSlow: ({ kind }) => kind !== "heartbeat", stretchUs: 0 })

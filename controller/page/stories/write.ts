@@ -46,12 +46,13 @@ export const write: Story = {
         "x is unchanged": boardsWithX(now, 1).length === 0,
         "the client waits": now.waiting.length === 1,
       }),
+      show: ["table", "log", "values", "client", "copies"],
       focus: ["pi-1"],
     },
     {
       title: "Copies",
       at: (run) => run.when((now) => holders(now, first).length === 3),
-      text: "pi-1 sends a copy to each follower. pi-2 and pi-3 have theirs; the copies for pi-4 and pi-5 are slow, and still on their way.",
+      text: "pi-1 sends each follower a copy, in a message called append. pi-2 and pi-3 have theirs; the other two are delayed. pi-1 counts a copy only once it is acknowledged.",
       claims: (now) => ({
         "pi-1, pi-2 and pi-3 have the entry": are(holders(now, first), "pi-1", "pi-2", "pi-3"),
         "four copies were sent":
@@ -62,14 +63,14 @@ export const write: Story = {
     {
       title: "Enough copies?",
       predict: {
-        question: "pi-2 and pi-3 now store their copies on disk, and confirm that to pi-1. Is that enough?",
+        question: "pi-2 and pi-3 now store their copies on disk, and acknowledge them. Is that enough?",
         choices: [
           { text: "No, pi-1 waits for all five boards", happens: (now) => holders(now, first).length === 5 },
           { text: "Yes, three of five are enough", happens: (now) => holders(now, first).length === 3 },
         ],
       },
       at: (run) => run.when((now) => committers(now, first).length > 0),
-      text: "Three of five boards, a majority, have stored the entry. So pi-1 commits it: the entry is final, and turns solid on pi-1 while the others do not know yet.",
+      text: "pi-1 counts 3 of 5 copies, a majority. So it commits the entry: the entry is final, and turns solid. The followers do not know that yet.",
       focus: (now) => holders(now, first),
     },
     {
@@ -133,9 +134,13 @@ export const write: Story = {
     {
       title: "pi-5 returns",
       act: { prompt: "pi-5 has missed an entry. Bring it back.", button: "Switch pi-5 on" },
-      at: (run) => run.when((now) => boardsWithX(now, 2).length === 5),
+      at: (run) => run.when((now) => boardsWithX(now, 2).length === 5) + 5_000,
       text: "The leader sends pi-5 what it has missed. All boards apply the same entries in the same order, so all end with the same x.",
       claims: (now) => ({ "all logs are the same": areLogsSettled(now), "pi-1 leads": now.leader === "pi-1" }),
+    },
+    {
+      title: "Consensus",
+      text: "The boards agreed on each entry, although some were slow or off. Such an agreement is called consensus. Keeping copies equal by applying one agreed log is called state machine replication.",
     },
   ],
 };

@@ -67,7 +67,8 @@ export const cache: Story = {
     {
       title: "A new leader",
       predict: {
-        question: "The other boards get no sign of pi-1, and choose a new leader. From where does it count on?",
+        question:
+          "The other boards get no heartbeats from pi-1, and choose a new leader. From which count does it continue?",
         choices: [
           { text: "From pi-1's last answer", happens: (now) => !isRepeated(now) },
           { text: "From the last copy that it got", happens: isRepeated },
@@ -104,7 +105,7 @@ export const cache: Story = {
       from: (now) => now.at(0).nextAct("cut").atUs,
       at: (run) => run.when((now) => answersOf(now, "add").filter(({ board }) => board !== "pi-1").length === 2),
       text: (now) =>
-        `pi-1 counts to ${lastOf(now, "add", { board: "pi-1" }).result + 1}, but cannot copy that, so it does not answer, and c1 waits. ${cacheOf(now).leader} takes over, and counts on for the other clients.`,
+        `pi-1 counts to ${lastOf(now, "add", { board: "pi-1" }).result + 1}, but cannot copy that, so it does not answer, and c1 waits. ${cacheOf(now).leader} takes over, and serves the other clients.`,
     },
     {
       title: "The wait ends",
@@ -121,7 +122,7 @@ export const cache: Story = {
       title: "The choice",
       at: (run) => copiedUs(run) + 5_000,
       from: ({ nowUs }) => nowUs,
-      text: "Answer first (the mode best-effort) is quick, but a cut loses answered writes. Copy first (majority) loses none, but clients wait. In lab 11 you mix the two.",
+      text: "Answering first is asynchronous replication (the mode best-effort): it is quick, but a cut loses answered writes. Copying first is synchronous replication (majority): it loses none, but clients wait. In lab 11 you mix the two.",
     },
   ],
 };

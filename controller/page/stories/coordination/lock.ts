@@ -50,7 +50,7 @@ export const lock: Story = {
     },
     {
       title: "Sessions",
-      text: "A holder that dies must not keep the lock. So each client keeps a session alive with signs of life, and the boards end it after 3 s of silence.",
+      text: "A holder that dies must not keep the lock. So each client keeps a session alive with heartbeats, and the boards end it after 3 s of silence. A lock that expires like this is called a lease.",
       claims: (now) => ({ "a session lasts 3 s": sessionOf(now, "c1").timeoutUs === 3_000_000 }),
       show: ["table", "detail"],
     },
@@ -58,7 +58,7 @@ export const lock: Story = {
       title: "The holder sleeps",
       act: { prompt: "c1 runs on pi-1. Pause that board in the middle of c1's work.", button: "Pause pi-1" },
       at: (run) => run.nowUs + timeLeftAt(sessionOf(run, "c1"), run.nowUs) - 1_000_000,
-      text: "c1 sleeps, as a program does on a suspended or overloaded machine. It sends no signs of life, so its session runs down.",
+      text: "c1 sleeps, as a program does on a suspended or overloaded machine. It sends no heartbeats, so its session runs down.",
       claims: (now) => ({
         "c1 sleeps": clientOf(now, "c1")?.claim?.belief === "sleeps",
         "c1 runs on pi-1": sessionOf(now, "c1").board === "pi-1",
@@ -81,7 +81,7 @@ export const lock: Story = {
     {
       title: "Two beliefs",
       at: (run) => copiedUs(run.at(run.when((now) => numberOf(now) === 4))),
-      text: "c2 counts on to 4. But c1 has noticed nothing: it still believes that it holds the lock, and its next step is to write 3.",
+      text: "c2 raises the number to 4. But c1 has noticed nothing: it still believes that it holds the lock, and its next step is to write 3.",
       claims: (now) => ({
         "c2 wrote the 4": writesOf(now).at(-1)?.client === "c2",
         "both believe that they hold the lock":
@@ -113,7 +113,7 @@ export const lock: Story = {
       from: (now) => now.lastAnswer("cas").fromUs,
       at: (run) => copiedUs(run.at(run.when((now) => numberOf(now) === 4))),
       text: (now) =>
-        `The same again, but each write carries a fencing token: the place of its holder's request in the boards' log. c1 has the token ${tokenOf(now, "c1")}; c2 asked later, and has the greater token ${tokenOf(now, "c2")}.`,
+        `The same again, but each write carries a fencing token: a number that grows with each new holder of the lock. c1 has the token ${tokenOf(now, "c1")}; c2 asked later, and has the greater token ${tokenOf(now, "c2")}.`,
       claims: (now) => ({ "c2's token is greater": tokenOf(now, "c2") > tokenOf(now, "c1") }),
     },
     {

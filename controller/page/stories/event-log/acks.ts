@@ -31,7 +31,7 @@ export const acks: Story = {
     {
       title: "A partition",
       at: (run) => run.when((now) => isAtRest(now) && endOf(now, "pi-1") >= 2),
-      text: "An event log, such as Kafka, keeps messages, called records, in a numbered list: a partition. Each box is a record, with its number, the offset, and the client that sent it.",
+      text: "An event log, such as Kafka, keeps messages, called records, in a numbered list: a partition (not to be confused with a network partition). Each box is a record. It shows its number, called the offset, and its sender.",
       show: ["table"],
     },
     {
@@ -77,7 +77,7 @@ export const acks: Story = {
       at: (run) => run.when((now) => lastOf(now, "send").board !== "pi-1"),
       text(now) {
         const { board, result, client } = lastOf(now, "send");
-        return `pi-1 is silent, so the in-sync replica ${board} becomes the leader. It never got c1's record at offset ${result}, and puts one of ${client} there.`;
+        return `pi-1 is silent, so the in-sync replica ${board} becomes the leader. It never got c1's record at offset ${result}, and stores a record from ${client} there.`;
       },
       claims: (now) => ({
         "pi-1 has acknowledged this offset too": answersOf(now, "send", { board: "pi-1" }).some(
@@ -106,7 +106,7 @@ export const acks: Story = {
       at: (run) => run.when(hasReturned),
       text(now) {
         const late = deletedOf(now) - lostOf(now);
-        return `A replica must match its leader, so pi-1 deletes them${late > 0 ? ` (and ${late} that reached it only now)` : ""} and copies the leader's. The ${count(lostOf(now), "acknowledged record")} are lost.`;
+        return `A replica must match its leader, so pi-1 deletes them${late > 0 ? ` (and ${count(late, "record")} that the cut had delayed)` : ""} and copies the leader's. The ${count(lostOf(now), "acknowledged record")} are lost.`;
       },
       claims: (now) => ({ "records are lost": lostOf(now) > 0 }),
     },
@@ -133,7 +133,7 @@ export const acks: Story = {
       at: (run) => run.when((now) => hasReturned(now) && !isWaiting(now, "c1")),
       text(now) {
         const late = deletedOf(now) - doomedOf(now.at(now.at(0).nextAct("heal").atUs - 1));
-        return `pi-1 deletes c1's record${late > 0 ? ` (and ${late} that reached it only now)` : ""}, but had not acknowledged it. c1 sends it to ${leaderOf(now)} instead: nothing is lost, but c1 had to wait until the cut was over.`;
+        return `pi-1 deletes c1's record${late > 0 ? ` (and ${count(late, "record")} that the cut had delayed)` : ""}, but had not acknowledged it. c1 sends it to ${leaderOf(now)} instead: nothing is lost, but c1 had to wait until the cut was over.`;
       },
       claims: (now) => ({
         "nothing is lost": lostOf(now) === 0 && !hasFailed(now, "c1"),

@@ -6,18 +6,33 @@ import { isFetch, isFromLeader, messagesBefore } from "../../film/film-message.t
 import type { Cell, Dial, Line, Machine } from "../../table/model.ts";
 import { type BoardLog, boardLogAt } from "../log-view/state.ts";
 import { sidesAt } from "../sandbox/split.ts";
-import { type Ballot, ballotAt } from "./ballots.ts";
 import { type BoardNow, boardAt } from "./board-state.ts";
+import { copiesLine, voteLine } from "./tallies.ts";
 import { type Timer, timerAt } from "./timer.ts";
 
-/** What a card can show. Without `roles`, it only states whether the board is off, paused or cut off. */
-export const cardParts = ["roles", "terms", "timers", "votes", "lastTerm", "fetches", "log", "values"] as const;
+/**
+ * What a card can show. Without `roles`, it only states whether the board is off, paused or cut off. `votes` and `copies` share a
+ * line, which the votes have during an election.
+ */
+export const cardParts = [
+  "roles",
+  "terms",
+  "timers",
+  "votes",
+  "copies",
+  "entryTerm",
+  "lastTerm",
+  "fetches",
+  "log",
+  "values",
+] as const;
 export type CardPart = (typeof cardParts)[number];
 
 /** No card has room for more. */
 const entriesMax = 8;
 
-export function raftCard(film: Film, name: string, nowUs: number, parts: readonly CardPart[]): Machine {
+/** @param index The entry that `copies` and `entryTerm` are about. Default: the board's last one. */
+export function raftCard(film: Film, name: string, nowUs: number, parts: readonly CardPart[], index?: number): Machine {
   const board = film.placeOf(name);
   const now = boardAt(film, board, nowUs);
   const has = (part: CardPart): boolean => parts.includes(part);
@@ -29,6 +44,8 @@ export function raftCard(film: Film, name: string, nowUs: number, parts: readonl
   const log = boardLogAt(film, name, nowUs, entriesMax);
   const [latest] = log.values;
   const dial = dialOf(now, has("timers") ? timerAt(film, board, nowUs) : null);
+  const votes = has("votes") && !isOff ? voteLine(film, board, nowUs) : null;
+  const copies = has("copies") && leads ? copiesLine(film, board, index ?? log.last, nowUs) : null;
   return {
     name,
     kind: "board",
@@ -36,9 +53,10 @@ export function raftCard(film: Film, name: string, nowUs: number, parts: readonl
     look: isOff ? "off" : leads ? "strong" : "plain",
     lines: [
       { text, look: now.isWrong ? "wrong" : leads ? "strong" : "plain" },
-      ...(has("votes") ? [isOff ? { text: "" } : voteLine(film, board, ballotAt(film, board, nowUs), leads)] : []),
+      ...(has("votes") || has("copies") ? [votes ?? copies ?? { text: "" }] : []),
+      ...(has("entryTerm") ? [entryLine(log, index ?? log.last)] : []),
       ...(has("fetches") ? [parkedLine(film, board, nowUs)] : []),
-      ...(has("lastTerm") ? [{ text: `last log term: ${log.entries.at(-1)?.term ?? 0}` }] : []),
+      ...(has("lastTerm") ? [{ text: `last entry: term ${log.entries.at(-1)?.term ?? 0}` }] : []),
     ],
     ...(has("terms") ? { dial } : has("timers") && { dial: { ...dial, text: "" } }),
     ...(has("values") && { value: latest?.join(" = ") ?? "" }),
@@ -77,6 +95,11 @@ function cellsOf({ entries, overwritten, snapshot }: BoardLog): readonly Cell[] 
   return [...lost, ...kept].sort((one, other) => one.index - other.index);
 }
 
+function entryLine({ entries }: BoardLog, index: number): Line {
+  const entry = entries.find((each) => each.index === index);
+  return entry ? { text: `entry ${index}: term ${entry.term}`, look: "strong" } : { text: `no entry ${index}` };
+}
+
 function parkedLine(film: Film, board: number, nowUs: number): Line {
   const recent = [...messagesBefore(film, nowUs, 1_000 * film.bench.timing.heartbeatMs)];
   const { length } = recent.filter((each) => each.to === board && isFetch(each) && endOfFetch(film, each).atUs > nowUs);
@@ -103,18 +126,4 @@ function awaitsNews(film: Film, board: number, { state, term, isCutOff }: BoardN
   return ![...messagesBefore(film, nowUs, sinceUs)].some(
     (each) => each.to === board && each.fate !== "lost" && isFromLeader(each),
   );
-}
-
-function voteLine(
-  { bench: { boards } }: Film,
-  board: number,
-  { votedFor, tally, isPreVote }: Ballot,
-  hasWon: boolean,
-): Line {
-  const names = votedFor.map((each) => (each === board ? "itself" : boards[each]?.name));
-  if (names.length > 1) return { text: `voted: ${names.join(", ")}`, look: "wrong" };
-  if (tally === null) return { text: names.length === 0 ? "" : `voted for ${names[0]}` };
-  const share = `${tally.length} of ${boards.length}`;
-  const text = hasWon ? `won with ${share}` : `${share} ${isPreVote ? "would vote" : "votes"}`;
-  return { text, look: "strong", tally: { count: tally.length, of: boards.length } };
 }

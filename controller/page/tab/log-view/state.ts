@@ -102,16 +102,22 @@ function valuesAt({ values, texts }: Film, place: number, atUs: number): Readonl
   return found;
 }
 
-function progressAt({ bench, summary, progress }: Film, place: number, atUs: number): ShownProgress | null {
-  const spans = summary.boards.map((each) => spanAt(each, atUs));
-  const [own, rows] = [spans[place], progress[place]];
+function progressAt(film: Film, place: number, atUs: number): ShownProgress | null {
+  const spans = film.summary.boards.map((each) => spanAt(each, atUs));
+  const own = spans[place];
   const leaders = spans.filter(({ state }) => state === "leader").sort((one, other) => other.term - one.term);
   const followed = leaders.find(({ term }) => term === own?.term) ?? leaders[0];
-  if (own?.state === "leader" || followed === undefined || rows === undefined) return null;
-  const leader = spans.indexOf(followed);
-  const sinceUs = summary.boards[leader]?.find(
-    ({ state, term }) => state === "leader" && term === followed.term,
-  )?.fromUs;
+  if (own?.state === "leader" || followed === undefined) return null;
+  return progressSeenBy(film, spans.indexOf(followed), place, atUs);
+}
+
+/** A leader's record of a follower's log in its present term. Both are given by their indexes in the bench. */
+export function progressSeenBy(film: Film, leader: number, follower: number, atUs: number): ShownProgress | null {
+  const { bench, summary, progress } = film;
+  const [spans = [], rows] = [summary.boards[leader], progress[follower]];
+  if (rows === undefined) return null;
+  const { term } = spanAt(spans, atUs);
+  const sinceUs = spans.find((span) => span.state === "leader" && span.term === term)?.fromUs;
   const first = rows.countBefore(sinceUs ?? 0);
   for (let row = rows.countBefore(atUs + 1) - 1; row >= first; row -= 1) {
     if (rows.column("leader")[row] !== leader) continue;

@@ -17,8 +17,10 @@ export function StepTable({ reading, show }: StepTableProps) {
   const nowUs = player.nowUs.value;
   const parts = cardParts.filter((part) => (part === "roles" ? !step.hidesRoles : show.includes(part)));
   const requests = film.operations.between(step.fromUs, step.atUs).length > 1 ? 2 : 1;
+  // The step's own entry could give its prediction away.
+  const [index] = (isOutcomeHidden ? reading.steps[reading.steps.indexOf(step) - 1] : step)?.indexes ?? [];
   const cards = [
-    ...film.bench.boards.map(({ name }) => raftCard(film, name, nowUs, parts)),
+    ...film.bench.boards.map(({ name }) => raftCard(film, name, nowUs, parts, index)),
     ...(show.includes("client") ? [clientCard(film, "you", nowUs, requests)] : []),
   ];
   const messages = reading.flights.map((flight) => {

@@ -85,7 +85,7 @@ function labelOf(film: Film, message: FilmMessage): Label {
       return isReply ? label(isGranted ? "yes" : "no", "to vote") : label("vote?");
     case "append":
       if (!isReply) return withCargo("append", film, message);
-      return number === 0 ? label("rejected") : indexed("stored", `up to ${number}`);
+      return number === 0 ? rejectionLabel(film, message) : indexed("stored", `up to ${number}`);
     case "heartbeat":
       return isReply ? label("heartbeat", "reply") : withCargo("heartbeat", film, message);
     case "fetch":
@@ -104,6 +104,22 @@ function labelOf(film: Film, message: FilmMessage): Label {
   }
 }
 
+/** A follower rejects the leader of its own term only if the previous entry does not match. */
+function rejectionLabel({ summary }: Film, { to, term }: FilmMessage): Label {
+  const isToLeader = summary.boards[to]?.some((span) => span.state === "leader" && span.term === term);
+  return isToLeader ? label("no match") : label("rejected");
+}
+
+/** Labels an append with the previous entry, which its receiver checks. Other flights stay as they are. */
+export function withPreviousEntry(film: Film, flight: BoardFlight): BoardFlight {
+  const { kind, isReply, from, sentUs, entries, number } = flight.message;
+  if (kind !== "append" || isReply) return flight;
+  const index = number - entries;
+  const [previous] = entriesAt(film, film.bench.boards[from]?.name ?? "", sentUs, index, index);
+  const detail = previous === undefined ? "at the start" : `after entry ${index} of term ${previous.term}?`;
+  return { ...flight, name: `${flight.name} ${flight.detail}`, detail };
+}
+
 /** Names the entries in a leader's message or, without any, the commit that it announces. */
 function withCargo(name: string, film: Film, message: FilmMessage): Label {
   const { from, sentUs, entries, number } = message;
@@ -113,7 +129,9 @@ function withCargo(name: string, film: Film, message: FilmMessage): Label {
   }
   if (entries > 1) return indexed(name, `${number - entries + 1} to ${number}`);
   const command = entriesAt(film, film.bench.boards[from]?.name ?? "", sentUs, number, number)[0]?.command ?? null;
-  return command !== null && command.length <= commandLengthMax ? label(name, command) : indexed(name, `no. ${number}`);
+  return command !== null && command.length <= commandLengthMax
+    ? label(name, command)
+    : indexed(name, `entry ${number}`);
 }
 
 function label(name: string, detail = ""): Label {

@@ -26,6 +26,17 @@ describe("given the story of one write", () => {
   });
 });
 
+test("given the story of a repair, then the labels show the check, and how the leader backs up", async () => {
+  const steps = (await told(stories.repair)).slice(4, 8);
+  const shown = steps.map(({ flights, atUs }) => flights.filter((flight) => isUnderWay(flight, atUs)));
+  expect(shown).toMatchObject([
+    [{ name: "append entry 4", detail: "after entry 3 of term 2?" }],
+    [{ name: "no match" }],
+    [{ name: "append 3 to 4", detail: "after entry 2 of term 1?" }],
+    [{ name: "stored", detail: "up to 4" }],
+  ]);
+});
+
 describe("given a message that takes 0.4 ms", () => {
   const label = { name: "append", detail: "", term: 1, isReply: false };
   const flight: Flight = { ...label, from: 0, to: 1, startUs: 50_000, endUs: 50_400, fate: "arrived" };

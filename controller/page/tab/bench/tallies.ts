@@ -1,0 +1,29 @@
+/** What a board of Raft counts, as a line of its card: votes, and copies of an entry. */
+
+import type { Film } from "../../film/film.ts";
+import type { Line } from "../../table/model.ts";
+import { progressSeenBy } from "../log-view/state.ts";
+import { ballotAt } from "./ballots.ts";
+
+/** The votes that a board has received, or else the one that it gave. `null` outside an election. */
+export function voteLine(film: Film, board: number, nowUs: number): Line | null {
+  const { votedFor, tally, isPreVote } = ballotAt(film, board, nowUs);
+  const names = votedFor.map((each) => (each === board ? "itself" : film.bench.boards[each]?.name));
+  if (names.length > 1) return { text: `voted: ${names.join(", ")}`, look: "wrong" };
+  if (tally !== null) return tallyLine(film, isPreVote ? "pre-votes" : "votes", tally);
+  return names.length === 0 ? null : { text: `voted for ${names[0]}` };
+}
+
+/** A leader's own copy of an entry, and those that its followers have acknowledged. */
+export function copiesLine(film: Film, leader: number, index: number, nowUs: number): Line {
+  const followers = [...film.bench.boards.keys()].filter(
+    (board) => board !== leader && (progressSeenBy(film, leader, board, nowUs)?.match ?? 0) >= index,
+  );
+  return tallyLine(film, "copies", [leader, ...followers]);
+}
+
+function tallyLine({ bench: { boards } }: Film, text: string, counted: readonly number[]): Line {
+  const names = counted.map((board) => boards[board]?.name ?? "");
+  const needed = Math.floor(boards.length / 2) + 1;
+  return { text, look: "strong", tally: { count: names.length, of: boards.length, needed, names } };
+}
