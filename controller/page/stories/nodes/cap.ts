@@ -107,7 +107,7 @@ function* counter(): Iterable<NodeStep> {
   });
   yield step(script, {
     title: "The CAP theorem",
-    text: "The CAP theorem: if partitions can happen, no shared value can promise both C and A. Here, n1 must wait, or risk an old answer. It is not “pick any two”: cables fail anyway, and while they work you can have both.",
+    text: "The CAP theorem: if partitions can happen, no shared value can guarantee both C and A. Here, n1 must wait, or risk an old answer. It is not “pick any two”: cables fail anyway, and while they work you can have both.",
     focus: ["n1"],
   });
   script.heal();
@@ -118,7 +118,7 @@ function* counter(): Iterable<NodeStep> {
   yield step(script, {
     title: "Eventual consistency",
     act: {
-      prompt: "The counter chose A. What does it still promise? Repair the cables.",
+      prompt: "The counter chose A. What does it still guarantee? Repair the cables.",
       button: "Repair them",
       target: "n1-n2",
     },

@@ -1,4 +1,4 @@
-/** Failure detectors: a slow board and a dead one look the same. */
+/** Failure detectors: a slow node and a dead one look the same. */
 
 import {
   eventuallyPerfectDetector,
@@ -18,12 +18,12 @@ function* fixedTimeout(): Iterable<NodeStep> {
   dead.beat();
   yield step(dead.script, {
     title: "Heartbeats",
-    text: `Board n1 must find out whether n2 still runs. So n2 sends a small message every ${heartbeatMs} ms: a heartbeat. n1 measures the silence since the last one.`,
+    text: `Node n1 must find out whether n2 still runs. So n2 sends a small message every ${heartbeatMs} ms: a heartbeat. n1 measures the silence since the last one.`,
   });
   dead.crash();
   yield step(dead.script, {
     title: "A timeout",
-    act: { prompt: "A board cannot report its own crash. Switch n2 off.", button: "Switch n2 off", target: "n2" },
+    act: { prompt: "A node cannot report its own crash. Switch n2 off.", button: "Switch n2 off", target: "n2" },
     text: `After ${dead.view.silenceMs} ms of silence, its timeout, n1 suspects that n2 is dead. This is a failure detector, like the health check of a load balancer.`,
     focus: ["n1"],
   });
@@ -32,7 +32,7 @@ function* fixedTimeout(): Iterable<NodeStep> {
   slow.script.takeClip();
   slow.pause(300);
   yield step(slow.script, {
-    title: "A slow board",
+    title: "A slow node",
     predict: {
       question:
         "Once more, but n2 stays alive. Its program only pauses, as in a long garbage collection. What does n1 do after 300 ms?",
@@ -41,7 +41,7 @@ function* fixedTimeout(): Iterable<NodeStep> {
         ["It suspects n2", slow.view.suspects],
       ],
     },
-    text: "You can see that n2 is only paused. n1 sees 300 ms of silence, exactly as before. A slow board, a cut cable and a dead board all look the same.",
+    text: "You can see that n2 is only paused. n1 sees 300 ms of silence, exactly as before. A slow node, a cut cable and a dead node all look the same.",
     claims: { "n1 sees the same": JSON.stringify(slow.view) === JSON.stringify(dead.view) },
     focus: ["n1"],
   });

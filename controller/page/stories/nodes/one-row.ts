@@ -1,4 +1,4 @@
-/** What a right answer is when operations overlap. It opens the course, so it assumes no term. */
+/** What a right answer is when operations overlap. */
 
 import { readReplicas } from "../../../../device/algorithms/register/read-replicas.ts";
 import { singleCopy } from "../../../../device/algorithms/register/single-copy.ts";
@@ -50,7 +50,7 @@ function* overlapping(): Iterable<NodeStep> {
         ["0", shop.hasRead("B", 0)],
       ],
     },
-    text: "B reads 0, although A began first. That is no bug: A has no “ok” yet, so nothing was promised. The two operations overlap.",
+    text: "B reads 0, although A began first. That is no bug: A has no “ok” yet, so its write need not be visible. The two operations overlap.",
   });
   shop.deliver({ from: "A" });
   shop.read("B");
@@ -100,7 +100,11 @@ function* withReplica(): Iterable<NodeStep> {
   shop.settle();
   yield step(shop, {
     title: "The checker",
-    text: "The copy arrives too late. This course is about many computers that behave like one. To judge their reads and writes, Adrift always asks: is the history linearizable? A program, the checker, searches for the dots. Now you try.",
+    text: "The copy arrives too late. To judge whether many computers behave like one, Adrift asks: is the history linearizable? A program, the checker, searches for the dots.",
     claims: { "the checker still rejects": !shop.isLinearizable },
+  });
+  yield step(shop, {
+    title: "Serializable",
+    text: "Databases group operations into transactions. Those are serializable if some order, one at a time, explains all answers. Here “B, then A” does. Linearizability also demands that the order fits the bars.",
   });
 }
