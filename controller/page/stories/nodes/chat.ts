@@ -3,16 +3,17 @@
 import { asNode } from "../../../../device/algorithms/broadcast/broadcast.ts";
 import type { Body } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import { Script } from "./script.ts";
+import type { Line, Machine, Variant } from "../../table/model.ts";
+import { arrivalsAt } from "./arrivals.ts";
+import type { RowState } from "./past.ts";
+import { Script, type ScriptSettings } from "./script.ts";
 
+const variants: Readonly<Record<string, Variant>> = { "Lunch?": 1, "Yes!": 2, "Hi!": 3, Tea: 1, Soup: 2 };
+
+/** A run of a broadcast. The acknowledgements of its links pass unseen. */
 export class Chat extends Script {
-  constructor(algorithm: Parameters<typeof asNode>[0], ids: readonly string[] = ["n1", "n2", "n3"]) {
-    super({
-      ids,
-      program: asNode(algorithm),
-      cardOf: (id, world) => ({ value: deliveredAt(id, world) || "–" }),
-      labelOf: (body) => (body.type === "link" ? labelOf(body) : null),
-    });
+  constructor(algorithm: Parameters<typeof asNode>[0], settings: Partial<ScriptSettings> = {}) {
+    super({ ids: ["n1", "n2", "n3"], program: asNode(algorithm), cardOf, rowOf, labelOf, ...settings });
   }
 
   write(node: string, message: string): void {
@@ -20,16 +21,46 @@ export class Chat extends Script {
   }
 
   shownAt(node: string): string {
-    return deliveredAt(node, this.world);
+    return deliveredAt(node, this.world).join(" ");
   }
 }
 
-function deliveredAt(node: string, world: NodeWorld): string {
-  return world.peek(node, { type: "read" })?.["deliveries"].join(" ") ?? "";
+/** The texts that a node has delivered, in order. */
+export function deliveredAt(node: string, world: NodeWorld): readonly string[] {
+  return world.peek(node, { type: "read" })?.["deliveries"] ?? [];
 }
 
-/** Each layer of a broadcast wraps the text in another `message`. */
-function labelOf({ kind = "message", message }: Body): string {
-  if (typeof message !== "string") return labelOf(message);
-  return kind === "message" ? message : `${kind} ${message}`;
+/** Each layer of a broadcast wraps the text in another `message`. Returns the innermost layer. */
+export function contentOf(body: Body): Body {
+  return typeof body["message"] === "object" ? contentOf(body["message"]) : body;
 }
+
+/** Gives a text the same colour wherever it appears. */
+export function variantOf(text: string): Variant {
+  return variants[text] ?? 0;
+}
+
+/** Marks a node's deliveries. */
+export function rowOf(id: string, world: NodeWorld): RowState {
+  return {
+    notes: deliveredAt(id, world).map((text) => ({ label: `shows ${text}`, tone: variantOf(text), look: "decision" })),
+  };
+}
+
+function cardOf(id: string, world: NodeWorld): Partial<Machine> {
+  const delivered = deliveredAt(id, world);
+  const held = arrivalsAt(id, world, ({ type }) => type === "link")
+    .map(({ message }) => contentOf(message.body)["message"])
+    .find((text) => !delivered.includes(text));
+  const [first = "", second = ""] = delivered;
+  const lines = [first, second].map((text): Line => ({ text, look: "strong", variant: variantOf(text) }));
+  return { role: { text: held ? `holds back ${held}` : `${delivered.length} delivered` }, lines };
+}
+
+const labelOf: ScriptSettings["labelOf"] = (body) => {
+  if (body.type !== "link") return null;
+  const { kind, message, after } = contentOf(body);
+  const label = kind === "echo" ? `echo ${message}` : message;
+  const counts = after ? ` [${["n1", "n2", "n3"].map((id) => after[id] ?? 0)}]` : "";
+  return { label: label + counts, variant: variantOf(message) };
+};

@@ -1,51 +1,20 @@
 /** A transfer between two shards: why it needs two phases, why those can block, and how consensus ends the wait. */
 
 import * as algorithm from "../../../../device/algorithms/commit/index.ts";
-import type { Program } from "../../../../device/node/index.ts";
+import { Bank, shards } from "./bank.ts";
 import { type NodeStep, step } from "./node-story.ts";
-import { Script } from "./script.ts";
-
-const shards = ["n2", "n3"];
-
-/** A transfer from n2 to n3 whose first messages have arrived. */
-function transfer(program: Program, amount = 30): Script {
-  const script = new Script({
-    ids: ["n1", ...shards],
-    program,
-    cardOf(id, world) {
-      const { balance, isLocked, outcome } = world.peek(id, { type: "read" }) ?? {};
-      const { accepted } = Object(world.savedBy(id));
-      const paxos = { text: accepted ? `accepted ${accepted.value}` : "" };
-      if (id === "n1") return { lines: [{ text: "coordinator" }, outcome ? { text: `saved: ${outcome}` } : paxos] };
-      const ended = outcome === "commit" ? "committed" : "aborted";
-      return {
-        value: `$${balance}`,
-        lines: [isLocked ? { text: "locked", look: "strong" } : { text: outcome ? ended : "shard" }, paxos],
-      };
-    },
-    labelOf({ type, change, isYes, outcome, value }) {
-      if (type === "vote") return isYes ? "yes" : "no";
-      if (change !== undefined) return `${change < 0 ? "−" : "+"}$${Math.abs(change)}${type === "lock" ? "?" : ""}`;
-      return type === "proposal" ? `${outcome}?` : (outcome ?? `${type} ${value ?? ""}`.trim());
-    },
-  });
-  script.request("a person", "n1", { type: "transfer", changes: { n2: -amount, n3: amount } });
-  script.deliver();
-  return script;
-}
-
-/** Whether the shards have these balances, or are locked. */
-function has({ world }: Script, ...expected: readonly (number | "locked")[]): boolean {
-  const accounts = shards.map((id) => world.peek(id, { type: "read" }) ?? {});
-  return accounts.every(({ balance, isLocked }, at) => expected[at] === (isLocked ? "locked" : balance));
-}
 
 export function* commit(): Iterable<NodeStep> {
-  const hasty = transfer(algorithm.onePhaseCommit, 150);
-  yield step(hasty, {
+  const bank = new Bank(algorithm.onePhaseCommit);
+  yield step(bank, {
+    title: "A transaction",
+    text: "A bank spreads its accounts over two nodes, its shards. A transfer must change both or neither: it is a transaction. n1, the coordinator, will move $150 from n2 to n3.",
+  });
+  bank.transfer(150);
+  yield step(bank, {
     title: "Half a transfer",
-    text: "A bank spreads its accounts over two nodes, its shards. Each had $100, and n1 moves $150 from n2 to n3. n3 commits: it makes its change for good. But n2 lacks the money, and aborts. The bank has invented $150.",
-    claims: { "only n3 changes": has(hasty, 100, 250) },
+    text: "n3 commits: it makes its change for good. But n2 lacks the money, and aborts. The bank has invented $150.",
+    claims: { "only n3 changes": bank.has(100, 250) },
   });
   yield* blocking();
   yield* guessing();
@@ -53,50 +22,75 @@ export function* commit(): Iterable<NodeStep> {
 }
 
 function* blocking(): Iterable<NodeStep> {
-  const bank = transfer(algorithm.twoPhaseCommit(algorithm.byCoordinator));
+  const bank = new Bank(algorithm.twoPhaseCommit(algorithm.byCoordinator));
+  bank.transfer(30);
   yield step(bank, {
     title: "Ask first",
-    text: "A transfer must be atomic: all of it, or nothing. So this time n1, the coordinator, only asks whether $30 can move. Each shard checks its account and locks it, so that nothing else can change it.",
-    claims: { "both lock": has(bank, "locked", "locked") },
+    text: "Once more, with $30, and n1 asks first. Each shard checks its account, and locks it against other transactions.",
+    claims: { "both lock": bank.has("locked", "locked") },
     focus: shards,
   });
   bank.deliver({ label: "yes" });
   yield step(bank, {
     title: "The votes",
-    text: "Both vote yes, which is a promise to commit if n1 decides so. For $150, n2 would vote no, and both would abort. n1 saves its decision on disk, and will send it next. First votes, then a decision: this is two-phase commit.",
+    text: "Both vote yes, so n1 decides to commit, and saves that on disk. A single no would mean abort. First votes, then a decision: this is two-phase commit.",
     claims: { "n1 decides to commit": bank.count({ label: "commit" }) === 2 },
     focus: ["n1"],
   });
   bank.crash("n1");
-  bank.wait(algorithm.timeoutMs);
-  bank.deliver({ label: "abort?" });
   yield step(bank, {
-    title: "The coordinator dies",
+    title: "The coordinator crashes",
     act: { prompt: "Switch n1 off before it sends its decision.", button: "Switch n1 off", target: "n1" },
-    text: "After a timeout, the shards ask whether they may abort, and get no answer. Asking each other would not help: neither has the decision. Both must wait, and their customers with them.",
-    claims: { "both wait": has(bank, "locked", "locked") },
+    text: "The decision is only on the disk of n1. A shard that has voted yes must follow it, whatever it is.",
+  });
+  bank.timeOut();
+  bank.deliver();
+  yield step(bank, {
+    title: "Blocked",
+    text: "After a timeout, n3 asks whether it may abort, and gets no answer. Asking n2 would not help. Both are blocked, and so are their customers.",
+    claims: { "both wait": bank.has("locked", "locked") },
     focus: shards,
   });
   bank.restart("n1");
-  bank.wait(60_000, () => bank.count() > 0);
-  bank.deliver({ from: "n2" });
-  bank.deliver({ label: "commit" });
   yield step(bank, {
     title: "It returns",
-    text: "n1 starts again, and answers with the decision from its disk. Both commit, and have $70 and $130. No money is lost, but the accounts were locked for as long as n1 was dead. That can be hours.",
-    claims: { "both commit": has(bank, 70, 130) },
+    text: "n1 restarts, perhaps hours later, and finds the decision on its disk.",
+    focus: ["n1"],
+  });
+  bank.timeOut();
+  bank.deliver();
+  yield step(bank, {
+    title: "Ask again",
+    text: "n3 has kept asking. This time its question arrives.",
+  });
+  bank.deliver({ label: "commit" });
+  yield step(bank, {
+    title: "The decision",
+    text: "Both commit and unlock. The transaction was atomic: all or nothing. But see in the timeline how long the accounts were locked.",
+    claims: { "both commit": bank.has(70, 130) },
+  });
+  yield step(bank, {
+    title: "Why lock?",
+    text: "Locks that last until the commit make transactions serializable: the results are as if they ran one at a time. Without locks, two transfers could spend the same $100.",
   });
 }
 
 function* guessing(): Iterable<NodeStep> {
-  const bank = transfer(algorithm.twoPhaseCommit(algorithm.byGuess("abort")));
-  bank.deliver();
+  const bank = new Bank(algorithm.twoPhaseCommit(algorithm.byGuess("abort")));
+  bank.transfer(30);
+  bank.deliver({ label: "yes" });
+  bank.takeClip();
   bank.deliver({ to: "n2" });
-  bank.crash("n1");
   yield step(bank, {
     title: "Why wait?",
-    text: "Once more, with a tempting rule: after its timeout, a shard aborts on its own. This time n1 dies a moment later, when its decision has reached only n2. To n3, all looks as it did before.",
-    claims: { "only n2 commits": has(bank, 70, "locked") },
+    text: "Once more, with a tempting rule: after its timeout, a shard aborts on its own. Both have voted yes, and the decision reaches n2.",
+    claims: { "only n2 commits": bank.has(70, "locked") },
+    focus: ["n2"],
+  });
+  bank.crash("n1");
+  yield step(bank, {
+    title: "A later crash",
+    text: "n1 crashes before it sends the decision to n3. To n3, this run looks just like the last one.",
     focus: ["n3"],
   });
   bank.wait(algorithm.timeoutMs);
@@ -104,46 +98,68 @@ function* guessing(): Iterable<NodeStep> {
     title: "The timeout",
     predict: {
       question: "The accounts began with $200 in all. How much do they have after the timeout of n3?",
-      choices: [170, 200, 230].map((sum) => [`$${sum}`, has(bank, 70, sum - 70)]),
+      choices: [170, 200, 230].map((sum) => [`$${sum}`, bank.has(70, sum - 70)]),
     },
-    text: "n3 aborts, and $30 are gone. Guessing commit is no better, since n2 might have voted no. Nor is a longer timeout: silence does not show what was decided.",
+    text: "n3 aborts, and $30 are gone. Guessing commit is no better, since n2 might have voted no. Silence does not show what was decided.",
     focus: shards,
   });
 }
 
 function* agreeing(): Iterable<NodeStep> {
-  const bank = transfer(algorithm.twoPhaseCommit(algorithm.byConsensus));
+  const bank = new Bank(algorithm.twoPhaseCommit(algorithm.byConsensus));
+  bank.transfer(30);
   for (const label of ["yes", "prepare", "promise"]) bank.deliver({ label });
+  bank.takeClip();
   bank.deliver({ to: "n2", label: "accept commit" });
-  bank.crash("n1");
   yield step(bank, {
     title: "Decide together",
-    text: "The trouble was a decision on one disk. So now all three decide by consensus, with Paxos. After two yes votes, n1 proposes commit. It dies when only n2 and n1 itself have accepted that.",
-    claims: { "both wait": has(bank, "locked", "locked") },
+    text: "Once more, but all three decide by consensus, with Paxos. n1 has two yes votes and enough promises. It proposes commit, and n2 accepts.",
+    focus: ["n2"],
   });
-  bank.wait(algorithm.timeoutMs);
-  bank.settle({ to: shards });
+  bank.crash("n1");
+  yield step(bank, {
+    title: "The same crash",
+    text: "n1 crashes, and both shards are still locked.",
+    claims: { "both wait": bank.has("locked", "locked") },
+  });
+  bank.timeOut();
+  bank.deliver({ label: "prepare" });
+  yield step(bank, {
+    title: "A shard takes over",
+    text: "After its timeout, n3 wants to abort. Instead of guessing, it prepares a ballot of its own.",
+    focus: ["n3"],
+  });
+  bank.deliver({ label: "promise" });
+  const proposes = (outcome: string): boolean => bank.count({ from: "n3", label: `accept ${outcome}` }) > 0;
   yield step(bank, {
     title: "Two of three",
     predict: {
-      question: "After their timeout, n2 and n3 each start Paxos, and want to abort. n1 stays dead. What happens?",
+      question: "n3 wants to abort, and n1 stays down. What does n3 propose when the promise of n2 arrives?",
       choices: [
-        ["Both abort", has(bank, 100, 100)],
-        ["Both commit", has(bank, 70, 130)],
-        ["Both wait for n1", has(bank, "locked", "locked")],
+        ["Abort", proposes("abort")],
+        ["Commit", proposes("commit")],
+        ["Nothing, it needs n1", bank.count({ from: "n3" }) === 0],
       ],
     },
-    text: "Two of three are a majority. Paxos finds the commit that n2 has accepted, and keeps it. Both commit and unlock, without n1.",
-    focus: shards,
+    text: "Two promises are a majority. n2 reports commit, so n3 must adopt it. Only if neither had accepted anything could n3 propose abort.",
+    focus: ["n3"],
   });
-  const early = transfer(algorithm.twoPhaseCommit(algorithm.byConsensus));
-  early.takeClip();
-  early.crash("n1");
-  early.wait(algorithm.timeoutMs);
-  early.settle({ to: shards });
-  yield step(early, {
-    title: "An earlier death",
-    text: "A last run: n1 dies before it proposes. Paxos finds nothing, and both abort. Either way, a majority can end the wait. In lab 22 you write two-phase commit, in its classic form without Paxos.",
-    claims: { "both abort": has(early, 100, 100) },
+  bank.deliver({ from: "n3" });
+  yield step(bank, {
+    title: "Accept",
+    text: "n2 accepts commit in the new ballot.",
+  });
+  bank.deliver({ to: "n3" });
+  yield step(bank, {
+    title: "Decided",
+    text: "n3 counts two accepts, commits and unlocks.",
+    claims: { "n3 commits": bank.has("locked", 130) },
+    focus: ["n3"],
+  });
+  bank.deliver({ label: "chosen" });
+  yield step(bank, {
+    title: "Without the coordinator",
+    text: "n2 gets the result, and commits too. With consensus, any majority can end the wait. In lab 22 you write the classic two-phase commit, without Paxos.",
+    claims: { "both commit": bank.has(70, 130) },
   });
 }

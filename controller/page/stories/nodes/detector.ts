@@ -18,7 +18,7 @@ function* fixedTimeout(): Iterable<NodeStep> {
   dead.beat();
   yield step(dead.script, {
     title: "Heartbeats",
-    text: `Node n1 must find out whether n2 still runs. So n2 sends a small message every ${heartbeatMs} ms: a heartbeat. n1 measures the silence since the last one.`,
+    text: `Node n1 must find out whether n2 still runs. Like the leader in the election, n2 sends a heartbeat, every ${heartbeatMs} ms. n1 measures the silence since the last one.`,
   });
   dead.crash();
   yield step(dead.script, {

@@ -5,37 +5,42 @@ import { Seat } from "./seat.ts";
 
 export function* duel(): Iterable<NodeStep> {
   const seat = new Seat();
-  const allShow = (text: string) => ["n1", "n2", "n3"].every((node) => seat.shows(node, text));
-  const prepare = (from: string) => {
-    seat.askMiddle(from, "prepare");
-    seat.hold({ from, to: "n2" });
-  };
-  const overtake = (node: string, rival: string) => {
-    seat.retry(node, rival);
-    prepare(node);
-    seat.askMiddle(rival, "accept");
-  };
+  yield* rivals(seat);
+  yield* retries(seat);
+  yield* theorem(seat);
+}
+
+function* rivals(seat: Seat): Iterable<NodeStep> {
   seat.book("n1", "A");
-  prepare("n1");
+  seat.ask("n1", "n2", "prepare");
+  seat.takeClip();
+  seat.hold({ from: "n1", to: "n2" });
   yield step(seat, {
     title: "A slow network",
-    text: "The last seat again. No node fails and nothing is lost, but messages between n1 and n3 take very long. n1 has a promise from n2 for ballot 1, and its “accept” is on its way.",
-    claims: { "n2 promises 1": seat.shows("n2", "promised 1") },
+    text: "The last seat again. Nothing fails, but messages between n1 and n3 are so slow that we leave them out. n1 has two promises for ballot 1, and sends “accept”.",
+    claims: { "n1 has a majority": seat.shows("n1", "2 promises") },
   });
   seat.book("n3", "B");
-  prepare("n3");
+  seat.deliver({ from: "n3", to: "n2" });
   yield step(seat, {
     title: "A rival",
-    text: "Before it arrives, n3 prepares ballot 3. n2 promises that too, since it is higher. n2 has no value to report, so n3 proposes B.",
-    claims: { "n2 promises 3": seat.shows("n2", "promised 3") && seat.shows("n3", "accepted B in 3") },
+    text: "A “prepare” from n3 gets there first. Its ballot 3 is higher, so n2 promises.",
+    claims: { "n2 promises 3": seat.shows("n2", "promised 3") },
     focus: ["n2"],
   });
-  seat.askMiddle("n1", "accept");
+  seat.deliver({ label: "promise" });
+  yield step(seat, {
+    title: "A second majority",
+    text: "Now n3 has two promises too. Neither reports a value, so it proposes B.",
+    claims: { "n3 proposes B": seat.shows("n3", "2 promises", "accepted B in 3") },
+    focus: ["n3"],
+  });
+  seat.deliver({ from: "n1", to: "n2" });
   const isAccepted = seat.shows("n2", "accepted A in 1");
   yield step(seat, {
     title: "The accept arrives",
     predict: {
-      question: "“accept A in 1” reaches n2 first. What does n2 do?",
+      question: "At last, “accept A” of ballot 1 reaches n2. What does n2 do?",
       choices: [
         ["It accepts A", isAccepted],
         ["It rejects A", !isAccepted],
@@ -44,32 +49,73 @@ export function* duel(): Iterable<NodeStep> {
     text: "n2 keeps its promise to reject all ballots below 3. n3 relies on that, because n2 has reported no value to it.",
     focus: ["n2"],
   });
-  overtake("n1", "n3");
+  seat.deliver({ label: "rejected" });
+  yield step(seat, {
+    title: "The answer",
+    text: "n1 gets the rejection. It cannot simply leave the decision to n3, which may have crashed.",
+    focus: ["n1"],
+  });
+}
+
+function* retries(seat: Seat): Iterable<NodeStep> {
+  seat.retry("n1", "n3");
+  seat.deliver({ to: "n2", label: "prepare" });
   yield step(seat, {
     title: "Another try",
-    text: "n1 cannot wait for n3 forever, since n3 may be dead. After a timeout, it prepares ballot 4. That reaches n2 just before the “accept” of n3, which is now rejected in turn.",
+    text: "After a timeout, n1 prepares ballot 4, and n2 promises.",
     claims: { "n2 promises 4": seat.shows("n2", "promised 4") },
   });
-  overtake("n3", "n1");
-  overtake("n1", "n3");
+  seat.deliver({ label: "promise" });
+  yield step(seat, {
+    title: "A third majority",
+    text: "n1 has two promises again, and proposes A.",
+    claims: { "n1 proposes A": seat.shows("n1", "2 promises", "accepted A in 4") },
+    focus: ["n1"],
+  });
+  seat.deliver({ from: "n3", to: "n2" });
+  yield step(seat, {
+    title: "Too late",
+    text: "Only now does “accept B” of ballot 3 arrive. n2 must reject this one too.",
+    claims: { "n2 rejects": seat.count({ label: "rejected" }) === 1 },
+    focus: ["n2"],
+  });
+  seat.deliver({ label: "rejected" });
+  seat.retry("n3", "n1");
+  seat.ask("n3", "n2", "prepare");
+  seat.ask("n1", "n2", "accept");
+  seat.takeClip();
   yield step(seat, {
     title: "And so on",
-    text: "n3 tries ballot 6, and n1 ballot 7. Each “prepare” spoils the other's “accept”. With such timing, this goes on forever. Paxos never decides wrongly, but it may never decide.",
-    claims: { "no decision": allShow("seat: ?") && seat.shows("n3", "promised 6") && seat.shows("n2", "promised 7") },
+    text: "We skip ahead: ballot 6 has spoiled ballot 4 in the same way. In the timeline, each “prepare” overtakes the rival's “accept”. This can go on forever.",
+    claims: { "no decision": seat.shows("n1", "wants A") && seat.shows("n3", "wants B", "accepted B in 6") },
+  });
+}
+
+function* theorem(seat: Seat): Iterable<NodeStep> {
+  yield step(seat, {
+    title: "Safety and liveness",
+    text: "Paxos never decides two values, whatever the timing. That is safety: nothing bad happens. What this run lacks is liveness: something good happens in the end.",
   });
   yield step(seat, {
     title: "A better algorithm?",
-    text: "Could other rules always finish? Suppose that every message arrives, but delays have no limit and nodes have no clocks: the system is asynchronous. Suppose also that the rules use no randomness: they are deterministic.",
+    text: "Could other rules guarantee both? Suppose that all messages arrive, but delays have no limit: the system is asynchronous. And the rules use no randomness: they are deterministic.",
   });
   yield step(seat, {
     title: "FLP",
-    text: "Fischer, Lynch and Paterson (FLP) proved that they cannot. If even one node may crash in such a system, every deterministic algorithm that never decides wrongly has a run in which it never decides.",
+    text: "Fischer, Lynch and Paterson (FLP) proved that they cannot. If even one node may crash in such a system, every safe, deterministic consensus algorithm has a run that never decides.",
   });
-  seat.askMiddle("n1", "accept");
-  seat.deliver({ label: "chosen" });
+  seat.deliver({ from: "n3", to: "n2" });
   yield step(seat, {
     title: "The way out",
-    text: "FLP says that such a run exists, not that it is likely. Real delays are mostly short, and proposers wait for random times, like Raft's candidates. Here n3 waits a little longer, and ballot 7 chooses A.",
-    claims: { "all decide": allShow("seat: A") && seat.shows("n2", "accepted A in 7") },
+    text: "Such a run is possible, but unlikely: real delays are mostly short, and proposers wait for random times. Here n1 waits a little longer, and n2 accepts B.",
+    claims: { "n2 accepts": seat.shows("n2", "accepted B in 6") },
+    focus: ["n2"],
+  });
+  seat.deliver({ label: "accepted" });
+  yield step(seat, {
+    title: "A decision",
+    text: "n3 counts two accepts, and decides. Like Raft, Paxos is always safe, and makes progress when the timing is good enough.",
+    claims: { "n3 decides": seat.shows("n3", "2 accepts", "decided B") },
+    focus: ["n3"],
   });
 }

@@ -1,84 +1,145 @@
-/** The two generals: no last message makes both sure. */
+/** The two generals: no last message makes both sure. Real systems retry, and make duplicates harmless. */
 
 import { handshake } from "../../../../device/algorithms/generals/handshake.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
+import { arrivalsAt } from "./arrivals.ts";
 import { type NodeStep, step } from "./node-story.ts";
+import { Payment } from "./payment.ts";
 import { Script } from "./script.ts";
 
 const ids = ["West", "East"];
 
 export function* generals(): Iterable<NodeStep> {
-  yield step(camps(0), {
+  yield* acknowledging();
+  yield* lastMessage();
+  yield* retrying();
+}
+
+function* acknowledging(): Iterable<NodeStep> {
+  const hasty = camps(0);
+  yield step(hasty, {
     title: "Two generals",
-    text: "Two generals, West and East, win only if both attack. One who attacks alone loses. West makes the plan. They can only send messages, and any message can be lost. Here, two boards play them.",
+    text: "Two generals, West and East, win only if both attack. They can only send messages, and any message can be lost.",
   });
-  const plan = run(0, 0);
-  yield step(plan, {
+  sendPlan(hasty);
+  hasty.lose({});
+  yield step(hasty, {
     title: "Just send it",
-    text: "A first rule: West sends the plan and attacks, and East attacks if the plan arrives. But the plan is lost, and West attacks alone.",
-    claims: { "West is alone": attackersIn(plan) === "West" },
+    text: "West sends the plan, and attacks. But the plan is lost, so West attacks alone. The timeline below records this, from left to right.",
+    claims: { "West is alone": attackersIn(hasty) === "West" },
     focus: ["West"],
   });
-  const lucky = run(1);
+  const lucky = camps(1);
+  sendPlan(lucky);
+  lucky.deliver();
   yield step(lucky, {
     title: "Wait for an answer",
-    text: "A better rule: East answers “got it”, an acknowledgement, or ack. A general attacks only after receiving every message that it expects. This time the plan and ack 1 arrive, and both attack.",
+    text: "Once more, with a better rule: West waits for an answer. East gets the plan, and will attack.",
+    claims: { "West waits": attackersIn(lucky) === "East" },
+  });
+  lucky.deliver();
+  yield step(lucky, {
+    title: "An acknowledgement",
+    text: "East answers “got it”: an acknowledgement, or ack. It arrives, and both attack.",
     claims: { "both attack": attackersIn(lucky) === "Both" },
   });
-  const one = run(1, 1);
+}
+
+function* lastMessage(): Iterable<NodeStep> {
+  const one = losingLast(1);
   yield step(one, {
     title: "The ack is lost",
-    predict: whoAttacks(one, "The same rule again. The plan will arrive, but ack 1 will be lost."),
-    text: "East has the plan, and cannot see that its ack is lost. West sees only silence, just as if the plan had been lost. So East attacks alone.",
+    predict: whoAttacks(one, "Once more. The plan has arrived, but the ack will be lost."),
+    text: "West sees only silence, just as if the plan had been lost. East cannot see that its ack is lost, and attacks alone.",
     focus: ["East"],
   });
-  const two = run(2, 2);
+  const two = losingLast(2);
   yield step(two, {
     title: "An ack for the ack",
-    text: "Then let East wait too: West must confirm ack 1 with ack 2. But if ack 2 is lost, West attacks alone. The risk has only changed sides.",
+    text: "Once more, and East waits too: West must confirm ack 1 with ack 2. That is lost, so now West attacks alone.",
     claims: { "West is alone": attackersIn(two) === "West" },
     focus: ["West"],
   });
-  const five = run(5, 5);
+  const five = losingLast(5);
   yield step(five, {
     title: "Five acks",
-    predict: whoAttacks(five, "Now five acks will go back and forth. Only the last one, from East, will be lost."),
-    text: "East sees the same whether ack 5 arrives or not, so it must act the same. Every exchange has a last message, and its sender is never sure.",
+    text: "Once more, with five acks. East sees the same whether the last one arrives or not. It is lost, and East attacks alone.",
+    claims: { "East is alone": attackersIn(five) === "East" },
     focus: ["East"],
   });
   yield step(five, {
     title: "No rule works",
-    text: "Could West do without the last message? Then drop it, and the one before has the same problem, until none is left. No rule makes both sure. Sending again only makes a failure less likely.",
+    text: "Could West do without the last message? Then the one before it is the last, and has the same problem. No rule makes both sure.",
   });
-  yield step(run(1, 1), {
+}
+
+function* retrying(): Iterable<NodeStep> {
+  const plain = new Payment(null);
+  yield step(plain, {
     title: "Your own requests",
-    text: "West is your web shop, East is a payment service, and the plan is “charge this card”. If no ack comes, the card may be charged or not. A missing answer means “unknown”, and not “failed”.",
+    text: "Once more, in your web shop. It asks a bank to charge a customer $10, and the bank does.",
+    claims: { "the bank charges": plain.charged === 10 },
+  });
+  plain.lose({});
+  yield step(plain, {
+    title: "No answer",
+    text: "The ack is lost. Was the customer charged? Like West, the shop cannot know. But it can retry: send again until an ack comes.",
+    focus: ["shop"],
+  });
+  plain.retry();
+  yield step(plain, {
+    title: "A retry",
+    predict: {
+      question: "After a timeout, the shop repeats its request. How much is charged in all?",
+      choices: [10, 20].map((sum) => [`$${sum}`, plain.charged === sum]),
+    },
+    text: "To the bank, the duplicate looks like a new request. The customer pays twice.",
+    focus: ["bank"],
+  });
+  const numbered = new Payment(1);
+  numbered.lose({});
+  numbered.takeClip();
+  numbered.retry();
+  yield step(numbered, {
+    title: "A number for each request",
+    text: "Once more, but the request has a number. The bank remembers that it has done #1, so the duplicate changes nothing.",
+    claims: { "the bank charges once": numbered.charged === 10 },
+    focus: ["bank"],
+  });
+  numbered.deliver({ label: "ack" });
+  yield step(numbered, {
+    title: "Idempotence",
+    text: "The bank acknowledges the duplicate too, so the shop stops. Doing it twice has the same effect as once: the request is idempotent. In lab 2 you build this.",
   });
 }
 
 function camps(acknowledgements: number): Script {
-  const messages = Array.from({ length: acknowledgements + 1 }, (_, number) => nameOf(number));
+  const receivers = Array.from({ length: acknowledgements + 1 }, (_, number) => (number % 2 === 0 ? "East" : "West"));
   return new Script({
     ids,
     program: handshake(acknowledgements),
-    labelOf: ({ number }) => nameOf(number),
+    labelOf: ({ number }) => (number === 0 ? "the plan" : { label: `ack ${number}`, tone: 3, isReply: true }),
     cardOf(id, world) {
-      const last = messages.findLast((_, number) => ids[number % 2] !== id);
-      if (attacks(id, world))
-        return { value: "attacks", look: "strong", tone: 1, lines: [{ text: `has ${last ?? nameOf(0)}` }] };
-      return { value: "waits", lines: [{ text: last === undefined ? "" : `needs ${last}` }] };
+      const count = arrivalsAt(id, world, ({ type }) => type === "handshake").length;
+      const of = receivers.filter((receiver) => receiver === id).length;
+      const lines = [of === 0 ? { text: "" } : { text: "received", tally: { count, of } }];
+      return attacks(id, world) ? { value: "will attack", look: "strong", tone: 1, lines } : { value: "waits", lines };
     },
+    rowOf: (id, world) => ({ band: attacks(id, world) ? { label: "will attack", tone: 1 } : null }),
   });
 }
 
-/** A handshake in which the message with the number `lost`, if any, does not arrive. */
-function run(acknowledgements: number, lost?: number): Script {
-  const script = camps(acknowledgements);
+function sendPlan(script: Script): void {
   script.request("a person", "West", { type: "propose" });
-  for (let number = 0; script.count() > 0; number += 1) {
-    if (number === lost) script.lose({});
-    else script.deliver();
-  }
+}
+
+/** A handshake whose last message is lost. Only that loss is played. */
+function losingLast(acknowledgements: number): Script {
+  const script = camps(acknowledgements);
+  sendPlan(script);
+  for (let number = 0; number < acknowledgements; number += 1) script.deliver();
+  script.takeClip();
+  script.lose({});
   return script;
 }
 
@@ -94,8 +155,4 @@ function attackersIn({ world }: Script): string {
 
 function attacks(id: string, world: NodeWorld): boolean {
   return world.peek(id, { type: "read" })?.["attacks"] === true;
-}
-
-function nameOf(number: number): string {
-  return number === 0 ? "the plan" : `ack ${number}`;
 }

@@ -2,39 +2,62 @@
 
 import { bestEffort } from "../../../../device/algorithms/broadcast/best-effort.ts";
 import { consistent } from "../../../../device/algorithms/byzantine/consistent.ts";
-import { Chat } from "./chat.ts";
+import type { Body } from "../../../../device/node/index.ts";
+import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
+import type { Machine, Tally } from "../../table/model.ts";
+import { arrivalsAt, messagesOf, tallyOf } from "./arrivals.ts";
+import { Chat, contentOf, deliveredAt, rowOf, variantOf } from "./chat.ts";
 import { type NodeStep, step } from "./node-story.ts";
+import type { RowState } from "./past.ts";
 
 const honest = ["n2", "n3", "n4"];
 const ids = ["n1", ...honest];
+const texts = ["Tea", "Soup"];
 
 export function* liar(): Iterable<NodeStep> {
-  const trusting = new Chat(bestEffort, ids);
-  trusting.write("n1", "Tea");
-  trusting.forge({ to: "n4" }, (body) => ({ ...body, message: "Soup" }));
-  trusting.deliver();
-  yield step(trusting, {
+  const chat = new Chat(bestEffort, { ids, cardOf, rowOf: markedRowOf });
+  chat.write("n1", "Tea");
+  chat.forge({ to: "n4" }, (body) => ({ ...body, message: "Soup" }));
+  chat.deliver();
+  yield step(chat, {
     title: "A lie",
-    text: "So far, nodes were dead or slow. But a bug or an attacker can make a node lie: a Byzantine fault. n1 sends “Tea” to n2 and n3, and “Soup” to n4. Each delivers what it got.",
-    claims: { "they disagree": `${honest.map((node) => trusting.shownAt(node))}` === "Tea,Tea,Soup" },
+    text: "A bug or an attacker can make a node lie: a Byzantine fault. n1 sends “Tea” to n2 and n3, but “Soup” to n4. Each delivers what it got.",
+    claims: { "they disagree": `${honest.map((node) => chat.shownAt(node))}` === "Tea,Tea,Soup" },
     focus: ["n1"],
   });
+  yield* echoing();
+}
 
-  const chat = new Chat(consistent, ids);
+function* echoing(): Iterable<NodeStep> {
+  const chat = new Chat(consistent, { ids, cardOf: countingCardOf, rowOf: markedRowOf });
+  const allCount = (text: string, count: number): boolean =>
+    honest.every((id) => echoesAt(id, chat.world, text).count === count);
+  const allShow = (text: string): boolean => honest.every((id) => chat.shownAt(id) === text);
   chat.write("n1", "Tea");
   chat.forge({ to: "n4", label: "Tea" }, (body) => ({ ...body, message: { ...body["message"], message: "Soup" } }));
-  for (const label of ["Tea", "Soup"]) chat.deliver({ label });
-  const hasNoneDelivered = (): boolean => honest.every((node) => chat.shownAt(node) === "");
+  chat.deliver({ label: texts });
   yield step(chat, {
     title: "Compare first",
-    text: "The same lie, with a new rule. A node first repeats to all what it got from n1: its echo. It delivers a message only when three of the four nodes have echoed it.",
-    claims: { "none delivers": hasNoneDelivered() },
+    text: "Once more, with a new rule. Each node repeats to all what it got: its echo. It delivers a message only when it has three echoes of it. Its own echo counts.",
+    claims: { "none delivers": allShow("") },
   });
-  chat.deliver({ from: honest, to: honest });
+  chat.deliver({ from: "n2" });
+  yield step(chat, {
+    title: "The first echo",
+    text: "n2 echoes “Tea”. n4 got “Soup”, so it can already see that some node lies.",
+    focus: ["n4"],
+  });
+  chat.deliver({ from: "n3" });
+  yield step(chat, {
+    title: "The second echo",
+    text: "n3 echoes “Tea” too. Each honest node now counts two echoes of it: one too few.",
+    claims: { "all count two": allCount("Tea", 2) },
+  });
+  chat.deliver({ from: "n4" });
   yield step(chat, {
     title: "Who lies?",
-    text: "n2 and n3 echo “Tea”, and n4 echoes “Soup”. n2 sees that a node lies, but not which: n4 could have made “Soup” up. No message has three echoes yet.",
-    claims: { "none delivers": hasNoneDelivered() },
+    text: "n4 echoes “Soup”. You can see who the liar is, but n2 cannot: n4 could have made “Soup” up.",
+    claims: { "all count one": allCount("Soup", 1), "none delivers": allShow("") },
     focus: ["n2"],
   });
   chat.deliver({ from: "n1" });
@@ -42,19 +65,49 @@ export function* liar(): Iterable<NodeStep> {
   yield step(chat, {
     title: "The fourth echo",
     predict: {
-      question: "Now n1 sends its own echo to all: “Tea”. What does n4 deliver, which got “Soup” at first?",
+      question: "Last comes the echo of n1, to all: “Tea”. n4 got “Soup” at first. What does it deliver?",
       choices: [
         ["Tea", shown === "Tea"],
         ["Soup", shown === "Soup"],
         ["Nothing", shown === ""],
       ],
     },
-    text: "“Tea” has three echoes, so all honest nodes deliver it, even n4. A node goes by the echoes, and not by what the sender gave it.",
-    claims: { "all deliver": honest.every((node) => chat.shownAt(node) === "Tea") },
+    text: "“Tea” has three echoes, so all honest nodes deliver it, even n4. Only the echoes count.",
+    claims: { "all count three": allCount("Tea", 3), "all deliver": allShow("Tea") },
     focus: ["n4"],
   });
   yield step(chat, {
     title: "Why three",
-    text: "Two messages can never both have three echoes. Two groups of three share two nodes; one of those is honest, and echoes only once. But will all deliver, if one does? That is the question of lab 18.",
+    text: "Could “Soup” get three echoes too? Two groups of three share two nodes. With one liar, one of those is honest, and echoes only one message. So honest nodes never disagree.",
   });
+  yield step(chat, {
+    title: "What is left",
+    text: "This is consistent broadcast. But had n1 sent its echo only to n2, then n3 and n4 would wait forever. In lab 18 you make all honest nodes deliver if one does.",
+  });
+}
+
+function cardOf(id: string, world: NodeWorld): Partial<Machine> {
+  if (!honest.includes(id)) return { badge: "liar", role: { text: "sender" }, value: "" };
+  const [value = ""] = deliveredAt(id, world);
+  return { role: { text: value ? "delivered" : "waits" }, value, variant: variantOf(value) };
+}
+
+function countingCardOf(id: string, world: NodeWorld): Partial<Machine> {
+  const lines = texts.map((text) => ({
+    text: `echo ${text}`,
+    variant: variantOf(text),
+    tally: echoesAt(id, world, text),
+  }));
+  return { ...cardOf(id, world), lines: honest.includes(id) ? lines : [] };
+}
+
+function markedRowOf(id: string, world: NodeWorld): RowState {
+  return honest.includes(id) ? rowOf(id, world) : { band: { label: "liar", tone: 5 } };
+}
+
+/** A node counts its own echo when it sends it. */
+function echoesAt(id: string, world: NodeWorld, text: string): Tally {
+  const isEcho = (body: Body): boolean => contentOf(body)["kind"] === "echo" && contentOf(body)["message"] === text;
+  const own = messagesOf(world, isEcho).filter(({ by }) => by === id);
+  return tallyOf([...own, ...arrivalsAt(id, world, isEcho)], { of: ids.length, needed: 3 });
 }

@@ -8,57 +8,165 @@ import { vectorClock } from "../../../../device/algorithms/clock/vector.ts";
 import type { Json } from "../../../../device/json.ts";
 import type { Program } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import { Chat } from "./chat.ts";
+import { Chat, variantOf } from "./chat.ts";
 import { type NodeStep, step } from "./node-story.ts";
 import { Script } from "./script.ts";
 
 export function* order(): Iterable<NodeStep> {
   yield* overtaking();
-  yield* counting();
+  yield* oneCount();
+  yield* countForEach();
   yield* waiting();
 }
 
-function askAndAnswer(chat: Chat): Chat {
+function* overtaking(): Iterable<NodeStep> {
+  const chat = new Chat(reliable);
   chat.write("n1", "Lunch?");
   chat.deliver({ to: "n2" });
-  chat.hold({ to: "n3" });
-  chat.write("n2", "Yes!");
-  return chat;
-}
-
-function* overtaking(): Iterable<NodeStep> {
-  const chat = askAndAnswer(new Chat(reliable));
   yield step(chat, {
     title: "A question",
-    text: "A person at n1 asks “Lunch?”. n2 delivers it and passes it on, but both copies for n3 are slow. A person at n2 answers “Yes!”.",
+    text: "A user at n1 asks “Lunch?”, and n2 delivers it.",
   });
+  chat.hold({ to: "n3" });
+  yield step(chat, {
+    title: "Slow copies",
+    text: "Two copies are on their way to n3: one from n1, and one that n2 passes on. Both are slow.",
+  });
+  chat.write("n2", "Yes!");
   chat.deliver({ label: "Yes!" });
-  chat.deliver({ to: "n3", label: "Lunch?" });
   yield step(chat, {
     title: "Overtaken",
-    text: "The answer overtakes the question, and n3 shows them the wrong way round. Nothing was lost, and no node failed. To do better, n3 must be able to see what came first.",
+    text: "A user at n2 answers “Yes!”. The answer overtakes the question.",
+    claims: { "n3 has only the answer": chat.shownAt("n3") === "Yes!" },
+    focus: ["n3"],
+  });
+  chat.deliver({ to: "n3", label: "Lunch?" });
+  yield step(chat, {
+    title: "The wrong order",
+    text: "The question arrives, and n3 shows it after its answer. Yet nothing was lost, and no node failed.",
     claims: { "n3 has the answer first": chat.shownAt("n3") === "Yes! Lunch?" },
+    focus: ["n3"],
+  });
+  yield step(chat, {
+    title: "Happens-before",
+    text: "In the timeline, a path leads from asking to answering, forward along arrows and rows. This relation between two events is called happens-before. How can n3 detect it?",
+  });
+}
+
+function* oneCount(): Iterable<NodeStep> {
+  const run = asking(asNode(lamportClock));
+  yield step(run, {
+    title: "Count the events",
+    text: "Once more, with Lamport clocks, which count events instead of seconds. Asking is event 1 at n1, and the message carries that number.",
+    claims: { "n1 counts 1": hasStamp(run, "n1", "1") },
+    focus: ["n1"],
+  });
+  run.deliver();
+  yield step(run, {
+    title: "Catch up",
+    text: "The receiver takes the larger of its own count and the message's, and adds one. That makes 2.",
+    claims: { "n2 counts 2": hasStamp(run, "n2", "2") },
+    focus: ["n2"],
+  });
+  run.request("a person", "n2", { type: "event" });
+  yield step(run, {
+    title: "The answer",
+    text: "Answering gets 3. If one event happens before another, it always has the smaller number.",
+    claims: { "n2 counts 3": hasStamp(run, "n2", "3") },
+    focus: ["n2"],
+  });
+  run.request("a person", "n3", { type: "event" });
+  yield step(run, {
+    title: "What a count hides",
+    text: "A user logs in at n3, and that gets 1. No path connects the login and the answer: they are concurrent. The numbers 1 and 3 do not show that.",
+    claims: { "n3 counts 1": hasStamp(run, "n3", "1") },
     focus: ["n3"],
   });
 }
 
-/** Runs the events of `eventsAt` on a clock. */
-function stamped(program: Program): Script {
+function* countForEach(): Iterable<NodeStep> {
+  const run = asking(asNode(vectorClock));
+  yield step(run, {
+    title: "A count for each node",
+    text: "Once more, with vector clocks, which keep a count for each node. Asking gets [1,0,0]: one event of n1, and none of n2 or n3.",
+    claims: { "n1 counts its event": hasStamp(run, "n1", "[1,0,0]") },
+    focus: ["n1"],
+  });
+  run.deliver();
+  yield step(run, {
+    title: "Merge the counts",
+    text: "The receiver takes the larger count in each place, and adds one in its own place: [1,1,0].",
+    claims: { "n2 merges": hasStamp(run, "n2", "[1,1,0]") },
+    focus: ["n2"],
+  });
+  run.request("a person", "n2", { type: "event" });
+  yield step(run, {
+    title: "Compare the counts",
+    text: "Answering gets [1,2,0]. No count in [1,0,0] is larger, which proves that asking happened before answering.",
+    claims: { "n2 counts on": hasStamp(run, "n2", "[1,2,0]") },
+    focus: ["n1", "n2"],
+  });
+  run.request("a person", "n3", { type: "event" });
+  yield step(run, {
+    title: "Concurrent",
+    text: "The login gets [0,0,1]. That is larger than [1,2,0] in one place, and smaller in the others. So the vectors show that the two events are concurrent.",
+    claims: { "n3 counts its event": hasStamp(run, "n3", "[0,0,1]") },
+    focus: ["n2", "n3"],
+  });
+}
+
+function* waiting(): Iterable<NodeStep> {
+  const chat = new Chat(causal);
+  chat.write("n1", "Lunch?");
+  chat.deliver({ to: "n2" });
+  chat.hold({ to: "n3" });
+  chat.write("n2", "Yes!");
+  chat.takeClip();
+  chat.hold({ label: "Yes!" });
+  yield step(chat, {
+    title: "The chat again",
+    text: "The chat once more. Now a vector counts the messages that the sender had delivered from each node. “Yes!” carries [1,0,0]: one message from n1.",
+    claims: { "it carries the counts": chat.count({ label: "Yes! [1,0,0]" }) === 2 },
+    focus: ["n2"],
+  });
+  chat.deliver({ label: "Yes!" });
+  yield step(chat, {
+    title: "Overtaken again",
+    predict: {
+      question: "Again, “Yes!” overtakes “Lunch?”. What does n3 show when it arrives?",
+      choices: [
+        ["Yes!", chat.shownAt("n3") === "Yes!"],
+        ["Nothing yet", chat.shownAt("n3") === ""],
+      ],
+    },
+    text: "n3 holds “Yes!” back. The vector shows that a message from n1 must come first.",
+    focus: ["n3"],
+  });
+  chat.deliver({ to: "n3", label: "Lunch?" });
+  yield step(chat, {
+    title: "Causal order",
+    text: "The question arrives, and n3 delivers both. Delivery that respects happens-before is called causal order. In lab 15 you build both clocks, and this broadcast.",
+    claims: { "n3 has the question first": chat.shownAt("n3") === "Lunch? Yes!" },
+    focus: ["n3"],
+  });
+}
+
+/** A run of a clock in which the question of n1 is on its way to n2. */
+function asking(program: Program): Script {
   const script = new Script({
     ids: ["n1", "n2", "n3"],
     program,
-    cardOf: (id, world) => ({
-      lines: (eventsAt[id] ?? []).map((event, at) => {
-        const stamp = stampsAt(id, world)[at];
-        return { text: stamp === undefined ? "" : `${event}: ${stamp}` };
-      }),
-    }),
-    labelOf: ({ stamp }) => `Lunch? ${stampText(stamp ?? "")}`,
+    cardOf: (id, world) => ({ role: { text: "clock" }, value: stampsAt(id, world).at(-1) ?? "–" }),
+    rowOf: (id, world) => ({ notes: stampsAt(id, world).map((stamp, at) => `${eventsAt[id]?.[at]} ${stamp}`) }),
+    labelOf: ({ stamp }) => ({ label: `Lunch? ${stampText(stamp ?? "")}`, variant: variantOf("Lunch?") }),
   });
   script.request("a person", "n1", { type: "event", to: ["n2"] });
-  script.deliver();
-  for (const node of ["n2", "n3"]) script.request("a person", node, { type: "event" });
+  script.hold({});
   return script;
+}
+
+function hasStamp({ world }: Script, id: string, stamp: string): boolean {
+  return stampsAt(id, world).at(-1) === stamp;
 }
 
 const eventsAt: Readonly<Record<string, readonly string[]>> = {
@@ -73,53 +181,4 @@ function stampsAt(id: string, world: NodeWorld): readonly string[] {
 
 function stampText(stamp: Json): string {
   return typeof stamp === "object" ? `[${Object.values(stamp ?? {})}]` : `${stamp}`;
-}
-
-function* counting(): Iterable<NodeStep> {
-  const lamport = stamped(asNode(lamportClock));
-  yield step(lamport, {
-    title: "Count the events",
-    text: "A Lamport clock counts events instead of seconds. A message carries its sender's count, and the receiver goes on from there if it is behind. So the answer, 3, is always later than its question, 1.",
-    claims: { "n2 counts on": `${stampsAt("n2", lamport.world)}` === "2,3" },
-    focus: ["n1", "n2"],
-  });
-  yield step(lamport, {
-    title: "What a count hides",
-    text: "Meanwhile, a person logs in at n3. That gets a 1 too, although the answer has nothing to do with it. So a smaller number does not show that one event led to the other.",
-    claims: { "n3 counts 1": `${stampsAt("n3", lamport.world)}` === "1" },
-    focus: ["n3"],
-  });
-  const vector = stamped(asNode(vectorClock));
-  yield step(vector, {
-    title: "A count for each node",
-    text: "A vector clock keeps a count for each node. The answer gets [1,2,0]: it rests on one event of n1, two of n2, and none of n3. So the question led to it, and the login did not.",
-    claims: { "the answer has this stamp": stampsAt("n2", vector.world)[1] === "[1,2,0]" },
-    focus: ["n2"],
-  });
-}
-
-function* waiting(): Iterable<NodeStep> {
-  const chat = askAndAnswer(new Chat(causal));
-  chat.takeClip();
-  chat.deliver({ label: "Yes!" });
-  yield step(chat, {
-    title: "The chat again",
-    predict: {
-      question:
-        "The chat again, and now each message carries such counts. “Yes!” is about to overtake “Lunch?”. What should n3 show when it arrives?",
-      choices: [
-        ["Yes!", chat.shownAt("n3") === "Yes!"],
-        ["Nothing yet", chat.shownAt("n3") === ""],
-      ],
-    },
-    text: "n3 has received “Yes!”, but does not deliver it. By its counts, it rests on a message of n1 that n3 does not have yet.",
-    focus: ["n3"],
-  });
-  chat.deliver({ to: "n3", label: "Lunch?" });
-  yield step(chat, {
-    title: "Causal order",
-    text: "The question arrives, and n3 delivers both. No effect is shown before its cause: that is causal order. In lab 15 you build both clocks, and this broadcast.",
-    claims: { "n3 has the question first": chat.shownAt("n3") === "Lunch? Yes!" },
-    focus: ["n3"],
-  });
 }

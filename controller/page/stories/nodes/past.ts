@@ -52,10 +52,10 @@ export class PastRecorder {
     const begun = lasting.filter((band) => !before.bands.some((old) => old.end === null && isSame(old, band)));
     const otherwise = marks.length + begun.length > 0 ? durations.change : durations.other;
     const now = before.now + (messages.some(({ progress }) => progress === 1) ? durations.travel : otherwise);
-    for (const { id, sentMove, from, to, label, tone = 0, isReply = false, progress, loss } of messages) {
+    for (const { id, sentMove, from, to, label, tone = 0, variant, isReply = false, progress, loss } of messages) {
       const start = this.#arrows.get(id)?.start ?? this.#times[sentMove] ?? before.now;
       const end = progress === 1 ? now : null;
-      this.#arrows.set(id, { from, to, label, tone, isReply, start, end, isLost: loss !== undefined });
+      this.#arrows.set(id, { from, to, label, tone: variant || tone, isReply, start, end, isLost: loss !== undefined });
     }
     this.#times.push(now);
     const isOver = (old: Band): boolean => old.end === null && !lasting.some((band) => isSame(old, band));

@@ -1,95 +1,162 @@
-/** The two phases of Paxos, and why a proposer adopts a value. */
+/** The two phases of Paxos, and why a proposer adopts the value of the highest ballot. */
 
 import { type NodeStep, step } from "./node-story.ts";
-import { Seat } from "./seat.ts";
+import { customers, Seat } from "./seat.ts";
 
 export function* paxos(): Iterable<NodeStep> {
   const seat = new Seat();
   yield* firstBallot(seat);
   yield* secondBallot(seat);
-
-  const selfish = new Seat((_, own) => own);
-  selfish.cut(["n1"], ["n3"]);
-  selfish.book("n1", "A");
-  for (const label of ["prepare", "accept"]) selfish.askMiddle("n1", label);
-  selfish.crash("n1");
-  selfish.book("n3", "B");
-  selfish.askMiddle("n3", "prepare");
-  selfish.takeClip();
-  selfish.settle({ to: ["n2", "n3"] });
-  yield step(selfish, {
-    title: "Without that rule",
-    text: "The same run, but n3 ignores the report and keeps B. Its ballot is the highest, so n2 accepts. n1 gave the seat to A, and the others give it to B. In lab 21 you write the rules that prevent this.",
-    claims: { "B is chosen too": selfish.shows("n2", "seat: B") && selfish.shows("n3", "seat: B") },
-    focus: ["n1", "n3"],
-  });
+  yield* twoReports(seat);
+  yield* thirdBallot(seat);
+  yield* wrongRule();
 }
 
 function* firstBallot(seat: Seat): Iterable<NodeStep> {
-  seat.cut(["n1"], ["n3"]);
   yield step(seat, {
     title: "One seat",
-    text: "Three nodes sell the last seat of a flight, to customer A or customer B. No node leads, and one cable is cut. Paxos lets them make one decision that never changes.",
+    text: "Three nodes sell the last seat of a flight. They must agree on one customer, for good: that is consensus. Paxos reaches it without a leader. Each node has a vote, as an acceptor.",
   });
   seat.book("n1", "A");
   seat.deliver();
   yield step(seat, {
     title: "Prepare",
-    text: "A asks n1, which becomes a proposer. It gives its attempt a number that no other node uses: ballot 1. Its first message, “prepare”, asks all nodes to reject lower ballots from now on.",
+    text: "Customer A asks n1, which becomes a proposer. It numbers its attempt: ballot 1. Its “prepare” asks the acceptors to reject all lower ballots.",
     claims: { "n2 promises": seat.shows("n2", "promised 1") },
     focus: ["n1"],
   });
   seat.deliver();
   yield step(seat, {
     title: "Promise",
-    text: "n2 saves that promise on its disk, and answers. With its own promise, n1 has two of three: a majority. Neither had accepted a value before, so n1 may propose A, and accepts it itself.",
-    claims: { "n1 accepts": seat.shows("n1", "accepted A in 1") },
+    text: "They promise that, and report what they have accepted so far: nothing. Two promises of three are enough. So n1 proposes A, and accepts it itself.",
+    claims: { "n1 accepts": seat.shows("n1", "3 promises", "accepted A in 1") },
     focus: ["n1"],
+  });
+  seat.cut(["n1"], ["n2", "n3"]);
+  yield step(seat, {
+    title: "Cut off",
+    act: {
+      prompt: "Next, n1 will ask the others to accept A. Cut it off first.",
+      button: "Cut n1 off",
+      target: "n1-n2",
+    },
+    text: "n1 is cut off, and has not noticed.",
   });
   seat.deliver();
   yield step(seat, {
     title: "Accept",
-    text: "The second message is “accept”. n2 has promised no higher ballot, so it accepts A. Once a majority has accepted a value in one ballot, the value is chosen, although no node can see that yet.",
-    claims: { "n2 accepts": seat.shows("n2", "accepted A in 1", "seat: ?") && seat.shows("n1", "seat: ?") },
-    focus: ["n1", "n2"],
-  });
-  seat.deliver();
-  const claims = { "only n1 decides": seat.shows("n1", "seat: A") && seat.shows("n2", "seat: ?") };
-  seat.crash("n1");
-  yield step(seat, {
-    title: "The proposer dies",
-    text: "The answer of n2 arrives, and n1 gives the seat to A. Then n1 dies, before it can send the result to the others.",
-    claims,
-    focus: ["n1"],
+    text: "Its “accept” is lost. A value is chosen once a majority accepts it in the same ballot. Only n1 has accepted A, so A is not chosen.",
+    claims: { "no other accepts": !["n2", "n3"].some((id) => seat.shows(id, "accepted A in 1")) },
   });
 }
 
 function* secondBallot(seat: Seat): Iterable<NodeStep> {
-  seat.book("n3", "B");
-  seat.deliver({ to: "n2" });
-  seat.hold({ from: "n2" });
+  seat.book("n2", "B");
+  seat.deliver();
   yield step(seat, {
     title: "A second proposer",
-    text: "Now B asks n3, which has missed everything. It prepares ballot 3: n1 owns 1, 4, 7 and so on, n2 owns 2, 5, 8, and n3 owns 3, 6, 9. The promise of n2 reports what it last accepted: A in ballot 1.",
-    claims: { "n2 reports A": seat.count({ label: "promise 3: A in 1" }) === 1 },
+    text: "Customer B asks n2, which prepares ballot 2. No two nodes use the same number. 2 is higher than 1, so n3 promises again.",
+    claims: { "n3 promises": seat.shows("n3", "promised 2") },
     focus: ["n2"],
   });
-  seat.deliver({ from: "n2" });
-  seat.deliver({ to: "n2" });
+  seat.deliver();
+  yield step(seat, {
+    title: "Nothing to report",
+    text: "n2 has two promises, counting its own. Neither reports a value, so n2 is free to propose B.",
+    claims: { "n2 proposes B": seat.shows("n2", "2 promises", "accepted B in 2") },
+    focus: ["n2"],
+  });
+  seat.deliver();
+  yield step(seat, {
+    title: "Chosen",
+    text: "n3 accepts too. Two of three have accepted B in ballot 2, so B is chosen. n2 cannot see that yet.",
+    claims: { "n3 accepts": seat.shows("n3", "accepted B in 2") && seat.shows("n2", "1 accepts") },
+    focus: ["n2", "n3"],
+  });
+  seat.deliver();
+  yield step(seat, {
+    title: "Decided",
+    text: "The answer arrives. n2 counts two accepts, and decides: B gets the seat.",
+    claims: { "n2 decides": seat.shows("n2", "2 accepts", "decided B") },
+    focus: ["n2"],
+  });
+  seat.crash("n2");
+  yield step(seat, {
+    title: "The proposer crashes",
+    act: { prompt: "Switch n2 off before it announces the result.", button: "Switch n2 off", target: "n2" },
+    text: "B has a ticket, but the only node that has decided is down.",
+  });
+}
+
+function* twoReports(seat: Seat): Iterable<NodeStep> {
+  seat.heal();
+  yield step(seat, {
+    title: "Two values",
+    text: "The cables are back. The two running nodes have accepted different values.",
+    focus: ["n1", "n3"],
+  });
+  seat.book("n3", "C");
+  seat.deliver();
+  yield step(seat, {
+    title: "A third proposer",
+    text: "Customer C asks n3, which prepares ballot 3. Its own promise reports B, from ballot 2.",
+    claims: { "n3 reports B": seat.shows("n3", "1 promises", "accepted B in 2") },
+    focus: ["n3"],
+  });
+  seat.hold({ from: "n1" });
+  yield step(seat, {
+    title: "Another report",
+    text: "n1 sends its promise, which reports A, from ballot 1.",
+    claims: { "n1 reports A": seat.count({ label: "promise 3: A in 1" }) === 1 },
+    focus: ["n1"],
+  });
+}
+
+function* thirdBallot(seat: Seat): Iterable<NodeStep> {
+  seat.deliver();
   yield step(seat, {
     title: "Which value?",
     predict: {
-      question: "n3 wants B, and has the highest ballot. Only one node reports A. Which value does n3 propose?",
-      choices: ["A", "B"].map((value) => [value, seat.shows("n2", `accepted ${value} in 3`)]),
+      question: "n3 wants C, and gets two reports: A in ballot 1, and B in ballot 2. Which value does it propose?",
+      choices: customers.map((value) => [value, seat.shows("n3", `accepted ${value} in 3`)]),
     },
-    text: "n3 cannot find out whether A was chosen, so it must assume so. A proposer adopts the reported value with the highest ballot. It may propose its own only if its majority reports none.",
+    text: "A proposer must adopt the report with the highest ballot: B. Had A been chosen, ballot 2 would have adopted A too. But B may be chosen, so n3 must keep it.",
     focus: ["n3"],
   });
-  seat.settle({ to: ["n2", "n3"] });
+  seat.deliver();
   yield step(seat, {
-    title: "The result",
-    text: "A is chosen again, and n3 sends out the result. That was no luck: any two majorities share a node, here n2. So every later ballot finds the chosen value.",
-    claims: { "both decide A": seat.shows("n2", "seat: A") && seat.shows("n3", "seat: A") },
-    focus: ["n2"],
+    title: "Accept again",
+    text: "n1 accepts B in place of A. An acceptor may change its value; a decision never changes.",
+    claims: { "n1 accepts B": seat.shows("n1", "accepted B in 3") },
+    focus: ["n1"],
+  });
+  seat.deliver();
+  yield step(seat, {
+    title: "A second decision",
+    text: "n3 counts two accepts, and decides B, just as n2 did.",
+    claims: { "n3 decides": seat.shows("n3", "2 accepts", "decided B") },
+    focus: ["n3"],
+  });
+  seat.deliver();
+  yield step(seat, {
+    title: "Consensus",
+    text: "n3 announces the result. The agreement was no luck: any two majorities share a node, here n3. So every later ballot finds the chosen value.",
+    claims: { "n1 decides": seat.shows("n1", "decided B") },
+  });
+}
+
+function* wrongRule(): Iterable<NodeStep> {
+  const seat = new Seat((reports, own) => reports.at(-1)?.value ?? own);
+  // Makes the same moves, and discards their steps.
+  for (const part of [firstBallot, secondBallot, twoReports]) Array.from(part(seat));
+  seat.deliver({ label: "promise" });
+  seat.deliver({ label: "accept" });
+  seat.takeClip();
+  seat.deliver();
+  yield step(seat, {
+    title: "Without that rule",
+    text: "Once more, but n3 has adopted the report that arrived last. It decides A, after n2 decided B: the seat is sold twice. In lab 21 you write the rules that prevent this.",
+    claims: { "n3 decides A": seat.shows("n3", "decided A") },
+    focus: ["n2", "n3"],
   });
 }

@@ -24,10 +24,10 @@ export type ScriptSettings = {
   readonly labelOf: (body: Body) => string | Look | null;
 };
 
-type Look = Pick<Message, "label" | "detail" | "tone" | "isReply">;
+type Look = Pick<Message, "label" | "detail" | "tone" | "variant" | "isReply">;
 
 /** Selects among the messages that were sent and have not arrived. `label` is the beginning of their label. */
-export type Selection = { readonly [End in "from" | "to"]?: string | readonly string[] } & { readonly label?: string };
+export type Selection = { readonly [Key in "from" | "to" | "label"]?: string | readonly string[] };
 
 type Sent = { readonly id: number; readonly sentMove: number; readonly flight: Flight; isHeld: boolean };
 
@@ -173,7 +173,9 @@ export class Script {
     const has = (names: Selection["to"], name: string): boolean => [names ?? name].flat().includes(name);
     return [...this.#sent].filter(
       ({ flight: { by, message } }) =>
-        has(from, by) && has(to, message.dest) && this.#lookOf(message.body).label.startsWith(label),
+        has(from, by) &&
+        has(to, message.dest) &&
+        [label].flat().some((start) => this.#lookOf(message.body).label.startsWith(start)),
     );
   }
 

@@ -2,9 +2,16 @@
 
 import { createPaxos } from "../../../../device/algorithms/paxos/index.ts";
 import type { Body } from "../../../../device/node/index.ts";
-import type { Machine } from "../../table/model.ts";
+import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
+import type { Line, Machine, Variant } from "../../table/model.ts";
+import { arrivalsAt, messagesOf, tallyOf } from "./arrivals.ts";
+import type { RowState } from "./past.ts";
 import { Script, type ScriptSettings } from "./script.ts";
 
+/** The values that compete. */
+export const customers = ["A", "B", "C"];
+
+/** A run of Paxos. `pick` replaces the rule by which a proposer selects its value. */
 export class Seat extends Script {
   constructor(pick?: Parameters<typeof createPaxos>[2]) {
     super({
@@ -18,7 +25,8 @@ export class Seat extends Script {
         };
         return { ...handlers, book, read: () => ({ ...view, ...Object(node.saved) }) };
       },
-      cardOf: (id, world) => cardOf(world.peek(id, { type: "read" }) ?? {}),
+      cardOf,
+      rowOf,
       labelOf,
     });
   }
@@ -27,37 +35,67 @@ export class Seat extends Script {
     this.request("a customer", node, { type: "book", value });
   }
 
-  /** Delivers a proposer's request to n2, and the answer. */
-  askMiddle(from: string, label: string): void {
-    this.deliver({ from, to: "n2", label });
-    this.deliver({ from: "n2", to: from });
+  /** Delivers a proposer's request to an acceptor, and the answer. */
+  ask(proposer: string, acceptor: string, label: string): void {
+    this.deliver({ from: proposer, to: acceptor, label });
+    this.deliver({ from: acceptor, to: proposer });
   }
 
   /** Lets a proposer's timeout end before its rival's, whose clock is slow meanwhile. */
   retry(from: string, rival: string): void {
     this.world.setClockDrift(from, 500_000);
     this.world.setClockDrift(rival, -500_000);
+    this.note(from, { label: "timeout", look: "timer" });
     this.wait(60_000, () => this.count({ from, to: "n2", label: "prepare" }) > 0);
   }
 
-  /** Whether a node's card has all these texts. */
+  /** Whether a node shows all these texts. A tally reads like `2 promises`. */
   shows(node: string, ...texts: readonly string[]): boolean {
-    const { value, lines = [] } = cardOf(this.world.peek(node, { type: "read" }) ?? {});
-    return texts.every((text) => text === value || lines.some((line) => line.text === text));
+    const { role, lines = [] } = cardOf(node, this.world);
+    const shown = [role?.text, ...lines.map(({ text, tally }) => (tally ? `${tally.count} ${text}` : text))];
+    return texts.every((text) => shown.includes(text));
   }
 }
 
-function cardOf({ wish, decision, promised = 0, accepted }: Body): Partial<Machine> {
-  const texts = [
-    wish && `wants ${wish}`,
-    promised > 0 ? `promised ${promised}` : "",
-    accepted ? `accepted ${accepted.value} in ${accepted.ballot}` : "",
+/** Counts the answers to the latest ballot of one of three nodes: promises, until its `accept` reaches another node. */
+export function answersAt(id: string, world: NodeWorld): Line {
+  const { ballot } =
+    messagesOf(world, ({ type }) => type === "prepare").findLast(({ by }) => by === id)?.message.body ?? {};
+  if (ballot === undefined) return { text: "" };
+  const is = (type: string) => (body: Body) => body.type === type && body["ballot"] === ballot;
+  const isSecondPhase = messagesOf(world, is("accept")).some(
+    ({ message, arrivedUs }) => message.dest !== id && arrivedUs !== null,
+  );
+  const answers = arrivalsAt(id, world, is(isSecondPhase ? "accepted" : "promise"));
+  return { text: isSecondPhase ? "accepts" : "promises", tally: tallyOf(answers, { of: 3, needed: 2 }) };
+}
+
+function cardOf(id: string, world: NodeWorld): Partial<Machine> {
+  const { wish, decision, promised, accepted } = world.peek(id, { type: "read" }) ?? {};
+  const lines = [
+    { text: promised ? `promised ${promised}` : "" },
+    { text: accepted ? `accepted ${accepted.value} in ${accepted.ballot}` : "", variant: variantOf(accepted?.value) },
+    answersAt(id, world),
   ];
-  return { tone: promised, value: `seat: ${decision || "?"}`, lines: texts.map((text) => ({ text })) };
+  if (decision) return { role: { text: `decided ${decision}` }, look: "strong", tone: variantOf(decision), lines };
+  return { role: { text: wish ? `wants ${wish}` : "acceptor" }, lines };
+}
+
+function rowOf(id: string, world: NodeWorld): RowState {
+  const { decision, accepted } = world.peek(id, { type: "read" }) ?? {};
+  return {
+    band: accepted ? { label: `${accepted.value} in ${accepted.ballot}`, tone: variantOf(accepted.value) } : null,
+    notes: decision ? [{ label: `decided ${decision}`, tone: variantOf(decision), look: "decision" }] : [],
+  };
 }
 
 const labelOf: ScriptSettings["labelOf"] = ({ type = "", ballot, value, accepted }) => {
-  const content = [value, ballot].filter((each) => each !== undefined).join(" in ");
-  const label = `${type} ${content}${accepted ? `: ${accepted.value} in ${accepted.ballot}` : ""}`.trim();
-  return { label, tone: ballot ?? 0, isReply: ["promise", "accepted", "rejected"].includes(type) };
+  const report = accepted ? `: ${accepted.value} in ${accepted.ballot}` : "";
+  const label = `${type} ${value ?? ballot ?? ""}${report}`.trim();
+  const isReply = ["promise", "accepted", "rejected"].includes(type);
+  return { label, variant: variantOf(value ?? accepted?.value), isReply };
 };
+
+function variantOf(value = ""): Variant {
+  return customers.indexOf(value) + 1;
+}
