@@ -19,7 +19,7 @@ export type Emphasis = "strong" | "plain" | "faint";
 
 type Labelled = { readonly label?: string; readonly tone?: Tone; readonly emphasis?: Emphasis };
 
-/** A message. Arrows that leave a row together share their label, if it is the same. */
+/** A message. Arrows that leave a row and end together share their label, if it is the same. */
 export type Arrow = Labelled & {
   readonly from: string;
   readonly to: string;

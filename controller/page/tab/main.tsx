@@ -2,6 +2,7 @@
 
 import { effect, untracked } from "@preact/signals-core";
 import { render } from "preact";
+import { font } from "../diagram/sheet.ts";
 import { type Address, formatAddress, usualAddress as usual, viewOf } from "./address.ts";
 import { App } from "./app.tsx";
 import { Engine, type WorkerScript } from "./engine.ts";
@@ -13,7 +14,6 @@ import { Player } from "./player.ts";
 import { type FoundRun, type OpenRun, type Ready, readOpened, readReady } from "./ready.ts";
 import { reducedMotion } from "./reduced-motion.ts";
 import { followAddress } from "./start/follow-address.ts";
-import { font } from "./strip/drawing.ts";
 import { keepNamesUnbroken } from "./unbroken-text.ts";
 
 keepNamesUnbroken();

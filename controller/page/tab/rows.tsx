@@ -1,11 +1,11 @@
 /** A row for each board, with its past, its log, or both. */
 
 import { useMemo } from "preact/hooks";
+import { Canvas } from "../diagram/canvas.tsx";
 import { extras } from "./extras.ts";
 import type { RunProps } from "./props.ts";
 import { reducedMotion } from "./reduced-motion.ts";
 import { type Size, useSize } from "./size.ts";
-import { Canvas } from "./strip/canvas.tsx";
 import { useStripPointer } from "./strip/drag.ts";
 import { Histories } from "./strip/histories.tsx";
 import { layOut } from "./strip/layout.ts";

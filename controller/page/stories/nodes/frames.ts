@@ -3,7 +3,7 @@
 import type { Body } from "../../../../device/node/index.ts";
 import type { Message, TableData } from "../../table/model.ts";
 import type { Timeline } from "../../table/timeline.ts";
-import type { Past } from "./past.ts";
+import { type Past, pastBetween } from "./past.ts";
 
 /** The table after one move of a script. */
 export type Frame = Omit<TableData, "messages"> & {
@@ -49,7 +49,11 @@ export function frameAt(clip: Clip, playedMs: number): Frame {
     const start = before.messages.find(({ id }) => id === message.id)?.progress ?? 0;
     return { ...message, progress: start + (message.progress - start) * part };
   });
-  return { ...before, messages };
+  return {
+    ...before,
+    messages,
+    ...(before.past && after.past && { past: pastBetween(before.past, after.past, part) }),
+  };
 }
 
 /** The last frame, with the latest message between every two machines, so that a still picture shows what happened. */

@@ -1,7 +1,8 @@
 /** A story that runs an algorithm of `device/algorithms`: it makes moves in a script, and ends each step with its words. */
 
 import { assertClaims, predictionOf, type StepWords } from "../step-words.ts";
-import type { Clip } from "./frames.ts";
+import type { Clip, Frame } from "./frames.ts";
+import { emphasizeSince, type Past } from "./past.ts";
 import type { Script } from "./script.ts";
 
 export type NodeStory = () => Iterable<NodeStep>;
@@ -25,4 +26,15 @@ export function step(script: Script, { title, text, claims = {}, focus = [], pre
   assertClaims(claims, `in “${title}”`);
   const prediction = predict === undefined ? null : predictionOf(predict.question, predict.choices);
   return { title, text, focus, predict: prediction, act: act ?? null, clip: script.takeClip() };
+}
+
+/** The diagram of a frame of a step, if it has one. `end` is the last moment that the story shows of the same run. */
+export function diagramOf(
+  steps: readonly NodeStep[],
+  { clip }: NodeStep,
+  { past }: Frame,
+): { readonly data: Past; readonly now: number; readonly end: number } | null {
+  if (past === undefined) return null;
+  const last = steps.map((each) => each.clip.at(-1)?.past).findLast((each) => each?.rows === past.rows) ?? past;
+  return { data: emphasizeSince(clip[0].past ?? past, past), now: past.now, end: last.now };
 }

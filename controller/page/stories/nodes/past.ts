@@ -1,5 +1,6 @@
 /** The past of a scripted run, as a space-time diagram that grows with each move. */
 
+import { progressOf } from "../../diagram/arrows.ts";
 import type { Arrow, Band, DiagramData, Mark } from "../../diagram/model.ts";
 import type { Message } from "../../table/model.ts";
 
@@ -80,6 +81,30 @@ export class PastRecorder {
     this.#labels.set(row, labels);
     return all.filter(({ label }) => label !== "" && !known.includes(label));
   }
+}
+
+/** The diagram during a move. Its arrows grow, and nothing shows yet what they will cause, or whether they arrive. */
+export function pastBetween(before: Past, after: Past, part: number): Past {
+  const between = (from: number, to: number): number => from + (to - from) * part;
+  const arrows = after.arrows.map((arrow, at) => {
+    const old = before.arrows[at];
+    if (old !== undefined && old.end !== null) return old;
+    const [end, progress] = old === undefined ? [arrow.start, 0] : [before.now, progressOf(old)];
+    return { ...arrow, end: between(end, after.now), progress: between(progress, progressOf(arrow)) };
+  });
+  return { ...before, arrows, now: between(before.now, after.now) };
+}
+
+/** Emphasizes what has happened since an earlier past of the same run. */
+export function emphasizeSince(earlier: Past, past: Past): Past {
+  const strongIf = <Part>(isNew: boolean, part: Part): Part => (isNew ? { ...part, emphasis: "strong" } : part);
+  const hasMoved = (arrow: Arrow, old?: Arrow): boolean => old === undefined || progressOf(old) !== progressOf(arrow);
+  return {
+    ...past,
+    arrows: past.arrows.map((arrow, at) => strongIf(hasMoved(arrow, earlier.arrows[at]), arrow)),
+    bands: past.bands.map((band) => strongIf(band.start > earlier.now, band)),
+    marks: past.marks.map((mark) => strongIf(mark.at > earlier.now, mark)),
+  };
 }
 
 /** A cut is shown on the side that has lost more of its peers. */

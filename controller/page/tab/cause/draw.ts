@@ -1,18 +1,9 @@
 /** Draws an event with its causes and effects on top of the strip, and fades everything else. */
 
+import { fillDisc, fillHead, font, strokeLine } from "../../diagram/sheet.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import type { Point } from "../../table/geometry.ts";
-import {
-  type Drawing,
-  fade,
-  fillDisc,
-  fillHead,
-  font,
-  placeView,
-  rowOf,
-  type StripView,
-  strokeLine,
-} from "../strip/drawing.ts";
+import { type Drawing, fade, placeView, rowOf, type StripView } from "../strip/drawing.ts";
 import { drawChosenMessages } from "../strip/messages.ts";
 import { clientLines } from "../strip/operations.ts";
 import type { Chain } from "./chain.ts";

@@ -1,6 +1,7 @@
 /** One of two compared runs: its rows, and its table beside them. */
 
 import { useMemo } from "preact/hooks";
+import { Canvas } from "../../diagram/canvas.tsx";
 import { Table } from "../../table/table.tsx";
 import { filmWiring } from "../bench/film-table.ts";
 import { runCards } from "../bench/run-cards.ts";
@@ -10,7 +11,6 @@ import { drawExplanation } from "../cause/draw.ts";
 import type { Player } from "../player.ts";
 import { serviceAt } from "../services/shown-service.ts";
 import { type Size, useSize } from "../size.ts";
-import { Canvas } from "../strip/canvas.tsx";
 import { useStripPointer } from "../strip/drag.ts";
 import type { StripView } from "../strip/drawing.ts";
 import { layOut } from "../strip/layout.ts";

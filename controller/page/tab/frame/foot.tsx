@@ -1,9 +1,9 @@
 /** The page footer: the controls, and an overview of the whole run. Clicking the overview seeks to that moment. */
 
 import type { ComponentChildren } from "preact";
+import { Canvas } from "../../diagram/canvas.tsx";
 import type { Player } from "../player.ts";
 import { useSize } from "../size.ts";
-import { Canvas } from "../strip/canvas.tsx";
 import { pickTime } from "../strip/drag.ts";
 import { drawOverview, type OverviewView, overviewPeriod } from "../strip/overview.ts";
 import { formatMoment } from "../time.ts";

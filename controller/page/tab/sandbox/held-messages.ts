@@ -1,6 +1,7 @@
 /** Draws the messages that the user has dropped or delayed, at every zoom. */
 
-import { type Drawing, fillHead, font, rowOf, strokeLine } from "../strip/drawing.ts";
+import { fillHead, font, strokeLine } from "../../diagram/sheet.ts";
+import { type Drawing, rowOf } from "../strip/drawing.ts";
 
 const crossPx = 7;
 

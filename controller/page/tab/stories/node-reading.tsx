@@ -1,8 +1,9 @@
 /** The reading of a story that runs an algorithm, and its picture. */
 
 import { signal } from "@preact/signals-core";
+import { Diagram } from "../../diagram/diagram.tsx";
 import { durationMsOf, frameAt } from "../../stories/nodes/frames.ts";
-import type { NodeStep } from "../../stories/nodes/node-story.ts";
+import { diagramOf, type NodeStep } from "../../stories/nodes/node-story.ts";
 import { type Action, Table } from "../../table/table.tsx";
 import { Bars } from "../bars/bars.tsx";
 import { Reading } from "./reading.ts";
@@ -39,6 +40,7 @@ export class NodeReading extends Reading<NodeStep> {
 export function NodePicture({ reading }: { readonly reading: NodeReading }) {
   const { step, phase, playedMs, isOutcomeHidden } = reading;
   const frame = frameAt(step.clip, playedMs.value);
+  const diagram = diagramOf(reading.steps, step, frame);
   const actionOf = ({ name }: { readonly name: string }): Action | null =>
     phase.value === "act" && step.act?.target === name
       ? { label: step.act.prompt, isAsked: true, run: () => reading.play() }
@@ -46,6 +48,7 @@ export function NodePicture({ reading }: { readonly reading: NodeReading }) {
   return (
     <div class="step-picture">
       <Table data={frame} marked={isOutcomeHidden ? [] : step.focus} cableAction={actionOf} cardAction={actionOf} />
+      {diagram && <Diagram {...diagram} />}
       {frame.timeline && <Bars {...frame.timeline} />}
     </div>
   );

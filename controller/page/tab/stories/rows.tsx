@@ -1,9 +1,9 @@
 /** The past of one run of a step: a row for each board, with time running to the right. */
 
+import { Canvas } from "../../diagram/canvas.tsx";
 import type { Film } from "../../film/film.ts";
 import type { Player } from "../player.ts";
 import { useSize } from "../size.ts";
-import { Canvas } from "../strip/canvas.tsx";
 import type { StripView } from "../strip/drawing.ts";
 import { useSlits, useTheme } from "../strip/hooks.ts";
 import { boardRows } from "../strip/layout.ts";

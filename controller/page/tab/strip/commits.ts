@@ -1,8 +1,10 @@
 /** Marks the moments when a leader committed an entry, if the strip is zoomed in far enough. */
 
+import { markRadii } from "../../diagram/shapes.ts";
+import { font } from "../../diagram/sheet.ts";
 import { campaignOf } from "../cause/film-event.ts";
 import { textColourOn } from "../theme.ts";
-import { type Drawing, font, type PlacedView, questionRadius, rowOf } from "./drawing.ts";
+import { type Drawing, type PlacedView, rowOf } from "./drawing.ts";
 import { isClose } from "./messages.ts";
 
 export type Commit = {
@@ -40,7 +42,7 @@ export function drawCommits(drawing: Drawing): void {
   for (const { board, term, entry, atUs } of commitsIn(drawing)) {
     const half = canvas.measureText(`✓${entry}`).width / 2;
     const campaign = campaignOf(film, board, atUs);
-    const questionEnd = campaign === null ? Number.NEGATIVE_INFINITY : x(campaign.atUs) + questionRadius;
+    const questionEnd = campaign === null ? Number.NEGATIVE_INFINITY : x(campaign.atUs) + markRadii.question;
     if (x(atUs) - half < Math.max(questionEnd, ends.get(board) ?? questionEnd)) continue;
     ends.set(board, x(atUs) + half);
     canvas.fillStyle = textColourOn(term, theme);

@@ -1,7 +1,7 @@
 /** What the parts of the strip have in common. */
 
+import type { Sheet } from "../../diagram/sheet.ts";
 import type { Film } from "../../film/film.ts";
-import type { Point } from "../../table/geometry.ts";
 import type { Theme } from "../theme.ts";
 import type { Slit } from "./disconnections.ts";
 import type { Row } from "./layout.ts";
@@ -28,18 +28,20 @@ export type StripView = {
 };
 
 /** A view with its board rows and its mapping from time to x. */
-export type PlacedView = StripView & {
-  readonly boards: readonly Row[];
-  x(atUs: number): number;
-};
+export type PlacedView = StripView & Pick<Sheet, "now" | "barHeight" | "x"> & { readonly boards: readonly Row[] };
 
 /** A placed view and the canvas on which it is drawn. */
 export type Drawing = PlacedView & { readonly canvas: CanvasRenderingContext2D };
+
+/** The greatest height of a leader's bar, in pixels and as a fraction of its row. */
+const bar = { max: 30, part: 0.6 } as const;
 
 export function placeView(view: StripView): PlacedView {
   const { nowUs, spanUs, width, rows } = view;
   return {
     ...view,
+    now: nowUs,
+    barHeight: Math.min(bar.max, bar.part * (rows[0]?.height ?? 0)),
     boards: rows.filter(({ kind }) => kind === "board"),
     x: (atUs) => width - ((nowUs - atUs) / spanUs) * width,
   };
@@ -55,48 +57,12 @@ export function slitY(boards: readonly Row[], after: number): number {
   return ((boards[after]?.y ?? 0) + (boards[after + 1]?.y ?? 0)) / 2;
 }
 
-/** Of the question mark at the start of a campaign, in pixels. */
-export const questionRadius = 10;
-
 /** The greatest height of a slit, in pixels and as a fraction of a row. */
 const slitBand = { max: 13, part: 0.24 } as const;
 
 /** Half the height of a slit. */
 export function slitHalf(boards: readonly Row[]): number {
   return Math.min(slitBand.max, slitBand.part * (boards[0]?.height ?? 0)) / 2;
-}
-
-/** A font of this size in pixels. */
-export function font(size: number, weight: number): string {
-  return `${weight} ${size}px "Atkinson Hyperlegible Next", system-ui, sans-serif`;
-}
-
-export function strokeLine(canvas: CanvasRenderingContext2D, from: Point, to: Point): void {
-  canvas.beginPath();
-  canvas.moveTo(from.x, from.y);
-  canvas.lineTo(to.x, to.y);
-  canvas.stroke();
-}
-
-const headLength = 10;
-const headAngle = 0.35;
-
-/** Fills the head of an arrow that ends at `to`. */
-export function fillHead(canvas: CanvasRenderingContext2D, from: Point, to: Point): void {
-  const angle = Math.atan2(to.y - from.y, to.x - from.x);
-  canvas.beginPath();
-  canvas.moveTo(to.x, to.y);
-  for (const side of [angle - headAngle, angle + headAngle]) {
-    canvas.lineTo(to.x - headLength * Math.cos(side), to.y - headLength * Math.sin(side));
-  }
-  canvas.fill();
-}
-
-export function fillDisc(canvas: CanvasRenderingContext2D, x: number, y: number, radius: number, colour: string): void {
-  canvas.beginPath();
-  canvas.arc(x, y, radius, 0, 2 * Math.PI);
-  canvas.fillStyle = colour;
-  canvas.fill();
 }
 
 /** Fades all that was drawn so far. */

@@ -1,11 +1,10 @@
 /** Where a message is drawn on the strip. Only a message that did cross a cut touches its slit. */
 
+import type { Line } from "../../diagram/sheet.ts";
 import type { FilmMessage } from "../../film/film-message.ts";
-import { along, type Point } from "../../table/geometry.ts";
+import { along } from "../../table/geometry.ts";
 import { slitsOnWay } from "./disconnections.ts";
 import { type PlacedView, slitHalf, slitY } from "./drawing.ts";
-
-export type Line = readonly [from: Point, to: Point];
 
 /** The line from the sender and, if slits interrupt the message, the line from behind them to the receiver. */
 export type Route = readonly [Line] | readonly [Line, Line];

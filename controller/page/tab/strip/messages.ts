@@ -1,13 +1,16 @@
 /** Draws the messages between boards: as a tint, as thin lines or as arrows, depending on how much time is visible. */
 
+import { type Label, writeLabels } from "../../diagram/labels.ts";
+import { drawArrow } from "../../diagram/shapes.ts";
+import { fillDisc, type Line } from "../../diagram/sheet.ts";
 import { fates, type MessageKind, messageKinds } from "../../film/film.ts";
 import { type FilmMessage, isFetch, isVote } from "../../film/film-message.ts";
 import type { Point } from "../../table/geometry.ts";
 import { colourOf } from "../theme.ts";
 import type { Slit } from "./disconnections.ts";
-import { type Drawing, fillDisc, fillHead, font, type PlacedView, strokeLine } from "./drawing.ts";
+import { type Drawing, type PlacedView } from "./drawing.ts";
 import { drawFetches } from "./fetches.ts";
-import { type Line, routeOf } from "./message-route.ts";
+import { routeOf } from "./message-route.ts";
 
 /** More messages than this are never drawn one by one. */
 const drawnMax = 4_000;
@@ -17,6 +20,7 @@ const lineAlphaMax = 0.75;
 const lossRadiusMax = 4;
 /** In lower rows, words would cover the row above. */
 const wordsRowHeightMin = 40;
+const wordsDistance = 26;
 
 /** `from` and `to` are indexes of rows. */
 type Message = Pick<FilmMessage, "row" | "from" | "to" | "sentUs" | "endUs" | "kind" | "isReply" | "term" | "fate"> & {
@@ -59,17 +63,15 @@ function drawEach(drawing: Drawing, messages: readonly Message[], { alpha, width
     const { sentUs, endUs } = message;
     // These have a mark of their own.
     if (heldMessages.some((held) => held.sentUs === sentUs && held.atUs + (held.delayUs ?? 0) === endUs)) continue;
-    if (isClose(drawing)) drawArrow(drawing, message, Math.max(alpha, 0.8), 1.5 * widthOf(message));
+    if (isClose(drawing)) drawSloped(drawing, message, Math.max(alpha, 0.8), 1.5 * widthOf(message));
     else if (!message.isReply) drawLine(drawing, message, alpha, widthOf(message));
   }
   if (!isClose(drawing)) return;
   const hasRoom = (drawing.boards[0]?.height ?? 0) >= wordsRowHeightMin;
   // The messages of learners' nodes have their own texts.
-  if (hasRoom && drawing.film.summary.messageTexts === undefined) drawWords(drawing, messages);
-  drawFetches(
-    drawing,
-    messages.flatMap(({ kind, row }) => (pullKinds.has(kind) ? [row] : [])),
-  );
+  const votes = hasRoom && drawing.film.summary.messageTexts === undefined ? voteLabels(drawing, messages) : [];
+  const pulls = messages.flatMap(({ kind, row }) => (pullKinds.has(kind) ? [row] : []));
+  writeLabels(drawing, [...votes, ...drawFetches(drawing, pulls)]);
 }
 
 /** The film row of the message drawn closest to a point; `null` if none is within `distanceMax` pixels. */
@@ -143,31 +145,22 @@ function drawLine(drawing: Drawing, message: Message, alpha: number, width: numb
   const isBold = isVote(message) && !message.isRepeated;
   const route = routeOf(drawing, message, false);
   const [[from, to]] = route;
-  canvas.globalAlpha = isBold ? 1 : alpha;
-  canvas.strokeStyle = colourOfMessage(drawing, message);
-  canvas.lineWidth = isBold ? Math.max(2, width) : width;
-  for (const line of route) strokeLine(canvas, ...line);
-  canvas.globalAlpha = 1;
-  if (isFetch(message) && heartbeatPx(drawing) >= fetchDotsFromPx)
-    fillDisc(canvas, from.x, from.y, 4, colourOfMessage(drawing, message));
+  const colour = colourOfMessage(drawing, message);
+  drawArrow(drawing, route, { colour, width: isBold ? Math.max(2, width) : width, alpha: isBold ? 1 : alpha });
+  if (isFetch(message) && heartbeatPx(drawing) >= fetchDotsFromPx) fillDisc(canvas, from.x, from.y, 4, colour);
   if (message.fate === "lost") drawLoss(drawing, to, width);
 }
 
-/** Replies are dotted. */
-function drawArrow(drawing: Drawing, message: Message, alpha: number, width: number): void {
-  const { canvas, nowUs } = drawing;
+function drawSloped(drawing: Drawing, message: Message, alpha: number, width: number): void {
   const route = routeOf(drawing, message, true);
-  const [from, to] = route[1] ?? route[0];
-  canvas.strokeStyle = colourOfMessage(drawing, message);
-  canvas.fillStyle = canvas.strokeStyle;
-  canvas.lineWidth = isVote(message) ? Math.max(2, width) : width;
-  canvas.globalAlpha = isVote(message) ? 1 : alpha;
-  canvas.setLineDash(message.isReply ? [3, 4] : []);
-  for (const line of route) strokeLine(canvas, ...line);
-  canvas.setLineDash([]);
-  if (message.fate === "lost" && message.endUs <= nowUs) drawLoss(drawing, to, width);
-  else fillHead(canvas, from, to);
-  canvas.globalAlpha = 1;
+  const isLost = message.fate === "lost" && message.endUs <= drawing.nowUs;
+  drawArrow(drawing, route, {
+    ...(isVote(message) ? { width: Math.max(2, width), alpha: 1 } : { width, alpha }),
+    colour: colourOfMessage(drawing, message),
+    isReply: message.isReply,
+    hasHead: !isLost,
+  });
+  if (isLost) drawLoss(drawing, route[0][1], width);
 }
 
 /** Votes are ink. They carry the term that a candidate wants, whose colour would attribute them to that term's leader. */
@@ -184,28 +177,19 @@ const words: { readonly [Kind in MessageKind]?: string } = {
   vote: "Vote for me in term",
 };
 
-/** Writes each vote request next to its sender, once for all receivers. */
-function drawWords({ canvas, theme, boards, x, fontSize, width }: Drawing, messages: readonly Message[]): void {
-  canvas.font = font(fontSize - 1, 560);
-  canvas.fillStyle = theme.ink;
-  const written = new Set<string>();
-  let free = 4;
+/** Each vote request next to its sender, once for all receivers. */
+function voteLabels({ boards, x, fontSize }: Drawing, messages: readonly Message[]): readonly Label[] {
+  const labels = new Map<string, Label>();
   for (const { kind, isReply, from, term, sentUs } of messages.toSorted((one, other) => one.sentUs - other.sentUs)) {
     const text = words[kind];
     const key = `${kind} ${from} ${term}`;
-    if (text === undefined || isReply || x(sentUs) < 0 || written.has(key)) continue;
-    written.add(key);
+    if (text === undefined || isReply || x(sentUs) < 0 || labels.has(key)) continue;
     const sentence = `“${text}${kind === "vote" ? ` ${term}.` : ""}”`;
-    const left = Math.max(free, Math.min(x(sentUs), width - 32 - canvas.measureText(sentence).width));
-    const y = (boards[from]?.y ?? 0) - 22;
-    free = left + canvas.measureText(sentence).width + 12;
-    if (free > width) continue;
-    // A rim of paper keeps the words legible among arrows.
-    canvas.strokeStyle = theme.paper;
-    canvas.lineWidth = 4;
-    canvas.strokeText(sentence, left, y);
-    canvas.fillText(sentence, left, y);
+    const y = boards[from]?.y ?? 0;
+    const spots = [y - wordsDistance, y + wordsDistance].map((each) => ({ x: x(sentUs), y: each, side: 1 }) as const);
+    labels.set(key, { text: sentence, size: fontSize - 1, spots });
   }
+  return [...labels.values()];
 }
 
 /** While thousands of messages are visible, only shows which boards a leader reached. */

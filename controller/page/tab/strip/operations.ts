@@ -1,9 +1,10 @@
 /** Draws the operations of clients below the boards, and those that contradict each other. */
 
 import { seconds } from "../../../base/words.ts";
+import { fillDisc, font, strokeLine } from "../../diagram/sheet.ts";
 import type { Film, FilmContradiction } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import { type Drawing, fade, fillDisc, font, strokeLine } from "./drawing.ts";
+import { type Drawing, fade } from "./drawing.ts";
 import type { Row } from "./layout.ts";
 
 const linesMax = 5;

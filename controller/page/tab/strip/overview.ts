@@ -1,11 +1,11 @@
 /** Draws the whole run in miniature, with a frame around the visible period, and a line for each other branch. */
 
+import { font, strokeLine } from "../../diagram/sheet.ts";
 import type { Film, FilmSpan } from "../../film/film.ts";
 import { type Branch, partedUs } from "../branch.ts";
 import { colourOf, type Theme } from "../theme.ts";
 import { ticksOf } from "../time.ts";
 import type { Slit } from "./disconnections.ts";
-import { font, strokeLine } from "./drawing.ts";
 
 export type OverviewView = {
   readonly film: Film;

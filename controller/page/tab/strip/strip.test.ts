@@ -3,6 +3,7 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { readyBench } from "../../../base/ready.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import { allParts } from "../../../experiment/parts.ts";
+import { listingCanvas, overlapsIn, theme } from "../../diagram/canvas.fixture.ts";
 import { Film } from "../../film/film.ts";
 import { messageAt } from "../../film/film-message.ts";
 import { Recorder } from "../../film/recorder.ts";
@@ -35,47 +36,17 @@ function record(benchName: string, cable: string, raft: string): Film {
   return film;
 }
 
-const inks = {
-  paper: "paper",
-  table: "table",
-  ink: "ink",
-  "ink-2": "",
-  "ink-3": "ink",
-  rule: "",
-  grid: "",
-  cut: "cut",
-};
-const theme = { ...inks, terms: ["term 1", "term 2", "term 3", "term 4"], onTerms: [] };
 const laptop = { width: 940, height: 490, fontSize: 16 };
 const phone = { width: 342, height: 220, fontSize: 14 };
 
 /** A drawing whose canvas lists its lines and the boxes of its texts. */
 function sketch(film: Film, nowUs: number, spanUs: number, screen = laptop) {
-  const lines: { from: Point; to: Point; colour: string }[] = [];
-  const texts: { text: string; left: number; right: number; top: number; bottom: number }[] = [];
-  let from = { x: 0, y: 0 };
-  const size = (): number => Number(/([\d.]+)px/.exec(pen.font)?.[1]);
-  const pen = {
-    font: "",
-    strokeStyle: "",
-    textAlign: "left",
-    moveTo: (x: number, y: number) => {
-      from = { x, y };
-    },
-    lineTo: (x: number, y: number) => lines.push({ from, to: { x, y }, colour: pen.strokeStyle }),
-    measureText: (text: string) => ({ width: 0.52 * size() * text.length }),
-    fillText: (text: string, x: number, y: number) => {
-      const { width } = pen.measureText(text);
-      const left = pen.textAlign === "center" ? x - width / 2 : x;
-      texts.push({ text, left, right: left + width, top: y - 0.75 * size(), bottom: y + 0.2 * size() });
-    },
-  };
-  const canvas = new Proxy(pen, { get: (_, key) => Reflect.get(pen, key) ?? (() => undefined) });
+  const { canvas, lines, texts } = listingCanvas();
   const rows = layOut(film.bench, 34, screen.height);
   const boards = rows.flatMap(({ kind, name }) => (kind === "board" ? [name] : []));
   const slits = slitsOf(film.bench, boards, film.summary.outages);
   const view = placeView({ film, rows, slits, theme, nowUs, spanUs, ...screen, isExplained: false });
-  const drawing: Drawing = { ...view, canvas: canvas as unknown as CanvasRenderingContext2D };
+  const drawing: Drawing = { ...view, canvas };
   return { drawing, lines, texts };
 }
 
@@ -112,16 +83,7 @@ describe.each([
       const { drawing, texts } = sketch(film, nowUs, spanUs, screen);
       drawStrip(drawing.canvas, drawing);
       const labels = texts.filter(({ right }) => right > 0);
-      const overlaps = labels.flatMap((one, at) =>
-        labels
-          .slice(0, at)
-          .filter(
-            ({ left, right, top, bottom }) =>
-              left < one.right && right > one.left && top < one.bottom && bottom > one.top,
-          )
-          .map(({ text }) => `${one.text} covers ${text}`),
-      );
-      expect(overlaps).toEqual([]);
+      expect(overlapsIn(labels)).toEqual([]);
       expect(labels.filter(({ text, left }) => left < 0 && !text.startsWith("✓"))).toEqual([]);
     }
   });

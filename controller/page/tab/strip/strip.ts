@@ -1,34 +1,25 @@
 /**
- * Draws the history of a bench on a canvas: one row for each board, with time running to the right. The right edge is the
+ * Draws a film as a space-time diagram: one row for each board, with time running to the right. The right edge is the
  * moment that the table shows.
  */
 
+import type { Band, Mark } from "../../diagram/model.ts";
+import { drawBand, drawMark, extentOf, markRadii } from "../../diagram/shapes.ts";
+import { font, yOf } from "../../diagram/sheet.ts";
 import type { FilmSpan } from "../../film/film.ts";
 import { hasLaterLeader } from "../bench/board-state.ts";
 import { beginsCampaign } from "../cause/film-event.ts";
 import { drawHeldMessages } from "../sandbox/held-messages.ts";
-import { colourOf, textColourOn } from "../theme.ts";
+import { textColourOn } from "../theme.ts";
 import { ticksOf } from "../time.ts";
 import { commitsIn, drawCommits } from "./commits.ts";
 import type { Slit } from "./disconnections.ts";
-import {
-  type Drawing,
-  fillDisc,
-  font,
-  placeView,
-  questionRadius,
-  type StripView,
-  slitHalf,
-  slitY,
-  strokeLine,
-} from "./drawing.ts";
+import { type Drawing, placeView, type StripView, slitHalf, slitY } from "./drawing.ts";
 import type { Row } from "./layout.ts";
 import { drawMessages } from "./messages.ts";
 import { drawContradiction, drawOperations } from "./operations.ts";
 
-const lineWidth = 4;
-/** Maximum heights, in pixels and as a fraction of the row. */
-const bar = { max: 30, part: 0.6 } as const;
+const questionRadius = markRadii.question;
 /** Between lower rows, the cause of a slit would cover the words on a bar. */
 const causeRowHeightMin = 26;
 const fontSizeMin = 13;
@@ -79,87 +70,54 @@ function spansOf({ film, nowUs, spanUs }: Drawing, { name }: Row): readonly Film
   return film.spansOf(name).filter(({ fromUs, toUs }) => fromUs <= nowUs && (toUs === null || toUs > nowUs - spanUs));
 }
 
-function drawBoard(drawing: Drawing, { y, height }: Row, spans: readonly FilmSpan[]): void {
-  const { canvas, theme, x, width, nowUs } = drawing;
+const bandLooks: Readonly<Record<FilmSpan["state"], Band["look"] | null>> = {
+  leader: "bar",
+  candidate: "dotted",
+  running: "line",
+  follower: "line",
+  unobserved: "dotted",
+  paused: null,
+  down: null,
+};
+
+function drawBoard(drawing: Drawing, { name }: Row, spans: readonly FilmSpan[]): void {
   for (const [at, span] of spans.entries()) {
-    const from = Math.max(-lineWidth, x(span.fromUs));
-    const to = Math.min(width, x(Math.min(span.toUs ?? nowUs, nowUs)));
-    const colour = colourOf(span.term, theme);
-    const begins = x(span.fromUs) >= 0;
-    switch (span.state) {
-      case "leader":
-        drawBar(drawing, span, { from, to, y, barHeight: Math.min(bar.max, bar.part * height) });
-        break;
-      case "candidate":
-        drawDots(drawing, from, to, y, colour);
-        break;
-      case "running":
-      case "follower":
-        canvas.fillStyle = colour;
-        canvas.fillRect(from, y - lineWidth / 2, to - from, lineWidth);
-        if (begins && spans[at - 1]?.state === "down") fillDisc(canvas, from, y, 6, colour);
-        break;
-      case "paused":
-        canvas.fillStyle = theme.ink;
-        if (begins) canvas.fillRect(from - 1.5, y - 9, 3, 18);
-        if (span.toUs !== null) canvas.fillRect(to - 1.5, y - 9, 3, 18);
-        break;
-      case "down":
-        if (begins && span.fromUs > 0) drawCross(drawing, from, y);
-        break;
-      case "unobserved":
-        drawDots(drawing, from, to, y, theme["ink-3"]);
-        break;
-      default:
-        span.state satisfies never;
-    }
+    const band = bandOf(drawing, name, span);
+    if (band !== null) drawBand(drawing, band);
+    if (band?.look === "bar") writeOnBar(drawing, band, span);
+    for (const mark of marksOf(name, span, spans[at - 1])) drawMark(drawing, mark);
   }
 }
 
+/** A leader's bar is hatched while it only believes that it leads. */
+function bandOf({ film }: Drawing, row: string, { state, term, fromUs, toUs, isCutOff }: FilmSpan): Band | null {
+  const isMistaken = state === "leader" && (isCutOff || hasLaterLeader(film.summary, term, fromUs));
+  const look = isMistaken ? "hatched" : bandLooks[state];
+  return look && { row, look, start: fromUs, end: toUs, tone: state === "unobserved" ? 0 : term };
+}
+
+function marksOf(row: string, { state, term, fromUs, toUs }: FilmSpan, before?: FilmSpan): readonly Mark[] {
+  if (state === "paused") return [fromUs, toUs ?? []].flat().map((at) => ({ row, at, look: "pause" }));
+  if (state === "down") return fromUs > 0 ? [{ row, at: fromUs, look: "crash" }] : [];
+  return before?.state === "down" && bandLooks[state] === "line" ? [{ row, at: fromUs, tone: term }] : [];
+}
+
 /** Marks the start of each campaign that has room. Drawn over the bars, as it may be short. */
-function drawQuestions(drawing: Drawing, { name, y }: Row): void {
-  const { film, theme } = drawing;
+function drawQuestions(drawing: Drawing, { name }: Row): void {
+  const { film } = drawing;
   const spans = film.spansOf(name);
   let free = questionRadius;
   for (const [at, { term, fromUs }] of spans.entries()) {
     const x = drawing.x(fromUs);
     if (x < free || x > drawing.width - questionRadius || !beginsCampaign(film, spans, at)) continue;
-    drawQuestion(drawing, x, y, colourOf(term, theme));
+    drawMark(drawing, { row: name, at: fromUs, look: "question", tone: term });
     free = x + 2 * questionRadius;
   }
 }
 
-/** A bar between two x coordinates, centred on `y`. */
-type Bar = { readonly from: number; readonly to: number; readonly y: number; readonly barHeight: number };
-
-/** A leader's bar, hatched while it only believes that it leads. */
-function drawBar(drawing: Drawing, span: FilmSpan, { from, to, y, barHeight }: Bar): void {
-  const { canvas, theme, fontSize, only, film } = drawing;
-  const colour = colourOf(span.term, theme);
-  const top = y - barHeight / 2;
-  if (span.isCutOff || hasLaterLeader(film.summary, span.term, span.fromUs)) {
-    canvas.save();
-    canvas.beginPath();
-    canvas.rect(from, top, to - from, barHeight);
-    canvas.clip();
-    canvas.fillStyle = theme.paper;
-    canvas.fillRect(from, top, to - from, barHeight);
-    canvas.strokeStyle = colour;
-    canvas.lineWidth = 3;
-    canvas.beginPath();
-    for (let left = Math.floor(from / 8) * 8 - barHeight; left < to; left += 8) {
-      canvas.moveTo(left, top + barHeight);
-      canvas.lineTo(left + barHeight, top);
-    }
-    canvas.stroke();
-    canvas.restore();
-    canvas.lineWidth = 2;
-    canvas.strokeStyle = colour;
-    canvas.strokeRect(from + 1, top + 1, Math.max(0, to - from - 2), barHeight - 2);
-    return;
-  }
-  canvas.fillStyle = colour;
-  canvas.fillRect(from, top, to - from, barHeight);
+function writeOnBar(drawing: Drawing, band: Band, span: FilmSpan): void {
+  const { canvas, theme, fontSize, only, film, barHeight } = drawing;
+  const [from, to] = extentOf(drawing, band);
   const leads = film.summary.boardRoles?.length ? "leads Raft" : "leads";
   const text = only === "roles" || span.term === 0 ? "leads" : `${leads} in term ${span.term}`;
   canvas.font = font(fontSize, 700);
@@ -172,36 +130,7 @@ function drawBar(drawing: Drawing, span: FilmSpan, { from, to, y, barHeight }: B
   }
   if (left + width > to - 40 || barHeight < fontSizeMin) return;
   canvas.fillStyle = textColourOn(span.term, theme);
-  canvas.fillText(text, left, y + fontSize * 0.35);
-}
-
-function drawDots({ canvas }: Drawing, from: number, to: number, y: number, colour: string): void {
-  canvas.strokeStyle = colour;
-  canvas.lineWidth = lineWidth;
-  canvas.lineCap = "round";
-  canvas.setLineDash([1, 8]);
-  strokeLine(canvas, { x: from, y }, { x: to, y });
-  canvas.setLineDash([]);
-  canvas.lineCap = "butt";
-}
-
-function drawQuestion({ canvas, theme, fontSize }: Drawing, x: number, y: number, colour: string): void {
-  fillDisc(canvas, x, y, questionRadius, theme.paper);
-  canvas.strokeStyle = colour;
-  canvas.lineWidth = 2.5;
-  canvas.stroke();
-  canvas.font = font(fontSize - 2, 700);
-  canvas.fillStyle = theme.ink;
-  canvas.textAlign = "center";
-  canvas.fillText("?", x, y + fontSize * 0.32);
-  canvas.textAlign = "left";
-}
-
-function drawCross({ canvas, theme }: Drawing, x: number, y: number): void {
-  canvas.strokeStyle = theme.ink;
-  canvas.lineWidth = 3;
-  strokeLine(canvas, { x: x - 6, y: y - 6 }, { x: x + 6, y: y + 6 });
-  strokeLine(canvas, { x: x - 6, y: y + 6 }, { x: x + 6, y: y - 6 });
+  canvas.fillText(text, left, yOf(drawing, band.row) + fontSize * 0.35);
 }
 
 /** Draws a slit between two rows, tapering to a point where the cut began and where it was healed. */
@@ -232,9 +161,12 @@ function drawSlit(drawing: Drawing, slit: Slit): void {
 }
 
 /** Writes the cause before a slit, if it fits between the bars of both rows and covers no earlier slit. */
-function drawCause({ canvas, theme, x, boards, slits, fontSize }: Drawing, { after, fromUs, cause }: Slit): void {
+function drawCause(
+  { canvas, theme, x, boards, slits, fontSize, barHeight }: Drawing,
+  { after, fromUs, cause }: Slit,
+): void {
   const rowHeight = boards[0]?.height ?? 0;
-  const height = Math.min(1.4 * fontSize, rowHeight - Math.min(bar.max, bar.part * rowHeight));
+  const height = Math.min(1.4 * fontSize, rowHeight - barHeight);
   const size = Math.max(fontSizeMin, Math.min(fontSize - 1, height));
   canvas.font = font(size, 700);
   const { width } = canvas.measureText(cause);

@@ -1,0 +1,161 @@
+/** Draws all that a diagram's data has up to the present, with as many labels as fit. */
+
+import { colourOf } from "../tab/theme.ts";
+import { along, type Box } from "../table/geometry.ts";
+import { fateAt, lineOf, spotsAlong } from "./arrows.ts";
+import { type Label, type Spot, writeLabels } from "./labels.ts";
+import type { Arrow, Band, DiagramData, Emphasis, Fold, Mark } from "./model.ts";
+import { drawArrow, drawBand, drawCross, drawMark, extentOf, markRadii, shadeHalf } from "./shapes.ts";
+import { fillDisc, type Line, type Sheet, yOf } from "./sheet.ts";
+
+type PlacedArrow = Arrow & { readonly line: Line; readonly fate: ReturnType<typeof fateAt> };
+type RankedLabel = Label & { readonly rank: number };
+
+const strokes = {
+  strong: { rank: 0, width: 2.5, alpha: 1 },
+  plain: { rank: 1, width: 1.5, alpha: 0.7 },
+  faint: { rank: 2, width: 1, alpha: 0.3 },
+} as const;
+const tipRadius = 5;
+const lettersMax = 32;
+
+/** @param left The width of the column of names. */
+export function drawDiagram(sheet: Sheet, data: DiagramData, left: number): void {
+  const { canvas, theme, width, height, rows, now, x } = sheet;
+  const isVisible = ({ start, end }: Pick<Band, "start" | "end">): boolean =>
+    start <= now && x(start) <= width && x(Math.min(end ?? now, now)) >= left;
+  const bands = data.bands.filter(isVisible);
+  const folds = data.folds?.filter(isVisible) ?? [];
+  const marks = data.marks.filter(({ at }) => isVisible({ start: at, end: at }));
+  const boxes = marks.map(({ row, at, look = "dot" }) => square(x(at), yOf(sheet, row), markRadii[look]));
+  const arrows = data.arrows
+    .filter((arrow) => arrow.start < now && isVisible(arrow))
+    .map((arrow) => ({ ...arrow, line: stopBefore(boxes, lineOf(sheet, arrow)), fate: fateAt(arrow, now) }))
+    .sort((one, other) => strokeOf(other).rank - strokeOf(one).rank);
+
+  canvas.clearRect(0, 0, width, height);
+  canvas.fillStyle = theme.grid;
+  for (const { start, end } of folds) canvas.fillRect(x(start), 0, x(Math.min(end, now)) - x(start), height);
+  drawRows(sheet);
+  for (const band of bands) drawBand(sheet, band);
+  for (const arrow of arrows) drawMessage(sheet, arrow);
+  for (const mark of marks) drawMark(sheet, mark);
+  canvas.clearRect(0, 0, left, height);
+
+  const labels = [
+    ...marks.toReversed().map((mark) => markLabel(sheet, mark)),
+    ...folds.map((fold) => foldLabel(sheet, fold)),
+    ...bands.toReversed().map((band) => bandLabel(sheet, band, left)),
+    ...arrowLabels(sheet, arrows.toReversed()),
+  ];
+  const tips = arrows.filter(({ fate }) => fate !== "arrived").map(({ line: [, to] }) => square(to.x, to.y, tipRadius));
+  const ranked = labels.filter(({ text }) => text !== "").sort((one, other) => one.rank - other.rank);
+  writeLabels(sheet, ranked, { left, boxes: [...boxes, ...tips], lines: arrows.map(({ line }) => line) });
+  const size = sheet.fontSize + 1;
+  const names = rows.map(
+    ({ name, y }): Label => ({ text: name, size, face: "bold", spots: [{ x: left - 4, y, side: -1 }] }),
+  );
+  writeLabels(sheet, names);
+}
+
+/** The rows, which are paler in the future, and the line of the present. */
+function drawRows({ canvas, theme, rows, x, now, width, height }: Sheet): void {
+  for (const { y } of rows) {
+    canvas.fillStyle = theme.grid;
+    canvas.fillRect(0, y - 1, width, 2);
+    canvas.fillStyle = theme["ink-3"];
+    canvas.fillRect(0, y - 0.5, Math.min(width, x(now)), 1);
+  }
+  canvas.fillRect(Math.round(x(now)), 4, 1, height - 8);
+}
+
+/** A message ends in a head, in a cross if it is lost, and in a ring while it travels. */
+function drawMessage(sheet: Sheet, arrow: PlacedArrow): void {
+  const { canvas, theme } = sheet;
+  const { line, fate, tone, isReply = false } = arrow;
+  const [, tip] = line;
+  const colour = tone ? colourOf(tone, theme) : theme["ink-2"];
+  drawArrow(sheet, [line], { ...strokeOf(arrow), colour, isReply, hasHead: fate === "arrived" });
+  if (fate === "lost") drawCross(sheet, tip, tipRadius, theme.cut);
+  if (fate === "travels") {
+    fillDisc(canvas, tip.x, tip.y, tipRadius - 1, theme.paper);
+    canvas.stroke();
+  }
+}
+
+/** Shortens a line whose head a mark would hide. */
+function stopBefore(marks: readonly Box[], [from, to]: Line): Line {
+  const mark = marks.find(({ x, y }) => Math.hypot(x - to.x, y - to.y) < 1);
+  return [from, mark ? along(to, from, mark.width / 2 / Math.hypot(to.x - from.x, to.y - from.y)) : to];
+}
+
+function square(x: number, y: number, radius: number): Box {
+  return { x, y, width: 2 * radius, height: 2 * radius };
+}
+
+function strokeOf({ emphasis = "plain" }: { readonly emphasis?: Emphasis }): (typeof strokes)[Emphasis] {
+  return strokes[emphasis];
+}
+
+function labelOf(sheet: Sheet, part: Pick<Mark, "label" | "emphasis">, spots: readonly Spot[]): RankedLabel {
+  const { label = "", emphasis } = part;
+  return {
+    text: label.length > lettersMax ? `${label.slice(0, lettersMax - 1)}…` : label,
+    spots,
+    size: sheet.fontSize,
+    rank: strokeOf(part).rank,
+    ...(emphasis === "strong" ? { face: "bold" } : { colour: sheet.theme["ink-2"] }),
+  };
+}
+
+/** The heights of texts on both sides of a row. The outer side comes first, as fewer arrows pass there. */
+function besideRow(sheet: Sheet, row: string, distance: number): readonly number[] {
+  const sides = row === sheet.rows.at(-1)?.name ? [1, -1] : [-1, 1];
+  return sides.map((side) => yOf(sheet, row) + side * (distance + 1 + sheet.fontSize / 2));
+}
+
+function markLabel(sheet: Sheet, mark: Mark): RankedLabel {
+  const { row, at, look = "dot" } = mark;
+  const x = sheet.x(at);
+  const ys = [markRadii[look], shadeHalf].flatMap((distance) => besideRow(sheet, row, distance));
+  const spots = ys.flatMap((y) => ([0, 1, -1] as const).map((side) => ({ x, y, side })));
+  return {
+    ...labelOf(sheet, mark, spots),
+    ...(look === "print" && { face: "code" }),
+    ...(look === "error" && { colour: sheet.theme.cut }),
+  };
+}
+
+function bandLabel(sheet: Sheet, band: Band, left: number): RankedLabel {
+  const [start, to] = extentOf(sheet, band);
+  const from = Math.max(left, start);
+  const ys = besideRow(sheet, band.row, band.look === "cut" || band.look === "down" ? shadeHalf : sheet.barHeight / 2);
+  const xs = [from, from + shadeHalf, (from + to) / 2];
+  const spots = ys.flatMap((y) => xs.map((x): Spot => ({ x, y, side: 1 })));
+  // A band that lasts can have its label in the future, which is empty.
+  if (band.end === null) spots.push({ x: to + shadeHalf, y: yOf(sheet, band.row), side: 1 });
+  return { ...labelOf(sheet, band, spots), ...(band.look === "cut" && { colour: sheet.theme.cut }) };
+}
+
+function foldLabel(sheet: Sheet, fold: Fold): RankedLabel {
+  const x = sheet.x((fold.start + fold.end) / 2);
+  const spots = sheet.rows.map(({ y, height }): Spot => ({ x, y: y + height / 2, side: 0 }));
+  return labelOf(sheet, fold, spots);
+}
+
+/** Equal messages that leave and end together have one label. */
+function arrowLabels(sheet: Sheet, arrows: readonly PlacedArrow[]): readonly RankedLabel[] {
+  const labels = new Map<string, RankedLabel>();
+  for (const arrow of arrows) {
+    const { from, start, end, label, line, fate } = arrow;
+    const key = JSON.stringify([from, start, end, label]);
+    const [, { x, y }] = line;
+    const atTip = [0, -0.5, 0.5].map(
+      (shift): Spot => ({ x: x + tipRadius + 1, y: y + shift * sheet.fontSize, side: 1 }),
+    );
+    const spots = [...(fate === "arrived" ? [] : atTip), ...spotsAlong(sheet, line)];
+    const shared = labels.get(key) ?? labelOf(sheet, arrow, []);
+    labels.set(key, { ...shared, spots: [...shared.spots, ...spots] });
+  }
+  return [...labels.values()];
+}

@@ -1,0 +1,62 @@
+/** Places the labels of a diagram, so that none covers another or leaves the sheet. */
+
+import { type Box, overlap, type Point } from "../table/geometry.ts";
+import { font, type Line, type Sheet } from "./sheet.ts";
+
+/** A label lies to the left of this point (-1), around it (0), or to its right (1). */
+export type Spot = Point & { readonly side: -1 | 0 | 1 };
+
+export type Label = {
+  readonly text: string;
+  /** The best first. */
+  readonly spots: readonly Spot[];
+  readonly size: number;
+  readonly colour?: string;
+  readonly face?: "plain" | "bold" | "code";
+};
+
+/** Labels never cover the boxes, or anything before `left`. They avoid the lines where they can. */
+type Obstacles = { readonly left?: number; readonly boxes?: readonly Box[]; readonly lines?: readonly Line[] };
+
+/** The blank on each side of a text, in pixels. */
+const padding = 3;
+
+/** Writes each label at its best free spot. Earlier labels choose first, and one without a free spot is left out. */
+export function writeLabels(sheet: Sheet, labels: readonly Label[], obstacles: Obstacles = {}): void {
+  const { canvas, theme } = sheet;
+  const { left = 0, boxes = [], lines = [] } = obstacles;
+  const taken = [...boxes];
+  canvas.save();
+  canvas.lineJoin = "round";
+  for (const { text, spots, size, colour = theme.ink, face } of labels) {
+    canvas.font = face === "code" ? `${size - 1}px ui-monospace, monospace` : font(size, face === "bold" ? 700 : 560);
+    const half = canvas.measureText(text).width / 2 + padding;
+    const [best] = spots
+      .filter(({ x, y }) => x >= left && x <= sheet.width && y >= size / 2 && y <= sheet.height - size / 2)
+      .map(({ x, y, side }) => {
+        const centre = Math.max(left + half, Math.min(sheet.width - half, x + side * half));
+        return { x: centre, y, width: 2 * half, height: size };
+      })
+      .filter((box) => box.width <= sheet.width - left && !taken.some((other) => overlap(box, other)))
+      .map((box) => ({ ...box, crossings: lines.filter((line) => crosses(line, box)).length }))
+      .sort((one, other) => one.crossings - other.crossings);
+    if (best === undefined) continue;
+    taken.push(best);
+    const [x, y] = [best.x - half + padding, best.y + 0.3 * size];
+    // A rim of paper keeps the words legible among arrows.
+    canvas.strokeStyle = theme.paper;
+    canvas.lineWidth = 5;
+    canvas.strokeText(text, x, y);
+    canvas.fillStyle = colour;
+    canvas.fillText(text, x, y);
+  }
+  canvas.restore();
+}
+
+/** By the separating axis theorem: the axes of the box, and the normal of the line. */
+function crosses([from, to]: Line, box: Box): boolean {
+  const [dx, dy] = [to.x - from.x, to.y - from.y];
+  const bounds = { x: from.x + dx / 2, y: from.y + dy / 2, width: Math.abs(dx), height: Math.abs(dy) };
+  const distance = Math.abs((box.x - from.x) * dy - (box.y - from.y) * dx);
+  return overlap(bounds, box) && 2 * distance < box.width * bounds.height + box.height * bounds.width;
+}
