@@ -7,6 +7,8 @@ import { type Line, type Sheet, yOf } from "./sheet.ts";
 
 /** The progress at which a message waits, and at which it is lost. */
 const progresses = { waiting: 0.5, lost: 0.7 } as const;
+/** The width of a line in pixels. */
+const steepBelow = 100;
 
 /** What is known of a message at a moment. */
 export function fateAt({ end, progress, isLost }: Arrow, now: number): "travels" | "lost" | "arrived" {
@@ -33,18 +35,16 @@ export function lineOf(sheet: Sheet, arrow: Arrow): Line {
   return [from, along(from, { x: x(end), y }, end > now ? (now - start) / (end - start) : 1)];
 }
 
-/** Spots between the rows: beside a line, and then on it. */
+/** Spots between the rows: on a line, where it is clear what a label belongs to, or else beside it. */
 export function spotsAlong({ rows, fontSize }: Sheet, [from, to]: Line): readonly Spot[] {
   const fromSender = to.y > from.y ? rows : rows.toReversed();
-  const points = [0, -0.5, 0.5]
-    .flatMap((shift) => fromSender.map(({ y, height }) => y + height / 2 + shift * (fontSize + 1)))
+  // Steep lines have close neighbours, so their labels stand nearer to the sender, and leave the other half to the replies.
+  const forward = Math.sign(to.y - from.y) / 2;
+  const shifts = Math.abs(to.x - from.x) < steepBelow ? [-forward, forward, 0] : [0, -forward, forward];
+  const points = shifts
+    .flatMap((shift) => fromSender.map(({ y, height }) => y + height / 2 + shift * (fontSize + 3)))
     .map((y) => (y - from.y) / (to.y - from.y))
     .filter((part) => part > 0 && part < 1)
     .map((part) => along(from, to, part));
-  // The flatter the line, the further its label must move to clear it.
-  const clearance = Math.min(40, 1 + (Math.abs((to.x - from.x) / (to.y - from.y)) * fontSize) / 2);
-  return [
-    ...points.flatMap(({ x, y }) => ([1, -1] as const).map((side) => ({ x: x + side * clearance, y, side }))),
-    ...points.map((point): Spot => ({ ...point, side: 0 })),
-  ];
+  return points.flatMap((point) => ([0, 1, -1] as const).map((side) => ({ ...point, side, cost: side === 0 ? 0 : 3 })));
 }

@@ -13,7 +13,7 @@ type RankedLabel = Label & { readonly rank: number };
 
 const strokes = {
   strong: { rank: 0, width: 2.5, alpha: 1 },
-  plain: { rank: 1, width: 1.5, alpha: 0.7 },
+  plain: { rank: 1, width: 1.5, alpha: 0.8 },
   faint: { rank: 2, width: 1, alpha: 0.3 },
 } as const;
 const tipRadius = 5;
@@ -72,15 +72,19 @@ function drawRows({ canvas, theme, rows, x, now, width, height }: Sheet): void {
 /** A message ends in a head, in a cross if it is lost, and in a ring while it travels. */
 function drawMessage(sheet: Sheet, arrow: PlacedArrow): void {
   const { canvas, theme } = sheet;
-  const { line, fate, tone, isReply = false } = arrow;
+  const { line, fate, isReply = false } = arrow;
   const [, tip] = line;
-  const colour = tone ? colourOf(tone, theme) : theme["ink-2"];
+  const colour = colourOfArrow(sheet, arrow);
   drawArrow(sheet, [line], { ...strokeOf(arrow), colour, isReply, hasHead: fate === "arrived" });
   if (fate === "lost") drawCross(sheet, tip, tipRadius, theme.cut);
   if (fate === "travels") {
     fillDisc(canvas, tip.x, tip.y, tipRadius - 1, theme.paper);
     canvas.stroke();
   }
+}
+
+function colourOfArrow({ theme }: Sheet, { tone }: Arrow): string {
+  return tone ? colourOf(tone, theme) : theme["ink-2"];
 }
 
 /** Shortens a line whose head a mark would hide. */
@@ -150,12 +154,13 @@ function arrowLabels(sheet: Sheet, arrows: readonly PlacedArrow[]): readonly Ran
     const { from, start, end, label, line, fate } = arrow;
     const key = JSON.stringify([from, start, end, label]);
     const [, { x, y }] = line;
-    const atTip = [0, -0.5, 0.5].map(
-      (shift): Spot => ({ x: x + tipRadius + 1, y: y + shift * sheet.fontSize, side: 1 }),
-    );
-    const spots = [...(fate === "arrived" ? [] : atTip), ...spotsAlong(sheet, line)];
+    const tipX = x + tipRadius + 1;
+    const cost = fate === "lost" ? 2 : 0;
+    const shifts = fate === "arrived" ? [] : [0, -1, 1];
+    const atTip = shifts.map((shift): Spot => ({ x: tipX, y: y + shift * (sheet.fontSize + 3), side: 1, cost }));
+    const spots = [...atTip, ...spotsAlong(sheet, line)];
     const shared = labels.get(key) ?? labelOf(sheet, arrow, []);
-    labels.set(key, { ...shared, spots: [...shared.spots, ...spots] });
+    labels.set(key, { ...shared, tint: colourOfArrow(sheet, arrow), spots: [...shared.spots, ...spots] });
   }
   return [...labels.values()];
 }

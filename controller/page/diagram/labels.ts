@@ -4,7 +4,11 @@ import { type Box, overlap, type Point } from "../table/geometry.ts";
 import { font, type Line, type Sheet } from "./sheet.ts";
 
 /** A label lies to the left of this point (-1), around it (0), or to its right (1). */
-export type Spot = Point & { readonly side: -1 | 0 | 1 };
+export type Spot = Point & {
+  readonly side: -1 | 0 | 1;
+  /** How much worse it is than others, counted in lines that cross a label. */
+  readonly cost?: number;
+};
 
 export type Label = {
   readonly text: string;
@@ -12,6 +16,8 @@ export type Label = {
   readonly spots: readonly Spot[];
   readonly size: number;
   readonly colour?: string;
+  /** The colour of the tag on which it stands, which ties it to an arrow of that colour. */
+  readonly tint?: string;
   readonly face?: "plain" | "bold" | "code";
 };
 
@@ -27,30 +33,42 @@ export function writeLabels(sheet: Sheet, labels: readonly Label[], obstacles: O
   const { left = 0, boxes = [], lines = [] } = obstacles;
   const taken = [...boxes];
   canvas.save();
+  // A rim of paper keeps words without a tag legible among arrows.
+  canvas.strokeStyle = theme.paper;
+  canvas.lineWidth = 4;
   canvas.lineJoin = "round";
-  for (const { text, spots, size, colour = theme.ink, face } of labels) {
+  for (const { text, spots, size, colour = theme.ink, face, tint } of labels) {
     canvas.font = face === "code" ? `${size - 1}px ui-monospace, monospace` : font(size, face === "bold" ? 700 : 560);
     const half = canvas.measureText(text).width / 2 + padding;
     const [best] = spots
       .filter(({ x, y }) => x >= left && x <= sheet.width && y >= size / 2 && y <= sheet.height - size / 2)
-      .map(({ x, y, side }) => {
+      .map(({ x, y, side, cost = 0 }) => {
         const centre = Math.max(left + half, Math.min(sheet.width - half, x + side * half));
-        return { x: centre, y, width: 2 * half, height: size };
+        return { x: centre, y, width: 2 * half, height: size, cost };
       })
       .filter((box) => box.width <= sheet.width - left && !taken.some((other) => overlap(box, other)))
-      .map((box) => ({ ...box, crossings: lines.filter((line) => crosses(line, box)).length }))
-      .sort((one, other) => one.crossings - other.crossings);
+      .map((box) => ({ ...box, cost: box.cost + lines.filter((line) => crosses(line, box)).length }))
+      .sort((one, other) => one.cost - other.cost);
     if (best === undefined) continue;
     taken.push(best);
     const [x, y] = [best.x - half + padding, best.y + 0.3 * size];
-    // A rim of paper keeps the words legible among arrows.
-    canvas.strokeStyle = theme.paper;
-    canvas.lineWidth = 5;
-    canvas.strokeText(text, x, y);
+    if (tint === undefined) canvas.strokeText(text, x, y);
+    else fillTag(sheet, best, tint);
     canvas.fillStyle = colour;
     canvas.fillText(text, x, y);
   }
   canvas.restore();
+}
+
+function fillTag({ canvas, theme }: Sheet, { x, y, width, height }: Box, tint: string): void {
+  canvas.beginPath();
+  canvas.roundRect(x - width / 2, y - height / 2 - 1, width, height + 2, 4);
+  canvas.fillStyle = theme.paper;
+  canvas.fill();
+  canvas.globalAlpha = 0.16;
+  canvas.fillStyle = tint;
+  canvas.fill();
+  canvas.globalAlpha = 1;
 }
 
 /** By the separating axis theorem: the axes of the box, and the normal of the line. */

@@ -37,7 +37,7 @@ export function strokeLine(canvas: CanvasRenderingContext2D, from: Point, ...poi
 }
 
 const headLength = 10;
-const headAngle = 0.35;
+const headAngle = 0.42;
 
 /** Fills the head of an arrow that ends at `to`. */
 export function fillHead(canvas: CanvasRenderingContext2D, from: Point, to: Point): void {
