@@ -1,52 +1,45 @@
-/** A cable between its two plugs. */
+/** A cable with its plugs. */
 
-import { type Curve, endsOf, pathOf } from "./geometry.ts";
-import { type Cable, isOut } from "./model.ts";
+import type { PlacedCable } from "./cabling.ts";
+import { ahead, type Box, type Pose, pathOf, poseOf, reversed } from "./geometry.ts";
+import { isOut } from "./model.ts";
 
-/** How much of a cut cable remains at each plug. The ends keep to its course, so that they lie on no neighbour. */
-export const loosePart = 0.3;
+type Shape = Omit<PlacedCable, "name" | "ends">;
 
-type CableShapeProps = Omit<Cable, "name" | "ends"> & { readonly curve: Curve };
-
-/** A ring around the first loose end counts down the cut's lease. */
-export function CableShape({ curve, look, leaseLeft, isPlanned, words = "" }: CableShapeProps) {
-  const halves = endsOf(curve, isOut({ look }) ? loosePart : 0.5);
-  const [{ x, y }, centre] = [halves[0][3], endsOf(curve, 0.5)[0][3]];
+/** A ring around a plug that is out counts down the cut's lease. CSS animates the path in browsers that support it. */
+export function CableShape(cable: Shape) {
+  const { curve, loose, look, leaseLeft, isPlanned } = cable;
+  const d = pathOf(isOut(cable) ? loose : curve);
   const whole = { d: pathOf(curve), pathLength: 100 };
   return (
     <>
-      {halves.map((half, at) => (
-        <Half key={at} curve={half} />
-      ))}
-      {(look === "opening" || (isPlanned && !isOut({ look }))) && <path class="gap" {...whole} />}
+      <path class="line" d={d} style={{ d: `path("${d}")` }} />
+      {(look === "opening" || (isPlanned && !isOut(cable))) && <path class="gap" {...whole} />}
       {look === "opening" && <path class="asked" {...whole} />}
       {isPlanned && <path class="plan" {...whole} />}
-      {leaseLeft != null && (
-        <circle
-          class="lease"
-          r={11}
-          pathLength={1}
-          stroke-dasharray={`${leaseLeft} 1`}
-          transform={`translate(${x} ${y}) rotate(-90)`}
-        />
-      )}
-      {words !== "" && (
-        <text class="words" x={centre.x} y={centre.y - 12}>
-          {words}
-        </text>
-      )}
+      {plugsOf(cable).map(({ x, y, degrees }, at) => (
+        <g
+          class={at === 0 ? "plug first" : "plug"}
+          style={{ transform: `translate(${x}px, ${y}px) rotate(${degrees}deg)` }}
+        >
+          <rect class="contacts" x={-13} y={-5} width={9} height={10} rx={1} />
+          <rect x={-7} y={-7.5} width={14} height={15} rx={3} />
+          {at === 0 && leaseLeft != null && (
+            <circle class="lease" r={16} pathLength={1} stroke-dasharray={`${leaseLeft} 1`} />
+          )}
+        </g>
+      ))}
     </>
   );
 }
 
-/** One half of the cable, starting at its plug. CSS animates changes to its path in browsers that support it. */
-function Half({ curve }: { readonly curve: Curve }) {
-  const d = pathOf(curve);
-  const [, , , end] = curve;
-  return (
-    <>
-      <path class="line" d={d} style={{ d: `path("${d}")` }} />
-      <circle class="end" r={5} style={{ transform: `translate(${end.x}px, ${end.y}px)` }} />
-    </>
-  );
+/** The room that the plugs of a cable take. */
+export function plugBoxesOf(cable: Shape): readonly Box[] {
+  const side = isOut(cable) ? 28 : 16;
+  return plugsOf(cable).map(({ x, y }) => ({ x, y, width: side, height: side }));
+}
+
+function plugsOf(cable: Shape): readonly Pose[] {
+  const curve = isOut(cable) ? cable.loose : cable.curve;
+  return [curve, reversed(curve)].slice(0, cable.plugs).map(([end, next]) => ahead(poseOf(end, next), -5));
 }

@@ -1,102 +1,153 @@
-/** The content of a machine's card. */
+/** The card of a board or a client: what is written on it. */
 
 import { inTerm } from "../tab/theme.ts";
-import type { Cell, Dial, Line, Machine } from "./model.ts";
+import { cellWidth, type PlacedCell, placeCells } from "./log-columns.ts";
+import type { Cell, Dial, Line, Machine, Tally } from "./model.ts";
+import { shrunkTo, textWidth } from "./text-width.ts";
+import { symbolWidth, VariantSymbol } from "./variant.tsx";
 
-/** The heights in `card.css`, in sixteenths of an em. */
-const heights = { padding: 12, title: 24, line: 20, dial: 64, uprightDial: 44, log: 28, uprightCell: 22 } as const;
-const uprightCells = 3;
+/** The sizes in `card.css`. */
+const heights = { title: 26, head: 43, value: 26, line: 19, log: 26, foot: 3 } as const;
+const widths = { padding: 12, dial: 40, timer: 48, mark: 15 } as const;
 
-export function cardHeightOf({ dial, value, lines = [], log }: Machine, isUpright: boolean): number {
-  const text = heights.title + heights.line * lines.length;
-  if (!isUpright) return heights.padding + Math.max(text, dial ? heights.dial : 0) + (log ? heights.log : 0);
-  const more = (dial ? heights.uprightDial - heights.title : 0) + (value === undefined ? 0 : heights.title);
-  return heights.padding + text + more + (log ? uprightCells * heights.uprightCell : 0);
+/** The height of a card, without the hardware around it. */
+export function cardHeightOf(machine: Machine): number {
+  const { dial, role, lines = [], log } = machine;
+  const body = (hasValueRow(machine) ? heights.value : 0) + heights.line * lines.length + (log ? heights.log : 0);
+  return (dial || role ? heights.head : heights.title) + (body > 0 ? body + heights.foot : 0);
 }
 
-type CardProps = { readonly machine: Machine; readonly width: number; readonly isUpright: boolean };
+/** Above a log, the value matters less, and stands beside the title. */
+function hasValueRow({ value, log }: Machine): boolean {
+  return value !== undefined && log === undefined;
+}
 
-export function Card({ machine: { name, title = name, dial, value, lines = [], log }, width, isUpright }: CardProps) {
+type CardProps = {
+  readonly machine: Machine;
+  readonly width: number;
+  /** The logs with which its own is aligned. */
+  readonly logs: readonly (readonly Cell[])[];
+};
+
+/** Text that is too long for its line shrinks. */
+export function Card({ machine, width, logs }: CardProps) {
+  const { lines = [], log } = machine;
+  const room = width - widths.padding;
   return (
-    <>
-      {dial && <DialShape {...dial} />}
-      <p class="card-title">
-        <b>{title}</b> <small>{dial?.timer?.words}</small>
-      </p>
-      {value !== undefined && (
-        <p class="card-value" title={value}>
-          {value}
+    <div class="card-face">
+      <Head machine={machine} room={room - (machine.dial ? widths.dial : 0)} />
+      {hasValueRow(machine) && (
+        <p class="card-value-row" style={shrunkTo(room, valueWidth(machine))}>
+          <Value {...machine} />
         </p>
       )}
-      <div class="card-lines">
-        {lines.map((line) => (
-          <CardLine {...line} />
-        ))}
-      </div>
+      {lines.map((line) => (
+        <CardLine {...line} room={room} />
+      ))}
       {log && (
         <p class="card-log">
-          {(isUpright ? log.slice(-uprightCells) : lastThatFit(log, width)).map((cell) => (
+          {placeCells(log, logs, room).map((cell) => (
             <LogCell {...cell} />
           ))}
         </p>
       )}
-    </>
+    </div>
+  );
+}
+
+function Head({ machine, room }: { readonly machine: Machine; readonly room: number }) {
+  const { name, title = name, dial, role, value } = machine;
+  const hasValue = value !== undefined && !hasValueRow(machine);
+  const time = dial?.timer?.words ? <small>{dial.timer.words}</small> : null;
+  const timeWidth = time ? widths.timer : 0;
+  const titleWidth = textWidth(title, 17) + (hasValue ? valueWidth(machine) : timeWidth);
+  const roleWidth = textWidth(role?.text ?? "", 14) + (hasValue ? timeWidth : 0);
+  return (
+    <div class="card-head">
+      {dial && <DialShape {...dial} />}
+      <p class="card-title" style={shrunkTo(room, titleWidth)}>
+        <b>{title}</b> {hasValue ? <Value {...machine} /> : time}
+      </p>
+      {(dial || role) && (
+        <p class={`card-role ${role?.look ?? ""}`} style={shrunkTo(room, roleWidth)}>
+          <span>{role?.text}</span>
+          {hasValue && time}
+        </p>
+      )}
+    </div>
+  );
+}
+
+function valueWidth({ value = "", variant }: Machine): number {
+  return textWidth(value, 17) + 2 * symbolWidth(variant) + 4;
+}
+
+function Value({ value, variant = 0 }: Machine) {
+  return (
+    <b {...inTerm(variant, "card-value")} title={value}>
+      <VariantSymbol variant={variant} />
+      {value}
+    </b>
   );
 }
 
 function DialShape({ text, look, timer }: Dial) {
   return (
-    <svg class={`dial ${look}`} viewBox="-32 -32 64 64" role="img" aria-label={text || "dial"}>
-      <circle class="face" r={21} />
+    <svg class={`dial ${look}`} viewBox="-19 -19 38 38" role="img" aria-label={text || "dial"}>
+      <circle class={timer ? "face track" : "face"} r={16} />
       {timer && (
         <circle
           class={timer.words === "" ? "timer rough" : "timer"}
-          r={28}
+          r={16}
           pathLength={1}
           stroke-dasharray={`${timer.share} 1`}
           transform="rotate(-90)"
         />
       )}
-      <text y={8} font-size={text.length > 2 ? 18 : 24}>
+      <text dy="0.35em" font-size={text.length > 2 ? 12 : 17}>
         {text}
       </text>
     </svg>
   );
 }
 
-function CardLine({ text, look = "plain", tally }: Line) {
+function CardLine({ text, look = "plain", variant, tally, room }: Line & { readonly room: number }) {
+  const width = symbolWidth(variant) + textWidth(text, 14) + (tally ? widths.mark * tally.of + 10 : 0);
+  const [classes, style] = [`card-line ${look}`, shrunkTo(room, width)];
   return (
-    <p class={look} title={text}>
+    <p {...(variant ? inTerm(variant, classes, style) : { class: classes, style })} title={text}>
+      <VariantSymbol variant={variant} />
       <span>{text}</span>
-      {tally && Array.from({ length: tally.of }, (_, at) => <i class={at < tally.count ? "counted" : ""} />)}
+      {tally && <Marks {...tally} />}
     </p>
   );
 }
 
-function LogCell({ index, text, tone = 0, state }: Cell) {
+function Marks({ count, of, needed, names = [] }: Tally) {
+  const label = [`${count} of ${of}`, ...names, ...(needed ? [`${needed} needed`] : [])].join(", ");
   return (
-    <span
-      {...inTerm(tone, `cell ${state}`)}
-      title={`${index}: ${text} (${state === "open" ? "not final yet" : state})`}
-    >
-      <small>{index}</small>
-      {text !== "" && <span>{text}</span>}
+    <span class="card-tally" role="img" aria-label={label} title={label}>
+      {Array.from({ length: of }, (_, at) => (
+        <i
+          class={`${at < count ? "counted" : ""} ${at === needed ? "spare" : ""}`}
+          data-name={names[at]?.match(/\d+$/)?.[0] ?? names[at]?.[0]}
+        />
+      ))}
     </span>
   );
 }
 
-/** Earlier cells lose their text, and then their place. The widths are estimated, which spares a layout in each frame. */
-function lastThatFit(log: readonly Cell[], width: number): readonly Cell[] {
-  const widthOf = ({ index, text }: Cell): number =>
-    9 * String(index).length + (text === "" ? 15 : 7.5 * text.length + 24);
-  const shown: Cell[] = [];
-  let left = width - 16;
-  for (const whole of log.toReversed()) {
-    const hasText = shown.length === 0 || (shown[0]?.text !== "" && widthOf(whole) <= left);
-    const cell = hasText ? whole : { ...whole, text: "" };
-    left -= widthOf(cell);
-    if (left < 0 && shown.length > 0) break;
-    shown.unshift(cell);
-  }
-  return shown;
+function LogCell(cell: PlacedCell) {
+  const { index, text, tone = 0, variant, state, left, width, isShort } = cell;
+  const style = { "--left": `${left}`, "--width": `${width}`, ...(!isShort && shrunkTo(width, cellWidth(cell))) };
+  return (
+    <span
+      {...inTerm(variant || tone, `cell ${state}`, style)}
+      title={`${index}: ${text} (${state === "open" ? "not final yet" : state})`}
+    >
+      <small>{index}</small>
+      <VariantSymbol variant={variant} />
+      {text !== "" && !isShort && <span>{text}</span>}
+    </span>
+  );
 }

@@ -4,6 +4,9 @@ import type { Size } from "../tab/size.ts";
 
 export type Point = { readonly x: number; readonly y: number };
 
+/** A point with a direction: 0 degrees is to the right, and 90 is down. */
+export type Pose = Point & { readonly degrees: number };
+
 /** A rectangle by its centre. */
 export type Box = Point & Size;
 
@@ -39,19 +42,46 @@ export function rectOf({ x, y, width, height }: Box) {
   return { x: x - width / 2, y: y - height / 2, width, height };
 }
 
-/** Where the line from the centre of a box to a point leaves it. */
-export function edgeOf(box: Box, to: Point): Point {
-  return along(box, to, Math.min(box.width / Math.abs(to.x - box.x), box.height / Math.abs(to.y - box.y), 2) / 2);
+/** A box with a margin. */
+export function grown({ x, y, width, height }: Box, margin: number): Box {
+  return { x, y, width: width + 2 * margin, height: height + 2 * margin };
 }
 
+/** The length of the straight line between two points. */
+export function distance(one: Point, other: Point): number {
+  return Math.hypot(one.x - other.x, one.y - other.y);
+}
+
+/** Stands at one point, and looks at another. */
+export function poseOf({ x, y }: Point, to: Point): Pose {
+  return { x, y, degrees: (180 / Math.PI) * Math.atan2(to.y - y, to.x - x) };
+}
+
+/** Moves forwards by a length. */
+export function ahead({ x, y, degrees }: Pose, length: number): Pose {
+  const radians = (degrees * Math.PI) / 180;
+  return { x: x + length * Math.cos(radians), y: y + length * Math.sin(radians), degrees };
+}
+
+/** The SVG transform that moves a shape from the origin to a pose. */
+export function transformOf({ x, y, degrees }: Pose): string {
+  return `translate(${x} ${y}) rotate(${degrees})`;
+}
+
+/** The data of an SVG path. */
 export function pathOf(curve: Curve): string {
   const [start, ...others] = curve.map(({ x, y }) => `${x.toFixed(1)} ${y.toFixed(1)}`);
   return `M${start}C${others.join(" ")}`;
 }
 
-/** The first and the last part of a curve, each from its end. */
-export function endsOf([a, b, c, d]: Curve, part: number): readonly [Curve, Curve] {
-  return [startOf([a, b, c, d], part), startOf([d, c, b, a], part)];
+/** The same curve, from its other end. */
+export function reversed([a, b, c, d]: Curve): Curve {
+  return [d, c, b, a];
+}
+
+/** Enough points that a line through them looks like the curve. */
+export function pointsOn(curve: Curve): readonly Point[] {
+  return Array.from({ length: 25 }, (_, at) => startOf(curve, at / 24)[3]);
 }
 
 /** The first part of a curve, by De Casteljau's algorithm. */
@@ -63,12 +93,27 @@ export function startOf([a, b, c, d]: Curve, part: number): Curve {
 
 /** The part of a line through points that is covered at a share of its length. */
 export function covered(points: readonly Point[], share: number): readonly Point[] {
-  const lengths = points.map(({ x, y }, at) => Math.hypot(x - (points[at - 1]?.x ?? x), y - (points[at - 1]?.y ?? y)));
-  let left = share * lengths.reduce((sum, each) => sum + each, 0);
+  if (share >= 1) return points;
+  let left = share * lengthOfLine(points);
   for (const [at, point] of points.entries()) {
-    const length = lengths[at] ?? 0;
+    const length = distance(point, points[at - 1] ?? point);
     if (left < length) return [...points.slice(0, at), along(points[at - 1] ?? point, point, left / length)];
     left -= length;
   }
   return points;
+}
+
+/** The length of a line through points. */
+export function lengthOfLine(points: readonly Point[]): number {
+  return sum(points.map((point, at) => distance(point, points[at - 1] ?? point)));
+}
+
+/** The total of some numbers. */
+export function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, each) => total + each, 0);
+}
+
+/** The mean of some numbers, and 0 of none. */
+export function mean(numbers: readonly number[]): number {
+  return sum(numbers) / Math.max(1, numbers.length);
 }

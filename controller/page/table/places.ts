@@ -1,174 +1,199 @@
 /**
- * Places the machines: boards on two sides, switches between them, and clients on the other two edges. The same machines and
- * size always give the same picture. A unit is a pixel at a scale of 1.
+ * Places the machines: it tries each seating, wide and upright, and takes the one that reads best. The same machines and size
+ * always give the same picture. A unit is a pixel at a scale of 1.
  *
- * The calculation is for a wide picture, where `x` and `width` lead from one side to the other. An upright picture is its mirror
- * image at the diagonal.
+ * The calculation is for a wide picture, where `x` and `width` lead along a row. An upright picture is its mirror image at the
+ * diagonal.
  */
 
 import type { Size } from "../tab/size.ts";
+import { type PlacedCable, type Port, placeCables, portStep } from "./cabling.ts";
 import { cardHeightOf } from "./card.tsx";
-import { along, type Box, type Curve, edgeOf, type Point } from "./geometry.ts";
+import { type Box, type Curve, mean, type Point, sum } from "./geometry.ts";
 import type { Cable, Machine } from "./model.ts";
+import { type Seating, seatingsOf } from "./seating.ts";
+import { textWidth } from "./text-width.ts";
 import { neighboursOf, type Wiring } from "./wiring.ts";
 
-/** `plug` is where its cables end; those of a switch end at its edge. */
-export type PlacedMachine = Machine & Box & { readonly plug: Point };
-
-/** The curve leads from the first of `ends` to the second. */
-export type PlacedCable = Cable & { readonly curve: Curve };
+/** `facing` is the direction in which its cables leave: 1 in the first row, -1 in the second, and 0 for a switch. */
+export type PlacedMachine = Machine & Box & { readonly facing: number };
 
 /** The origin is the centre of the picture. */
 export type Places = Size & {
   readonly scale: number;
-  /** Whether the boards stand above and below the switches, as on a phone, and not to their left and right. */
+  /** Whether the rows lead from the top to the bottom, as on a phone. */
   readonly isUpright: boolean;
   readonly machines: readonly PlacedMachine[];
   readonly cables: readonly PlacedCable[];
+  readonly ports: readonly Port[];
 };
 
-type Sides = readonly [readonly Machine[], readonly Machine[]];
-type Seating = { readonly boards: Sides; readonly switches: Sides; readonly clients: readonly Machine[] };
+/** The least and the greatest value of a length. */
+type Range = readonly [number, number];
 
-/** `middle`: the least room between the two sides, for cables and messages. */
-const shapes = {
-  wide: { widthMin: 250, widthMax: 340, clientWidth: 180, switchWidth: 70, middle: 330, gap: 14 },
-  upright: { widthMin: 138, widthMax: 200, clientWidth: 132, switchWidth: 68, middle: 170, gap: 6 },
+type Plan = Seating & { readonly isUpright: boolean; readonly cables: readonly Cable[] };
+
+const cardWidths = { board: [168, 200], withLog: [176, 260], client: [132, 160] } as const;
+/** The room for cables and messages: before a row of boards, before one of clients, and where there is no switch. */
+const lanes = {
+  wide: { boards: [62, 170], clients: [30, 56], mesh: [88, 190] },
+  upright: { boards: [112, 260], clients: [30, 120], mesh: [150, 300] },
 } as const;
+const gaps: Range = [9, 64];
 const switchHeight = 32;
-/** The least length of a client's connection. */
-const connectionMin = 44;
+const trunkMin = 76;
 const margin = 10;
-const portStep = 16;
 const scaleMax = 1.2;
-/** The picture is upright only if its text is then larger by this factor. */
-const uprightGain = 1.15;
+const uprightMerit = 0.8;
+const usualLines = [{ text: "" }, { text: "" }];
 
+/** Fits machines and cables into a picture of a size. */
 export function place(wiring: Wiring, size: Size): Places {
-  const seating = seat(wiring);
-  const [wide, upright] = [measure(seating, size, false), measure(seating, size, true)];
-  const isUpright = wide.scale < 1 && upright.scale > uprightGain * wide.scale;
-  const measures = isUpright ? upright : wide;
-  const machines = placeMachines(seating, wiring.cables, measures);
-  const cables = wiring.cables.flatMap((cable) => placeCable(cable, wiring.cables, machines));
-  const turned = ({ x, y }: Point): Point => (isUpright ? { x: y, y: x } : { x, y });
-  return {
-    ...turnedSize(measures.room, isUpright),
-    scale: measures.scale,
-    isUpright,
-    machines: machines.map((each) => ({
-      ...each,
-      ...turned(each),
-      ...turnedSize(each, isUpright),
-      plug: turned(each.plug),
-    })),
-    cables: cables.map(({ curve: [a, b, c, d], ...cable }) => ({
-      ...cable,
-      curve: [turned(a), turned(b), turned(c), turned(d)],
-    })),
-  };
+  const plan = choosePlan(wiring, size);
+  const { isUpright } = plan;
+  const scale = scaleOf(plan, size);
+  const picture = { width: size.width / scale, height: size.height / scale };
+  const room = turnedSize({ width: picture.width - 2 * margin, height: picture.height - 2 * margin }, isUpright);
+  const { machines, lane } = placeMachines(plan, room);
+  const { cables, ports } = placeCables(wiring.cables, machines, lane);
+  const places = { ...picture, scale, isUpright, machines, cables, ports };
+  return isUpright ? mirrored(places) : places;
 }
 
-function seat({ machines, cables }: Wiring): Seating {
-  const halves = (all: readonly Machine[]): Sides => [all.slice(0, all.length >> 1), all.slice(all.length >> 1)];
-  const switches = halves(machines.filter(({ kind }) => kind === "switch"));
-  const boards = machines.filter(({ kind }) => kind === "board" || kind === "device");
-  const atLeft = switches[0].flatMap(({ name }) => neighboursOf(name, cables));
-  const left = boards.filter(({ name }) => atLeft.includes(name));
-  const right = boards.filter(({ name }) => !atLeft.includes(name));
-  const clients = machines.filter(({ kind }) => kind === "client");
-  // A few clients take the side that one board leaves empty.
-  if (boards.length === 1 && clients.length <= 3) return { switches, clients: [], boards: [clients, boards] };
-  return { switches, clients, boards: left.length > 0 && right.length > 0 ? [left, right] : halves(boards) };
+/** What the hardware adds to the size of a card. */
+export function frameOf({ kind }: Machine, isUpright: boolean): Size {
+  return kind === "client"
+    ? { width: 22, height: 9 }
+    : turnedSize({ width: isUpright ? 8 : 12, height: 34 }, isUpright);
 }
 
-/** Finds the largest scale at which everything fits, and gives the cards the width that is then left. */
-function measure({ boards, switches, clients }: Seating, size: Size, isUpright: boolean) {
-  const { widthMin, widthMax, clientWidth, switchWidth, gap, ...shape } = shapes[isUpright ? "upright" : "wide"];
-  const sizeOf = (machines: readonly Machine[], width: number): Size => {
-    const height = Math.max(switchHeight, ...machines.map((machine) => cardHeightOf(machine, isUpright)));
-    return turnedSize({ width, height }, isUpright);
-  };
-  const [least, client, hub] = [sizeOf(boards.flat(), widthMin), sizeOf(clients, clientWidth), sizeOf([], switchWidth)];
-  const rows = Math.max(...boards.map((side) => side.length), 1);
-  const middle = Math.max(
-    shape.middle + (switches[0].length > 0 ? hub.width : 0),
-    Math.ceil(clients.length / 2) * (client.width + gap) + 2 * connectionMin,
-  );
-  const width = 2 * (least.width + margin) + middle;
-  const clientsHeight = clients.length === 0 ? 0 : 2 * (client.height + connectionMin) + hub.height;
-  const height = Math.max(rows * (least.height + gap), clientsHeight) + margin;
-  const given = turnedSize(size, isUpright);
-  const scale = Math.min(scaleMax, given.width / width, given.height / height);
-  const room = { width: given.width / scale, height: given.height / scale };
-  const fitting = isUpright ? (room.height - margin) / rows - gap : widthMin + (room.width - width) / 3;
-  const card = sizeOf(boards.flat(), Math.min(widthMax, fitting));
-  /** How far the boards' plugs are from the centre. */
-  const reach = Math.min(room.width / 2 - margin - card.width, middle);
-  return { scale, room, card, client, hub, reach, gap };
-}
-
-function placeMachines(seating: Seating, cables: readonly Cable[], measures: ReturnType<typeof measure>) {
-  const { room, card, client, hub, reach, gap } = measures;
-  const height = room.height - margin;
-  const placed: PlacedMachine[] = [];
-  for (const side of [0, 1] as const) {
-    const [sign, switches, boards] = [2 * side - 1, seating.switches[side], seating.boards[side]];
-    for (const [at, machine] of switches.entries()) {
-      const x = seating.switches[0].length > 0 ? 0.4 * sign * reach : 0;
-      const plug = { x, y: 0.5 * height * spread(at, switches.length) };
-      placed.push({ ...machine, ...hub, ...plug, plug });
-    }
-    for (const [at, machine] of boards.entries()) {
-      const plug = { x: sign * reach, y: height * spread(at, boards.length) };
-      const size = machine.kind !== "device" ? card : { width: 1.5 * hub.width, height: 1.5 * hub.height };
-      placed.push({ ...machine, ...size, x: plug.x + (sign * size.width) / 2, y: plug.y, plug });
-    }
-  }
-  // A client that is connected to one machine stands near it.
-  const anchors = seating.clients.map((machine) => {
-    const [only, other] = placed.filter(({ name }) => neighboursOf(machine.name, cables).includes(name));
-    return { machine, ...(only === undefined || other !== undefined ? { x: 0, y: 0 } : only.plug) };
-  });
-  const lower = anchors.sort((one, other) => one.y - other.y).splice(Math.ceil(anchors.length / 2));
-  for (const [sign, edge] of [
-    [-1, anchors],
-    [1, lower],
-  ] as const) {
-    for (const [at, { machine, ...anchor }] of edge.sort((one, other) => one.x - other.x).entries()) {
-      // Beside a board that has its side to itself, it covers no cable.
-      const isBeside = edge.length === 1 && seating.boards[0].length === 1 && anchor.x === -reach;
-      const shift = isBeside ? gap + client.width / 2 - reach : 0;
-      const x = shift + edge.length * (client.width + gap) * spread(at, edge.length);
-      const plug = { x, y: sign * ((height - gap) / 2 - client.height) };
-      placed.push({ ...machine, ...client, x, y: plug.y + (sign * client.height) / 2, plug });
-    }
-  }
-  return placed;
-}
-
-function placeCable(cable: Cable, all: readonly Cable[], machines: readonly PlacedMachine[]): readonly PlacedCable[] {
-  const [from, to] = cable.ends.map((end) => machines.find(({ name }) => name === end));
-  if (from === undefined || to === undefined) return [];
-  const parallel = all.filter(({ ends }) => ends.includes(from.name) && ends.includes(to.name));
-  const shift = portStep * parallel.length * spread(parallel.indexOf(cable), parallel.length);
-  const start =
-    from.kind === "switch" || (from.kind === "client" && to.kind === "board") ? edgeOf(from, to.plug) : from.plug;
-  const end = to.kind === "switch" ? edgeOf(to, from.plug) : to.plug;
-  // A cable between two boards of one side bends towards the middle.
-  const bow = from.kind === "board" && start.x === end.x ? 0.6 : 1;
-  const point = (part: number, factor: number): Point => {
-    const { x, y } = along(start, end, part);
-    return { x: x * factor, y: y + shift };
-  };
-  return [{ ...cable, curve: [point(0, 1), point(1 / 3, bow), point(2 / 3, bow), point(1, 1)] }];
-}
-
-function turnedSize({ width, height }: Size, isTurned: boolean): Size {
+/** A size with its width and height swapped, if `isTurned`. */
+export function turnedSize({ width, height }: Size, isTurned: boolean): Size {
   return isTurned ? { width: height, height: width } : { width, height };
 }
 
-/** The middle of one of `count` equal parts, from -0.5 to 0.5. */
-function spread(at: number, count: number): number {
-  return (at + 0.5) / count - 0.5;
+function choosePlan(wiring: Wiring, size: Size): Plan {
+  // A client's card grows with its requests, which must not rearrange the picture.
+  const steady = (row: readonly Machine[]) =>
+    row.map((each) => (each.kind === "client" ? { ...each, lines: usualLines } : each));
+  const rated = seatingsOf(wiring).flatMap((seating) =>
+    [false, true].map((isUpright) => {
+      const plan = { ...seating, isUpright, cables: wiring.cables };
+      const scale = scaleOf({ ...plan, rows: [steady(plan.rows[0]), steady(plan.rows[1])] }, size);
+      return { plan, rating: Math.min(1, scale) * plan.merit * (isUpright ? uprightMerit : 1) };
+    }),
+  );
+  return rated.reduce((best, each) => (each.rating > best.rating ? each : best)).plan;
+}
+
+/** The largest scale at which all fits. It exceeds 1 only once cards and cables have ample room. */
+function scaleOf(plan: Plan, size: Size): number {
+  const given = turnedSize(size, plan.isUpright);
+  const fitting = ({ width, height }: Size): number =>
+    Math.min(given.width / (width + 2 * margin), given.height / (height + 2 * margin));
+  return Math.min(scaleMax, fitting(measure(plan, 0, 0)), Math.max(1, fitting(measure(plan, 0.8, 0.6))));
+}
+
+/** The sizes of all parts, when the lengths along and across the rows are stretched by a share of their ranges. */
+function measure(plan: Plan, along: number, across: number) {
+  const { isUpright } = plan;
+  const sizeOf = sizerOf(plan, isUpright ? across : along);
+  const sized = (row: readonly Machine[]) => row.map((machine) => ({ ...machine, ...sizeOf(machine) }));
+  const [first, switches, second] = [sized(plan.rows[0]), sized(plan.switches), sized(plan.rows[1])];
+  const ranges = lanes[isUpright ? "upright" : "wide"];
+  const firstLane = within(switches.length > 0 ? ranges.boards : ranges.mesh, across);
+  const isClients = second.every(({ kind }) => kind === "client");
+  const secondLane =
+    second.length === 0 ? 0 : within(isClients || switches.length === 0 ? ranges.clients : ranges.boards, across);
+  const gap = within(gaps, along * (first.some(({ log }) => log) ? 0.4 : 1));
+  const width = Math.max(lengthOf(first, gap), lengthOf(second, gap), lengthOf(switches, trunkMin));
+  const height = sum([first, switches, second].map(depthOf)) + firstLane + secondLane;
+  return { first, switches, second, firstLane, gap, width, height };
+}
+
+/** Machines of one kind have one size. */
+function sizerOf({ rows, cables, isUpright }: Plan, stretch: number): (machine: Machine) => Size {
+  const cardOf = (kind: "board" | "client"): Size => {
+    const all = rows.flat().filter((each) => each.kind === kind);
+    const width = within(cardWidths[all.some(({ log }) => log) ? "withLog" : kind], stretch);
+    return { width, height: Math.max(kind === "board" ? 56 : 40, ...all.map(cardHeightOf)) };
+  };
+  const cards = { board: cardOf("board"), client: cardOf("client") };
+  return (machine) => {
+    const { kind, name, title = name } = machine;
+    if (kind === "board" || kind === "client") {
+      const frame = frameOf(machine, isUpright);
+      return turnedSize(
+        { width: cards[kind].width + frame.width, height: cards[kind].height + frame.height },
+        isUpright,
+      );
+    }
+    const width = textWidth(title, 13) + 36;
+    if (kind === "device") return turnedSize({ width, height: switchHeight }, isUpright);
+    const neighbours = neighboursOf(name, cables);
+    const ports = Math.max(...rows.map((row) => row.filter((each) => neighbours.includes(each.name)).length));
+    return { width: Math.max(width, portStep * ports + 20), height: switchHeight };
+  };
+}
+
+function placeMachines(plan: Plan, room: Size) {
+  const [least, most] = [measure(plan, 0, 0), measure(plan, 1, 1)];
+  // A tenth of the spare room stays free, as a border.
+  const stretchOf = (side: keyof Size): number =>
+    Math.min(1, (0.9 * (room[side] - least[side])) / Math.max(1, most[side] - least[side]));
+  const { first, switches, second, firstLane, gap, height } = measure(plan, stretchOf("width"), stretchOf("height"));
+  const machines: PlacedMachine[] = [];
+  const wantedX = ({ name }: Machine): number => {
+    const names = neighboursOf(name, plan.cables);
+    const neighbours = machines.filter((each) => names.includes(each.name));
+    const hubs = neighbours.filter(({ kind }) => kind === "switch");
+    return mean((hubs.length > 0 ? hubs : neighbours).map(({ x }) => x));
+  };
+  const add = (row: typeof first, edge: number, facing: number, between: number): void => {
+    const wanted = row.map((each) => ({ ...each, facing, x: wantedX(each), y: edge - (facing * each.height) / 2 }));
+    machines.push(...pushedApart(wanted, between, room.width));
+  };
+  const edge = depthOf(first) - height / 2;
+  add(first, edge, 1, gap);
+  add(switches, edge + firstLane + switchHeight / 2, 0, trunkMin);
+  add(second, height / 2 - depthOf(second), -1, gap);
+  return { machines, lane: firstLane };
+}
+
+/** Moves the machines of a row as little as possible, until they keep their order and a gap, and stay within a width. */
+function pushedApart(row: readonly PlacedMachine[], gap: number, width: number): readonly PlacedMachine[] {
+  const offsetOf = (machine: Size, at: number): number => lengthOf(row.slice(0, at + 1), gap) - machine.width / 2;
+  // Each machine wants the packed row to start somewhere. Neighbours whose wishes collide form a block, which takes their mean.
+  const blocks: number[][] = [];
+  for (const [at, machine] of row.entries()) {
+    const block = [machine.x - offsetOf(machine, at)];
+    while (blocks.length > 0 && mean(blocks.at(-1) ?? []) > mean(block)) block.push(...(blocks.pop() ?? []));
+    blocks.push(block);
+  }
+  const lastStart = width / 2 - lengthOf(row, gap);
+  const starts = blocks.flatMap((block) => block.map(() => Math.min(lastStart, Math.max(-width / 2, mean(block)))));
+  return row.map((machine, at) => ({ ...machine, x: (starts[at] ?? 0) + offsetOf(machine, at) }));
+}
+
+function mirrored(places: Places): Places {
+  const point = ({ x, y }: Point): Point => ({ x: y, y: x });
+  const curve = ([a, b, c, d]: Curve): Curve => [point(a), point(b), point(c), point(d)];
+  return {
+    ...places,
+    machines: places.machines.map((each) => ({ ...each, ...point(each), ...turnedSize(each, true) })),
+    cables: places.cables.map((each) => ({ ...each, curve: curve(each.curve), loose: curve(each.loose) })),
+    ports: places.ports.map((each) => ({ ...each, ...point(each), degrees: 90 - each.degrees })),
+  };
+}
+
+function within([least, most]: Range, share: number): number {
+  return least + share * (most - least);
+}
+
+function lengthOf(row: readonly Size[], gap: number): number {
+  return sum(row.map(({ width }) => width + gap)) - gap;
+}
+
+function depthOf(row: readonly Size[]): number {
+  return Math.max(0, ...row.map(({ height }) => height));
 }

@@ -1,4 +1,4 @@
-/** The table: the one picture of the present. It fills the room that its parent gives it. */
+/** The cluster view: the one picture of the present. It fills the room that its parent gives it. */
 
 import type { ComponentChildren } from "preact";
 import { useSize } from "../tab/size.ts";
@@ -6,9 +6,11 @@ import { inTerm } from "../tab/theme.ts";
 import { CableShape } from "./cable.tsx";
 import { Card } from "./card.tsx";
 import { around, type Box, overlap, pathOf, rectOf } from "./geometry.ts";
+import { Hardware } from "./hardware.tsx";
+import { placeLabels } from "./labels.ts";
 import type { Cable, Machine, TableData } from "./model.ts";
 import { Parcels } from "./parcels.tsx";
-import { type PlacedMachine, type Places, place } from "./places.ts";
+import { frameOf, type Places, place } from "./places.ts";
 import { groupsOf } from "./wiring.ts";
 
 /** Makes a cable or a card a button. */
@@ -36,7 +38,7 @@ export type TableProps = {
 export function Table(props: TableProps) {
   const [element, size] = useSize<HTMLDivElement>();
   return (
-    <div class="tabletop" ref={element} role="group" aria-label="The table">
+    <div class="tabletop" ref={element} role="group" aria-label="Cluster view">
       {size.width > 0 && size.height > 0 && <Placed {...props} places={place(props.data, size)} />}
     </div>
   );
@@ -50,15 +52,16 @@ function Placed({
   cardAction,
   popup,
 }: TableProps & { readonly places: Places }) {
-  const { width, height, scale, isUpright, machines, cables } = places;
+  const { width, height, scale, isUpright, machines, cables, ports } = places;
+  const { notes, parcels } = placeLabels(places, data.messages);
+  const px = (units: number): string => `${(units * scale).toFixed(1)}px`;
   const hasCard = ({ kind }: Machine): boolean => kind === "board" || kind === "client";
   const styleOf = (box: Box) => {
     const { x, y } = rectOf(box);
-    const px = (units: number): string => `${(units * scale).toFixed(1)}px`;
     return { left: px(x + width / 2), top: px(y + height / 2), width: px(box.width), height: px(box.height) };
   };
   return (
-    <div class={isUpright ? "upright" : "wide"} style={{ "--unit": `${scale}px` }}>
+    <div style={{ "--unit": `${scale}px` }}>
       <svg viewBox={`${-width / 2} ${-height / 2} ${width} ${height}`} role="group" aria-label="Cables and messages">
         {regionsOf(places).map((box) => (
           <rect class="region" {...rectOf(box)} rx={13} />
@@ -73,21 +76,38 @@ function Placed({
             </g>
           );
         })}
-        <Parcels places={places} messages={data.messages} />
-        {machines.map((machine) => !hasCard(machine) && <Device key={machine.name} {...machine} />)}
+        <Parcels parcels={parcels} />
+        {notes.map(({ x, y, cable }) => (
+          <text class={`cable-words ${cable.look}`} x={x} y={y} dy="0.35em">
+            {cable.words}
+          </text>
+        ))}
+        {machines.map((machine) => (
+          <Hardware
+            key={machine.name}
+            machine={machine}
+            ports={ports.filter((port) => port.machine === machine.name)}
+            isUpright={isUpright}
+            isMarked={marked.includes(machine.name)}
+          />
+        ))}
       </svg>
       {machines.filter(hasCard).flatMap((machine) => {
-        const { name, kind, tone = 0, look = "plain", x, y } = machine;
+        const { name, kind, tone = 0, look = "plain", badge, x, y } = machine;
+        const frame = frameOf(machine, isUpright);
+        const padding = `${px(frame.height / 2)} ${px(frame.width / 2)}`;
+        const logs = machines.flatMap((each) => (each.kind === kind && each.log ? [each.log] : []));
         const classes = `card of-${kind} ${look} ${marked.includes(name) ? "marked" : ""}`;
         const action = cardAction?.(machine);
         return [
           <div
             key={name}
             data-machine={name}
-            {...inTerm(tone, classes, styleOf(machine))}
+            {...inTerm(tone, classes, { ...styleOf(machine), padding })}
             {...(!action?.label && buttonOf(action))}
           >
-            <Card machine={machine} width={machine.width} isUpright={isUpright} />
+            <Card machine={machine} width={machine.width - frame.width} logs={logs} />
+            {badge && <b class="card-badge">{badge}</b>}
             {/* A label on the card itself would hide its words from screen readers. */}
             {action?.label && <div class="card-button" {...buttonOf(action)} />}
           </div>,
@@ -102,34 +122,17 @@ function Placed({
   );
 }
 
-function Device(machine: PlacedMachine) {
-  const { kind, name, title = name, look, x, y } = machine;
-  return (
-    <g class={`box of-${kind} ${look ?? ""}`}>
-      <rect {...rectOf(machine)} rx={7} />
-      <text x={x} y={y + 5}>
-        {look === "off" ? `× ${title}` : title}
-      </text>
-    </g>
-  );
-}
-
-/** An outline for each group of a split, unless it would span both sides or enclose a board of another group. */
+/** A patch below each group of a split, unless the groups are interleaved. A single board has its loose plug instead. */
 function regionsOf(places: Places): readonly Box[] {
-  const groups = groupsOf(places);
-  const single = groups.filter(({ size }) => size === 1);
-  // If only single boards are cut off, the rest needs no outline.
-  return (groups.length - single.length > 1 ? groups : single).flatMap((group) => {
-    const members = places.machines.filter(({ name }) => group.has(name));
-    const region = around(members, 5);
-    const isMixed = places.machines.some(
-      (each) => each.kind === "board" && !group.has(each.name) && overlap(each, region),
-    );
-    const sides = new Set(
-      members.flatMap(({ kind, x, y }) => (kind === "board" ? [Math.sign(places.isUpright ? y : x)] : [])),
-    );
-    return isMixed || sides.size > 1 ? [] : [region];
-  });
+  const groups = groupsOf(places).filter(({ size }) => size > 1);
+  const boxes = groups.map((group) =>
+    around(
+      places.machines.filter(({ name }) => group.has(name)),
+      4,
+    ),
+  );
+  const isClear = boxes.every((one) => boxes.every((other) => one === other || !overlap(one, other)));
+  return boxes.length > 1 && isClear ? boxes : [];
 }
 
 function buttonOf(action: Action | null | undefined) {

@@ -1,46 +1,65 @@
 /** The way of a message along the cables, and where it ends. */
 
-import { loosePart } from "./cable.tsx";
-import { type Curve, covered, type Point, startOf } from "./geometry.ts";
+import type { PlacedCable } from "./cabling.ts";
+import { ahead, covered, lengthOfLine, type Point, pointsOn, reversed } from "./geometry.ts";
 import { isOut, type Message } from "./model.ts";
 import type { PlacedMachine, Places } from "./places.ts";
 
-/** A cable in the direction of travel, and the machine at its far end. */
-type Leg = { readonly isCut: boolean; readonly curve: Curve; readonly to: PlacedMachine };
+/** A cable, and the machine to which a message travels on it. */
+type Leg = { readonly cable: PlacedCable; readonly to: PlacedMachine };
 
 /** `loss` explains why it ends before its receiver; it is empty where the picture shows that, as at a cut. */
 export type Way = { readonly points: readonly Point[]; readonly loss: string };
 
 /** How far a message gets whose loss has no visible cause. */
 const lostAtShare = 0.9;
-/** With fewer points, a trail would leave a bent cable. */
-const curveParts = Array.from({ length: 13 }, (_, at) => at / 12);
+/** How far before a loose plug, or a machine that is off, a message stops. */
+const stopBefore = 14;
 
+/** The whole way, however far the message has come. */
 export function wayOf(places: Places, { from, to, via, loss }: Message): Way {
   const ends = [from, to].flatMap((end) => places.machines.filter(({ name }) => name === end));
-  const straight = ends.length === 2 ? ends.map(({ plug }) => plug) : [];
-  const isBlocked = (leg: Leg): boolean => leg.isCut || leg.to.look === "off";
+  const isBlocked = (leg: Leg): boolean => isOut(leg.cable) || leg.to.look === "off";
   const legsTo = (goal: string) =>
     findLegs(places, from, goal, isBlocked) ?? findLegs(places, from, goal, () => false) ?? [];
   const direct = legsTo(to);
-  const points = direct.length === 0 ? straight : pointsOf(direct);
+  const points = direct.length === 0 ? freeWay(places, ends) : pointsOf(direct);
   if (loss === undefined) {
     if (!direct.some(isBlocked)) return { points, loss: "" };
     // A client may have a way of its own. A board's message has passed before the cut, or will pass after the heal.
     const isHosted = direct.slice(0, -1).some((leg) => leg.to.kind === "board");
-    return { points: !isHosted && ends.some(({ kind }) => kind === "client") ? straight : [], loss: "" };
+    return { points: !isHosted && ends.some(({ kind }) => kind === "client") ? freeWay(places, ends) : [], loss: "" };
   }
   for (const legs of [direct, legsTo(via ?? to)]) {
     const last = legs.find(isBlocked);
     if (last === undefined) continue;
-    const curve = startOf(last.curve, last.isCut ? loosePart : 0.9);
-    return { points: pointsOf([...legs.slice(0, legs.indexOf(last)), { curve }]), loss: "" };
+    return { points: blockedWay(legs.slice(0, legs.indexOf(last)), last), loss: "" };
   }
   return { points: covered(points, lostAtShare), loss };
 }
 
-function pointsOf(legs: readonly Pick<Leg, "curve">[]): readonly Point[] {
-  return legs.flatMap(({ curve }) => curveParts.map((part) => startOf(curve, part)[3]));
+function pointsOf(legs: readonly Leg[]): readonly Point[] {
+  return legs.flatMap(({ cable, to }) => {
+    const curve = isOut(cable) ? cable.loose : cable.curve;
+    const points = pointsOn(cable.ends[1] === to.name ? curve : reversed(curve));
+    return to === legs.at(-1)?.to ? points : [...points, { x: to.x, y: to.y }];
+  });
+}
+
+/** The way up to the empty socket, the loose plug or the dark machine of the last leg. */
+function blockedWay(before: readonly Leg[], last: Leg): readonly Point[] {
+  const { cable, to } = last;
+  if (isOut(cable) && cable.ends[1] === to.name) return [...pointsOf(before), ...pointsOn(cable.curve).slice(0, 2)];
+  const points = pointsOf([...before, last]);
+  return covered(points, Math.max(0.5, 1 - stopBefore / lengthOfLine(points)));
+}
+
+/** A curve between two machines that needs no cable. */
+function freeWay({ isUpright }: Places, ends: readonly PlacedMachine[]): readonly Point[] {
+  const [from, to] = ends.map(({ x, y, width, height, facing }) =>
+    ahead({ x, y, degrees: isUpright ? 90 - 90 * facing : 90 * facing }, (isUpright ? width : height) / 2 + 4),
+  );
+  return from && to ? pointsOn([from, ahead(from, 70), ahead(to, 70), to]) : [];
 }
 
 /** A breadth-first search. */
@@ -50,14 +69,10 @@ function findLegs({ machines, cables }: Places, from: string, goal: string, isBl
   const hosts = cables.flatMap(({ look, ends }) => (look === "thin" && [from, goal].includes(ends[0]) ? ends[1] : []));
   for (const [at, legs] of found) {
     if (at !== from && legs.at(-1)?.to.kind !== "switch" && !hosts.includes(at)) continue;
-    for (const { ends, curve, look } of cables.filter((cable) => cable.ends.includes(at))) {
-      const to = machines.find(({ name }) => ends.includes(name) && !found.has(name));
+    for (const cable of cables.filter(({ ends }) => ends.includes(at))) {
+      const to = machines.find(({ name }) => cable.ends.includes(name) && !found.has(name));
       if (to === undefined) continue;
-      const leg: Leg = {
-        to,
-        isCut: isOut({ look }),
-        curve: ends[0] === at ? curve : [curve[3], curve[2], curve[1], curve[0]],
-      };
+      const leg = { cable, to };
       if (!isBlocked(leg)) found.set(to.name, [...legs, leg]);
     }
   }

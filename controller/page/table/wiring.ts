@@ -15,11 +15,14 @@ const splitCable = "between the sides";
  * @param sides Machines that are on no side join the largest.
  */
 export function wire(machines: readonly Machine[], sides: readonly (readonly string[])[] = []): Wiring {
-  const large = sides.filter((side) => side.length > 1).toSorted((one, other) => one.length - other.length);
+  // In the order of their machines, so that a split moves as few as possible.
+  const firstOf = (side: readonly string[]): number => machines.findIndex(({ name }) => side.includes(name));
+  const large = sides.filter((side) => side.length > 1).sort((one, other) => firstOf(one) - firstOf(other));
+  const largest = large.findLastIndex((side) => large.every(({ length }) => length <= side.length));
   const switches = Array.from({ length: Math.max(1, large.length) }, (_, at) => `switch ${at + 1}`);
   const cables = machines.flatMap(({ name, kind }): readonly Cable[] => {
     if (kind === "client") return connections(name, switches);
-    const own = switches.at(large.findIndex((side) => side.includes(name))) ?? "";
+    const own = switches[large.findIndex((side) => side.includes(name))] ?? switches.at(largest) ?? "";
     const isAlone = sides.length > 1 && sides.some((side) => side.length === 1 && side[0] === name);
     return [{ name, ends: [name, own], look: isAlone ? "cut" : "whole" }];
   });

@@ -1,6 +1,7 @@
 /** The legend, and what each key does. */
 
 import { CableShape } from "../../table/cable.tsx";
+import { pulledOut } from "../../table/cabling.ts";
 import { along, type Curve } from "../../table/geometry.ts";
 import type { Player } from "../player.ts";
 import { Dialog } from "./dialog.tsx";
@@ -26,8 +27,8 @@ const cables = [
   ["unobserved", null, "Nothing shows its state any more."],
 ] as const;
 const [from, to] = [
-  { x: 4, y: 20 },
-  { x: 124, y: 20 },
+  { x: 20, y: 32 },
+  { x: 124, y: 32 },
 ];
 const curve: Curve = [from, along(from, to, 1 / 3), along(from, to, 2 / 3), to];
 
@@ -70,7 +71,7 @@ export function Legend({ player }: { readonly player: Player }) {
         {cables.map(([look, leaseLeft, text]) => (
           <li key={look}>
             <svg class={`cable ${look}`} width={128} height={40} aria-hidden="true">
-              <CableShape curve={curve} look={look} leaseLeft={leaseLeft} />
+              <CableShape curve={curve} loose={pulledOut(curve)} plugs={1} look={look} leaseLeft={leaseLeft} />
             </svg>{" "}
             {text}
           </li>

@@ -1,0 +1,100 @@
+/** Lays the cables between placed machines, in a wide picture. */
+
+import { ahead, type Curve, distance, type Pose, reversed, startOf } from "./geometry.ts";
+import type { Cable } from "./model.ts";
+import type { PlacedMachine } from "./places.ts";
+import { sortedBy } from "./seating.ts";
+
+/** Both curves lead from the first of `ends` to the second. */
+export type PlacedCable = Cable & {
+  readonly curve: Curve;
+  /** How it lies while its first plug is out. */
+  readonly loose: Curve;
+  /** How many of its ends show a plug. */
+  readonly plugs: number;
+};
+
+/** A socket on the edge of a machine. It points outwards. */
+export type Port = Pose & { readonly machine: string };
+
+/** A cable, seen from one of its machines. */
+type End = { readonly cable: Cable; readonly own: PlacedMachine; readonly other: PlacedMachine };
+
+/** The distance between two sockets, where there is room. */
+export const portStep = 32;
+/** From the edge of a machine to where the cable leaves its plug. */
+const plugLength = 14;
+/** How far a plug comes out. */
+const pullLength = 46;
+
+/** @param lane The room before a row, in which the cables between its machines hang. */
+export function placeCables(all: readonly Cable[], machines: readonly PlacedMachine[], lane: number) {
+  const starts = all.flatMap((cable): readonly End[] => {
+    const [own, other] = cable.ends.map((end) => machines.find(({ name }) => name === end));
+    if (own === undefined || other === undefined) return [];
+    const end = { cable, own, other };
+    return [own.kind === "switch" && other.kind !== "switch" ? opposite(end) : end];
+  });
+  const ends = starts.flatMap((end) => [end, opposite(end)]);
+  const spanOf = ({ own, other }: End): number => Math.abs(own.x - other.x);
+  const spanMax = Math.max(1, ...starts.filter(isInRow).map(spanOf));
+  const cables = starts.map((start): PlacedCable => {
+    const { cable, own, other } = start;
+    const plugs = cable.look === "thin" ? 0 : other.kind === "switch" && own.kind !== "switch" ? 1 : 2;
+    const from = ahead(portOf(start, ends), plugs > 0 ? plugLength : 0);
+    const to = ahead(portOf(opposite(start), ends), plugs > 1 ? plugLength : 0);
+    // A longer cable hangs lower, and so passes below the shorter ones.
+    const sag = (lane - plugLength) * (0.2 + (0.95 * spanOf(start)) / spanMax) * (plugs === 0 ? 0.7 : 1);
+    const bend = isInRow(start) ? sag : own.kind === "switch" ? distance(from, to) / 3 : 0.62 * Math.abs(to.y - from.y);
+    const curve: Curve = [from, ahead(from, bend), ahead(to, bend), to];
+    return { ...cable, ends: [own.name, other.name], plugs, curve, loose: pulledOut(curve) };
+  });
+  return { cables, ports: ends.filter(hasSocket).map((end) => portOf(end, ends)) };
+}
+
+/** A cable whose first plug is out. It keeps close to its course, so that it lies on no neighbour. */
+export function pulledOut(curve: Curve): Curve {
+  let part = 0.05;
+  while (part < 0.45 && distance(curve[0], startOf(curve, part)[3]) < pullLength) part += 0.01;
+  const [plug, ...rest] = reversed(startOf(reversed(curve), 1 - part));
+  // A plug that still pointed at its socket would look as if it were in.
+  const x = plug.x + (Math.abs(plug.x - curve[0].x) < 8 ? 18 : 0);
+  const y = plug.y - (Math.abs(plug.y - curve[0].y) < 1 ? 14 : 0);
+  return [{ x, y }, ...rest];
+}
+
+function opposite({ cable, own, other }: End): End {
+  return { cable, own: other, other: own };
+}
+
+function isInRow({ own, other }: End): boolean {
+  return own.facing === other.facing && own.kind !== "switch";
+}
+
+/** The connections of clients come and go, and must not move a board's sockets. */
+function hasSocket({ cable, own }: End): boolean {
+  return own.kind === "switch" || (own.kind !== "client" && cable.look !== "thin");
+}
+
+function directionOf({ own, other }: End): number {
+  return 90 * (own.facing || -other.facing) || (other.x > own.x ? 0 : 180);
+}
+
+function portOf(end: End, ends: readonly End[]): Port {
+  const { own, other } = end;
+  const degrees = directionOf(end);
+  const isSideways = degrees % 180 === 0;
+  const centre = { ...ahead({ ...own, degrees }, (isSideways ? own.width : own.height) / 2), machine: own.name };
+  if (own.kind === "client") return centre;
+  if (!hasSocket(end)) return { ...centre, x: centre.x + (other.x < own.x - 1 ? -0.36 : 0.36) * own.width };
+  const siblings = ends.filter((each) => each.own === own && hasSocket(each) && directionOf(each) === degrees);
+  const place = sortedBy(siblings, orderOf).findIndex(({ cable }) => cable === end.cable) - (siblings.length - 1) / 2;
+  if (isSideways) return { ...centre, y: centre.y + (place * own.height) / siblings.length };
+  return { ...centre, x: centre.x + place * Math.min(portStep, own.width / siblings.length) };
+}
+
+/** In this order, the cables of a machine do not cross: those to its nearest neighbours in the row are outermost. */
+function orderOf(end: End): number {
+  const offset = end.other.x - end.own.x;
+  return isInRow(end) ? 1e9 / offset : offset;
+}

@@ -1,0 +1,53 @@
+/** The ways to seat machines in two rows that face each other, with the switches between them. */
+
+import { mean } from "./geometry.ts";
+import type { Machine } from "./model.ts";
+import { neighboursOf, type Wiring } from "./wiring.ts";
+
+/** The second row may be empty. */
+export type Seating = {
+  readonly rows: readonly [readonly Machine[], readonly Machine[]];
+  readonly switches: readonly Machine[];
+  /** How easy it is to read, up to 1. A seating with less merit is chosen only if that makes the picture larger. */
+  readonly merit: number;
+};
+
+/** The boards opposite the other machines; all machines in one row; and the boards in both rows. */
+export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
+  const ofKind = (...kinds: Machine["kind"][]) => machines.filter(({ kind }) => kinds.includes(kind));
+  const placesAmong = (row: readonly Machine[], { name }: Machine): readonly number[] => {
+    const neighbours = neighboursOf(name, cables);
+    return row.flatMap((each, at) => (neighbours.includes(each.name) ? [at] : []));
+  };
+  const switches = ofKind("switch");
+  const sideOf = (machine: Machine): number => mean(placesAmong(switches, machine));
+  const boards = sortedBy(ofKind("board"), sideOf);
+  // A client of a board sits beside it, towards the nearer end of the row. One of a switch sits at an end.
+  const rankOf = (machine: Machine): number => {
+    if (machine.kind === "board") return boards.indexOf(machine);
+    if (placesAmong(switches, machine).length > 0)
+      return 2 * sideOf(machine) < switches.length - 1 ? -1 : boards.length;
+    const hosts = placesAmong(boards, machine);
+    const host = hosts.length === 1 ? mean(hosts) : boards.length;
+    return host + (2 * host < boards.length ? -0.4 : 0.4);
+  };
+  const others = sortedBy(ofKind("client", "device"), rankOf);
+  const all = sortedBy([...boards, ...others], rankOf);
+  const firstHalves = boards.filter((board) => {
+    const side = boards.filter((each) => sideOf(each) === sideOf(board));
+    return 2 * side.indexOf(board) < side.length + Math.floor((0.7 * others.length) / Math.max(1, switches.length));
+  });
+  return [
+    { switches, merit: 1, rows: [boards, others] },
+    { switches, merit: 0.88, rows: [all, []] },
+    { switches, merit: 0.78, rows: [firstHalves, all.filter((each) => !firstHalves.includes(each))] },
+  ];
+}
+
+/** A copy in ascending order of a number. */
+export function sortedBy<Item>(items: readonly Item[], keyOf: (item: Item) => number): readonly Item[] {
+  return items
+    .map((item) => ({ item, key: keyOf(item) }))
+    .sort((one, other) => one.key - other.key)
+    .map(({ item }) => item);
+}
