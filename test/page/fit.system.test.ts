@@ -70,6 +70,21 @@ describe.skipIf(lacksBrowser)("no text overlaps or is cut off", () => {
     });
   });
 
+  test("and the check notices a message's label that covers another, or a board", async () => {
+    const page = await openAt(storyLink("split", 6), projector);
+    await page.locator(".parcels > g").nth(1).waitFor();
+    await page
+      .locator(".parcels > g > rect")
+      .first()
+      .evaluate((label) => {
+        for (const [name, value] of Object.entries({ x: -600, y: -200, width: 1_200, height: 400 }))
+          label.setAttribute(name, `${value}`);
+      });
+    const flaws = (await findTextFlaws(page)).join();
+    expect(flaws).toContain("covers “pi-1”");
+    expect(flaws).toContain(`covers “${await page.locator(".parcels > g").nth(1).textContent()}”`);
+  });
+
   test("and the check notices both, also on a canvas", async () => {
     const page = await openAt(storyLink("election", 11), projector);
     await page.locator(".step-rows canvas").waitFor();

@@ -1,4 +1,4 @@
-/** Finds text that overlaps other text or is cut off, in HTML, in SVG and on canvases. */
+/** Finds text that overlaps other text or is cut off, in HTML, in SVG and on canvases, and labels that cover something. */
 
 import type { Page } from "playwright-core";
 
@@ -65,7 +65,7 @@ const finder = `async (mayScroll) => {
   const screen = { left: 0, right: innerWidth, top: -scrollY, bottom: mayScroll ? Infinity : innerHeight - scrollY };
   const flaws = boxes.flatMap((box, at) => {
     const { element, text } = box;
-    const body = element.closest(".card");
+    const body = element.closest(".card-face") ?? element.closest(".parcels > g")?.querySelector("rect");
     const frames = [...lineage(element).filter((each) => getComputedStyle(each).overflow !== "visible"), body ?? []].flat();
     const isCut = [screen, ...frames.map((each) => each.getBoundingClientRect())].some((frame) => leaves(box, frame));
     const others = boxes.slice(0, at).filter((other) => other.element !== element || element.tagName === "CANVAS");
@@ -74,5 +74,11 @@ const finder = `async (mayScroll) => {
       ...others.filter((other) => overlap(box, other)).map((other) => "“" + text + "” overlaps “" + other.text + "”"),
     ];
   });
+  const shapes = [...document.querySelectorAll(".parcels > g, .cable-words, .card, .hardware:has(text)")]
+    .filter(isSeen)
+    .map((shape) => ({ name: shape.dataset.machine ?? shape.textContent, box: shape.getBoundingClientRect() }));
+  for (const [at, { name, box }] of shapes.entries())
+    for (const other of shapes.slice(at + 1))
+      if (overlap(box, other.box)) flaws.push("“" + name + "” covers “" + other.name + "”");
   return [...new Set(flaws)];
 }`;

@@ -1,7 +1,7 @@
 /** Lays the cables between placed machines, in a wide picture. */
 
 import { ahead, type Curve, distance, type Pose, reversed, startOf } from "./geometry.ts";
-import type { Cable } from "./model.ts";
+import { type Cable, isOut } from "./model.ts";
 import type { PlacedMachine } from "./places.ts";
 import { sortedBy } from "./seating.ts";
 
@@ -29,11 +29,15 @@ const pullLength = 46;
 
 /** @param lane The room before a row, in which the cables between its machines hang. */
 export function placeCables(all: readonly Cable[], machines: readonly PlacedMachine[], lane: number) {
+  // The plug comes out of a board rather than a switch, and out of the board that has lost more cables.
+  const loosenessOf = ({ name, kind }: PlacedMachine): number =>
+    kind === "switch" ? -1 : all.filter((cable) => isOut(cable) && cable.ends.includes(name)).length;
   const starts = all.flatMap((cable): readonly End[] => {
     const [own, other] = cable.ends.map((end) => machines.find(({ name }) => name === end));
     if (own === undefined || other === undefined) return [];
     const end = { cable, own, other };
-    return [own.kind === "switch" && other.kind !== "switch" ? opposite(end) : end];
+    const isTurned = (isOut(cable) || own.kind === "switch") && loosenessOf(other) > loosenessOf(own);
+    return [isTurned ? opposite(end) : end];
   });
   const ends = starts.flatMap((end) => [end, opposite(end)]);
   const spanOf = ({ own, other }: End): number => Math.abs(own.x - other.x);
@@ -47,15 +51,21 @@ export function placeCables(all: readonly Cable[], machines: readonly PlacedMach
     const sag = (lane - plugLength) * (0.2 + (0.95 * spanOf(start)) / spanMax) * (plugs === 0 ? 0.7 : 1);
     const bend = isInRow(start) ? sag : own.kind === "switch" ? distance(from, to) / 3 : 0.62 * Math.abs(to.y - from.y);
     const curve: Curve = [from, ahead(from, bend), ahead(to, bend), to];
-    return { ...cable, ends: [own.name, other.name], plugs, curve, loose: pulledOut(curve) };
+    return {
+      ...cable,
+      ends: [own.name, other.name],
+      plugs,
+      curve,
+      loose: pulledOut(curve, own.kind === "switch" ? 3 * pullLength : pullLength),
+    };
   });
   return { cables, ports: ends.filter(hasSocket).map((end) => portOf(end, ends)) };
 }
 
 /** A cable whose first plug is out. It keeps close to its course, so that it lies on no neighbour. */
-export function pulledOut(curve: Curve): Curve {
+export function pulledOut(curve: Curve, length = pullLength): Curve {
   let part = 0.05;
-  while (part < 0.45 && distance(curve[0], startOf(curve, part)[3]) < pullLength) part += 0.01;
+  while (part < 0.45 && distance(curve[0], startOf(curve, part)[3]) < length) part += 0.01;
   const [plug, ...rest] = reversed(startOf(reversed(curve), 1 - part));
   // A plug that still pointed at its socket would look as if it were in.
   const x = plug.x + (Math.abs(plug.x - curve[0].x) < 8 ? 18 : 0);

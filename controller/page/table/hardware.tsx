@@ -41,8 +41,8 @@ export function Hardware({ machine, ports, isUpright, isMarked }: HardwareProps)
 function Laptop({ x, y, width, height }: Box) {
   return (
     <>
-      <rect class="shell" {...rectOf({ x, y, width: width - 16, height })} rx={8} />
-      <rect class="shell" {...rectOf({ x, y: y + height / 2 - 3, width, height: 6 })} rx={3} />
+      <rect class="shell" {...rectOf({ x, y, width, height })} rx={8} />
+      <rect class="shell" {...rectOf({ x, y: y + height / 2 - 3, width: width + 8, height: 6 })} rx={3} />
     </>
   );
 }

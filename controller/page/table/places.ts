@@ -33,7 +33,9 @@ type Range = readonly [number, number];
 
 type Plan = Seating & { readonly isUpright: boolean; readonly cables: readonly Cable[] };
 
-const cardWidths = { board: [168, 200], withLog: [176, 260], client: [132, 160] } as const;
+const cardWidths = { board: [168, 200], withLog: [176, 260], client: [136, 170] } as const;
+/** Where there is room, even a board with little on it has the proportions of a real one. */
+const cardHeightsMin = { board: [48, 80], client: [36, 56] } as const;
 /** The room for cables and messages: before a row of boards, before one of clients, and where there is no switch. */
 const lanes = {
   wide: { boards: [62, 170], clients: [30, 56], mesh: [88, 190] },
@@ -42,6 +44,7 @@ const lanes = {
 const gaps: Range = [9, 64];
 const switchHeight = 32;
 const trunkMin = 76;
+const clientShift = 90;
 const margin = 10;
 const scaleMax = 1.2;
 const uprightMerit = 0.8;
@@ -62,9 +65,7 @@ export function place(wiring: Wiring, size: Size): Places {
 
 /** What the hardware adds to the size of a card. */
 export function frameOf({ kind }: Machine, isUpright: boolean): Size {
-  return kind === "client"
-    ? { width: 22, height: 9 }
-    : turnedSize({ width: isUpright ? 8 : 12, height: 34 }, isUpright);
+  return kind === "client" ? { width: 6, height: 9 } : turnedSize({ width: isUpright ? 8 : 12, height: 34 }, isUpright);
 }
 
 /** A size with its width and height swapped, if `isTurned`. */
@@ -97,7 +98,7 @@ function scaleOf(plan: Plan, size: Size): number {
 /** The sizes of all parts, when the lengths along and across the rows are stretched by a share of their ranges. */
 function measure(plan: Plan, along: number, across: number) {
   const { isUpright } = plan;
-  const sizeOf = sizerOf(plan, isUpright ? across : along);
+  const sizeOf = sizerOf(plan, turnedSize({ width: along, height: across }, isUpright));
   const sized = (row: readonly Machine[]) => row.map((machine) => ({ ...machine, ...sizeOf(machine) }));
   const [first, switches, second] = [sized(plan.rows[0]), sized(plan.switches), sized(plan.rows[1])];
   const ranges = lanes[isUpright ? "upright" : "wide"];
@@ -112,11 +113,11 @@ function measure(plan: Plan, along: number, across: number) {
 }
 
 /** Machines of one kind have one size. */
-function sizerOf({ rows, cables, isUpright }: Plan, stretch: number): (machine: Machine) => Size {
+function sizerOf({ rows, cables, isUpright }: Plan, stretch: Size): (machine: Machine) => Size {
   const cardOf = (kind: "board" | "client"): Size => {
     const all = rows.flat().filter((each) => each.kind === kind);
-    const width = within(cardWidths[all.some(({ log }) => log) ? "withLog" : kind], stretch);
-    return { width, height: Math.max(kind === "board" ? 56 : 40, ...all.map(cardHeightOf)) };
+    const width = within(cardWidths[all.some(({ log }) => log) ? "withLog" : kind], stretch.width);
+    return { width, height: Math.max(within(cardHeightsMin[kind], stretch.height), ...all.map(cardHeightOf)) };
   };
   const cards = { board: cardOf("board"), client: cardOf("client") };
   return (machine) => {
@@ -143,11 +144,15 @@ function placeMachines(plan: Plan, room: Size) {
     Math.min(1, (0.9 * (room[side] - least[side])) / Math.max(1, most[side] - least[side]));
   const { first, switches, second, firstLane, gap, height } = measure(plan, stretchOf("width"), stretchOf("height"));
   const machines: PlacedMachine[] = [];
-  const wantedX = ({ name }: Machine): number => {
+  const wantedX = ({ name, kind }: Machine): number => {
     const names = neighboursOf(name, plan.cables);
     const neighbours = machines.filter((each) => names.includes(each.name));
     const hubs = neighbours.filter(({ kind }) => kind === "switch");
-    return mean((hubs.length > 0 ? hubs : neighbours).map(({ x }) => x));
+    if (hubs.length > 0) return mean(hubs.map(({ x }) => x));
+    const centre = mean(neighbours.map(({ x }) => x));
+    // The client of a board stands aside, so that its connection passes the switch.
+    const isAside = kind === "client" && switches.length > 0 && neighbours.length > 0;
+    return isAside ? centre + (centre < -1 ? -clientShift : clientShift) : centre;
   };
   const add = (row: typeof first, edge: number, facing: number, between: number): void => {
     const wanted = row.map((each) => ({ ...each, facing, x: wantedX(each), y: edge - (facing * each.height) / 2 }));

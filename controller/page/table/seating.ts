@@ -37,10 +37,14 @@ export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
     const side = boards.filter((each) => sideOf(each) === sideOf(board));
     return 2 * side.indexOf(board) < side.length + Math.floor((0.7 * others.length) / Math.max(1, switches.length));
   });
+  // From the opposite row, the connection to a board would cross the cables.
+  const isHosted =
+    boards.length > 1 &&
+    others.some((each) => placesAmong(switches, each).length === 0 && placesAmong(boards, each).length === 1);
   return [
-    { switches, merit: 1, rows: [boards, others] },
+    { switches, merit: isHosted ? 0.75 : 1, rows: [boards, others] },
     { switches, merit: 0.88, rows: [all, []] },
-    { switches, merit: 0.78, rows: [firstHalves, all.filter((each) => !firstHalves.includes(each))] },
+    { switches, merit: isHosted ? 0.6 : 0.78, rows: [firstHalves, all.filter((each) => !firstHalves.includes(each))] },
   ];
 }
 

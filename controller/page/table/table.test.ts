@@ -1,11 +1,18 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { isWithin, overlap } from "./geometry.ts";
+import { distance, grown, isWithin, overlap } from "./geometry.ts";
+import { placeLabels } from "./labels.ts";
+import { placeCells } from "./log-columns.ts";
 import { place } from "./places.ts";
 import { wayOf } from "./ways.ts";
 import { groupsOf, wire } from "./wiring.ts";
 
 const laptop = { width: 1_280, height: 420 };
+const low = [
+  { width: 1_150, height: 260 },
+  { width: 740, height: 230 },
+];
+const sizes = [laptop, ...low, { width: 640, height: 400 }, { width: 390, height: 500 }];
 const named = (kind, count) =>
   Array.from({ length: count }, (_, at) => ({ kind, name: `${kind[0]}${at + 1}`, lines: [{ text: "" }], log: [] }));
 
@@ -19,7 +26,7 @@ test("the table imports nothing of Raft, of a service or of a film", () => {
   );
 });
 
-test.each([laptop, { width: 640, height: 400 }, { width: 390, height: 500 }])(
+test.each(sizes)(
   "at $width × $height, up to 12 boards and 6 clients are in the picture, and none covers another",
   (size) => {
     for (let boards = 1; boards <= 12; boards += 1) {
@@ -48,17 +55,64 @@ describe("given a split of two against three", () => {
 
   test("then each group has a side of its own", () => {
     expect(groupsOf(wiring)).toHaveLength(2);
-    expect(places.machines.filter(({ kind, x }) => kind === "board" && x < 0).map(({ name }) => name)).toEqual([
-      "b2",
-      "b5",
-    ]);
+    const boards = places.machines.filter(({ kind }) => kind === "board").sort((one, other) => one.x - other.x);
+    expect(boards.map(({ name }) => name)).toEqual(["b1", "b3", "b4", "b2", "b5"]);
   });
 
   test("then a lost message stays on its sender's side, and a client reaches both", () => {
-    expect(endOf({ from: "b2", to: "b1", loss: "lost" }).x).toBeLessThan(0);
-    expect(endOf({ from: "b1", to: "b2", loss: "lost" }).x).toBeGreaterThan(0);
-    for (const { name, plug } of places.machines.filter(({ kind }) => kind === "board")) {
-      expect(endOf({ from: "c1", to: name }).x).toBeCloseTo(plug.x);
+    const [plug] = places.cables.find(({ look }) => look === "cut").loose;
+    expect(endOf({ from: "b1", to: "b2", loss: "lost" }).x).toBeLessThan(plug.x);
+    expect(endOf({ from: "b2", to: "b1", loss: "lost" }).x).toBeGreaterThan(plug.x);
+    for (const { machine, ...socket } of places.ports.filter((port) => port.machine.startsWith("b"))) {
+      expect(distance(endOf({ from: "c1", to: machine }), socket)).toBeLessThan(15);
     }
+  });
+});
+
+test.each([laptop, ...low])("at $width × $height, five boards stand side by side, and are readable", (size) => {
+  const { machines, scale } = place(wire([...named("board", 5), ...named("client", 1)]), size);
+  expect(new Set(machines.filter(({ kind }) => kind === "board").map(({ y }) => y)).size).toBe(1);
+  expect(scale).toBeGreaterThan(0.7);
+});
+
+test("without a switch, the plugs come out of the node that is cut off", () => {
+  const cables = [
+    { name: "a", ends: ["b1", "b2"], look: "cut" },
+    { name: "b", ends: ["b2", "b3"], look: "cut" },
+  ];
+  expect(place({ machines: named("board", 3), cables }, laptop).cables.map(({ ends }) => ends[0])).toEqual([
+    "b2",
+    "b2",
+  ]);
+});
+
+test.each(sizes)("at $width × $height, no label covers a label or a machine at any moment of a flight", (size) => {
+  const boards = named("board", 4);
+  const { machines, cables } = wire(boards, [["b1"], ["b2", "b3", "b4"]]);
+  const places = place({ machines, cables: cables.with(0, { ...cables[0], words: "click to plug in" }) }, size);
+  const pairs = boards.flatMap((from) => boards.map((to) => ({ from: from.name, to: to.name })));
+  for (let tenths = 1; tenths <= 10; tenths += 1) {
+    const messages = pairs.map((pair) => ({ ...pair, label: `echo ${pair.from}`, progress: tenths / 10 }));
+    const { notes, parcels } = placeLabels(places, messages);
+    const labels = [...notes, ...parcels.flatMap(({ box }) => box ?? [])];
+    const all = [...labels, ...places.machines];
+    expect(labels.length).toBeGreaterThan(3);
+    expect(labels.filter((one) => all.some((other) => other !== one && overlap(grown(one, 1), other)))).toEqual([]);
+  }
+});
+
+describe("given logs of different lengths", () => {
+  const logOf = (length, text) => Array.from({ length }, (_, at) => ({ index: at + 1, text, state: "final" }));
+  const logs = [logOf(9, "x = 1"), logOf(8, "x = 100"), logOf(2, "x = 1")];
+  const [longest, shorter, behind] = logs.map((log) => placeCells(log, logs, 200));
+
+  test("then an index has the same place in each", () => {
+    const placesOf = (cells) => cells.map(({ index, left, width }) => [index, left, width]);
+    expect(longest.at(-1)).toMatchObject({ index: 9, isShort: false });
+    expect(placesOf(shorter)).toEqual(placesOf(longest.slice(0, -1)));
+  });
+
+  test("then one that is far behind does not look empty", () => {
+    expect(behind).toMatchObject([{ index: 2 }]);
   });
 });

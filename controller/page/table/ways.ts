@@ -1,7 +1,7 @@
 /** The way of a message along the cables, and where it ends. */
 
 import type { PlacedCable } from "./cabling.ts";
-import { ahead, covered, lengthOfLine, type Point, pointsOn, reversed } from "./geometry.ts";
+import { ahead, covered, lengthOfLine, type Point, pointsOn, poseOf, reversed } from "./geometry.ts";
 import { isOut, type Message } from "./model.ts";
 import type { PlacedMachine, Places } from "./places.ts";
 
@@ -49,7 +49,8 @@ function pointsOf(legs: readonly Leg[]): readonly Point[] {
 /** The way up to the empty socket, the loose plug or the dark machine of the last leg. */
 function blockedWay(before: readonly Leg[], last: Leg): readonly Point[] {
   const { cable, to } = last;
-  if (isOut(cable) && cable.ends[1] === to.name) return [...pointsOf(before), ...pointsOn(cable.curve).slice(0, 2)];
+  if (isOut(cable) && cable.ends[1] === to.name)
+    return [...pointsOf(before), cable.curve[0], ahead(poseOf(cable.curve[0], cable.curve[1]), 2)];
   const points = pointsOf([...before, last]);
   return covered(points, Math.max(0.5, 1 - stopBefore / lengthOfLine(points)));
 }

@@ -1,8 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { Film } from "../../film/film.ts";
 import { readOffered } from "../../site.ts";
-import { loosePart } from "../../table/cable.tsx";
-import { endsOf, overlap } from "../../table/geometry.ts";
+import { distance, overlap } from "../../table/geometry.ts";
 import { place } from "../../table/places.ts";
 import { wayOf } from "../../table/ways.ts";
 import { groupsOf } from "../../table/wiring.ts";
@@ -83,11 +82,11 @@ test.each([
 ])("on %s, exactly the lost messages end at the cut of %s", (bench, cable) => {
   const film = filmOf(`${bench}/quiet?do=0.05:timeOut:pi-1,2:cut:${cable}`);
   const places = placeFilm(film, 2_100_000, sizes[0]);
-  const loose = endsOf(places.cables.find(({ name }) => name === cable).curve, loosePart).map((half) => half[3]);
+  const { curve, loose } = places.cables.find(({ name }) => name === cable);
   const flights = benchFlights(film, 2_100_000, 2_600_000, { isWanted: () => true, isSlow: () => true, stretchUs: 0 });
   const ends = flights.map((flight) => wayOf(places, messageOf(film.bench, flight, 1)).points.at(-1));
   const fates = ends.map((end) =>
-    loose.some(({ x, y }) => Math.hypot(x - end.x, y - end.y) < 1) ? "lost" : "arrived",
+    [curve[0], loose[0]].some((point) => distance(point, end) < 15) ? "lost" : "arrived",
   );
   expect(fates).toEqual(flights.map(({ fate }) => fate));
   expect(fates).toContain("lost");
