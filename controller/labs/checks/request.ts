@@ -1,6 +1,6 @@
 /** Checks of a request that must count exactly once, although messages are lost and machines restart. */
 
-import type { Body, Handlers, Node, Program } from "../../../device/node/index.ts";
+import type { Body, Handlers, Message, Node, Program } from "../../../device/node/index.ts";
 import type { Random } from "../../../device/random.ts";
 import { cableBetween } from "../../../sim/nodes/nodes.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../sim/nodes/surprises.ts";
@@ -33,7 +33,9 @@ export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = fal
   });
   const restarts = surprises.includes("restarts");
   const ofPhone = mayRepeat || restarts ? [longCut(restarts), ordersInCut(restarts)] : [];
-  return withLongCases(small, mayRepeat ? ofPhone : [...ofPhone, oldCopy(restarts), outOfOrder]);
+  const ofShop = mayRepeat ? [] : [oldCopy(restarts), outOfOrder];
+  const ofBoth = mayRepeat || restarts ? [endOfRetries(restarts, 0), endOfRetries(restarts, 1)] : [];
+  return withLongCases(small, [...ofPhone, ...ofShop, ...ofBoth]);
 }
 
 /** A cut outlasts a phone that gives up after a number of tries, or after a time. */
@@ -126,6 +128,59 @@ const outOfOrder: LongCase = {
     ]);
   },
 };
+
+/** The phone stops sending an order that the shop has, even if the first acknowledgement is lost. */
+function endOfRetries(restarts: boolean, lostAnswers: 0 | 1): LongCase {
+  function play(learner: Learner, orders: number): { run: ScriptedRun; lastSent: readonly Message[] } {
+    const run = new ScriptedRun(learner, programOf(learner), ids, view);
+    let answers = 0;
+    run.isLate = ({ src, dest }) => src === "shop" && dest === "phone" && ++answers <= lostAnswers;
+    for (let number = 1; number <= orders; number += 1) run.request("phone", { type: "tap", number });
+    if (restarts) for (const id of ids) run.restart(id);
+    waitForTotal(run, orders);
+    run.passYear();
+    return { run, lastSent: lastMessagesOfPhone(run) };
+  }
+  return {
+    sizes: [1, 3],
+    run(learner, orders) {
+      const sentences = [
+        `phone takes ${count(orders, "order")}.`,
+        lostAnswers === 0 ? "Every message arrives." : "The shop's first answer is lost. All other messages arrive.",
+        ...(restarts ? ["Both restart, without what they had not saved."] : []),
+      ];
+      const { run, lastSent } = play(learner, orders);
+      const loss = run.finding(judgeLoss, sentences);
+      if (loss !== null || !containsOrder(learner, lastSent)) return loss;
+      // Once more, so that the learner does not see what the other shop has printed.
+      const problem = "The phone never stops sending an order that the shop already has.";
+      return play(learner, orders).run.finding(() => problem, [...sentences, "A year later, phone is still sending."]);
+    },
+  };
+}
+
+/** Waits for further messages to the shop, and returns their later half: the earlier one may hold a last retry. */
+function lastMessagesOfPhone(run: ScriptedRun): readonly Message[] {
+  const sent: Message[] = [];
+  run.isLate = (message) => {
+    if (message.src === "phone" && message.dest === "shop") sent.push(message);
+    return false;
+  };
+  run.waitFor(() => sent.length >= 100);
+  return sent.slice(Math.floor(sent.length / 2));
+}
+
+/**
+ * Whether a new shop would make a pizza for these messages. Learners design their own messages, and a right phone may
+ * send heartbeats or empty lists forever, so only their shop can tell what is an order.
+ */
+function containsOrder(learner: Learner, messages: readonly Message[]): boolean {
+  const run = new ScriptedRun(learner, programOf(learner), ids, view);
+  run.isLate = ({ dest }) => dest === "phone";
+  for (const message of messages) run.world.carry(message);
+  run.settle();
+  return totalOf(run.viewOf("shop")) > 0;
+}
 
 function orderInCut(learner: Learner, orders: number, restarts: boolean): ScriptedRun {
   const run = new ScriptedRun(learner, programOf(learner), ids, view);

@@ -21,7 +21,7 @@ question:
 checks:
   - check: lost
     name: at least once
-    promise: an order counts, even if the cable is cut while it is on its way
+    promise: the phone repeats an order until the shop acknowledges it, and then stops
     hints:
       - The order was lost. How can the phone find out?
       - "It cannot know that an order was lost, only that no answer came. So the shop must answer: `node.send(\"phone\", { type: \"thanks\", number })`, and the phone needs a handler `thanks`."
@@ -39,12 +39,6 @@ checks:
       - The shop gets the same order twice. How can it see that it is the same?
       - "Remember the numbers of all orders in a `Set`, and count those instead of the messages."
       - "Send `thanks` for a repeated order, too: the first one may have been lost. Otherwise the phone never stops repeating the order."
-    mistakes:
-      endless:
-        when: 'ordered [1-3], but the shop has counted ([3-9]|\d\d)'
-        hint: |
-          The phone never stops repeating the order, because it does not learn that the order has arrived. What could the shop send back? And how can
-          the shop see that it has this order already?
   - check: restarts
     name: even with restarts
     promise: an order counts exactly once, even if the phone or the shop restarts
@@ -61,6 +55,15 @@ checks:
           what it has saved when it starts.
 
 mistakes:
+  acknowledges-once:
+    when: 'first answer is lost[^]*never stops sending'
+    hint: |
+      The acknowledgement was lost, so the phone repeats the order. Does the shop also answer an order that it already has?
+  endless:
+    when: 'Every message arrives[^]*never stops sending'
+    hint: |
+      How does the phone learn that its order has arrived? The shop must send an acknowledgement with the order's number. The phone
+      needs a handler that notes it, and must look at that note before each new try.
   confuses-orders:
     when: in reverse order
     hint: |
@@ -84,5 +87,5 @@ mistakes:
 
 end: |
   No network delivers a message exactly once. For an order to count exactly once, the phone repeats it, the shop recognizes the
-  repetition, and both remember their orders after a restart. But what if the shop never comes back? Then other machines must have its orders, too, and all of them must
-  agree. This is what Raft is for: `npx adrift demo` shows it.
+  repetition, and both remember their orders after a restart. A request that is safe to repeat is called idempotent. Payment APIs call
+  your order's number an idempotency key.

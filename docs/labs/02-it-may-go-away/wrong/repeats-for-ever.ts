@@ -1,4 +1,4 @@
-// fails: repeated, hint: endless
+// fails: lost, hint: endless
 
 import type { Handlers, Node } from "adrift-raft/node";
 
