@@ -49,7 +49,8 @@ export function placeCables(all: readonly Cable[], machines: readonly PlacedMach
     const to = ahead(portOf(opposite(start), ends), plugs > 1 ? plugLength : 0);
     // A longer cable hangs lower, and so passes below the shorter ones.
     const sag = (lane - plugLength) * (0.2 + (0.95 * spanOf(start)) / spanMax) * (plugs === 0 ? 0.7 : 1);
-    const bend = isInRow(start) ? sag : own.kind === "switch" ? distance(from, to) / 3 : 0.62 * Math.abs(to.y - from.y);
+    const reach = own.facing === other.facing ? Math.abs(to.x - from.x) : Math.abs(to.y - from.y);
+    const bend = isInRow(start) ? sag : 0.62 * reach;
     const curve: Curve = [from, ahead(from, bend), ahead(to, bend), to];
     return {
       ...cable,
@@ -78,7 +79,7 @@ function opposite({ cable, own, other }: End): End {
 }
 
 function isInRow({ own, other }: End): boolean {
-  return own.facing === other.facing && own.kind !== "switch";
+  return own.facing === other.facing && own.facing !== 0;
 }
 
 /** The connections of clients come and go, and must not move a board's sockets. */

@@ -15,7 +15,7 @@ import { type Seating, seatingsOf } from "./seating.ts";
 import { textWidth } from "./text-width.ts";
 import { neighboursOf, type Wiring } from "./wiring.ts";
 
-/** `facing` is the direction in which its cables leave: 1 in the first row, -1 in the second, and 0 for a switch. */
+/** `facing` is the direction in which its cables leave: 1 in the first row, -1 in the second, and 0 in the middle. */
 export type PlacedMachine = Machine & Box & { readonly facing: number };
 
 /** The origin is the centre of the picture. */
@@ -45,6 +45,7 @@ const gaps: Range = [9, 64];
 const switchHeight = 32;
 const trunkMin = 76;
 const clientShift = 90;
+const flankShift = 260;
 const margin = 10;
 const scaleMax = 1.2;
 const uprightMerit = 0.8;
@@ -54,7 +55,8 @@ const usualLines = [{ text: "" }, { text: "" }];
 export function place(wiring: Wiring, size: Size): Places {
   const plan = choosePlan(wiring, size);
   const { isUpright } = plan;
-  const scale = scaleOf(plan, size);
+  // The scale exceeds 1 only once cards and cables have ample room.
+  const scale = Math.min(scaleMax, scaleOf(plan, size, 0), Math.max(1, scaleOf(plan, size, 0.6)));
   const picture = { width: size.width / scale, height: size.height / scale };
   const room = turnedSize({ width: picture.width - 2 * margin, height: picture.height - 2 * margin }, isUpright);
   const { machines, lane } = placeMachines(plan, room);
@@ -80,42 +82,42 @@ function choosePlan(wiring: Wiring, size: Size): Plan {
   const rated = seatingsOf(wiring).flatMap((seating) =>
     [false, true].map((isUpright) => {
       const plan = { ...seating, isUpright, cables: wiring.cables };
-      const scale = scaleOf({ ...plan, rows: [steady(plan.rows[0]), steady(plan.rows[1])] }, size);
+      const rows = [steady(plan.rows[0]), steady(plan.rows[1])] as const;
+      const scale = scaleOf({ ...plan, rows, middle: steady(plan.middle) }, size, 0);
       return { plan, rating: Math.min(1, scale) * plan.merit * (isUpright ? uprightMerit : 1) };
     }),
   );
   return rated.reduce((best, each) => (each.rating > best.rating ? each : best)).plan;
 }
 
-/** The largest scale at which all fits. It exceeds 1 only once cards and cables have ample room. */
-function scaleOf(plan: Plan, size: Size): number {
+/** The largest scale at which all fits, when it is stretched by a share. */
+function scaleOf(plan: Plan, size: Size, stretch: number): number {
   const given = turnedSize(size, plan.isUpright);
-  const fitting = ({ width, height }: Size): number =>
-    Math.min(given.width / (width + 2 * margin), given.height / (height + 2 * margin));
-  return Math.min(scaleMax, fitting(measure(plan, 0, 0)), Math.max(1, fitting(measure(plan, 0.8, 0.6))));
+  const { width, height } = measure(plan, stretch, stretch);
+  return Math.min(given.width / (width + 2 * margin), given.height / (height + 2 * margin));
 }
 
 /** The sizes of all parts, when the lengths along and across the rows are stretched by a share of their ranges. */
 function measure(plan: Plan, along: number, across: number) {
   const { isUpright } = plan;
   const sizeOf = sizerOf(plan, turnedSize({ width: along, height: across }, isUpright));
-  const sized = (row: readonly Machine[]) => row.map((machine) => ({ ...machine, ...sizeOf(machine) }));
-  const [first, switches, second] = [sized(plan.rows[0]), sized(plan.switches), sized(plan.rows[1])];
+  const sized = (row: readonly Machine[]) => row.map((machine) => ({ machine, ...sizeOf(machine) }));
+  const [first, middle, second] = [sized(plan.rows[0]), sized(plan.middle), sized(plan.rows[1])];
   const ranges = lanes[isUpright ? "upright" : "wide"];
-  const firstLane = within(switches.length > 0 ? ranges.boards : ranges.mesh, across);
+  const firstLane = within(middle.length > 0 ? ranges.boards : ranges.mesh, across);
   const isClients = second.every(({ kind }) => kind === "client");
   const secondLane =
-    second.length === 0 ? 0 : within(isClients || switches.length === 0 ? ranges.clients : ranges.boards, across);
+    second.length === 0 ? 0 : within(isClients || middle.length === 0 ? ranges.clients : ranges.boards, across);
   const gap = within(gaps, along * (first.some(({ log }) => log) ? 0.4 : 1));
-  const width = Math.max(lengthOf(first, gap), lengthOf(second, gap), lengthOf(switches, trunkMin));
-  const height = sum([first, switches, second].map(depthOf)) + firstLane + secondLane;
-  return { first, switches, second, firstLane, gap, width, height };
+  const width = Math.max(lengthOf(first, gap), lengthOf(second, gap), lengthOf(middle, trunkMin));
+  const height = sum([first, middle, second].map(depthOf)) + firstLane + secondLane;
+  return { first, middle, second, firstLane, gap, width, height };
 }
 
 /** Machines of one kind have one size. */
-function sizerOf({ rows, cables, isUpright }: Plan, stretch: Size): (machine: Machine) => Size {
+function sizerOf({ rows, middle, cables, isUpright }: Plan, stretch: Size): (machine: Machine) => Size {
   const cardOf = (kind: "board" | "client"): Size => {
-    const all = rows.flat().filter((each) => each.kind === kind);
+    const all = [...rows[0], ...middle, ...rows[1]].filter((each) => each.kind === kind);
     const width = within(cardWidths[all.some(({ log }) => log) ? "withLog" : kind], stretch.width);
     return { width, height: Math.max(within(cardHeightsMin[kind], stretch.height), ...all.map(cardHeightOf)) };
   };
@@ -142,27 +144,33 @@ function placeMachines(plan: Plan, room: Size) {
   // A tenth of the spare room stays free, as a border.
   const stretchOf = (side: keyof Size): number =>
     Math.min(1, (0.9 * (room[side] - least[side])) / Math.max(1, most[side] - least[side]));
-  const { first, switches, second, firstLane, gap, height } = measure(plan, stretchOf("width"), stretchOf("height"));
+  const { first, middle, second, firstLane, gap, height } = measure(plan, stretchOf("width"), stretchOf("height"));
   const machines: PlacedMachine[] = [];
-  const wantedX = ({ name, kind }: Machine): number => {
-    const names = neighboursOf(name, plan.cables);
-    const neighbours = machines.filter((each) => names.includes(each.name));
-    const hubs = neighbours.filter(({ kind }) => kind === "switch");
-    if (hubs.length > 0) return mean(hubs.map(({ x }) => x));
-    const centre = mean(neighbours.map(({ x }) => x));
-    // The client of a board stands aside, so that its connection passes the switch.
-    const isAside = kind === "client" && switches.length > 0 && neighbours.length > 0;
-    return isAside ? centre + (centre < -1 ? -clientShift : clientShift) : centre;
-  };
   const add = (row: typeof first, edge: number, facing: number, between: number): void => {
-    const wanted = row.map((each) => ({ ...each, facing, x: wantedX(each), y: edge - (facing * each.height) / 2 }));
+    const wanted = row.map(({ machine, ...size }) => {
+      const y = facing > 0 ? edge - size.height / 2 : edge + size.height / 2;
+      return { ...machine, ...size, facing, x: wantedX(machine, plan, machines), y };
+    });
     machines.push(...pushedApart(wanted, between, room.width));
   };
   const edge = depthOf(first) - height / 2;
   add(first, edge, 1, gap);
-  add(switches, edge + firstLane + switchHeight / 2, 0, trunkMin);
+  add(middle, edge + firstLane, 0, trunkMin);
   add(second, height / 2 - depthOf(second), -1, gap);
   return { machines, lane: firstLane };
+}
+
+/** Where a machine has the shortest cables to those that are placed. */
+function wantedX(machine: Machine, { middle, cables }: Plan, placed: readonly PlacedMachine[]): number {
+  if (machine.kind !== "switch" && middle.includes(machine)) return middle[0] === machine ? -flankShift : flankShift;
+  const names = neighboursOf(machine.name, cables);
+  const neighbours = placed.filter(({ name }) => names.includes(name));
+  const switches = neighbours.filter(({ kind }) => kind === "switch");
+  if (switches.length > 0) return mean(switches.map(({ x }) => x));
+  const centre = mean(neighbours.map(({ x }) => x));
+  // The client of a board stands aside, so that its connection passes the switch.
+  const isAside = machine.kind === "client" && middle.length > 0 && neighbours.length > 0;
+  return isAside ? centre + (centre < -1 ? -clientShift : clientShift) : centre;
 }
 
 /** Moves the machines of a row as little as possible, until they keep their order and a gap, and stay within a width. */

@@ -7,12 +7,13 @@ import { neighboursOf, type Wiring } from "./wiring.ts";
 /** The second row may be empty. */
 export type Seating = {
   readonly rows: readonly [readonly Machine[], readonly Machine[]];
-  readonly switches: readonly Machine[];
+  /** The switches, and the machines beside them. */
+  readonly middle: readonly Machine[];
   /** How easy it is to read, up to 1. A seating with less merit is chosen only if that makes the picture larger. */
   readonly merit: number;
 };
 
-/** The boards opposite the other machines; all machines in one row; and the boards in both rows. */
+/** The boards opposite the other machines; those beside the switch; all machines in one row; and the boards in both rows. */
 export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
   const ofKind = (...kinds: Machine["kind"][]) => machines.filter(({ kind }) => kinds.includes(kind));
   const placesAmong = (row: readonly Machine[], { name }: Machine): readonly number[] => {
@@ -20,7 +21,8 @@ export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
     return row.flatMap((each, at) => (neighbours.includes(each.name) ? [at] : []));
   };
   const switches = ofKind("switch");
-  const sideOf = (machine: Machine): number => mean(placesAmong(switches, machine));
+  const sides = new Map(machines.map((machine) => [machine, mean(placesAmong(switches, machine))]));
+  const sideOf = (machine: Machine): number => sides.get(machine) ?? 0;
   const boards = sortedBy(ofKind("board"), sideOf);
   // A client of a board sits beside it, towards the nearer end of the row. One of a switch sits at an end.
   const rankOf = (machine: Machine): number => {
@@ -41,10 +43,20 @@ export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
   const isHosted =
     boards.length > 1 &&
     others.some((each) => placesAmong(switches, each).length === 0 && placesAmong(boards, each).length === 1);
+  const flanked: Seating = {
+    middle: [...others.slice(0, -1), ...switches, ...others.slice(-1)],
+    merit: 0.94,
+    rows: [boards, []],
+  };
   return [
-    { switches, merit: isHosted ? 0.75 : 1, rows: [boards, others] },
-    { switches, merit: 0.88, rows: [all, []] },
-    { switches, merit: isHosted ? 0.6 : 0.78, rows: [firstHalves, all.filter((each) => !firstHalves.includes(each))] },
+    { middle: switches, merit: isHosted ? 0.75 : 1, rows: [boards, others] },
+    ...(switches.length === 1 && others.length <= 2 && !isHosted ? [flanked] : []),
+    { middle: switches, merit: 0.88, rows: [all, []] },
+    {
+      middle: switches,
+      merit: isHosted ? 0.6 : 0.78,
+      rows: [firstHalves, all.filter((each) => !firstHalves.includes(each))],
+    },
   ];
 }
 

@@ -57,9 +57,10 @@ function blockedWay(before: readonly Leg[], last: Leg): readonly Point[] {
 
 /** A curve between two machines that needs no cable. */
 function freeWay({ isUpright }: Places, ends: readonly PlacedMachine[]): readonly Point[] {
-  const [from, to] = ends.map(({ x, y, width, height, facing }) =>
-    ahead({ x, y, degrees: isUpright ? 90 - 90 * facing : 90 * facing }, (isUpright ? width : height) / 2 + 4),
-  );
+  const [from, to] = ends.map(({ x, y, width, height, facing }) => {
+    const degrees = facing > 0 ? 90 : -90;
+    return isUpright ? ahead({ x, y, degrees: 90 - degrees }, width / 2) : ahead({ x, y, degrees }, height / 2);
+  });
   return from && to ? pointsOn([from, ahead(from, 70), ahead(to, 70), to]) : [];
 }
 
