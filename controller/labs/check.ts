@@ -4,9 +4,11 @@ import type { Json } from "../../device/json.ts";
 import { count, ordinal } from "../base/words.ts";
 import type { Figure } from "../report/labs/figure.ts";
 import type { Drawing } from "../report/labs/surprise-drawing.ts";
+import type { Play } from "../report/trace/play.ts";
 import type { Recording } from "../report/trace/recording.ts";
 import type { Trace } from "../report/trace/trace.ts";
 import type { Learner } from "./learner.ts";
+import type { Rules } from "./play/rules.ts";
 
 /** One promise that the learner's code must keep. */
 export type Check = {
@@ -22,6 +24,12 @@ export type Check = {
   readonly adviseOn?: (problem: string) => string;
   /** The run that the page shows once the check has passed. Default: none. */
   readonly tracePassed?: (learner: Learner) => Trace | undefined;
+  /** Present if the learner's code runs on nodes, whose runs can be taken over. */
+  readonly playing?: {
+    /** The nodes of an ordinary run. */
+    readonly usual: Pick<Play, "ids" | "given">;
+    rulesOf(learner: Learner, play: Play): Rules;
+  };
 };
 
 /** The result of a search. */

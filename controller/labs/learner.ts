@@ -6,6 +6,7 @@ import { copyOf } from "../../device/node/copy.ts";
 import * as nodeInterface from "../../device/node/index.ts";
 import { Misuse } from "../../device/node/turns.ts";
 import { createRandom, type Random } from "../../device/random.ts";
+import type { TracedTurn } from "../report/trace/trace.ts";
 import { AbsentFields, type Reading } from "./diagnosis/absent-fields.ts";
 import { Journal, type Step } from "./diagnosis/journal.ts";
 import { Limits, loopGuard } from "./diagnosis/limits.ts";
@@ -45,6 +46,8 @@ export type Learner = {
   lineOfCode(...pieces: readonly string[]): string | null;
   /** The line at which the function begins that a check has called last. It stands in for the line of a wrong result. */
   lineOfLastCall(): string | null;
+  /** The lines of the function that a check has entered last; `undefined` if it has entered none since the last call. */
+  takeEnteredLines(): TracedTurn["lines"];
   readonly journal: Journal;
   /** Calls `run`, and returns where the code has read fields that it was never given. */
   findAbsentFields(run: () => void): readonly Reading[];
@@ -125,16 +128,29 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
     scriptWith(Object.create(sharedGlobal))(module, module.exports, importPackage);
     return module.exports;
   };
+  const placeOfOffset = (offset: number) => {
+    const lines = code.slice(0, offset + 1).split("\n");
+    return offset < 0 ? null : placeAt(lines.length, lines.at(-1)?.length ?? 1);
+  };
   const learner: Learner = {
     instantiate: toLearner.back.carry(run),
     functionTexts: () =>
       Object.values(run())
         .filter((each) => typeof each === "function")
         .map(String),
-    lineOfCode(...pieces) {
-      const offset = pieces.reduce((from, piece) => (from < 0 ? from : code.indexOf(piece, from)), 0);
-      const lines = code.slice(0, offset + 1).split("\n");
-      return offset < 0 ? null : placeAt(lines.length, lines.at(-1)?.length ?? 1);
+    lineOfCode: (...pieces) =>
+      placeOfOffset(pieces.reduce((from, piece) => (from < 0 ? from : code.indexOf(piece, from)), 0)),
+    takeEnteredLines() {
+      const source = limits.lastEntered && Function.prototype.toString.call(limits.lastEntered);
+      limits.lastEntered = null;
+      if (source === null || !code.includes(source)) return undefined;
+      const lineAt = (offset: number) =>
+        Number(
+          placeOfOffset(code.indexOf(source) + offset)
+            ?.split(":")
+            .at(-1) ?? 1,
+        );
+      return [lineAt(0), lineAt(source.length - 1)];
     },
     lineOfLastCall: () => limits.lastCalled && learner.lineOfCode(Function.prototype.toString.call(limits.lastCalled)),
     journal,

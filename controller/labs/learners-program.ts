@@ -71,7 +71,7 @@ export function withLine(body: Body, learner: Learner): Body {
 export function sendingOf({ src, dest, body }: Message, { tracedLines }: Learner) {
   const { [lineField]: _line, ...content } = body;
   return {
-    content: excerptOf(content),
+    body: content,
     place: lineOfMessage(body) ?? tracedLines?.get(excerptOf([src, dest, body])) ?? null,
   };
 }

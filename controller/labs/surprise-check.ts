@@ -16,12 +16,12 @@ import {
 import { listed, ordinal } from "../base/words.ts";
 import { surpriseDrawing } from "../report/labs/surprise-drawing.ts";
 import { type Narrator, searchText, surpriseStory } from "../report/labs/surprise-story.ts";
-import { lined } from "../report/trace/recording.ts";
 import type { WorldRecordingSettings } from "../report/trace/world-recording.ts";
 import { type Check, type Failure, plainStory, type Sentence } from "./check.ts";
 import type { Learner } from "./learner.ts";
 import { lineOfMessage } from "./learners-program.ts";
 import { smallestOf } from "./long-case.ts";
+import { type ByHand, smallRules } from "./play/small-rules.ts";
 import { cardOfView, worldRecordingOf } from "./scenes/tracing.ts";
 
 /** A promise, and the cases that test it. */
@@ -32,6 +32,7 @@ export type SurpriseSetting = {
   /** Generates a larger random case. Default: none. */
   readonly draw?: (random: Random) => SmallCase;
   readonly judge: Judge;
+  readonly byHand: ByHand;
   /** A run that fails is judged again with this much time for timers, which would slow all others. Default: it is not. */
   readonly patienceMs?: number;
   readonly narrator: Narrator;
@@ -58,6 +59,11 @@ const drawnSurprisesMax = 5;
 export function surpriseCheck(setting: SurpriseSetting): Check {
   const { program: programOf, cases, draw, narrator, patienceMs, client } = setting;
   const [first] = cases;
+  const looks = {
+    cardOf: setting.cardOf ?? cardOfView(first.view),
+    client,
+    separatesClients: first.view === undefined,
+  };
   const caseOf = ({ seed, small = 0 }: Omit<Again, "surprises">): SmallCase =>
     (seed === null ? cases[small] : draw?.(createRandom(seed))) ?? first;
 
@@ -108,16 +114,9 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
 
   function record(learner: Learner, run: SmallRun, again: Again) {
     const small = caseOf(again);
-    const cardOf = setting.cardOf ?? cardOfView(small.view);
-    const separatesClients = small.view === undefined;
-    const witness = worldRecordingOf(learner, { ids: small.ids, cardOf, client, separatesClients });
+    const witness = worldRecordingOf(learner, { ids: small.ids, ...looks });
     if (witness === undefined) return undefined;
     const onMoment = (moment: Moment): void => {
-      if (separatesClients && moment.kind === "answer") {
-        const at = small.clients.findIndex((requests) => requests.some(({ body }) => body === moment.call.body));
-        const deed = narrator.answer(moment.call);
-        if (at >= 0 && deed) witness.set(`client ${at + 1}`, lined(deed.label));
-      }
       for (const sentence of sentencesOf(run, moment)) {
         const isFault = moment.kind === "surprise" && ("node" in moment.place || moment.place.kind === "cut");
         if (isFault) witness.nextFault = sentence;
@@ -167,6 +166,10 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     },
     repeat,
     runAgain,
+    playing: {
+      usual: { ids: first.ids },
+      rulesOf: (learner) => ({ ...looks, ...smallRules(programOf(learner, false), first, setting.byHand) }),
+    },
     ...(draw !== undefined && { trySeed }),
   };
 

@@ -5,7 +5,7 @@ import { type Body, errorCodes } from "../../device/node/message.ts";
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
 import { judge } from "../check/check.ts";
 import { historyOf } from "../check/history/operations.ts";
-import { broken, type Call } from "../check/workloads/calls.ts";
+import { broken, type Call, type Judged } from "../check/workloads/calls.ts";
 import { type Access, lostOverwrites } from "../check/workloads/losses.ts";
 import type { Workload } from "./workload.ts";
 
@@ -63,14 +63,17 @@ export const linearizableStore: Workload = {
   },
   losses: (calls) => lostOverwrites(calls.flatMap(accessOf), "real time"),
   forbidsOldReads: true,
-  judge: (calls) => {
-    const { events, callOf } = registerHistory(calls);
-    const { verdict, reason, operations } = judge(historyOf(events));
-    if (verdict !== "invalid") return { name: "linearizable", verdict, reason, calls: [] };
-    const shown = operations.flatMap(({ invokeLine }) => callOf.get(invokeLine) ?? []);
-    return broken("linearizable", reason, shown);
-  },
+  judge: judgeRegisters,
 };
+
+/** Judges whether these reads, writes and swaps are linearizable. */
+export function judgeRegisters(calls: readonly Call[]): Judged {
+  const { events, callOf } = registerHistory(calls);
+  const { verdict, reason, operations } = judge(historyOf(events));
+  if (verdict !== "invalid") return { name: "linearizable", verdict, reason, calls: [] };
+  const shown = operations.flatMap(({ invokeLine }) => callOf.get(invokeLine) ?? []);
+  return broken("linearizable", reason, shown);
+}
 
 /** The calls as the events of a `history.jsonl`, and the call of each invocation by its line. */
 export function registerHistory(calls: readonly Call[]): {

@@ -9,7 +9,7 @@
 import { link } from "../../device/algorithms/broadcast/link.ts";
 import type { Json } from "../../device/json.ts";
 import type { Body, Program } from "../../device/node/index.ts";
-import { hostOf } from "./node-host.ts";
+import { hostOf, type StartNode } from "./node-host.ts";
 import { NodeWorld, type Witness } from "./nodes.ts";
 
 /** A few nodes, one of which lies. */
@@ -62,21 +62,26 @@ export function viewsAfter(
   lie: Lie,
   witness?: Witness,
 ): HonestViews {
-  const liarProgram: Program = (node) => {
-    const { send, handlers } = link<Json>(node, () => undefined);
-    for (const [id, messages] of lie) for (const message of messages) send(id, message);
-    return handlers;
-  };
   const world = new NodeWorld({
     ids,
     witness,
     seed: latencySeed ?? 1,
     ...(latencySeed !== undefined && { latencyUs: (random) => random.between(1_000, 2_000) << random.between(0, 7) }),
-    start: (start) => hostOf(start.id === liar ? liarProgram : program)(start),
+    start: hostsWithLiar(program, liar, lie),
   });
   if (request !== undefined) world.carry({ src: "c1", dest: request.node, body: request.body });
   world.runUntilQuiet();
   return new Map([...lie.keys()].map((id) => [id, world.peek(id, { type: "read" }) ?? {}]));
+}
+
+/** Runs `program` on the honest nodes. The liar sends its whole lie when it starts. */
+export function hostsWithLiar(program: Program, liar: string, lie: Lie): StartNode {
+  const liarProgram: Program = (node) => {
+    const { send, handlers } = link<Json>(node, () => undefined);
+    for (const [id, messages] of lie) for (const message of messages) send(id, message);
+    return handlers;
+  };
+  return (start) => hostOf(start.id === liar ? liarProgram : program)(start);
 }
 
 /** All ways to take one or none from each list. */

@@ -183,6 +183,16 @@ export class NodeWorld {
     return this.#node(id).peek(body);
   }
 
+  /** Runs a turn without a message, as a timer does. */
+  wake(id: string): void {
+    this.#node(id).act(null);
+  }
+
+  /** Whether the cables let a message pass from one node to another. */
+  reaches(from: string, to: string): boolean {
+    return from === to || this.#topology.reaches(this.#topology.indexOf(from), this.#topology.indexOf(to));
+  }
+
   // Clients and services
 
   /** Adds a client or a service. It is beside the node `beside`, or beside every node. */
@@ -229,7 +239,7 @@ export class NodeWorld {
     }
     const [from, to] = [this.#boardOf(by), this.#boardOf(dest)];
     const isLocal = from === null || to === null || from === to;
-    const isWhole = () => isLocal || this.#topology.reaches(this.#topology.indexOf(from), this.#topology.indexOf(to));
+    const isWhole = () => isLocal || this.reaches(from, to);
     if (!isWhole()) {
       flight.lost = "cut";
       return;

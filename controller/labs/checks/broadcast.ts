@@ -13,6 +13,7 @@ import { Delivery, placeOfDelivery } from "../delivery.ts";
 import { functionOf, type Learner } from "../learner.ts";
 import { handlersFrom, learnersProgram, withHidden } from "../learners-program.ts";
 import { type LongCase, sizesUpTo, withFirstSeeds, withLongCases, withUnusualTexts } from "../long-case.ts";
+import { broadcastOffers } from "../play/small-rules.ts";
 import { boardsOf } from "../scenes/scene.ts";
 import { ScriptedRun } from "../scenes/scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
@@ -35,6 +36,11 @@ export function broadcastCheck(promise: BroadcastPromise): Check {
     ],
     draw: drawCase,
     judge: broadcastJudge(promise),
+    byHand: {
+      requestsAt: broadcastOffers,
+      // No message is missing at a dead node, so this leaves only invented and repeated ones.
+      judge: (run, isOver) => broadcastJudge(promise)(isOver ? run : { ...run, dead: new Set(run.views.keys()) }),
+    },
     patienceMs: 20_000,
     narrator: broadcastNarrator,
     placeOfView: placeOfDelivery,

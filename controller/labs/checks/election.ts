@@ -2,7 +2,7 @@
 
 import type { Body, Handlers, Message, Node, Program } from "../../../device/node/index.ts";
 import type { Random } from "../../../device/random.ts";
-import type { Judge, SmallCase } from "../../../sim/nodes/surprises.ts";
+import type { Judge, SmallCase, SmallRun } from "../../../sim/nodes/surprises.ts";
 import { count, listed } from "../../base/words.ts";
 import type { Deed, Narrator } from "../../report/labs/surprise-story.ts";
 import { excerptOf, lined } from "../../report/trace/recording.ts";
@@ -10,6 +10,7 @@ import type { Check } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
 import { type LongCase, sizesUpTo, withFirstSeeds, withLongCases } from "../long-case.ts";
+import type { Offer, PlayedRun } from "../play/rules.ts";
 import { printed } from "../printed.ts";
 import { type ServiceAnswer, serviceName, startService } from "../scenes/election-service.ts";
 import { boardsOf } from "../scenes/scene.ts";
@@ -24,7 +25,7 @@ const pauseMs = 10_000;
 const eventsMax = 2_000;
 
 /** Creates a check with five candidates, some of which die one after the other. */
-export function electionCheck(judge: Judge): Check {
+export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => string | null): Check {
   const small = surpriseCheck({
     program: programOf,
     cases: [
@@ -36,6 +37,7 @@ export function electionCheck(judge: Judge): Check {
     draw: drawCase,
     judge: (run) =>
       run.log.length > eventsMax ? "The candidates never stop sending requests while they wait." : judge(run),
+    byHand: { requestsAt, judge },
     narrator,
     cardOf(world, id) {
       if (id === serviceName) return lined(...(world.peek(id, { type: "entries" })?.["names"] ?? []).map(excerptOf));
@@ -85,6 +87,12 @@ function caseOf(candidates: number, deaths: readonly string[]): SmallCase {
   };
 }
 
+/** One candidate survives. As in the cases, each dies only when the others have reacted to the last death. */
+function requestsAt(node: string, { ids, calls, isSettled }: PlayedRun): readonly Offer[] {
+  const alive = ids.filter((id) => id !== serviceName && !calls.some((call) => call.node === id));
+  return isSettled && alive.length > 1 && alive.includes(node) ? [{ label: "die", body: { type: "die" } }] : [];
+}
+
 function drawCase(random: Random): SmallCase {
   const candidates = random.between(2, 8);
   const alive = boardsOf(candidates);
@@ -95,7 +103,7 @@ function drawCase(random: Random): SmallCase {
 }
 
 /** Two candidates never lead at the same time, and one of the survivors leads in the end. */
-export const judgeLeaders: Judge = ({ log, views }) => {
+export const judgeLeaders = ({ log, views }: SmallRun, isOver = true): string | null => {
   const alive = new Set([...views.keys()].filter((node) => node !== serviceName));
   let leader: string | null = null;
   for (const event of log) {
@@ -109,7 +117,7 @@ export const judgeLeaders: Judge = ({ log, views }) => {
       if (leader === by) leader = null;
     }
   }
-  return leader === null ? `In the end none of the surviving candidates leads: ${listed([...alive])}.` : null;
+  return isOver && leader === null ? `In the end none of the surviving candidates leads: ${listed([...alive])}.` : null;
 };
 
 /** The death of a candidate wakes up at most one other. */

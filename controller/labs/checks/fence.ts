@@ -10,6 +10,7 @@ import type { Check } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
 import { type LongCase, sizesUpTo, withLongCases } from "../long-case.ts";
+import type { Offer, PlayedRun } from "../play/rules.ts";
 import { wrongResult } from "../scenes/results.ts";
 import { ScriptedRun } from "../scenes/scripted-run.ts";
 import { surpriseCheck } from "../surprise-check.ts";
@@ -74,6 +75,7 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
     ],
     draw: (random) => caseOf(holders.map(() => drawPayments(random))),
     judge: (run) => judge(run, isSumChecked),
+    byHand: { requestsAt, judge: (run) => judge(run, isSumChecked) },
     narrator,
     cardOf(world, id) {
       const label = world.peek(id, { type: "view" })?.["deed"]?.label ?? "";
@@ -127,6 +129,14 @@ function requestsOf(
   return amounts.map((amount, place) => {
     return { node, body: { type: "pay", token, amount }, pauseMs: place === 0 ? startMs : 0 };
   });
+}
+
+/** A client pays with the token that it has, or first takes the lock. It waits for the end of each payment. */
+function requestsAt(node: string, { calls }: PlayedRun): readonly Offer[] {
+  const last = calls.findLast((call) => call.node === node);
+  if (node === "store" || last?.answer === null) return [];
+  const token = last?.body["token"] ?? Math.max(0, ...calls.map(({ body }) => body["token"])) + 1;
+  return [{ label: `pay 10 with token ${token}`, body: { type: "pay", token, amount: 10, msg_id: 1 } }];
 }
 
 function drawPayments(random: Random): readonly number[] {

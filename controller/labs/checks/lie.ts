@@ -4,16 +4,25 @@ import { bestEffort } from "../../../device/algorithms/broadcast/index.ts";
 import type { Json } from "../../../device/json.ts";
 import type { Program } from "../../../device/node/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
-import { findLie, type HonestViews, type Lie, type LyingCase, viewsAfter } from "../../../sim/nodes/lies.ts";
+import {
+  findLie,
+  type HonestViews,
+  hostsWithLiar,
+  type Lie,
+  type LyingCase,
+  viewsAfter,
+} from "../../../sim/nodes/lies.ts";
 import { count } from "../../base/words.ts";
 import { type Pictured, pictured } from "../../report/labs/figure.ts";
-import { lined } from "../../report/trace/recording.ts";
+import type { Play } from "../../report/trace/play.ts";
+import type { Looks } from "../../report/trace/world-recording.ts";
 import { type Check, type Failure, plainStory } from "../check.ts";
 import { Delivery } from "../delivery.ts";
 import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, withFunctions } from "../learner.ts";
 import { learnersProgram } from "../learners-program.ts";
 import { findingOf, type LongCase, sizesUpTo, withFirstSeeds, withLongCases, withUnusualTexts } from "../long-case.ts";
+import type { Rules } from "../play/rules.ts";
 import { cardOfView, worldRecordingOf } from "../scenes/tracing.ts";
 import type { Note, Teller } from "../types.ts";
 
@@ -44,21 +53,10 @@ export function lieCheck(all: boolean): Check {
   // The first promise needs no third kind of note, and is tested twenty times faster without it.
   const kinds: readonly Note["kind"][] = all ? allKinds : ["message", "echo"];
   const lyingSender: LyingCase = { ids, liar: "n1", messages: notesOf(kinds) };
-  const judge = ({ request }: LyingCase, views: HonestViews) => {
-    if (request !== undefined) return judgeHonestSender(JSON.stringify(request.body["message"]), views);
-    const repeating = [...views].find(([, { messages = [] }]) => messages.length > 1);
-    if (repeating !== undefined) return `${repeating[0]} delivers more than once.`;
-    const different = new Set(Array.from(views.values(), deliveredIn).filter((messages) => all || messages !== ""));
-    if (different.size < 2) return null;
-    return different.has("")
-      ? "Some honest nodes deliver, and others do not."
-      : "Honest nodes deliver different messages.";
-  };
+  const judge = (lying: LyingCase, views: HonestViews) => judgeViews(lying, views, all);
   function failureOfLie(learner: Learner, lying: LyingCase, lie: Lie, found: string): Failure | null {
-    const recording = worldRecordingOf(learner, {
-      ids,
-      cardOf: (world, id) => (id === lying.liar ? lined("lies") : cardOfView({ type: "read" })(world, id)),
-    });
+    const given = { lying, lie: [...lie] };
+    const recording = worldRecordingOf(learner, { ids, seed: lying.latencySeed ?? 1, given, ...looksOf(lying) });
     const views = viewsAfter(programOf(learner), lying, lie, recording);
     const problem = judge(lying, views);
     return problem === null ? null : { ...failureOf(lying, lie, views, problem, found), recording };
@@ -87,6 +85,7 @@ export function lieCheck(all: boolean): Check {
       const { lying, lie } = again as Again;
       return failureOfLie(learner, lying, new Map(lie), "the same lie as before");
     },
+    playing: { usual: { ids, given: { lying: honestSender("B", []), lie: [...(boldLies[1] ?? [])] } }, rulesOf },
     trySeed(learner, seed) {
       const random = createRandom(seed);
       for (let tried = 0; tried < liesPerSeed; tried += 1) {
@@ -107,6 +106,39 @@ export function lieCheck(all: boolean): Check {
   }
   const plainTexts: LongCase = { sizes: [1], run: (learner) => tryTexts(learner, "A", "B") };
   return withLongCases(withFirstSeeds(small, 30), [...(all ? [] : [flood]), plainTexts, withUnusualTexts(tryTexts)]);
+}
+
+function judgeViews({ request }: LyingCase, views: HonestViews, all: boolean): string | null {
+  if (request !== undefined) return judgeHonestSender(JSON.stringify(request.body["message"]), views);
+  const repeating = [...views].find(([, { messages = [] }]) => messages.length > 1);
+  if (repeating !== undefined) return `${repeating[0]} delivers more than once.`;
+  const different = new Set(Array.from(views.values(), deliveredIn).filter((messages) => all || messages !== ""));
+  if (different.size < 2) return null;
+  return different.has("")
+    ? "Some honest nodes deliver, and others do not."
+    : "Honest nodes deliver different messages.";
+}
+
+function looksOf({ liar }: LyingCase): Looks {
+  return { cardOf: (world, id) => (id === liar ? { badge: "liar" } : cardOfView({ type: "read" })(world, id)) };
+}
+
+/** The liar is the one fault that four nodes can bear, so none crashes. */
+function rulesOf(learner: Learner, { given }: Play): Rules {
+  const { lying, lie } = given as Again;
+  const { liar, request } = lying;
+  return {
+    ...looksOf(lying),
+    start: hostsWithLiar(programOf(learner), liar, new Map(lie)),
+    allows: () => false,
+    requestsAt: (node, { calls }) =>
+      node === request?.node && calls.length === 0 ? [{ label: "broadcast", body: request.body }] : [],
+    judge({ world }) {
+      const views = ids.filter((id) => id !== liar).map((id) => [id, world.peek(id, { type: "read" }) ?? {}] as const);
+      // The others may still deliver.
+      return judgeViews(lying, new Map(views.filter(([, view]) => deliveredIn(view) !== "")), false);
+    },
+  };
 }
 
 /** Lies that the search leaves out: those of n2 and n3, and two messages of n1 for the same node. */

@@ -30,6 +30,7 @@ import {
   withRandomSteps,
   withUnusualTexts,
 } from "../long-case.ts";
+import { broadcastOffers } from "../play/small-rules.ts";
 import { Caller, type Instance, orStop, Stop } from "../scenes/caller.ts";
 import { type Reader, readJson, wrongResult } from "../scenes/results.ts";
 import { boardsOf } from "../scenes/scene.ts";
@@ -273,6 +274,10 @@ const shortTalksCheck = surpriseCheck({
     return { ...talkOf([[random.pick(ids)], ...answers]), reversesLate: random.chance(1, 2) };
   },
   judge: judgeCausal,
+  byHand: {
+    requestsAt: broadcastOffers,
+    judge: (run, isOver) => (isOver ? judgeCausal : broadcastJudge("causal"))(run),
+  },
   patienceMs: 20_000,
   narrator: broadcastNarrator,
   placeOfView: placeOfDelivery,

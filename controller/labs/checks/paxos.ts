@@ -6,10 +6,12 @@ import { count, ordinal } from "../../base/words.ts";
 import { type Check, type Failure, plainStory } from "../check.ts";
 import type { Learner } from "../learner.ts";
 import { neededOf } from "../long-case.ts";
+import { decisionRules } from "../play/decision-rules.ts";
 import { Adversary, type Faults, plots, type Requests } from "../scenes/decision-adversary.ts";
 import { playContest } from "../scenes/decision-contest.ts";
 import { DecisionRun, type Step } from "../scenes/decision-run.ts";
 import { boardsOf } from "../scenes/scene.ts";
+import { playgroundOf } from "../scenes/tracing.ts";
 
 /** All that is needed to repeat a run. With `calm`, the network is calm after the steps, and the nodes must decide. */
 type Schedule = {
@@ -82,6 +84,7 @@ function checkOf(fixed: readonly Schedule[], laps: number, faults: Faults, endsC
     },
     repeat: (learner, again) => (isSchedule(again) ? failureOf(learner, again, "the same case as before") : null),
     trySeed: (learner, seed) => trySeed(learner, seeds + seed, requestsOf(learner)),
+    playing: { usual: { ids: boardsOf(3) }, rulesOf: decisionRules },
   };
 }
 
@@ -154,8 +157,11 @@ function smallestFailure(learner: Learner, schedule: Schedule, problem: string |
 }
 
 function failureOf(learner: Learner, again: Schedule, found: string): Failure | null {
-  const { problem, story, recording, isStorm } = play(learner, again, patience.verdict, true);
-  return problem === null ? null : { problem, found, picture: [], story, recording, isStorm, again };
+  const { problem, story, ids, moves, isStorm } = play(learner, again, patience.verdict, true);
+  if (problem === null) return null;
+  const recording =
+    learner.tracedLines && playgroundOf(learner, decisionRules(learner), { ids, seed: 1, moves }).recording;
+  return { problem, found, picture: [], story, recording, isStorm, again };
 }
 
 function play(

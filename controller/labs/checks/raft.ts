@@ -21,10 +21,10 @@ import type { StageCase } from "../../workload/stages/schedule.ts";
 import type { Check, Failure, Outcome } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { functionOf, type Learner, LearnerMistake } from "../learner.ts";
-import { handlersFrom, learnersProgram, sendingOf } from "../learners-program.ts";
+import { handlersFrom, learnersProgram } from "../learners-program.ts";
 import { blameCallerOf } from "../places.ts";
-import { ReportedRecording } from "../scenes/raft-recordings.ts";
-import { ifTraced } from "../scenes/tracing.ts";
+import { raftRecording, raftRules } from "../play/raft-rules.ts";
+import { ifTraced, linesOf } from "../scenes/tracing.ts";
 
 /** With its margin, the picture fits into a narrow terminal. */
 const pictureColumns = 64;
@@ -48,6 +48,10 @@ export function stageCheck(stage: StageName): Check {
     runAgain: (learner, again) => tryCase(programOf(learner), again as StageCase),
     adviseOn: withNullCommandHint,
     trySeed: (learner, seed) => failureOf(learner, drawnCase(stage, seed)),
+    playing: {
+      usual: { ids: ["n0", "n1", "n2"] },
+      rulesOf: (learner, { ids }) => raftRules(programOf(learner), ids, stage),
+    },
   };
 }
 
@@ -100,20 +104,9 @@ function shownFailure({ stageCase, property, problem, rule, story, result, viola
   };
 }
 
-function record(
-  learner: Learner,
-  { stageCase, story, result, violation }: StageFailure,
-): ReportedRecording | undefined {
-  const witness = ifTraced(
-    learner,
-    () =>
-      new ReportedRecording(
-        { ids: result.nodes, describe: (message) => sendingOf(message, learner) },
-        story.map((step) => ({ ...step, text: timed(step) })),
-        violation?.atUs ?? Number.POSITIVE_INFINITY,
-      ),
-  );
-  if (witness !== undefined) runInProcess({ ...stageSettings(stageCase, false), witness }, programOf(learner));
+function record(learner: Learner, failure: StageFailure): Failure["recording"] {
+  const witness = ifTraced(learner, () => raftRecording(failure, linesOf(learner)));
+  if (witness !== undefined) runInProcess({ ...stageSettings(failure.stageCase, false), witness }, programOf(learner));
   return witness;
 }
 

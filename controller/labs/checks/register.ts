@@ -14,6 +14,8 @@ import type { Check } from "../check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../learner.ts";
 import { learnersProgram, withLine } from "../learners-program.ts";
 import { type Finding, type LongCase, withLongCases, withRandomSteps, withUnusualTexts } from "../long-case.ts";
+import type { Offer, PlayedRun } from "../play/rules.ts";
+import { unusedText } from "../play/small-rules.ts";
 import { ScriptedRun } from "../scenes/scripted-run.ts";
 import { type SearchedCase, surpriseCheck } from "../surprise-check.ts";
 import type { Copies, Copy, Register } from "../types.ts";
@@ -27,6 +29,7 @@ export function registerCheck(promise: RegisterPromise): Check {
     cases: cases[promise],
     draw: drawCase,
     judge: (run) => judge(run, promise),
+    byHand: { requestsAt, judge: (run, isOver) => (isOver ? judge : judgeAnswers)(run, promise) },
     patienceMs: 20_000,
     narrator: registerNarrator,
     cardOf(world, id) {
@@ -245,11 +248,15 @@ function drawCase(random: Random): SmallCase {
 }
 
 function judge(run: SmallRun, promise: RegisterPromise): string | null {
-  const { calls } = run;
-  const waiting = calls.find(({ answer }) => answer === null);
+  const waiting = run.calls.find(({ answer }) => answer === null);
   if (waiting !== undefined) return `${waiting.node} never answers a ${waiting.body.type}. Is \`then\` called?`;
+  return judgeAnswers(run, promise);
+}
+
+function judgeAnswers(run: SmallRun, promise: RegisterPromise): string | null {
+  const { calls } = run;
   const writes = calls.filter(({ body }) => body.type === "write");
-  for (const call of calls.filter(({ body }) => body.type === "read")) {
+  for (const call of calls.filter(({ body, answer }) => body.type === "read" && answer !== null)) {
     const value = readValue(call);
     const sources = writes.filter((each) => each.body["value"] === value && !isBefore(call, each));
     if (sources.length === 0 && value !== null) return `A client read ${JSON.stringify(value)}, which no client wrote.`;
@@ -259,6 +266,16 @@ function judge(run: SmallRun, promise: RegisterPromise): string | null {
   }
   if (promise === "majority" || registerJudge(promise)(run) === null) return null;
   return "The value went back in time: a client read a newer value, and a later read found an older one.";
+}
+
+/** Each node has one client, which waits for its answer. */
+function requestsAt(node: string, run: PlayedRun): readonly Offer[] {
+  if (run.calls.some((call) => call.node === node && call.answer === null)) return [];
+  const [client, value, msg_id] = [node.replace("n", "c"), unusedText(run, "value"), run.calls.length + 1];
+  return [
+    { label: `write ${value}`, client, body: { type: "write", value, msg_id } },
+    { label: "read", client, body: { type: "read", msg_id } },
+  ];
 }
 
 function isBefore({ answeredUs }: Call, { sentUs }: Call): boolean {

@@ -28,6 +28,13 @@ export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = fal
     ],
     draw: (random: Random) => caseOf(random.between(1, 4), surprises),
     judge: mayRepeat ? judgeLoss : judge,
+    byHand: {
+      requestsAt(node, { calls }) {
+        const number = calls.length + 1;
+        return node === "phone" ? [{ label: `order ${number}`, body: { type: "tap", number, msg_id: number } }] : [];
+      },
+      judge: (run, isOver) => (mayRepeat ? null : judgeExcess(run)) ?? (isOver ? judgeLoss(run) : null),
+    },
     narrator,
     client: "person",
   });
@@ -248,8 +255,12 @@ function startNode(learner: Learner, node: Node): Handlers {
 }
 
 function judge(run: SmallRun): string | null {
+  return judgeExcess(run) ?? judgeLoss(run);
+}
+
+function judgeExcess(run: SmallRun): string | null {
   const total = totalOf(run.views.get("shop") ?? {});
-  return total > run.calls.length ? miscount(run.calls.length, total) : judgeLoss(run);
+  return total > run.calls.length ? miscount(run.calls.length, total) : null;
 }
 
 /** An order may be lost if the phone restarted before confirming it. */

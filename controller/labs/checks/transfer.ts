@@ -6,6 +6,7 @@ import { type Check, type Failure, firstFailure } from "../check.ts";
 import type { Learner } from "../learner.ts";
 import { neededOf } from "../long-case.ts";
 import { boardsOf } from "../scenes/scene.ts";
+import { transferRules } from "../scenes/transfer-nodes.ts";
 import { type TransferPlan as Plan, playTransfer, type TransferStep as Step } from "../scenes/transfer-run.ts";
 
 type Ids = readonly string[];
@@ -133,6 +134,7 @@ function checkOf(createPlans: () => readonly Plan[], found?: string): Check {
       return failed ?? { summary: `holds in all ${count(plans.length, "run")}`, failure: null };
     },
     repeat: (learner, again) => failureOf(learner, Object(again)),
+    playing: { usual: { ids: idsOf(2) }, rulesOf: transferRules },
   };
 }
 

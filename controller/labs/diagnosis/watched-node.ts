@@ -10,7 +10,7 @@ import {
 } from "../../../device/node/index.ts";
 import { observer } from "../../../sim/nodes/node-host.ts";
 import { excerptOf } from "../../report/trace/recording.ts";
-import type { Learner } from "../learner.ts";
+import { errorText, type Learner } from "../learner.ts";
 import type { NodeStep, Origin } from "./journal.ts";
 import { receivingText } from "./message-text.ts";
 import { Overrun } from "./mistakes.ts";
@@ -80,7 +80,12 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
         return turn;
       } catch (error) {
         if (!isOver) history.stop = { step, error, lastCall: learner.lineOfLastCall() };
+        if (!journal.isMuted)
+          journal.recording?.noteCode({ error: { text: errorText(error), place: learner.lineOf(error ?? null) } });
         throw error;
+      } finally {
+        const lines = journal.recording && learner.takeEnteredLines();
+        if (lines !== undefined && !journal.isMuted) journal.recording?.noteCode({ lines });
       }
     },
   };

@@ -2,7 +2,7 @@
 
 import { messageOf, stackOf } from "../../../device/errors.ts";
 import { type Checks, checkOf, grade, trySeeds } from "../grade.ts";
-import { traceOf } from "../scenes/tracing.ts";
+import { traceOf, traceOfPlay } from "../scenes/tracing.ts";
 import type { Job, JudgeMessage } from "./jobs.ts";
 
 /** Never throws: an internal error in Adrift is returned as a `fault` message. `nowMs` is the clock for `forMs`. */
@@ -26,6 +26,8 @@ function run(job: Job, checks: Checks, nowMs: () => number) {
     }
     case "trace":
       return { trace: traceOf(checkOf(checks, job.check), job.bundle, job.failure) };
+    case "play":
+      return { trace: traceOfPlay(checkOf(checks, job.check), job.bundle, job.play) };
     default:
       return job satisfies never;
   }

@@ -1,5 +1,6 @@
 /** The messages between the command and its judge. */
 
+import type { Play } from "../../report/trace/play.ts";
 import type { Trace } from "../../report/trace/trace.ts";
 import type { CheckName } from "../checks.ts";
 import type { EarlierFailure, Grade, LabFailure, Trials } from "../grade.ts";
@@ -23,7 +24,7 @@ type SeedsJob = {
   readonly forMs: number;
 };
 
-/** Records the run of a failure, or of a check that has passed. */
+/** Records the run of a failure, or without one an ordinary run. */
 type TraceJob = {
   readonly kind: "trace";
   readonly bundle: Bundle;
@@ -31,9 +32,13 @@ type TraceJob = {
   readonly failure: LabFailure | null;
 };
 
-export type Job = GradeJob | SeedsJob | TraceJob;
+/** Plays the moves of a run that was taken over. */
+type PlayJob = { readonly kind: "play"; readonly bundle: Bundle; readonly check: CheckName; readonly play: Play };
 
-type Answers = { grade: Grade; seeds: Trials; trace: { readonly trace: Trace | null } };
+export type Job = GradeJob | SeedsJob | TraceJob | PlayJob;
+
+type Traced = { readonly trace: Trace | null };
+type Answers = { grade: Grade; seeds: Trials; trace: Traced; play: Traced };
 
 /** The answer to a job: its result, or the mistake that stopped the code early. */
 export type AnswerTo<Given extends Job> = Answers[Given["kind"]] | Mistake;

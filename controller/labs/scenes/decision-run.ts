@@ -5,17 +5,17 @@
 
 import type { Json } from "../../../device/json.ts";
 import { copyOf, copyOfFields } from "../../../device/node/copy.ts";
-import type { Message, Node, Turns } from "../../../device/node/index.ts";
+import type { Message, Turns } from "../../../device/node/index.ts";
 import { count, listed, shortened } from "../../base/words.ts";
-import { excerptOf, lined, type Recording } from "../../report/trace/recording.ts";
-import type { TracedMessage } from "../../report/trace/trace.ts";
+import type { Action, Move } from "../../report/trace/play.ts";
+import { excerptOf } from "../../report/trace/recording.ts";
+import { MessageIds, movesMax } from "../../report/trace/tape.ts";
 import type { Sentence } from "../check.ts";
 import { startWatched } from "../diagnosis/watched-node.ts";
 import { beat } from "../judge/pulse.ts";
-import { functionOf, type Learner, stopText } from "../learner.ts";
-import { handlersFrom } from "../learners-program.ts";
+import { type Learner, stopText } from "../learner.ts";
 import { yearMs } from "../long-case.ts";
-import { recordingOf } from "./tracing.ts";
+import { Decisions, decisionProgram } from "../play/decision-rules.ts";
 
 /** A step that is impossible has no effect, so that any step can be left out of a failing schedule. */
 export type Step = { readonly node: string } & (
@@ -48,20 +48,18 @@ export class DecisionRun {
   readonly letters: Letter[] = [];
   /** The running nodes. */
   readonly boots = new Map<string, Boot>();
-  /** Empty unless the run is shown. */
+  /** These two are empty unless the run is shown. */
   readonly story: Sentence[] = [];
-  readonly recording: Recording | undefined;
+  readonly moves: Move[] = [];
   problem: string | null = null;
   /** Whether the problem is that the nodes keep trying. */
   isStorm = false;
   readonly #learner: Learner;
   readonly #isShown: boolean;
-  readonly #proposed = new Set<unknown>();
-  /** These two outlast restarts. */
-  readonly #decisions = new Map<string, unknown>();
+  readonly #decisions = new Decisions();
+  /** Outlasts restarts. */
   readonly #saved = new Map<string, Json>();
-  /** The first line of each card. */
-  readonly #headlines = new Map<string, string>();
+  readonly #messageIds = new MessageIds();
   #starts = 0;
   #turns = 0;
   /** How many more messages the story lists. */
@@ -72,7 +70,6 @@ export class DecisionRun {
     this.ids = ids;
     this.#learner = learner;
     this.#isShown = isShown;
-    this.recording = isShown ? recordingOf(learner, ids) : undefined;
     this.#narrate(`The run has ${count(ids.length, "node")}. A message arrives only where a step says so.`);
     for (const id of ids) this.#start(id);
   }
@@ -83,20 +80,22 @@ export class DecisionRun {
     if (boot === undefined || this.problem !== null) return;
     switch (step.kind) {
       case "propose": {
-        this.#proposed.add(step.value);
+        this.#decisions.proposed.add(step.value);
         boot.isAsked = true;
-        if (!this.#decisions.has(node)) this.recording?.set(node, this.#cardOf(node, `wants ${excerptOf(step.value)}`));
         this.#narrate(`A client proposes ${excerptOf(step.value)} at ${node}.`);
-        this.#turn(node, { src: "client", dest: node, body: { type: "propose", value: step.value } });
+        const body = { type: "propose", value: step.value };
+        this.#record({ kind: "request", client: "client", node, body }, boot.nowMs);
+        this.#turn(node, { src: "client", dest: node, body });
         break;
       }
       case "restart":
         this.#narrate(`${node} restarts. It had saved ${excerptOf(this.#saved.get(node))}.`);
+        for (const kind of ["crash", "restart"] as const) this.#record({ kind, node });
         this.#start(node);
         break;
       case "die":
         this.boots.delete(node);
-        this.recording?.set(node, { look: "off" });
+        this.#record({ kind: "crash", node });
         this.#narrate(`${node} dies.`);
         break;
       case "timeout":
@@ -126,8 +125,12 @@ export class DecisionRun {
     if (this.problem !== null) return;
     this.#narrate(`${losesOld ? "All messages on their way are lost. " : ""}From now on, the network is calm.`);
     const boots = [...this.boots];
-    const waiting = () => boots.filter(([id, { isAsked }]) => isAsked && !this.#decisions.has(id)).map(([id]) => id);
+    const waiting = () =>
+      boots.filter(([id, { isAsked }]) => isAsked && !this.#decisions.byNode.has(id)).map(([id]) => id);
     let read = losesOld ? this.letters.length : 0;
+    for (const letter of this.#isShown ? this.letters.slice(0, read) : []) {
+      if (!letter.hasArrived) this.#record({ kind: "drop", message: this.#messageIds.of(letter) });
+    }
     this.#turns = 0;
     this.#listable = calmMessagesListed;
     for (let round = 0; this.problem === null && waiting().length > 0; round += 1) {
@@ -144,7 +147,7 @@ export class DecisionRun {
       for (const [id, boot] of boots) {
         boot.nowMs += due.length > 0 ? 1 : Math.min(...waitsMs);
         if (boot.wakeMs === null || boot.wakeMs > boot.nowMs) continue;
-        if (this.recording !== undefined) this.recording.silentStep = `A timer of ${id} ends.`;
+        this.#record({ kind: "timer", node: id }, boot.nowMs);
         this.#turn(id, null);
       }
       // In a fixed order, the same proposer would win each tie, and duels would end by luck.
@@ -153,13 +156,8 @@ export class DecisionRun {
   }
 
   #start(id: string): void {
-    const program = (node: Node) => {
-      const create = functionOf<(node: Node, decide: (value: unknown) => void) => unknown>(this.#learner, "default");
-      return handlersFrom(
-        create(node, (value) => this.#decide(id, value)),
-        ["propose"],
-      );
-    };
+    const program = decisionProgram(this.#learner, (_id, value) => this.#decide(id, value));
+    this.#messageIds.restart(id);
     const start = { id, ids: this.ids, saved: copyOf(this.#saved.get(id) ?? null, "state"), seed: this.#starts++ };
     const turns = startWatched(this.#learner, program, start);
     this.boots.set(id, { turns, nowMs: 0, wakeMs: null, isAsked: false, hasDecided: false });
@@ -172,6 +170,7 @@ export class DecisionRun {
     for (let timers = 0; timers < silentTimersMax && this.letters.length === length; timers += 1) {
       if (boot.wakeMs === null || boot.wakeMs > yearMs) return;
       boot.nowMs = boot.wakeMs;
+      this.#record({ kind: "timer", node: id }, boot.nowMs);
       this.#turn(id, null);
     }
   }
@@ -188,10 +187,12 @@ export class DecisionRun {
         120,
       );
       const text = `${dest} receives ${type} ${content} from ${src === dest ? "itself" : src}`;
-      this.#narrate(`${text}${letter.hasArrived ? " once more" : ""}.`, null, [
-        { from: src, to: dest, label: `${type} ${valuesOf(fields)}`.trim(), content },
-      ]);
-    } else if (this.recording !== undefined) this.recording.silentStep = `${dest} receives ${body.type} from ${src}.`;
+      this.#narrate(`${text}${letter.hasArrived ? " once more" : ""}.`);
+    }
+    if (this.#isShown) {
+      const kind = letter.hasArrived ? "repeat" : "deliver";
+      this.#record({ kind, message: this.#messageIds.of(letter) }, this.boots.get(dest)?.nowMs);
+    }
     letter.hasArrived = true;
     this.#turn(dest, { src, dest, body: copyOfFields(body) });
   }
@@ -213,12 +214,13 @@ export class DecisionRun {
       boot.wakeMs = wakeMs;
       for (const { src, dest, body } of messages) {
         const shape = body.type + fieldsOf(body);
-        this.letters.push({ src, dest, body, shape, mayReveal: boot.hasDecided, hasArrived: false });
+        const letter = { src, dest, body, shape, mayReveal: boot.hasDecided, hasArrived: false };
+        this.letters.push(letter);
+        if (this.#isShown) this.#messageIds.of(letter);
       }
       if (save === undefined) return;
       // A copy, because a program may change `node.saved` without saving it.
       this.#saved.set(id, copyOf(save, "state"));
-      this.recording?.amend(id, { ...this.#cardOf(id), state: `has saved ${excerptOf(save)}` });
     } catch (error) {
       this.problem ??= stopText(id, error);
     }
@@ -227,33 +229,22 @@ export class DecisionRun {
   #decide(id: string, value: unknown): void {
     const boot = this.boots.get(id);
     if (boot !== undefined) boot.hasDecided = true;
-    if (this.problem !== null || (this.#proposed.has(value) && this.#decisions.get(id) === value)) return;
-    const text = `decides ${value === undefined ? value : excerptOf(value)}`;
-    const other = [...this.#decisions].find(([, decided]) => decided !== value);
-    if (!this.#proposed.has(value)) this.problem = `${id} ${text}, which no client has proposed.`;
-    else if (other !== undefined) this.problem = `${id} ${text}, but ${other[0]} has decided ${excerptOf(other[1])}.`;
-    this.#decisions.set(id, value);
-    this.recording?.set(id, this.#cardOf(id, text));
-    if (this.#isShown) this.#narrate(`${id} ${text}.`, this.#learner.lineOf());
+    const decision = this.problem === null ? this.#decisions.add(id, value) : null;
+    if (decision === null) return;
+    this.problem = decision.problem;
+    if (this.#isShown) this.#narrate(decision.text, this.#learner.lineOf());
   }
 
-  /** What a node wants or has decided, and a line for each field that it has saved. */
-  #cardOf(id: string, headline = this.#headlines.get(id) ?? "") {
-    this.#headlines.set(id, headline);
-    const saved = this.#saved.get(id) ?? {};
-    const fields = Object.entries(typeof saved === "object" && !Array.isArray(saved) ? saved : { state: saved });
-    return lined(headline, ...fields.map(([name, value]) => `saved ${name}: ${valuesOf(value)}`));
+  /** Without a common time, each move takes 1 ms. `atMs` is on the clock of its node. */
+  #record(action: Action, atMs = 0): void {
+    const { moves } = this;
+    if (!this.#isShown || this.problem !== null || moves.length >= movesMax) return;
+    moves.push({ ...action, atUs: 1_000 * (moves.length + 1), clocks: { atMs, clockMs: atMs } });
   }
 
-  #narrate(text: string, place: string | null = null, messages: readonly TracedMessage[] = []): void {
+  #narrate(text: string, place: string | null = null): void {
     if (this.#isShown) this.story.push({ text, place });
-    this.recording?.tell(text, messages, place);
   }
-}
-
-/** Leaves out the names of fields, as in `3 "A"`. */
-function valuesOf(value: unknown): string {
-  return typeof value === "object" && value !== null ? Object.values(value).map(valuesOf).join(" ") : excerptOf(value);
 }
 
 function fieldsOf(value: unknown): string {

@@ -1,16 +1,15 @@
 /** Records Raft for the table: Adrift's own with a learner's rules, or a learner's from its reports. */
 
+import type { Body } from "../../../device/node/index.ts";
 import { describeMessage } from "../../../device/raft/describe.ts";
 import type { Cluster } from "../../../device/raft/scripted/cluster.ts";
 import type { Message } from "../../../device/raft/types.ts";
-import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
-import { type StoryStep, stepOf as stepOfReport } from "../../analysis/raft-story.ts";
+import type { Flight, NodeEvent, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { ReportedLog } from "../../analysis/reported-log.ts";
 import { shortened } from "../../base/words.ts";
-import { commandText } from "../../check/raft/commands.ts";
+import { valueText } from "../../check/raft/commands.ts";
 import { excerptOf, lined, Recording, sidesWithout } from "../../report/trace/recording.ts";
 import type { Card, TracedMessage } from "../../report/trace/trace.ts";
-import { WorldRecording, type WorldRecordingSettings } from "../../report/trace/world-recording.ts";
 
 type RaftState = { role: string; term: number; votedFor: string | null; commitIndex: number };
 
@@ -24,8 +23,15 @@ function cardOf(state: RaftState, terms: readonly number[], textAt: (index: numb
     const text = shortened(textAt(index), 20) || `term ${tone}`;
     return { index, text, tone, state: index <= commitIndex ? "final" : "open" } as const;
   });
-  const lines = lined(`${role}, term ${term}`, votedFor === null ? "has not voted" : `voted for ${votedFor}`);
-  return { ...lines, tone: term, look: role === "leader" ? "strong" : "plain", log };
+  const isLeader = role === "leader";
+  return {
+    ...lined(votedFor === null ? "has not voted" : `voted for ${votedFor}`),
+    role: { text: role },
+    dial: { text: `${term}`, look: isLeader ? "filled" : role === "candidate" ? "dashed" : "ring" },
+    tone: term,
+    look: isLeader ? "strong" : "plain",
+    log,
+  };
 }
 
 /** A message of Adrift's Raft, as learners see it. */
@@ -82,52 +88,51 @@ export class ClusterRecording extends Recording {
   }
 }
 
-/** Repeats a run whose story and end are known. */
-export class ReportedRecording extends WorldRecording {
-  /** The sentences that are still to come. */
-  readonly #story: StoryStep[];
-  readonly #endUs: number;
-  readonly #nodes = new Map<string, Omit<RaftState, "commitIndex"> & { readonly log: ReportedLog }>();
-  #isOver = false;
+/** A request of `lin-kv`, short enough for a log's cell: `k1=7`. */
+export function requestLabel({ type, key, value, from, to }: Body): string {
+  if (type === "write") return `k${valueText(key)}=${valueText(value)}`;
+  return type === "cas" ? `k${valueText(key)}:${valueText(from)}→${valueText(to)}` : `${type} k${valueText(key)}`;
+}
 
-  constructor(settings: WorldRecordingSettings, story: readonly StoryStep[], endUs: number) {
-    super(settings);
-    this.#story = [...story];
-    this.#endUs = endUs;
-  }
+/** A learner's node since its last start. `reply` is its first message to the candidate after its latest vote. */
+type Reported = Omit<RaftState, "commitIndex"> & { readonly log: ReportedLog; reply?: Flight | undefined };
 
-  protected override reach(nowUs: number): boolean {
-    this.#tellUpTo(this.#story.findLastIndex(({ atUs }) => atUs < nowUs));
-    this.#isOver ||= nowUs > this.#endUs;
-    return !this.#isOver;
-  }
+/** The cards of one run of a learner's Raft, from its reports. */
+export function reportedCards(ids: readonly string[]): (world: NodeWorld, id: string) => Partial<Card> {
+  const nodes = new Map<string, Reported>();
+  let read = 0;
+  return (world, id) => {
+    for (const event of world.log.slice(read)) follow(nodes, event);
+    read = world.log.length;
+    const node = nodes.get(id);
+    if (node === undefined) return {};
+    const { commitIndex, terms, commands } = node.log;
+    const card = cardOf({ ...node, commitIndex }, terms, (index) => {
+      const command = commands[index - 1];
+      return command ? requestLabel(command.body) : "";
+    });
+    if (node.role !== "candidate") return card;
+    const names = ids.filter((voter) => {
+      const { term, votedFor, reply } = nodes.get(voter) ?? {};
+      return term === node.term && votedFor === id && (voter === id || reply?.arrivedUs != null);
+    });
+    const tally = { count: names.length, of: ids.length, needed: Math.floor(ids.length / 2) + 1, names };
+    return { ...card, lines: [{ text: "votes", tally }] };
+  };
+}
 
-  protected override take(event: NodeEvent): void {
-    super.take(event);
-    if (event.kind === "starts")
-      this.#nodes.set(event.node, { role: "follower", term: 0, votedFor: null, log: new ReportedLog() });
-    const node = "node" in event ? this.#nodes.get(event.node) : undefined;
-    if (event.kind !== "report" || node === undefined) return;
-    const [{ report }, { log }] = [event, node];
-    log.add(event);
-    if ("term" in report && report.term !== node.term) Object.assign(node, { term: report.term, votedFor: null });
-    if (report.type === "raft_role") node.role = report.role;
-    if (report.type === "raft_vote") node.votedFor = report.for;
-    const textAt = (index: number) => {
-      const command = log.commands[index - 1];
-      return command ? commandText(command) : "";
-    };
-    this.update(event.node, event.atUs, cardOf({ ...node, commitIndex: log.commitIndex }, log.terms, textAt));
-    const sentence = stepOfReport(event).text;
-    this.#tellUpTo(this.#story.findIndex(({ atUs, text }) => atUs === event.atUs && text.endsWith(sentence)));
+function follow(nodes: Map<string, Reported>, event: NodeEvent): void {
+  if (event.kind === "starts")
+    nodes.set(event.node, { role: "follower", term: 0, votedFor: null, log: new ReportedLog() });
+  if (event.kind === "message") {
+    const voter = nodes.get(event.by);
+    if (voter !== undefined && voter.votedFor === event.message.dest) voter.reply ??= event;
   }
-
-  /** The story has one sentence for all cables of a split. */
-  protected override tellFault(text: string, atUs: number): void {
-    if (this.#story[0]?.atUs !== atUs) this.add(text);
-  }
-
-  #tellUpTo(last: number): void {
-    for (const { text } of this.#story.splice(0, last + 1)) this.tell(text);
-  }
+  const node = event.kind === "report" ? nodes.get(event.node) : undefined;
+  if (event.kind !== "report" || node === undefined) return;
+  const { report } = event;
+  node.log.add(event);
+  if ("term" in report && report.term !== node.term) Object.assign(node, { term: report.term, votedFor: null });
+  if (report.type === "raft_role") node.role = report.role;
+  if (report.type === "raft_vote") Object.assign(node, { votedFor: report.for, reply: undefined });
 }

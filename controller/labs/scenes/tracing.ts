@@ -1,35 +1,75 @@
 /** Repeats the run that the page shows, and records it. This happens after the verdict, and cannot change it. */
 
-import type { Body, Message } from "../../../device/node/index.ts";
+import type { Body } from "../../../device/node/index.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import type { Play } from "../../report/trace/play.ts";
 import { excerptOf, lined, Recording } from "../../report/trace/recording.ts";
 import type { Card, Trace } from "../../report/trace/trace.ts";
-import { WorldRecording, type WorldRecordingSettings } from "../../report/trace/world-recording.ts";
+import { type Looks, WorldRecording, type WorldRecordingSettings } from "../../report/trace/world-recording.ts";
 import type { Check, Failure } from "../check.ts";
 import { diagnose } from "../diagnosis/diagnose.ts";
 import { type Bundle, type Learner, loadLearner } from "../learner.ts";
 import { sendingOf } from "../learners-program.ts";
+import { Playground } from "../play/playground.ts";
+import type { Rules } from "../play/rules.ts";
 
 /** More do not fit on the table. */
 const nodesMax = 13;
 
-/** The trace of a failure, or of a check that has passed. `null` if there is none, or if the run ends differently this time. */
+/** The trace of a failure, or without one of an ordinary run. That also stands in for a failure that cannot be shown. */
 export function traceOf(
   check: Check,
   bundle: Bundle,
   failure: Pick<Failure, "problem" | "again" | "place" | "shownSteps"> | null,
 ): Trace | null {
-  const learner = Object.assign(loadLearner(bundle), { tracedLines: new Map() });
+  if (failure === null && check.playing !== undefined) return traceOfPlay(check, bundle, null);
+  const learner = tracedLearner(bundle);
   const { journal } = learner;
   if (failure === null) return journal.watch(() => check.tracePassed?.(learner)).result ?? null;
   const { problem, again, shownSteps: stepsMax } = failure;
   const repeated = journal.watch(() => check.repeat(learner, again), { stepsMax }).result;
-  if (repeated?.recording === undefined) return null;
+  if (repeated?.recording === undefined) return traceOfPlay(check, bundle, null);
   const isSame =
     stepsMax !== undefined ||
     repeated.problem === problem ||
     diagnose(check, loadLearner(bundle), repeated).problem === problem;
-  return isSame ? repeated.recording.end(problem, failure.place) : null;
+  return isSame ? { ...repeated.recording.end(problem, failure.place), problem } : traceOfPlay(check, bundle, null);
+}
+
+/** The trace of these moves, or without any of an ordinary run. `null` if the check has no nodes. */
+export function traceOfPlay({ playing }: Check, bundle: Bundle, given: Play | null): Trace | null {
+  if (playing === undefined) return null;
+  const learner = tracedLearner(bundle);
+  const play = given ?? { ...playing.usual, seed: 1, moves: [{ kind: "run" }] };
+  return learner.journal.watch(() => {
+    const playground = playgroundOf(learner, playing.rulesOf(learner, play), play);
+    if (given === null) sendFirstRequest(playground);
+    return playground.end();
+  }).result;
+}
+
+/** Plays moves with the learner's code, and records its lines and prints. */
+export function playgroundOf(learner: Learner, rules: Rules, play: Play): Playground {
+  return new Playground({ ...rules, ...linesOf(learner) }, play, (recording) => ifTraced(learner, () => recording));
+}
+
+/** Shows each message with the learner's line that sent it. */
+export function linesOf(learner: Learner): Looks {
+  return { sendingOf: (message) => sendingOf(message, learner) };
+}
+
+/** Sends the lab's first request, to the leader if there is one, and lets the nodes run. */
+function sendFirstRequest(playground: Playground): void {
+  const leader = playground.recording.cards.find(({ look }) => look === "strong")?.name;
+  const [request] = playground.choices.nodes.flatMap(({ node, requests }) =>
+    node === (leader ?? node) ? requests : [],
+  );
+  if (request !== undefined) playground.take(request.action);
+  playground.take({ kind: "run" });
+}
+
+function tracedLearner(bundle: Bundle): Learner {
+  return Object.assign(loadLearner(bundle), { tracedLines: new Map() });
 }
 
 /** The recording that `create` returns, if the run is traced. It gets what the code prints from now on. */
@@ -47,8 +87,7 @@ export function recordingOf(learner: Learner, boards: readonly string[]): Record
 /** The same for a run of `sim/nodes`. */
 export function worldRecordingOf(learner: Learner, settings: WorldRecordingSettings): WorldRecording | undefined {
   if (settings.ids.length > nodesMax) return undefined;
-  const describe = (message: Message) => sendingOf(message, learner);
-  return ifTraced(learner, () => new WorldRecording({ describe, ...settings }));
+  return ifTraced(learner, () => new WorldRecording({ ...linesOf(learner), ...settings }));
 }
 
 /** Cards that show what the nodes answer to `request`. */

@@ -2,10 +2,13 @@
 
 import type { Json } from "../../../device/json.ts";
 import type { Handlers, Node, Program } from "../../../device/node/index.ts";
-import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
-import { excerptOf, lined } from "../../report/trace/recording.ts";
+import { hostOf } from "../../../sim/nodes/node-host.ts";
+import type { Play } from "../../report/trace/play.ts";
+import { lined } from "../../report/trace/recording.ts";
+import type { Looks } from "../../report/trace/world-recording.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { handlersFrom, learnersProgram, withHidden } from "../learners-program.ts";
+import type { Rules } from "../play/rules.ts";
 import type { Account } from "../types.ts";
 
 export type AccountState = "untouched" | "locked" | "refused" | "committed" | "aborted";
@@ -77,11 +80,30 @@ export function transferProgram(
   });
 }
 
-/** A node's card on the table. */
-export function transferCard(world: NodeWorld, id: string) {
-  const { account = "untouched", own = null }: Saved = Object(world.savedBy(id));
-  const state = own === null ? "" : `has saved ${excerptOf(own)}`;
-  return { ...(id === coordinatorId ? lined("coordinator") : lined("shard", account)), state };
+/** The account is shown on the card, and not as a part of what the learner has saved. */
+export const transferLooks: Looks = {
+  savedOf: (saved) => Object(saved).own ?? null,
+  cardOf(world, id) {
+    const { account = "untouched" }: Saved = Object(world.savedBy(id));
+    return id === coordinatorId ? { role: { text: "coordinator" } } : { role: { text: "shard" }, ...lined(account) };
+  },
+};
+
+/** The rules of a run that is played by hand. `given` lists the shards whose accounts refuse. */
+export function transferRules(learner: Learner, { given }: Play): Rules {
+  const accounts = new Map<string, AccountState>();
+  const program = transferProgram(learner, Array.isArray(given) ? given : [], (id, state) => {
+    accounts.set(id, state);
+    learner.journal.recording?.tell(`${id} ${deeds[state]}.`, [], learner.lineOf());
+  });
+  return {
+    ...transferLooks,
+    start: hostOf(program),
+    requestsAt: (node, { calls }) =>
+      node === coordinatorId && calls.length === 0 ? [{ label: "begin the transfer", body: transferRequest }] : [],
+    judge: () => splitOf(accounts),
+    allowsRepeats: true,
+  };
 }
 
 type Accounts = ReadonlyMap<string, AccountState>;

@@ -41,7 +41,7 @@ export function playTransfer(
   isShown = false,
 ): Finding | null {
   const accounts = new Map<string, nodes.AccountState>(ids.slice(1).map((id) => [id, "untouched"]));
-  const recording = isShown ? worldRecordingOf(learner, { ids, cardOf: nodes.transferCard }) : undefined;
+  const recording = isShown ? worldRecordingOf(learner, { ids, given: refusing, ...nodes.transferLooks }) : undefined;
   const story: Sentence[] = [];
   /** Joins the story once the turn is over, when the cards show the changes. */
   const changes: Sentence[] = [];
@@ -78,9 +78,8 @@ export function playTransfer(
     if (problem !== null) return;
     story.push({ text, place });
     if (isInLog && recording !== undefined) recording.nextFault = { text, place };
-    // Lets the recording catch up with the log.
-    recording?.onSaved(world, nodes.coordinatorId);
-    if (!isInLog) recording?.tell(text, [], place);
+    if (isInLog) recording?.catchUp();
+    else recording?.tell(text, [], place);
   }
 
   /** Completes the turns that have begun. */
@@ -190,11 +189,9 @@ export function playTransfer(
     const flight = moving.shift();
     if (flight === undefined) return;
     const fates = { lose: "is lost", delay: "is late", repeat: "is duplicated, and the copy is late" };
+    if (kind === "lose") flight.lost = "noise";
     narrate(`${namesOf([flight])} ${fates[kind]}.`);
-    if (kind === "lose") {
-      flight.lost = "noise";
-      recording?.amendLoss(flight);
-    } else late.push(kind === "delay" ? flight : world.depart(flight.message, flight.by));
+    if (kind !== "lose") late.push(kind === "delay" ? flight : world.depart(flight.message, flight.by));
     if (kind === "repeat") deliver(flight);
   }
 

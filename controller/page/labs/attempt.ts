@@ -9,6 +9,7 @@ import { failureIn, gradeAfterTrials, LabSession, type Result } from "../../labs
 import type { Reason } from "../../labs/work/versions.ts";
 import type { Trace } from "../../report/trace/trace.ts";
 import { revision, stateOfStep } from "../tab/progress.ts";
+import { Player } from "./player.ts";
 import { TabDesk } from "./tab-desk.ts";
 import { TabJudge } from "./tab-judge.ts";
 import type { TabLab } from "./tab-lab.ts";
@@ -16,6 +17,8 @@ import type { LabTools } from "./tools.ts";
 
 /** The code is checked once the learner has stopped typing for this long. */
 const pauseMs = 300;
+/** Most failures are found sooner. Otherwise an ordinary run is shown while the checks go on. */
+const ordinaryRunAfterMs = 700;
 /** Larger random cases run in steps, so that a change interrupts them soon. */
 const seedsStepMs = 100;
 const seedsForMs = 30_000;
@@ -29,9 +32,9 @@ export class Attempt {
   /** Whether the learner has read the answer, and now changes the code. */
   readonly isCoding = signal(false);
   readonly result = signal<Result | null>(null);
-  /** The runs of the example and of the result, for the table. The second one is `undefined` while it is recorded. */
+  /** The runs of the example and of the learner's code. */
   readonly exampleTrace = signal<Trace | null>(null);
-  readonly trace = signal<Trace | null | undefined>(undefined);
+  readonly player = new Player();
   readonly isChecking = signal(false);
   /** How many larger random cases the current code has passed. */
   readonly seeds = signal(0);
@@ -44,8 +47,6 @@ export class Attempt {
   readonly #desk: TabDesk;
   readonly #judge = new TabJudge();
   readonly #session: LabSession;
-  /** Has its own worker, so that no check waits for a trace. */
-  #tracer: TabJudge | null = null;
   /** Changes with the code. */
   #version = 0;
   #timer = 0;
@@ -152,7 +153,7 @@ export class Attempt {
     this.#version += 1;
     clearTimeout(this.#timer);
     this.#judge.close();
-    this.#tracer?.close();
+    this.player.close();
   }
 
   #showReplaced(): void {
@@ -173,6 +174,8 @@ export class Attempt {
   async #check(version: number): Promise<void> {
     if (version !== this.#version) return;
     this.#isGrading = true;
+    const showUngraded = () => version === this.#version && this.isChecking.value && this.#showRun(null);
+    setTimeout(showUngraded, this.player.isTakenOver.value ? 0 : ordinaryRunAfterMs);
     const grading = this.#session.grade({
       onProgress: () => undefined,
       isCancelled: () => version !== this.#version,
@@ -204,25 +207,20 @@ export class Attempt {
   #show(result: Result): void {
     const before = this.hints.join();
     this.isChecking.value = false;
-    if (problemOf(result) !== problemOf(this.result.value)) this.trace.value = undefined;
     this.seeds.value = 0;
     this.result.value = result;
     // Hints stay while the learner tries out what they say.
     if (this.hints.join() !== before) this.hintsShown.value = 0;
-    void this.#trace(result);
+    if (!("problem" in result)) void this.#showRun(result.failure);
   }
 
-  async #trace(result: Result): Promise<void> {
-    this.#tracer?.close();
-    this.#tracer = null;
-    if ("problem" in result) return;
-    const check = result.failure?.check ?? result.results.at(-1)?.check;
-    if (check === undefined) return;
-    const tracer = new TabJudge();
-    this.#tracer = tracer;
-    const trace = await traceWith(tracer, await this.#desk.bundle(), check, result.failure);
-    tracer.close();
-    if (tracer === this.#tracer) this.trace.value = trace;
+  /** Shows the run of a failure, or else an ordinary run under the lab's last check. */
+  async #showRun(failure: LabFailure | null): Promise<void> {
+    const version = this.#version;
+    const bundle = await this.#desk.bundle();
+    const check = failure?.check ?? this.lab.checks.at(-1)?.check;
+    if (version === this.#version && "code" in bundle && check !== undefined)
+      await this.player.show({ bundle, check, failure });
   }
 
   #then(work: () => Promise<void>): void {

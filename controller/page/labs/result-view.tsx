@@ -44,7 +44,7 @@ export function Verdict({ attempt }: { readonly attempt: Attempt }) {
 }
 
 export function ResultView({ attempt, onPlace }: ResultViewProps) {
-  const [{ lab }, result, trace] = [attempt, attempt.result.value, attempt.trace.value];
+  const [{ lab }, result, trace] = [attempt, attempt.result.value, attempt.player.trace.value];
   useErrorBoundary((error) => attempt.showFault(error));
   if (attempt.fault.value !== null) {
     return (

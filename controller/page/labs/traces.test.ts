@@ -13,15 +13,15 @@ function traced(source: string, check: CheckName) {
   const result = grade(allChecks, bundle, [check], null);
   if ("problem" in result) throw new Error(result.problem);
   expect(result.failure?.recording).toBeUndefined();
-  const { steps = [], panels = [] } = traceOf(allChecks[check], bundle, result.failure) ?? {};
-  return { steps, panels, problem: result.failure?.problem };
+  const { steps = [], panels = [], problem: shown } = traceOf(allChecks[check], bundle, result.failure) ?? {};
+  return { steps, panels, shown, problem: result.failure?.problem };
 }
 
 test.each(labs)("lab $number has a trace for its starting file and for its question", (lab) => {
   const starts = lab.checks.slice(0, 1).map(({ check }) => traced(lab.start, check));
-  for (const { steps, problem } of [...starts, traced(lab.example, lab.question.run.check)]) {
+  for (const { steps, shown, problem } of [...starts, traced(lab.example, lab.question.run.check)]) {
     expect(steps.length).toBeGreaterThan(1);
-    expect(steps.at(-1)?.text).toBe(problem);
+    expect(shown).toBe(problem);
     for (const { cards, messages } of steps) {
       expect(cards.map(({ name }) => name)).toEqual(
         expect.arrayContaining(messages.flatMap(({ from, to }) => [from, to])),
@@ -48,7 +48,7 @@ test("a long exchange of huge messages has a bounded trace, with the saved state
   const { steps } = traced(source, "best-effort");
   expect(steps.length).toBeLessThan(1_500);
   expect(steps[9]?.messages[0]).toMatchObject({ place: "own.ts:3", content: expect.stringMatching(/^.{599}…$/) });
-  expect(steps[9]?.cards[0]?.state).toBe('has saved {"id":"n1"}');
+  expect(steps[9]?.turn?.saved).toEqual([{ name: "id", text: '"n1"' }]);
 });
 
 test.each([

@@ -39,6 +39,8 @@ export type Choices = {
   readonly messages: readonly PendingMessage[];
   /** The cables between two nodes that are cut, also in one direction. */
   readonly cuts: readonly string[];
+  /** Whether the nodes must survive `repeat`. */
+  readonly allowsRepeats: boolean;
   /** Whether `next` and `run` have anything to do. */
   readonly hasNext: boolean;
 };

@@ -2,21 +2,23 @@
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { listed, shortened } from "../../base/words.ts";
-import type { Card, Print, Trace, TracedMessage, TraceStep } from "./trace.ts";
+import type { Card, Print, Trace, TracedMessage, TracedTurn, TraceStep } from "./trace.ts";
 
 /** A longer run loses the messages in its middle. */
 const kept = { first: 200, last: 1_000, printsOfStep: 50 };
 const gap = "Many steps of this long run are left out here.";
-const lengthMax = { label: 20, line: 100, content: 600 };
+/** The most characters of a text. */
+export const lengthMax = { label: 20, line: 100, content: 600 };
+
+/** A step that can still change. */
+export type Draft = { -readonly [Key in keyof TraceStep]: TraceStep[Key] };
 
 /** A trace under construction. */
 export class Recording {
   sides: TraceStep["sides"] = [];
   /** The learner's line for the following steps. */
   place: string | null = null;
-  /** A step that is added only if something is printed before the next one. */
-  silentStep: string | null = null;
-  protected readonly steps: TraceStep[] = [];
+  protected readonly steps: Draft[] = [];
   readonly #panels: TraceStep[] = [];
   #cards: readonly Card[];
   /** The prints that wait for the next step; `null` unless `holdPrints` was called since the latest one. */
@@ -28,16 +30,20 @@ export class Recording {
     this.#cards = boards.map((name) => ({ name, kind: "board" }));
   }
 
+  get cards(): readonly Card[] {
+    return this.#cards;
+  }
+
   /** Changes a card for the following steps. An unknown name is a client's. */
   set(name: string, change: Partial<Card> = {}): void {
     if (!this.#cards.some((card) => card.name === name)) this.#cards = [...this.#cards, { name, kind: "client" }];
     this.#cards = changed(this.#cards, name, change);
   }
 
-  /** Changes a card for the latest step too, which has caused the change. */
-  amend(name: string, change: Partial<Card>): void {
-    this.set(name, change);
-    this.steps.push(...this.steps.splice(-1).map((step) => ({ ...step, cards: this.#cards })));
+  /** Adds what the learner's code did to the turn of the latest step, if it has one. */
+  noteCode(code: Pick<TracedTurn, "lines" | "error">): void {
+    const step = this.steps.at(-1);
+    if (step?.turn !== undefined && !this.hasStopped) step.turn = { ...step.turn, ...code };
   }
 
   /** Keeps the following prints for the next step, which can be described only after the code has run. */
@@ -47,13 +53,13 @@ export class Recording {
 
   /** Adds a printed line to the latest step, unless prints are held. */
   print(print: Print): void {
-    if (this.silentStep !== null) this.add(this.silentStep);
+    if (this.hasStopped) return;
     if (this.#held !== null) {
       this.#held = [...this.#held, print].slice(-kept.printsOfStep);
       return;
     }
-    for (const { prints = [], ...step } of this.steps.splice(-1))
-      this.steps.push({ ...step, prints: [...prints, print].slice(-kept.printsOfStep) });
+    const step = this.steps.at(-1);
+    if (step !== undefined) step.prints = [...(step.prints ?? []), print].slice(-kept.printsOfStep);
   }
 
   /** Adds a moment of the story. */
@@ -92,33 +98,41 @@ export class Recording {
     if (this.#panels.length < kept.first) this.#panels.push(this.stepOf(text, [], true, this.place));
   }
 
-  /** The trace, which ends with `verdict`. Cards have room from the start for all that they will show. */
+  /** The trace, which ends with `verdict`. */
   end(verdict: string, place: string | null = null): Trace {
     this.hasStopped = false;
     this.tell(verdict, [], place);
+    return this.traceOf(this.steps);
+  }
+
+  /** Gives the cards room from the start for all that they will show. */
+  protected traceOf(steps: readonly TraceStep[]): Trace {
     const rooms = this.#cards.map(({ name, kind }, at) => {
-      return { name, kind, length: Math.max(...this.steps.map(({ cards }) => cards[at]?.lines?.length ?? 0)) };
+      return { name, kind, length: Math.max(0, ...steps.map(({ cards }) => cards[at]?.lines?.length ?? 0)) };
     });
     const padded = (cards: readonly Card[]) =>
       rooms.map(({ length, ...card }, at) => {
         const lines = Array.from({ length }, (_, line) => cards[at]?.lines?.[line] ?? { text: "" });
         return { ...card, ...cards[at], lines };
       });
-    return { steps: this.steps.map((step) => ({ ...step, cards: padded(step.cards) })), panels: this.#panels };
+    return { steps: steps.map((step) => ({ ...step, cards: padded(step.cards) })), panels: this.#panels };
   }
 
   protected add(text: string, messages: readonly TracedMessage[] = [], isMoment = false, place = this.place): void {
     if (this.hasStopped) return;
-    this.silentStep = null;
-    const { steps } = this;
     const prints = this.#held ?? [];
     this.#held = null;
-    steps.push({ ...this.stepOf(text, messages, isMoment, place), ...(prints.length > 0 && { prints }) });
+    this.append({ ...this.stepOf(text, messages, isMoment, place), ...(prints.length > 0 && { prints }) });
+  }
+
+  protected append(step: Draft): void {
+    const { steps } = this;
+    steps.push(step);
     const at = steps.length - kept.last;
     const old = steps[at];
     if (at < kept.first || old === undefined || (old.isMoment && at < 2 * kept.first)) return;
     if (steps[at - 1]?.text === gap) steps.splice(at, 1);
-    else steps[at] = { ...old, text: gap, messages: [], prints: [] };
+    else steps[at] = { text: gap, place: null, isMoment: false, cards: old.cards, sides: old.sides, messages: [] };
   }
 
   protected stepOf(text: string, given: readonly TracedMessage[], isMoment: boolean, place: string | null): TraceStep {

@@ -1,186 +1,308 @@
-/** Records any run of `sim/nodes`. Pass it to the world as its `witness`. */
+/** Records any run of `sim/nodes`, with a step for each turn, fault and loss. Pass it to the world as its `witness`. */
 
+import { messageOf } from "../../../device/errors.ts";
+import type { Json } from "../../../device/json.ts";
 import type { Body, Message } from "../../../device/node/index.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import { cableBetween, type Flight, type NodeEvent, type NodeWorld, type Witness } from "../../../sim/nodes/nodes.ts";
-import { changed, excerptOf, Recording, sidesWithout } from "./recording.ts";
-import type { Card, Print, Trace, TracedMessage, TraceStep } from "./trace.ts";
+import { stepOf as sentenceOfReport } from "../../analysis/raft-story.ts";
+import { listed, shortened } from "../../base/words.ts";
+import { fieldsOf } from "./fields.ts";
+import { upToViolation, type Violation, withCauses, withRoutine, withWaiting } from "./marks.ts";
+import type { Play } from "./play.ts";
+import { changed, type Draft, excerptOf, lengthMax, lined, Recording, sidesWithout } from "./recording.ts";
+import { movesMax, Tape } from "./tape.ts";
+import type { Card, Trace, TracedMessage, TracedTurn, TraceStep } from "./trace.ts";
 
-export type WorldRecordingSettings = {
-  readonly ids: readonly string[];
+/** How a protocol's nodes, clients and messages are shown. */
+export type Looks = {
   /** What a running node's card shows after a turn. */
   readonly cardOf?: (world: NodeWorld, id: string) => Partial<Card>;
-  /** Replaces parts of a message's usual description. Called when it is sent. */
-  readonly describe?: (message: Message) => Partial<TracedMessage>;
+  /** The part of a saved state that is shown. Default: all. */
+  readonly savedOf?: (saved: Json) => Json;
+  /** Replaces the usual label of a message. */
+  readonly labelOf?: (body: Body) => string | undefined;
+  /** What a message says, and the line that has just sent it. Default: its body, and no line. */
+  readonly sendingOf?: (message: Message) => { readonly body: Body; readonly place: string | null };
   /** Whether c1, c2 and so on each get a card. Default: they share one. */
   readonly separatesClients?: boolean;
   /** The name of the shared card. Default: `client`. */
   readonly client?: string | undefined;
 };
 
-const waitingMax = 4;
+/** The seed is that of the world. Default: 1. */
+export type WorldRecordingSettings = Looks & Pick<Play, "ids" | "given"> & Partial<Pick<Play, "seed">>;
 
+const perStepMax = { sent: 30, notes: 8 };
+
+/** A trace of nodes under construction. */
 export class WorldRecording extends Recording implements Witness {
+  readonly tape: Tape;
   /** Replaces the usual sentence of the next fault. */
   nextFault: Pick<TraceStep, "text" | "place"> | null = null;
+  /** The trace ends there. Set it before the run if it is known, so that later steps do not displace earlier ones. */
+  violation: Violation | null = null;
+  /** Set if the run follows a play, whose list of moves grows with it. It then replaces the tape's. */
+  followed: Play | null = null;
+  /** Set if the user has pulled cables: of the nodes that reach no other, only these are drawn without a cable. */
+  pulled: ReadonlySet<string> | null = null;
+  /** Why a node has stopped, once one has. */
+  failure: string | null = null;
   readonly #settings: WorldRecordingSettings;
-  #log: readonly NodeEvent[] = [];
-  /** How many events of the log are recorded. */
+  #world: NodeWorld | null = null;
+  /** How many events of the world's log are recorded. */
   #read = 0;
-  /** The messages that have neither arrived nor been shown as lost. */
-  readonly #open = new Map<Flight, TracedMessage>();
-  /** The cables that are cut in both directions. */
-  readonly #cuts = new Set<string>();
-  /** By node: its latest turn that has a step. Its card changes only when the turn is over. */
-  readonly #turns = new Map<string, { readonly atUs: number; readonly step: number }>();
-  /** Adds the step of the turn under way, and returns whether it belongs to the trace. */
-  #showTurn = (): boolean => true;
+  /** The messages between nodes that have neither arrived nor been shown as lost, with the steps that sent them. */
+  readonly #open = new Map<Flight, Draft | undefined>();
+  readonly #arrivals = new WeakMap<Message, Flight>();
+  readonly #descriptions = new WeakMap<Message, TracedMessage>();
+  /** The clients that have sent a request. */
+  readonly #clients = new Set<string>();
+  /** By cable that is cut: whether in both directions. */
+  readonly #cuts = new Map<string, boolean>();
+  /** By node: the steps of its turns whose messages have not left, the oldest first. Emptied when it starts. */
+  readonly #unsent = new Map<string, Draft[]>();
+  /** By node: its state after its latest turn. */
+  readonly #saved = new Map<string, Json>();
+  /** The steps that have a sentence of the check's story. */
+  readonly #told = new WeakSet<TraceStep>();
+  /** The step that has begun or ended last, and the latest one that changed cables. */
+  #current: Draft | undefined;
+  #rewiring: Draft | undefined;
 
   constructor(settings: WorldRecordingSettings) {
     super(settings.ids);
     this.#settings = settings;
-    this.tell("The nodes start.");
+    this.tape = new Tape(settings.ids);
+  }
+
+  /** The cables that are cut in any direction. */
+  get cuts(): readonly string[] {
+    return [...this.#cuts.keys()];
+  }
+
+  /** Repeats the run so far. */
+  get play(): Play {
+    const { seed = 1, given = null } = this.#settings;
+    this.catchUp();
+    return this.followed ?? { ...this.tape.played, seed, given };
   }
 
   onArrival(world: NodeWorld, flight: Flight): void {
-    if (!this.#catchUp(world)) return;
-    const message = this.#open.get(flight);
+    if (!this.catchUp(world)) return;
     this.#open.delete(flight);
-    if (message !== undefined) this.pass(message);
-    this.#noteTurn(flight.message.dest, world.nowUs);
+    this.#arrivals.set(flight.message, flight);
   }
 
-  onTurn(world: NodeWorld, { node, isFirst, message }: BegunTurn): void {
-    const isRecorded = this.#catchUp(world);
-    let hasStep = isFirst || message !== null;
-    this.#showTurn = () => {
-      if (isRecorded && !hasStep) this.#addTimer(node, world.nowUs);
-      hasStep = true;
-      return isRecorded;
-    };
-  }
-
-  override print(print: Print): void {
-    if (this.#showTurn()) super.print(print);
+  onTurn(world: NodeWorld, turn: BegunTurn): void {
+    if (!this.catchUp(world)) return;
+    const { node, isFirst, message } = turn;
+    const flight = message === null ? undefined : this.#arrivals.get(message);
+    this.tape.addTurn(world, turn, flight);
+    // The handshake of Maelstrom's protocol is no part of a program.
+    const received = flight && (message?.body.type !== "init" || !isFirst) ? this.describe(flight) : undefined;
+    const isRequest = flight !== undefined && received !== undefined && !this.#isNode(flight.by);
+    if (isRequest) {
+      this.#clients.add(flight.by);
+      this.set(received.from, lined(received.label));
+    }
+    const input = received ?? (isFirst ? "start" : "timer");
+    const step = this.#begin(turnText(node, input, world.nowUs), world.nowUs, isFirst || isRequest, received);
+    step.turn = { node, input, sent: [], saved: fieldsOf(this.#saved.get(node) ?? null) };
+    this.#unsent.get(node)?.push(step);
   }
 
   onSaved(world: NodeWorld, id: string): void {
-    if (!this.#catchUp(world) || !world.isAlive(id)) return;
-    const saved = world.savedBy(id);
-    const state = saved === null ? "" : `has saved ${excerptOf(saved)}`;
-    this.update(id, world.nowUs, { state, ...this.#settings.cardOf?.(world, id) });
+    const step = this.catchUp(world) ? this.#unsent.get(id)?.shift() : undefined;
+    if (step?.turn === undefined) return;
+    const { savedOf = (all: Json) => all, cardOf } = this.#settings;
+    const saved = savedOf(world.savedBy(id));
+    step.turn = { ...step.turn, saved: fieldsOf(saved, this.#saved.get(id) ?? null) };
+    step.isMoment ||= step.turn.saved.some(({ before }) => before !== undefined);
+    this.#saved.set(id, saved);
+    this.#current = step;
+    if (cardOf !== undefined && world.isAlive(id)) this.#changeFrom(step, id, cardOf(world, id));
   }
 
-  /** Draws a message as lost in the latest step, whose sentence reports that loss. */
-  amendLoss(flight: Flight): void {
-    const message = this.#open.get(flight);
-    if (message === undefined) return;
-    this.#open.delete(flight);
-    for (const { text, place } of this.steps.splice(-1)) this.tell(text, [{ ...message, loss: "lost" }], place);
+  /** Adds a sentence to the current step, and marks it as a moment. */
+  override tell(text: string, _messages?: readonly TracedMessage[], place: string | null = null): void {
+    if (!this.catchUp() || this.#current === undefined) return;
+    addNote(this.#current, text);
+    this.#current.isMoment = true;
+    this.#current.place ??= place;
+    this.#told.add(this.#current);
   }
 
-  override end(verdict: string, place: string | null = null): Trace {
-    this.#readLog();
-    this.#showLosses();
-    this.reach(Number.POSITIVE_INFINITY);
-    return super.end(verdict, place);
+  /** Adds a step for an action that leaves no event in the world's log. */
+  addAction(text: string): void {
+    this.#begin(text, this.#world?.nowUs ?? 0, true);
   }
 
-  /** Called before anything of this time is recorded. Returns whether it still belongs to the trace. */
-  protected reach(_atUs: number): boolean {
-    return true;
+  /** The trace, whose last step shows `problem`, if there is one. */
+  override end(problem: string | null, place: string | null = null): Trace {
+    const { play, violation } = this;
+    const steps = violation === null ? this.steps : upToViolation(this.steps, violation);
+    const placed = steps.map((step) => (step === steps.at(-1) && place !== null ? { ...step, place } : step));
+    const marked = withWaiting(withRoutine(problem === null ? placed : withCauses(placed, this.#told)));
+    return { ...this.traceOf(marked), play, ...(problem !== null && { problem }) };
   }
 
-  protected take(event: NodeEvent): void {
-    if (event.kind === "message") {
-      // The handshake of Maelstrom's protocol is no part of a program.
-      if (!/^init(_ok)?$/.test(`${event.message.body.type}`)) this.#open.set(event, this.#describe(event));
-    } else if (event.kind === "cut" || event.kind === "heal") {
-      if (event.kind === "heal") this.#cuts.delete(event.cable);
-      else if (event.direction === undefined) this.#cuts.add(event.cable);
-      this.sides = sidesOf(this.#settings.ids, this.#cuts);
-      this.tellFault(`The cable ${event.cable} is ${event.kind === "cut" ? "cut" : "healed"}.`, event.atUs);
-    } else if (event.kind === "starts") {
-      this.set(event.node, { look: "plain" });
-      if (event.atUs > 0) this.add(`${event.node} starts again.`);
-      this.#noteTurn(event.node, event.atUs);
-    } else if (event.kind === "dies" || event.kind === "fails") {
-      if (event.kind === "fails") this.#showTurn();
-      this.set(event.node, { look: "off" });
-      this.tellFault(`${event.node} ${event.kind === "dies" ? "crashes" : "stops"}.`, event.atUs);
-      this.hasStopped = event.kind === "fails";
-    }
-  }
-
-  protected tellFault(text: string, _atUs: number): void {
-    this.tell(this.nextFault?.text ?? text, [], this.nextFault?.place);
-    this.nextFault = null;
-  }
-
-  /** Shows the result of a node's turn from the step that began it. A timer gets a step only if it changes the card. */
-  protected update(id: string, atUs: number, change: Partial<Card>): void {
-    this.set(id, change);
-    const [{ steps }, turn] = [this, this.#turns.get(id)];
-    const cards = steps.at(-1)?.cards ?? [];
-    if (turn?.atUs === atUs) {
-      steps.push(...steps.splice(turn.step).map((step) => ({ ...step, cards: changed(step.cards, id, change) })));
-    } else if (JSON.stringify(changed(cards, id, change)) !== JSON.stringify(cards)) {
-      this.#addTimer(id, atUs);
-    }
-  }
-
-  protected override stepOf(text: string, given: readonly TracedMessage[], isMoment: boolean, place: string | null) {
-    // An answer to the shared client would distract from the messages between the nodes.
-    const { ids, separatesClients } = this.#settings;
-    const open = [...this.#open.values()].filter(({ to }) => separatesClients || ids.includes(to));
-    const waiting = open.slice(0, waitingMax).map((each) => ({ ...each, isWaiting: true }));
-    return super.stepOf(text, [...given, ...waiting], isMoment, place);
-  }
-
-  #addTimer(id: string, atUs: number): void {
-    this.add(`A timer of ${id} ends.`);
-    this.#noteTurn(id, atUs);
-  }
-
-  #noteTurn(id: string, atUs: number): void {
-    this.#turns.set(id, { atUs, step: this.steps.length - 1 });
-  }
-
-  #catchUp(world: NodeWorld): boolean {
-    this.#log = world.log;
-    this.#readLog();
-    const isRecorded = !this.hasStopped && this.reach(world.nowUs);
-    this.#showLosses();
-    return isRecorded;
-  }
-
-  #readLog(): void {
-    const events = this.#log.slice(this.#read);
+  /** Records what the world has logged or lost since the last call. Returns whether the present belongs to the trace. */
+  catchUp(world = this.#world): boolean {
+    this.#world = world;
+    if (world === null) return false;
+    const events = world.log.slice(this.#read);
     this.#read += events.length;
     for (const event of events) {
-      if (this.hasStopped || !this.reach(event.atUs)) return;
-      // A loss is shown while its cause is still on the table.
-      if (event.kind === "heal") this.#showLosses(({ from, to }) => cableBetween(from, to) === event.cable);
-      if (event.kind === "starts") this.#showLosses(({ from, to }) => [from, to].includes(event.node));
-      this.take(event);
+      if (!this.#reaches(event.atUs)) return false;
+      // A loss is shown while its cause is still in the picture.
+      if (event.kind === "heal" || event.kind === "starts") this.#showLosses(event.atUs);
+      this.tape.addEvent(event);
+      this.#take(event);
+    }
+    if (!this.hasStopped) this.#showLosses(this.steps.at(-1)?.atUs ?? 0);
+    return this.#reaches(world.nowUs);
+  }
+
+  /** A message as the trace shows it. */
+  describe({ by, message }: Flight): TracedMessage {
+    const known = this.#descriptions.get(message);
+    if (known !== undefined) return known;
+    const { body, place } = this.#settings.sendingOf?.(message) ?? { body: message.body, place: null };
+    const { type: _type, ...fields } = body;
+    const tone: unknown = body["term"] ?? body["ballot"];
+    const described = {
+      id: this.tape.messageIds.of(message),
+      from: this.#nameOf(by),
+      to: this.#nameOf(String(message.dest)),
+      label: shortened(this.#settings.labelOf?.(body) ?? labelOf(body), lengthMax.label),
+      content: excerptOf(body),
+      fields: fieldsOf(fields),
+      place,
+      ...(Number.isSafeInteger(tone) && { tone: Math.abs(Number(tone)) }),
+    };
+    this.#descriptions.set(message, described);
+    return described;
+  }
+
+  #reaches(atUs: number): boolean {
+    this.hasStopped ||= this.violation !== null && atUs > this.violation.atUs;
+    return !this.hasStopped;
+  }
+
+  #take(event: NodeEvent): void {
+    const step = this.#unsent.get("node" in event ? event.node : "")?.[0];
+    if (event.kind === "message") this.#showSending(event);
+    else if (event.kind === "report" && step !== undefined) addNote(step, sentenceOfReport(event).text);
+    else if (event.kind === "cut" || event.kind === "heal") this.#showCables(event);
+    else if (event.kind === "starts") {
+      this.set(event.node, { look: "plain" });
+      this.#unsent.set(event.node, []);
+    } else if (event.kind === "dies") {
+      this.set(event.node, { look: "off" });
+      this.#showFault(`${event.node} crashes.`, event.atUs);
+    } else if (event.kind === "fails") {
+      const last = this.steps.findLast(({ turn }) => turn?.node === event.node);
+      if (last) this.#changeFrom(last, event.node, { look: "failed", role: { text: "threw", look: "wrong" } });
+      this.failure = `${event.node} stopped with an error: ${last?.turn?.error?.text ?? messageOf(event.error)}`;
+      this.hasStopped = true;
     }
   }
 
-  #showLosses(isDue = (_: TracedMessage) => true): void {
-    for (const [flight, message] of this.#open) {
-      if (flight.lost === null || !isDue(message) || !this.reach(flight.atUs)) continue;
+  #showSending(flight: Flight): void {
+    const { by, message } = flight;
+    if (!this.#isNode(by) || message.body.type === "init_ok") return;
+    const isDuplicate = this.#descriptions.has(message);
+    const step = isDuplicate ? undefined : this.#unsent.get(by)?.[0];
+    const sent = this.describe(flight);
+    if (this.#isNode(message.dest)) this.#open.set(flight, step);
+    if (step?.turn === undefined || step.turn.sent.length >= perStepMax.sent) return;
+    step.turn = { ...step.turn, sent: [...step.turn.sent, sent] };
+    if (this.#isNode(message.dest)) return;
+    // A client is beside its node, so an answer needs no step of its own.
+    const isAnswer = this.#clients.has(message.dest);
+    step.messages = [...step.messages, isAnswer ? sent : { ...sent, loss: "no receiver" }];
+    if (isAnswer) this.#changeFrom(step, sent.to, lined(`got ${sent.label}`));
+  }
+
+  #showLosses(atUs: number): void {
+    for (const [flight, sender] of this.#open) {
+      if (flight.lost === null) continue;
       this.#open.delete(flight);
-      this.pass({ ...message, loss: flight.lost === "cut" ? "cut" : "lost" });
+      this.tape.addLoss(flight, atUs);
+      const lost = { ...this.describe(flight), loss: flight.lost === "cut" ? "cut" : "lost" };
+      const isImmediate = sender?.atUs === atUs && flight.lost === "cut" && sender.messages.length < perStepMax.sent;
+      if (isImmediate) sender.messages = [...sender.messages, lost];
+      else this.#begin(`"${lost.label}" from ${lost.from} does not reach ${lost.to}.`, atUs, false, lost);
+      if (sender !== undefined && sender === this.steps.at(-1)) Object.assign(sender, this.#position());
     }
   }
 
-  #describe({ by, message }: Flight): TracedMessage {
-    const { separatesClients, describe, client = "client" } = this.#settings;
-    const nameOf = (name: string) => name.replace(/^c(\d+)$/, separatesClients ? "client $1" : client);
-    const [from, to] = [nameOf(by), nameOf(String(message.dest)).slice(0, 40)];
-    this.set(from);
-    return { from, to, label: labelOf(message.body), content: excerptOf(message.body), ...describe?.(message) };
+  /** The cables of a split change at the same time, and share a step. */
+  #showCables(event: Extract<NodeEvent, { cable: string }>): void {
+    if (event.kind === "heal") this.#cuts.delete(event.cable);
+    else this.#cuts.set(event.cable, event.direction === undefined);
+    const { ids } = this.#settings;
+    const sides = sidesOf(ids, new Set(this.cuts.filter((cable) => this.#cuts.get(cable))));
+    this.sides =
+      this.pulled === null ? sides : [...sides.filter(({ length }) => length > 1), ...sidesWithout(this.pulled)];
+    if (this.#rewiring?.atUs === event.atUs && this.#rewiring === this.steps.at(-1)) this.steps.pop();
+    this.#rewiring = this.#showFault(cablesText(sides, this.#cuts), event.atUs);
   }
+
+  #showFault(text: string, atUs: number): Draft {
+    const step = Object.assign(this.#begin(text, atUs, true), this.nextFault);
+    this.nextFault = null;
+    return step;
+  }
+
+  #begin(text: string, atUs: number, isMoment: boolean, message?: TracedMessage): Draft {
+    const step = this.stepOf(text, message === undefined ? [] : [message], isMoment, null);
+    this.#current = { ...step, atUs, cuts: this.cuts, ...this.#position() };
+    this.append(this.#current);
+    return this.#current;
+  }
+
+  #position(): Pick<TraceStep, "moveCount"> {
+    const moveCount = this.followed?.moves.length ?? this.tape.length;
+    return moveCount < movesMax ? { moveCount } : {};
+  }
+
+  /** Shows the result of a turn from its step on. Other turns may have begun before its state was durable. */
+  #changeFrom(step: Draft, name: string, change: Partial<Card>): void {
+    const before = step.cards.find((card) => card.name === name);
+    if (JSON.stringify({ ...before, ...change }) === JSON.stringify(before)) return;
+    step.isMoment = true;
+    this.set(name, change);
+    for (const each of this.steps.slice(this.steps.lastIndexOf(step))) each.cards = changed(each.cards, name, change);
+  }
+
+  #isNode(name: string): boolean {
+    return this.#settings.ids.includes(name);
+  }
+
+  #nameOf(name: string): string {
+    const { separatesClients, client = "client" } = this.#settings;
+    return shortened(name.replace(/^c(\d+)$/, separatesClients ? "client $1" : client), lengthMax.label);
+  }
+}
+
+function addNote(step: Draft, text: string): void {
+  step.notes = [...(step.notes ?? []), shortened(text, lengthMax.content)].slice(-perStepMax.notes);
+}
+
+function turnText(node: string, input: TracedTurn["input"], atUs: number): string {
+  if (input === "start") return atUs === 0 ? `${node} starts.` : `${node} restarts.`;
+  if (input === "timer") return `A timer of ${node} fires.`;
+  return `${node} receives "${input.label}" from ${input.from === node ? "itself" : input.from}.`;
+}
+
+function cablesText(sides: TraceStep["sides"], cuts: ReadonlyMap<string, boolean>): string {
+  if (cuts.size === 0) return "All cables are connected again.";
+  const [, ...smaller] = sides.filter(({ length }) => length > 0).toSorted((one, other) => other.length - one.length);
+  const cutOff = smaller.map((side) => `${listed(side)} ${side.length === 1 ? "is" : "are"} cut off.`);
+  const cables = Array.from(cuts, ([cable, isWhole]) => (isWhole ? cable : `${cable} (one way)`));
+  return cutOff.join(" ") || `The connection is cut: ${listed(cables)}.`;
 }
 
 /** The type with its short payload, if any. A link's envelope is named after what it contains. */

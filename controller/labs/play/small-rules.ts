@@ -1,0 +1,51 @@
+/** The rules of labs whose checks search small cases for surprises. */
+
+import type { Body, Program } from "../../../device/node/index.ts";
+import { hostOf } from "../../../sim/nodes/node-host.ts";
+import type { SmallCase, SmallRun } from "../../../sim/nodes/surprises.ts";
+import type { Offer, PlayedRun, Rules } from "./rules.ts";
+
+/** What such a lab adds for playing by hand. */
+export type ByHand = {
+  readonly requestsAt: Rules["requestsAt"];
+  /** Judges a run that may go on. `isOver`: it cannot, and only messages from or to dead nodes were lost. */
+  readonly judge: (run: SmallRun, isOver: boolean) => string | null;
+};
+
+/** Allows the crashes and restarts that the case has as surprises. */
+export function smallRules(program: Program, small: SmallCase, { requestsAt, judge }: ByHand): Rules {
+  const { surprises, restarting, view } = small;
+  /** A dead node keeps its last view. */
+  const views = new Map<string, Body>();
+  return {
+    start: hostOf(program),
+    view,
+    requestsAt,
+    allows: (fault, node) =>
+      surprises.includes("restarts") ? (restarting?.includes(node) ?? true) : fault === "crash",
+    judge({ ids, world, calls, isSettled }) {
+      const { log } = world;
+      const dead = new Set(ids.filter((id) => !world.isAlive(id)));
+      for (const id of ids) if (!dead.has(id)) views.set(id, (view && world.peek(id, view)) ?? {});
+      const isUp = (name: string) => ids.includes(name) && !dead.has(name);
+      const deadMax = surprises.includes("dies") ? (ids.length - 1) / 2 : 0;
+      const isOver =
+        isSettled &&
+        dead.size <= deadMax &&
+        !log.some((event) => event.kind === "message" && event.lost && isUp(event.by) && isUp(event.message.dest));
+      return judge({ surprises: [], places: [], calls, views, dead, log, isEndless: false }, isOver);
+    },
+  };
+}
+
+/** A short text that no request has in this field yet. */
+export function unusedText({ calls }: PlayedRun, field: string): string {
+  const used = new Set(calls.map(({ body }) => body[field]));
+  return [..."ABCDEFGH"].find((letter) => !used.has(letter)) ?? `M${calls.length}`;
+}
+
+/** The request to broadcast a new message. */
+export function broadcastOffers(_node: string, run: PlayedRun): readonly Offer[] {
+  const message = unusedText(run, "message");
+  return [{ label: `broadcast ${message}`, body: { type: "broadcast", message, msg_id: 1 } }];
+}

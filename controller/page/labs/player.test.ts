@@ -1,0 +1,114 @@
+import { expect, test } from "vitest";
+import { allChecks, type CheckName } from "../../labs/checks.ts";
+import { grade } from "../../labs/grade.ts";
+import { answerTo } from "../../labs/judge/answer.ts";
+import { Player } from "./player.ts";
+import { answerOf, bundleOf, labs, playAtRandom } from "./playing.fixture.ts";
+
+const playable = labs.flatMap(({ number, checks }) =>
+  checks.slice(-1).flatMap(({ check }) => (allChecks[check].playing ? { number, check } : [])),
+);
+
+/** A player whose judge runs in this process, and the verbs of its user. */
+async function open(source: string, check: CheckName, { isGraded = false } = {}) {
+  const player = new Player({ ask: async (job) => structuredClone(answerTo(job, allChecks)).answer, close() {} });
+  const bundle = bundleOf(source);
+  await player.show({ bundle, check, failure: isGraded ? grade(allChecks, bundle, [check], null).failure : null });
+  const trace = () => player.trace.value;
+  const choicesAt = (id: string) => trace().choices.nodes.find(({ node }) => node === id);
+  return {
+    player,
+    trace,
+    edit: (edited: string) => player.show({ bundle: bundleOf(edited), check, failure: null }),
+    /** Each line is an action and its node: `pull n1`, `ask n1 read`, or `drop n1` for the first message to n1. */
+    async play(...lines: string[]) {
+      for (const [kind, node, word = ""] of lines.map((line) => line.split(" "))) {
+        const message = trace().choices.messages.find(({ to }) => to === node)?.id;
+        if (kind === "ask") await player.act(choicesAt(node).requests.find(({ label }) => label.includes(word)).action);
+        else await player.act(["deliver", "drop", "delay"].includes(kind) ? { kind, message } : { kind, node });
+      }
+    },
+  };
+}
+
+test.each(playable)("lab $number has an ordinary run, and no action accuses its answer", async ({ number, check }) => {
+  const { steps, problem } = (await open(answerOf(number), check)).trace();
+  expect(problem).toBeUndefined();
+  expect(steps.some(({ turn }) => turn?.input.from && turn.lines)).toBe(true);
+  const bundle = bundleOf(answerOf(number));
+  for (let seed = 1; seed <= 5; seed += 1)
+    expect(playAtRandom(allChecks[check], bundle, seed, 120).problem, `seed ${seed}`).toBeUndefined();
+});
+
+test.each([
+  [19, "votes-twice", "raft-elect"],
+  [21, "keeps-its-own-value", "paxos-one-value"],
+  [22, "guesses-abort", "transfer-network"],
+] as const)(
+  "lab %i: the run that %s is the same when taken over, and passes after the fix",
+  async (lab, bug, check) => {
+    const { player, trace, edit } = await open(answerOf(lab, `wrong/${bug}.patch`), check, { isGraded: true });
+    const turns = () => trace().steps.flatMap(({ turn }) => turn ?? []);
+    const failed = { turns: turns(), problem: trace().problem };
+    await player.takeOver(trace().steps.length - 1);
+    expect({ turns: turns(), problem: trace().problem }).toEqual(failed);
+    await edit(answerOf(lab));
+    expect(trace().problem).toBeUndefined();
+  },
+);
+
+test.each([
+  [19, "votes-twice", "raft-elect", "timer n0,timer n1,deliver n2,deliver n2", /n2 votes for n1 in term 1/],
+  [19, "reads-locally", "raft-split", "timer n0,run,pull n0,timer n1,run,ask n1 write,run,ask n0 read", /linearizable/],
+  [21, "keeps-its-own-value", "paxos-one-value", "pull n3,ask n1 A,run,plug n3,ask n3 B,run", /n3 decides "B", but/],
+  [22, "guesses-abort", "transfer-network", "ask n1,next,next,next,next,delay n3,next,timer n3", /Only a part/],
+] as const)("lab %i: code that %s is caught by hand", async (lab, bug, check, actions, problem) => {
+  const { player, trace, play, edit } = await open(answerOf(lab, `wrong/${bug}.patch`), check);
+  await player.takeOver(0);
+  await play(...actions.split(","));
+  expect(trace().problem).toMatch(problem);
+  await edit(answerOf(lab));
+  expect(trace().problem).toBeUndefined();
+});
+
+const pinging = `export default (node) => ({
+  propose({ value }) {
+    console.log("got", value);
+    node.save({ value });
+    node.send("n2", { type: "ping", value });
+  },
+  ping() {
+    while (true);
+  },
+});`;
+
+test("a step has what its node received, printed, sent and saved, and an endless loop has its line", async () => {
+  const [request, last] = (await open(pinging, "paxos-one-value")).trace().steps.slice(-2);
+  expect(request).toMatchObject({ isCause: true, prints: [{ text: "got A" }] });
+  expect(request.turn).toMatchObject({
+    input: { from: "client", fields: [{ name: "value", text: '"A"' }] },
+    lines: [2, 6],
+    saved: [{ name: "value", text: '"A"', before: "" }],
+    sent: [{ id: last.turn.input.id, place: "own.ts:5" }],
+  });
+  expect(last.turn).toMatchObject({ node: "n2", lines: [7, 9], error: { place: "own.ts:8" } });
+});
+
+test("given an edit that removes a message, then its delivery is skipped until the edit is undone", async () => {
+  const source = pinging.replace("while (true);", "");
+  const { player, trace, play, edit } = await open(source, "paxos-one-value");
+  await player.takeOver(0);
+  await play("ask n1", "deliver n2", "crash n3");
+  await edit(source.replace('"n2"', '"n3"'));
+  expect(trace().skipped).toEqual({ step: 3, text: '"ping" from n1 to n2 is not on its way this time.' });
+  expect(trace().steps.at(-1).text).toBe("n3 crashes.");
+  await edit(source);
+  expect(trace().skipped).toBeUndefined();
+});
+
+test("most heartbeats are routine, and no step that saves is", async () => {
+  const { steps } = (await open(answerOf(19), "raft-elect")).trace();
+  const routine = steps.filter(({ isRoutine }) => isRoutine);
+  expect(routine.length).toBeGreaterThan(steps.length / 2);
+  expect(routine.flatMap(({ turn }) => turn.saved).filter((field) => "before" in field)).toEqual([]);
+});

@@ -1,0 +1,90 @@
+/** The run that a lab shows, which the learner can take over. It has its own worker, so playing never touches the grading. */
+
+import { signal } from "@preact/signals-core";
+import type { CheckName } from "../../labs/checks.ts";
+import type { LabFailure } from "../../labs/grade.ts";
+import type { Bundle } from "../../labs/learner.ts";
+import { type Action, branchOf, type Play } from "../../report/trace/play.ts";
+import type { Trace } from "../../report/trace/trace.ts";
+import { TabJudge } from "./tab-judge.ts";
+
+/** The run of a failure, or without one an ordinary run. */
+export type Shown = { readonly bundle: Bundle; readonly check: CheckName; readonly failure: LabFailure | null };
+
+/** Records runs one at a time. A newer request replaces the one under way. */
+export class Player {
+  /** `undefined` before the first run is recorded, and `null` if the code has none. It stays until the next one is ready. */
+  readonly trace = signal<Trace | null | undefined>(undefined);
+  readonly isTakenOver = signal(false);
+  /** Whether a run is being recorded. */
+  readonly isBusy = signal(false);
+  readonly #judge: Pick<TabJudge, "ask" | "close">;
+  #shown: Shown | null = null;
+  /** The check whose run `trace` is. */
+  #check: CheckName | null = null;
+  /** The learner's moves; `null` unless the run is taken over. */
+  #play: Play | null = null;
+  /** Counts the requests. */
+  #version = 0;
+
+  constructor(judge: Pick<TabJudge, "ask" | "close"> = new TabJudge()) {
+    this.#judge = judge;
+  }
+
+  /** Shows a run of this code. While the run is taken over, its moves are played with this code instead. */
+  async show(shown: Shown): Promise<void> {
+    const before = this.#shown;
+    this.#shown = shown;
+    const isSameRun = this.#play !== null || (before?.check === shown.check && before.failure === shown.failure);
+    if (!isSameRun || before?.bundle.code !== shown.bundle.code) await this.#record();
+  }
+
+  /** Continues by hand after the step with this index. */
+  async takeOver(step: number): Promise<void> {
+    const { play, steps } = this.trace.value ?? {};
+    const moveCount = steps?.[step]?.moveCount;
+    if (play !== undefined && moveCount !== undefined) await this.#follow(branchOf(play, moveCount));
+  }
+
+  /** Takes one of the trace's choices. No effect while busy, since those may no longer hold. */
+  async act(action: Action): Promise<void> {
+    const { play, choices } = this.trace.value ?? {};
+    if (play === undefined || choices === undefined || this.isBusy.value) return;
+    await this.#follow(branchOf(play, play.moves.length, action));
+  }
+
+  /** Returns to the run of the checks. */
+  leave(): Promise<void> {
+    return this.#follow(null);
+  }
+
+  close(): void {
+    this.#version += 1;
+    this.#judge.close();
+  }
+
+  #follow(play: Play | null): Promise<void> {
+    this.#play = play;
+    this.isTakenOver.value = play !== null;
+    return this.#record();
+  }
+
+  async #record(): Promise<void> {
+    const [shown, play] = [this.#shown, this.#play];
+    if (shown === null) return;
+    this.#version += 1;
+    const version = this.#version;
+    if (this.isBusy.value) this.#judge.close();
+    this.isBusy.value = true;
+    const check = (play && this.#check) ?? shown.check;
+    const job = play
+      ? ({ kind: "play", bundle: shown.bundle, check, play } as const)
+      : ({ kind: "trace", ...shown } as const);
+    // Code that cannot be loaded, or hangs, has no run. The grading reports why.
+    const answer = await this.#judge.ask(job).catch(() => null);
+    if (version !== this.#version) return;
+    this.#check = check;
+    this.isBusy.value = false;
+    this.trace.value = answer !== null && "trace" in answer ? answer.trace : null;
+  }
+}

@@ -1,0 +1,70 @@
+/** What only the whole run shows about its steps: which are routine, which led to its problem, and what is on its way. */
+
+import type { TracedMessage, TraceStep } from "./trace.ts";
+
+/** A broken guarantee that may lie before the end of its run. */
+export type Violation = {
+  readonly problem: string;
+  readonly atUs: number;
+  /** The turns that show it. `note` selects among a node's turns of the same time. */
+  readonly evidence: readonly { readonly node: string; readonly atUs: number; readonly note?: string }[];
+};
+
+/** How many messages a cause is followed back. */
+const hopsMax = 3;
+/** Heartbeats that carry a counter never repeat exactly. They are routine after this many without any change. */
+const alikeMax = 3;
+const waitingMax = 4;
+
+/** The steps up to a violation, with its evidence marked as causes. */
+export function upToViolation(steps: readonly TraceStep[], { atUs, evidence }: Violation): readonly TraceStep[] {
+  const isEvidence = ({ turn, notes = [], atUs: stepUs }: TraceStep) =>
+    evidence.some(({ node, atUs, note }) => node === turn?.node && atUs === stepUs && (!note || notes.includes(note)));
+  const marked = steps
+    .filter((step) => (step.atUs ?? 0) <= atUs)
+    .map((step) => (isEvidence(step) ? { ...step, isCause: true } : step));
+  const last = marked.findLastIndex((step) => step.isCause && step.atUs === atUs);
+  return last < 0 ? marked : marked.slice(0, last + 1);
+}
+
+/** Marks the faults, the last step, those that are `told` in the story, and the turns whose messages led to a cause. */
+export function withCauses(steps: readonly TraceStep[], told: WeakSet<TraceStep>): readonly TraceStep[] {
+  const senders = new Map(steps.flatMap((step) => (step.turn?.sent ?? []).map(({ id }) => [id, step] as const)));
+  const causes = new Set(steps.filter(({ isMoment, turn }) => isMoment && turn === undefined));
+  let latest = steps.filter((step) => step.isCause || told.has(step) || step === steps.at(-1));
+  for (let hops = 0; hops <= hopsMax; hops += 1) {
+    for (const step of latest) causes.add(step);
+    latest = latest.flatMap(({ turn }) => (typeof turn?.input === "object" ? (senders.get(turn.input.id) ?? []) : []));
+  }
+  return steps.map((step) => (causes.has(step) ? { ...step, isCause: true } : step));
+}
+
+/** Marks the steps that change nothing, and repeat an earlier one. */
+export function withRoutine(steps: readonly TraceStep[]): readonly TraceStep[] {
+  const seen = new Set<string>();
+  /** By sentence: the number of its steps since the last moment. */
+  const alike = new Map<string, number>();
+  return steps.map((step) => {
+    const { text, turn, messages, prints = [], isMoment, isCause } = step;
+    const contents = [...messages, ...(turn?.sent ?? [])].map(({ content, loss }) => [content, loss]);
+    const key = JSON.stringify([text, contents, prints.map((print) => print.text)]);
+    if (isMoment) alike.clear();
+    const earlier = alike.get(text) ?? 0;
+    const repeats = seen.has(key) || earlier >= alikeMax;
+    seen.add(key);
+    alike.set(text, earlier + 1);
+    return repeats && !isMoment && !isCause ? { ...step, isRoutine: true } : step;
+  });
+}
+
+/** Adds the latest messages that are on their way to each step. */
+export function withWaiting(steps: readonly TraceStep[]): readonly TraceStep[] {
+  const waiting = new Map<TracedMessage["id"], TracedMessage>();
+  return steps.map((step) => {
+    // A step without a time stands for those that were left out.
+    if (step.atUs === undefined) waiting.clear();
+    for (const message of step.turn?.sent ?? []) waiting.set(message.id, { ...message, isWaiting: true });
+    for (const { id } of step.messages) waiting.delete(id);
+    return { ...step, messages: [...step.messages, ...[...waiting.values()].slice(-waitingMax)] };
+  });
+}
