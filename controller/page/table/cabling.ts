@@ -48,7 +48,7 @@ export function placeCables(all: readonly Cable[], machines: readonly PlacedMach
     const from = ahead(portOf(start, ends), plugs > 0 ? plugLength : 0);
     const to = ahead(portOf(opposite(start), ends), plugs > 1 ? plugLength : 0);
     // A longer cable hangs lower, and so passes below the shorter ones.
-    const sag = (lane - plugLength) * (0.2 + (0.95 * spanOf(start)) / spanMax) * (plugs === 0 ? 0.7 : 1);
+    const sag = (lane - plugLength) * (0.2 + (0.95 * spanOf(start)) / spanMax) * (plugs === 0 ? 0.6 : 1);
     const reach = own.facing === other.facing ? Math.abs(to.x - from.x) : Math.abs(to.y - from.y);
     const bend = isInRow(start) ? sag : 0.62 * reach;
     const curve: Curve = [from, ahead(from, bend), ahead(to, bend), to];

@@ -1,13 +1,13 @@
 /** The card of a board or a client: what is written on it. */
 
 import { inTerm } from "../tab/theme.ts";
-import { cellWidth, type PlacedCell, placeCells } from "./log-columns.ts";
+import { cellWidth, isStacked, type PlacedCell, placeCells } from "./log-columns.ts";
 import type { Cell, Dial, Line, Machine, Tally } from "./model.ts";
 import { shrunkTo, textWidth } from "./text-width.ts";
 import { symbolWidth, VariantSymbol } from "./variant.tsx";
 
 /** The sizes in `card.css`. */
-const heights = { title: 26, head: 43, value: 26, line: 19, log: 26, foot: 3 } as const;
+const heights = { title: 26, head: 43, value: 26, line: 19, log: 28, foot: 3 } as const;
 const widths = { padding: 12, dial: 40, timer: 48, mark: 15 } as const;
 
 /** The height of a card, without the hardware around it. */
@@ -147,7 +147,7 @@ function LogCell(cell: PlacedCell) {
     >
       <small>{index}</small>
       <VariantSymbol variant={variant} />
-      {text !== "" && !isShort && <span>{text}</span>}
+      {text !== "" && !isShort && <span class={isStacked(text) ? "stacked" : ""}>{text}</span>}
     </span>
   );
 }

@@ -42,7 +42,9 @@ const fontSize = 14;
 const oneLineMax = 16;
 const copiesWithin = 50;
 /** How far a label may lag behind the tip of its message. */
-const lags = Array.from({ length: 80 }, (_, at) => 3 * at);
+const lags = Array.from({ length: 60 }, (_, at) => 3 * at);
+/** Further back, the label of a lost message would not be read as that of its cross. */
+const shortLag = 80;
 const steps = Array.from({ length: 29 }, (_, at) => 8 * (at - 14));
 /** Where else a label may stand, the nearest place first. */
 const offsets = sortedBy(
@@ -79,10 +81,14 @@ export function placeLabels(places: Places, messages: readonly Message[]) {
   });
   const unlabelled = messages.flatMap((message) => parcelOf(places, message));
   taken.push(...unlabelled.filter(({ isRoutine }) => !isRoutine).map(tipBoxOf));
+  const labelled = (parcel: Parcel): Parcel | undefined => {
+    const box = take(sizeOf(parcel), centresOf(parcel), [tipBoxOf(parcel)]);
+    return box && { ...parcel, box };
+  };
   const parcels: Parcel[] = [];
   for (const parcel of unlabelled) {
     const isSilent = parcel.lines.length === 0 || parcels.some((other) => other.box && isCopy(parcel, other));
-    parcels.push(isSilent ? parcel : { ...parcel, box: take(sizeOf(parcel), centresOf(parcel), [tipBoxOf(parcel)]) });
+    parcels.push(isSilent ? parcel : (labelled(parcel) ?? labelled(narrowed(parcel)) ?? parcel));
   }
   return { notes, parcels };
 }
@@ -101,10 +107,17 @@ function parcelOf(places: Places, message: Message): readonly Parcel[] {
   return [{ ...message, trail, tip, isStopped, lines: isOneLine ? [parts.join(" ")] : parts }];
 }
 
+/** Breaks the lines between words, after at most 12 characters. */
+function narrowed(parcel: Parcel): Parcel {
+  return { ...parcel, lines: parcel.lines.flatMap((line) => line.match(/\S.{0,11}(?= |$)|\S+/g) ?? []) };
+}
+
 /** The copies of a message share a label until their ways part. */
 function isCopy(one: Parcel, other: Parcel): boolean {
   return (
-    one.from === other.from && one.lines.join() === other.lines.join() && distance(one.tip, other.tip) < copiesWithin
+    one.from === other.from &&
+    one.lines.join(" ") === other.lines.join(" ") &&
+    distance(one.tip, other.tip) < copiesWithin
   );
 }
 
@@ -118,10 +131,10 @@ function tipBoxOf({ tip, isStopped }: Parcel): Box {
 }
 
 /** A label follows its tip along the cable. Only that of a message that matters may leave the cable. */
-function* centresOf({ trail, tip, isRoutine }: Parcel): Iterable<Point> {
+function* centresOf({ trail, tip, isRoutine, isStopped }: Parcel): Iterable<Point> {
   const length = lengthOfLine(trail);
-  for (const lag of lags)
-    if (lag < (isRoutine ? Math.min(length, 80) : length)) yield* covered(trail, 1 - lag / length).slice(-1);
+  const lagMax = isRoutine || isStopped ? Math.min(length, shortLag) : length;
+  for (const lag of lags.filter((each) => each < lagMax)) yield* covered(trail, 1 - lag / length).slice(-1);
   if (!isRoutine) yield* near(tip);
 }
 

@@ -13,7 +13,13 @@ const gap = 2;
 
 /** The width that a cell needs, with the font sizes of `card.css`. */
 export function cellWidth({ index, text, variant }: Cell): number {
-  return 9 + textWidth(String(index), 11) + symbolWidth(variant) + (text === "" ? 0 : 2 + textWidth(text, 13));
+  const words = isStacked(text) ? Math.max(...text.split(" ").map((word) => textWidth(word, 11))) : textWidth(text, 13);
+  return 9 + textWidth(String(index), 11) + symbolWidth(variant) + (text === "" ? 0 : 2 + words);
+}
+
+/** Whether a text takes two small lines, as "new leader" does. That leaves room for the entries that matter. */
+export function isStacked(text: string): boolean {
+  return /^[a-z]{3,} [a-z]{5,}$/.test(text);
 }
 
 /** Places the end of a log among all logs. If it is so far behind that it has no cell in their columns, it shows its last index. */

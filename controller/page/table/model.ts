@@ -1,10 +1,10 @@
 /**
- * What stands on the table at one moment, as plain data. The table knows no protocol: Raft, each service and a learner's node
+ * What the cluster view shows at one moment, as plain data. The view knows no protocol: Raft, each service and a learner's node
  * describe themselves in these terms.
  */
 
 export type TableData = {
-  /** Boards keep this order, from the left to the right side. With several switches, each stands on the side of its own. */
+  /** Boards keep this order, from left to right. With several switches, each stands near its own. */
   readonly machines: readonly Machine[];
   readonly cables: readonly Cable[];
   /** If two labels would cover each other, the earlier message keeps its label. */
@@ -22,7 +22,7 @@ export type Variant = number;
 
 /**
  * A machine and its card. The card has room for each part that is present, even an empty one, so a supplier that always gives the
- * same parts gets a picture that stands still. About 18 characters fit into a line on a phone.
+ * same parts gets a picture that stands still. About 22 characters fit into a line; longer text shrinks.
  */
 export type Machine = {
   /** Unique on the table. */
@@ -44,7 +44,7 @@ export type Machine = {
   /** That of `value`. */
   readonly variant?: Variant;
   readonly lines?: readonly Line[];
-  /** The card shows as many of the last cells as fit: three on a phone. */
+  /** All cards show the same indexes: as many of the last as fit. */
   readonly log?: readonly Cell[];
 };
 
@@ -92,6 +92,7 @@ export type Cable = {
    * a person plugs it in. `unobserved`: its state is no longer reported.
    */
   readonly look: "whole" | "thin" | "cut" | "opening" | "pulled" | "unobserved";
+  /** They stand near its first plug. */
   readonly words?: string;
   /** How much of a cut's lease is left, from 1 to 0. */
   readonly leaseLeft?: number | null;
@@ -99,7 +100,7 @@ export type Cable = {
   readonly isPlanned?: boolean;
 };
 
-/** A message follows the cables. Where no cables connect its ends, it goes straight. */
+/** A message follows the cables. Where no cables connect its ends, it takes a curve of its own. */
 export type Message = {
   readonly from: string;
   readonly to: string;

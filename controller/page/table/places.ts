@@ -41,14 +41,13 @@ const lanes = {
   wide: { boards: [62, 170], clients: [30, 56], mesh: [88, 190] },
   upright: { boards: [112, 260], clients: [30, 120], mesh: [150, 300] },
 } as const;
-const gaps: Range = [9, 64];
+const gaps = { close: [9, 40], usual: [9, 64], mesh: [9, 130] } as const;
 const switchHeight = 32;
 const trunkMin = 76;
 const clientShift = 90;
 const flankShift = 260;
 const margin = 10;
 const scaleMax = 1.2;
-const uprightMerit = 0.8;
 const usualLines = [{ text: "" }, { text: "" }];
 
 /** Fits machines and cables into a picture of a size. */
@@ -56,7 +55,7 @@ export function place(wiring: Wiring, size: Size): Places {
   const plan = choosePlan(wiring, size);
   const { isUpright } = plan;
   // The scale exceeds 1 only once cards and cables have ample room.
-  const scale = Math.min(scaleMax, scaleOf(plan, size, 0), Math.max(1, scaleOf(plan, size, 0.6)));
+  const scale = Math.min(scaleMax, scaleOf(plan, size, 0, 0), Math.max(1, scaleOf(plan, size, 0.5, 0.5)));
   const picture = { width: size.width / scale, height: size.height / scale };
   const room = turnedSize({ width: picture.width - 2 * margin, height: picture.height - 2 * margin }, isUpright);
   const { machines, lane } = placeMachines(plan, room);
@@ -79,21 +78,24 @@ function choosePlan(wiring: Wiring, size: Size): Plan {
   // A client's card grows with its requests, which must not rearrange the picture.
   const steady = (row: readonly Machine[]) =>
     row.map((each) => (each.kind === "client" ? { ...each, lines: usualLines } : each));
+  // Boards are best compared side by side. A single one is best beside its clients.
+  const uprightMerit = wiring.machines.filter(({ kind }) => kind === "board").length === 1 ? 1.1 : 0.78;
   const rated = seatingsOf(wiring).flatMap((seating) =>
     [false, true].map((isUpright) => {
       const plan = { ...seating, isUpright, cables: wiring.cables };
       const rows = [steady(plan.rows[0]), steady(plan.rows[1])] as const;
-      const scale = scaleOf({ ...plan, rows, middle: steady(plan.middle) }, size, 0);
+      // A wide picture that barely fits has flat cables, which are hard to follow.
+      const scale = scaleOf({ ...plan, rows, middle: steady(plan.middle) }, size, 0, isUpright ? 0 : 0.3);
       return { plan, rating: Math.min(1, scale) * plan.merit * (isUpright ? uprightMerit : 1) };
     }),
   );
   return rated.reduce((best, each) => (each.rating > best.rating ? each : best)).plan;
 }
 
-/** The largest scale at which all fits, when it is stretched by a share. */
-function scaleOf(plan: Plan, size: Size, stretch: number): number {
+/** The largest scale at which all fits, when it is stretched as in `measure`. */
+function scaleOf(plan: Plan, size: Size, along: number, across: number): number {
   const given = turnedSize(size, plan.isUpright);
-  const { width, height } = measure(plan, stretch, stretch);
+  const { width, height } = measure(plan, along, across);
   return Math.min(given.width / (width + 2 * margin), given.height / (height + 2 * margin));
 }
 
@@ -108,7 +110,8 @@ function measure(plan: Plan, along: number, across: number) {
   const isClients = second.every(({ kind }) => kind === "client");
   const secondLane =
     second.length === 0 ? 0 : within(isClients || middle.length === 0 ? ranges.clients : ranges.boards, across);
-  const gap = within(gaps, along * (first.some(({ log }) => log) ? 0.4 : 1));
+  const hasLogs = plan.rows[0].some(({ log }) => log);
+  const gap = within(hasLogs || isUpright ? gaps.close : middle.length === 0 ? gaps.mesh : gaps.usual, along);
   const width = Math.max(lengthOf(first, gap), lengthOf(second, gap), lengthOf(middle, trunkMin));
   const height = sum([first, middle, second].map(depthOf)) + firstLane + secondLane;
   return { first, middle, second, firstLane, gap, width, height };
@@ -151,13 +154,14 @@ function placeMachines(plan: Plan, room: Size) {
       const y = facing > 0 ? edge - size.height / 2 : edge + size.height / 2;
       return { ...machine, ...size, facing, x: wantedX(machine, plan, machines), y };
     });
-    machines.push(...pushedApart(wanted, between, room.width));
+    machines.push(...pushedApart(wanted, between, row === first ? lengthOf(row, between) : room.width));
   };
   const edge = depthOf(first) - height / 2;
   add(first, edge, 1, gap);
   add(middle, edge + firstLane, 0, trunkMin);
   add(second, height / 2 - depthOf(second), -1, gap);
-  return { machines, lane: firstLane };
+  const isShared = plan.rows[1].some(({ kind }) => kind === "board");
+  return { machines, lane: isShared ? firstLane / 2 : firstLane };
 }
 
 /** Where a machine has the shortest cables to those that are placed. */

@@ -43,7 +43,7 @@ const keys = [
   ["t m", "make it time out now; make it lead: the leader hands over"],
   ["s", "separate it from the others: shows the cables, and cuts them when pressed again"],
   ["h", "heal everything"],
-  ["v", "the table alone, or beside the rows of the past"],
+  ["v", "the cluster view alone, or beside the rows of the past"],
   ["l", "logs and values, or messages"],
   ["w", "go to your client's value; Enter writes it, Esc leaves the field"],
   ["b", "next branch"],
@@ -57,15 +57,15 @@ export function Legend({ player }: { readonly player: Player }) {
   return (
     <Dialog player={player} name="legend" title="Legend and keys">
       <p>Colour shows the term. Red shows a cut. Everything else is shown by shape.</p>
-      <h3>The table: the present</h3>
+      <h3>The cluster view: the present</h3>
       <p>
-        A board's card has its term in a circle, its latest value, and the end of its log. A dashed entry is not
-        committed yet. A filled message is a request, and a hollow one a reply. At a red cross, it is lost. A dashed red
-        line surrounds each group of a split.
+        A board shows its term in a circle, its latest value, and the end of its log. A dashed entry is not committed
+        yet. The leader's name is on a band of colour, and a board without power is dark. A filled message is a request,
+        and a hollow one a reply. At a red cross, it is lost. Each group of a split has a grey background.
       </p>
       <p>
-        The dark ring around a board's term is its election timer. A pale ring runs to the latest possible deadline,
-        because a real board has not reported its own.
+        The ring around a board's term is its election timer. A pale ring runs to the latest possible deadline, because
+        a real board has not reported its own.
       </p>
       <ul class="marks">
         {cables.map(([look, leaseLeft, text]) => (
