@@ -107,7 +107,7 @@ function measure(plan: Plan, along: number, across: number) {
   const [first, middle, second] = [sized(plan.rows[0]), sized(plan.middle), sized(plan.rows[1])];
   const ranges = lanes[isUpright ? "upright" : "wide"];
   const firstLane = within(middle.length > 0 ? ranges.boards : ranges.mesh, across);
-  const isClients = second.every(({ kind }) => kind === "client");
+  const isClients = plan.rows[1].every(({ kind }) => kind === "client");
   const secondLane =
     second.length === 0 ? 0 : within(isClients || middle.length === 0 ? ranges.clients : ranges.boards, across);
   const hasLogs = plan.rows[0].some(({ log }) => log);

@@ -12,7 +12,7 @@ import { answersAt } from "./seat.ts";
 export const shards = ["n2", "n3"];
 
 const lockedTone = 2;
-const variants: Readonly<Record<string, Variant>> = { commit: 3, abort: 5 };
+const variants: Readonly<Record<string, Variant>> = { commit: 5, abort: 3 };
 
 /** A run in which n1 moves money from n2 to n3. */
 export class Bank extends Script {
