@@ -118,7 +118,7 @@ function camps(acknowledgements: number): Script {
   return new Script({
     ids,
     program: handshake(acknowledgements),
-    labelOf: ({ number }) => (number === 0 ? "the plan" : { label: `ack ${number}`, tone: 3, isReply: true }),
+    labelOf: ({ number }) => (number === 0 ? "the plan" : { label: `ack ${number}`, tone: 5, isReply: true }),
     cardOf(id, world) {
       const count = arrivalsAt(id, world, ({ type }) => type === "handshake").length;
       const of = receivers.filter((receiver) => receiver === id).length;

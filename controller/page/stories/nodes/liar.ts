@@ -102,7 +102,7 @@ function countingCardOf(id: string, world: NodeWorld): Partial<Machine> {
 }
 
 function markedRowOf(id: string, world: NodeWorld): RowState {
-  return honest.includes(id) ? rowOf(id, world) : { band: { label: "liar", tone: 5 } };
+  return honest.includes(id) ? rowOf(id, world) : { band: { label: "liar", tone: 3 } };
 }
 
 /** A node counts its own echo when it sends it. */

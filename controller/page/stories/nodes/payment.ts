@@ -19,7 +19,7 @@ export class Payment extends Script {
       program: (node) => (node.id === "shop" ? shop(node) : bank(node)),
       cardOf,
       rowOf,
-      labelOf: ({ type }) => (type === "ack" ? { label: "ack", tone: 3, isReply: true } : request),
+      labelOf: ({ type }) => (type === "ack" ? { label: "ack", tone: 5, isReply: true } : request),
     });
     this.request("a customer", "shop", { type: "buy", number });
     this.deliver();
@@ -73,7 +73,7 @@ function cardOf(id: string, world: NodeWorld): Partial<Machine> {
 function rowOf(id: string, world: NodeWorld): RowState {
   const count = receivedAt(id, world);
   if (count === 0) return {};
-  if (id === "shop") return { notes: [{ label: "paid", tone: 3, look: "decision" }] };
+  if (id === "shop") return { notes: [{ label: "paid", tone: 5, look: "decision" }] };
   const charged = chargedIn(world);
   return { notes: [charged < count * price ? `still $${charged}` : `charged $${charged}`] };
 }
