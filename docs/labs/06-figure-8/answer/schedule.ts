@@ -1,6 +1,9 @@
 import type { Bench } from "adrift-raft/labs";
 
-/** n5 gets an entry of a later term before n1 copies "A" to a majority. So n5 can still win, and replace "A". */
+/**
+ * n5 gets an entry of a later term before n1 copies "A" to a majority.
+ * So n5 can still win, and replace "A".
+ */
 export default function schedule(bench: Bench) {
   bench.lead("n1");
   bench.copy("n1", "n2");

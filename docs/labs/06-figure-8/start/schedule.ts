@@ -1,6 +1,9 @@
 import type { Bench } from "adrift-raft/labs";
 
-/** Five boards, and a Raft that commits each entry as soon as a majority has it. Make it apply "A", then lose it. */
+/**
+ * Five nodes, and a Raft that commits each entry as soon as a majority
+ * has it. Make it apply "A", then lose it.
+ */
 export default function schedule(bench: Bench) {
   bench.lead("n1");
   bench.write("n1", "A");

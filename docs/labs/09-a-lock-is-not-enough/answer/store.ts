@@ -1,8 +1,14 @@
 import type { Node, Store } from "adrift-raft/labs";
 
-/** Refuse every request whose token is lower than one that was here before, and never forget that token. */
+/**
+ * Refuse every request whose token is lower than one that was here
+ * before, and never forget that token.
+ */
 export default function store({ saved, save }: Node): Store {
-  let { balance, newest } = (saved as { balance: number; newest: number } | null) ?? { balance: 0, newest: 0 };
+  let { balance, newest } = (saved as {
+    balance: number;
+    newest: number;
+  } | null) ?? { balance: 0, newest: 0 };
 
   function mayAct(token: number): boolean {
     if (token < newest) return false;

@@ -1,6 +1,9 @@
 import type { Write } from "adrift-raft/labs";
 
-/** Whether the leader answers a write now. If not, it asks again when more writes are copied. */
+/**
+ * Whether the leader answers a write now. If not, it asks again when
+ * more writes are copied.
+ */
 export function mayAnswer({ key, uncopied }: Write): boolean {
   return true;
 }

@@ -1,6 +1,9 @@
 import type { Clock, Counts, Letter, Node } from "adrift-raft/labs";
 
-/** Count events. What you receive has happened before, so your number must be larger. */
+/**
+ * Count events. What you receive has happened before, so your number
+ * must be larger.
+ */
 export function lamport(): Clock<number> {
   let time = 0;
   return {
@@ -22,18 +25,29 @@ export function vector({ id }: Node): Clock<Counts> {
   return {
     tick,
     receive(sent) {
-      for (const [node, count] of Object.entries(sent)) counts[node] = Math.max(counts[node] ?? 0, count);
+      for (const [node, count] of Object.entries(sent)) {
+        counts[node] = Math.max(counts[node] ?? 0, count);
+      }
       return tick();
     },
   };
 }
 
-/** Send with each letter how many you have delivered from each node. The receiver waits until it has delivered those. */
-export function causal(_node: Node, tellAll: (letter: Letter) => void, deliver: (message: string) => void) {
+/**
+ * Send with each letter how many you have delivered from each node. The
+ * receiver waits until it has delivered those.
+ */
+export function causal(
+  _node: Node,
+  tellAll: (letter: Letter) => void,
+  deliver: (message: string) => void,
+) {
   const delivered: Counts = {};
   let waiting: { letter: Letter; from: string }[] = [];
   const isReady = ({ letter }: { letter: Letter }) =>
-    Object.entries(letter.after ?? {}).every(([node, count]) => (delivered[node] ?? 0) >= count);
+    Object.entries(letter.after ?? {}).every(
+      ([node, count]) => (delivered[node] ?? 0) >= count,
+    );
 
   return {
     broadcast(message: string) {
@@ -41,7 +55,11 @@ export function causal(_node: Node, tellAll: (letter: Letter) => void, deliver: 
     },
     receive(letter: Letter, from: string) {
       waiting.push({ letter, from });
-      for (let next = waiting.find(isReady); next !== undefined; next = waiting.find(isReady)) {
+      for (
+        let next = waiting.find(isReady);
+        next !== undefined;
+        next = waiting.find(isReady)
+      ) {
         waiting = waiting.filter((each) => each !== next);
         delivered[next.from] = (delivered[next.from] ?? 0) + 1;
         deliver(next.letter.message);

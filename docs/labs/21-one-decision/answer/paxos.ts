@@ -2,15 +2,36 @@ import type { Handlers, Node, Timer } from "adrift-raft/node";
 
 type Proposal = { ballot: number; value: string };
 
-/** `round` counts this node's attempts. The other two are what it has answered to proposers. */
-type State = { round: number; promised: number; accepted: Proposal | null };
+/**
+ * `round` counts this node's attempts. The other two are what it has
+ * answered to proposers.
+ */
+type State = {
+  round: number;
+  promised: number;
+  accepted: Proposal | null;
+};
 
 /** Answers are kept by sender, so that a repeated one counts once. */
-type Attempt = Proposal & { promises: Map<string, Proposal | null>; acceptors: Set<string> };
+type Attempt = Proposal & {
+  promises: Map<string, Proposal | null>;
+  acceptors: Set<string>;
+};
 
-/** Any two majorities share a node. It either reports the earlier ballot's value, or rejects that ballot. */
-export default function paxos(node: Node, decide: (value: string) => void): Handlers {
-  const state: State = { round: 0, promised: 0, accepted: null, ...Object(node.saved) };
+/**
+ * Any two majorities share a node. It either reports the earlier
+ * ballot's value, or rejects that ballot.
+ */
+export default function paxos(
+  node: Node,
+  decide: (value: string) => void,
+): Handlers {
+  const state: State = {
+    round: 0,
+    promised: 0,
+    accepted: null,
+    ...Object(node.saved),
+  };
   const majority = Math.floor(node.ids.length / 2) + 1;
   let attempt: Attempt | null = null;
   let retry: Timer | null = null;
@@ -22,10 +43,18 @@ export default function paxos(node: Node, decide: (value: string) => void): Hand
   function begin(value: string) {
     save({ round: state.round + 1 });
     // No other node has this number, and this node never uses it again.
-    const ballot = state.round * node.ids.length + node.ids.indexOf(node.id);
-    attempt = { ballot, value, promises: new Map(), acceptors: new Set() };
+    const ballot =
+      state.round * node.ids.length + node.ids.indexOf(node.id);
+    attempt = {
+      ballot,
+      value,
+      promises: new Map(),
+      acceptors: new Set(),
+    };
     retry = node.after(100 + 100 * node.random(), () => begin(value));
-    for (const id of node.ids) node.send(id, { type: "prepare", ballot });
+    for (const id of node.ids) {
+      node.send(id, { type: "prepare", ballot });
+    }
   }
 
   return {
@@ -36,7 +65,11 @@ export default function paxos(node: Node, decide: (value: string) => void): Hand
     prepare({ ballot }, { src }) {
       if (ballot < state.promised) return;
       save({ promised: ballot });
-      node.send(src, { type: "promise", ballot, accepted: state.accepted });
+      node.send(src, {
+        type: "promise",
+        ballot,
+        accepted: state.accepted,
+      });
     },
 
     promise({ ballot, accepted }, { src }) {
@@ -45,10 +78,20 @@ export default function paxos(node: Node, decide: (value: string) => void): Hand
       if (attempt.promises.size >= majority) return;
       attempt.promises.set(src, accepted);
       if (attempt.promises.size < majority) return;
-      const reported = [...attempt.promises.values()].filter((each) => each !== null);
-      const [highest] = reported.sort((one, other) => other.ballot - one.ballot);
+      const reported = [...attempt.promises.values()].filter(
+        (each) => each !== null,
+      );
+      const [highest] = reported.sort(
+        (one, other) => other.ballot - one.ballot,
+      );
       attempt.value = highest?.value ?? attempt.value;
-      for (const id of node.ids) node.send(id, { type: "accept", ballot: attempt.ballot, value: attempt.value });
+      for (const id of node.ids) {
+        node.send(id, {
+          type: "accept",
+          ballot: attempt.ballot,
+          value: attempt.value,
+        });
+      }
     },
 
     accept({ ballot, value }, { src }) {

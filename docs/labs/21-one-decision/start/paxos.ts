@@ -1,14 +1,22 @@
 import type { Handlers, Node } from "adrift-raft/node";
 
-/** Runs on every node, at each start. This version has only the second phase, and no ballots. */
-export default function paxos(node: Node, decide: (value: string) => void): Handlers {
+/**
+ * Runs on every node, at each start. This version has only the second
+ * phase, and no ballots.
+ */
+export default function paxos(
+  node: Node,
+  decide: (value: string) => void,
+): Handlers {
   let acceptances = 0;
 
   return {
     /** A client wants this value to be the decision. */
     propose({ value }) {
       acceptances = 0;
-      for (const id of node.ids) node.send(id, { type: "accept", value });
+      for (const id of node.ids) {
+        node.send(id, { type: "accept", value });
+      }
     },
 
     /** The proposer `src` asks this node to accept a value. */

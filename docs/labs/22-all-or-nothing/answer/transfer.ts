@@ -1,6 +1,9 @@
 import type { Account, Handlers, Node } from "adrift-raft/labs";
 
-/** Saves each phase before it begins, and repeats its message until all shards have answered. */
+/**
+ * Saves each phase before it begins, and repeats its message until all
+ * shards have answered.
+ */
 export function coordinator(node: Node, shards: string[]): Handlers {
   let phase = node.saved;
   let waiting = new Set(shards);
@@ -34,7 +37,10 @@ export function coordinator(node: Node, shards: string[]): Handlers {
   };
 }
 
-/** Has no timer: after a yes, only the coordinator's decision can unlock the account. */
+/**
+ * Has no timer: after a yes, only the coordinator's decision can unlock
+ * the account.
+ */
 export function shard(node: Node, account: Account): Handlers {
   return {
     prepare() {

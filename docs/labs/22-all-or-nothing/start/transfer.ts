@@ -1,6 +1,8 @@
 import type { Account, Handlers, Node } from "adrift-raft/labs";
 
-/** Runs on n1, at each start. `shards` are the names of all other nodes. */
+/**
+ * Runs on n1, at each start. `shards` are the names of all other nodes.
+ */
 export function coordinator(node: Node, shards: string[]): Handlers {
   return {
     begin() {

@@ -1,6 +1,17 @@
-/** Your Raft. This file runs on every node. The names are those of Figure 2 of the paper; change whatever you like. */
+/**
+ * Your Raft. This file runs on every node. The names are those of
+ * Figure 2 of the paper; change whatever you like.
+ */
 
-import { type Body, errorCodes, type Handlers, type Node, Refusal, type Request, type Timer } from "adrift-raft/node";
+import {
+  type Body,
+  errorCodes,
+  type Handlers,
+  type Node,
+  Refusal,
+  type Request,
+  type Timer,
+} from "adrift-raft/node";
 
 /** An election timeout is between this and twice this. */
 const electionTimeoutMs = 300;
@@ -8,7 +19,10 @@ const heartbeatMs = 100;
 
 type Role = "follower" | "candidate" | "leader";
 /** An entry of a leader's own has the command `null` (§8). */
-type Entry = { term: number; command: { src: string; body: Body } | null };
+type Entry = {
+  term: number;
+  command: { src: string; body: Body } | null;
+};
 
 type RequestVote = { term: number };
 type VoteResult = { term: number; voteGranted: boolean };
@@ -26,14 +40,20 @@ export default function raft(node: Node): Handlers {
   let role: Role = "follower";
   let commitIndex = 0;
   const store = new Map<unknown, unknown>();
-  /** The election timer or, on a leader, the timer of the next heartbeat. */
+  /**
+   * The election timer or, on a leader, the timer of the next
+   * heartbeat.
+   */
   let timer: Timer | null = null;
-  /** The nodes that voted for this candidate. Emptied for each election. */
+  /**
+   * The nodes that voted for this candidate. Emptied for each election.
+   */
   const votes = new Set<string>();
 
   const report = (body: Body) => node.send("bench", body);
 
-  // Change the state only with these four functions: then the bench sees each change.
+  // Change the state only with these four functions: then the bench
+  // sees each change.
 
   function become(newRole: Role, term: number): void {
     if (term > currentTerm) {
@@ -55,19 +75,26 @@ export default function raft(node: Node): Handlers {
     report({ type: "raft_log", from, entries });
   }
 
-  /** Applies the entries up to `index`. The leader that received a request answers it. */
+  /**
+   * Applies the entries up to `index`. The leader that received a
+   * request answers it.
+   */
   function commit(index: number): void {
     if (index <= commitIndex) return;
     report({ type: "raft_commit", index });
     for (const { term, command } of log.slice(commitIndex, index)) {
       if (command === null) continue;
       const answer = execute(store, command.body);
-      if (role === "leader" && term === currentTerm) node.reply({ ...command, dest: node.id }, answer);
+      if (role === "leader" && term === currentTerm) {
+        node.reply({ ...command, dest: node.id }, answer);
+      }
     }
     commitIndex = index;
   }
 
-  /** §5.1: any message with a newer term makes its receiver a follower. */
+  /**
+   * §5.1: any message with a newer term makes its receiver a follower.
+   */
   function observeTerm(term: number): void {
     if (term <= currentTerm) return;
     if (role === "leader") resetElectionTimer();
@@ -78,19 +105,27 @@ export default function raft(node: Node): Handlers {
 
   function resetElectionTimer(): void {
     timer?.cancel();
-    timer = node.after(electionTimeoutMs * (1 + node.random()), startElection);
+    timer = node.after(
+      electionTimeoutMs * (1 + node.random()),
+      startElection,
+    );
   }
 
   function startElection(): void {
     become("candidate", currentTerm + 1);
     voteFor(node.id);
     resetElectionTimer();
-    for (const other of others) node.send(other, { type: "request_vote", term: currentTerm });
+    for (const other of others) {
+      node.send(other, { type: "request_vote", term: currentTerm });
+    }
     votes.clear();
     countVote(node.id);
   }
 
-  function onRequestVote({ term }: RequestVote, { src }: Request): void {
+  function onRequestVote(
+    { term }: RequestVote,
+    { src }: Request,
+  ): void {
     observeTerm(term);
     const isVoteFree = votedFor === null || votedFor === src;
     const voteGranted = term === currentTerm && isVoteFree;
@@ -98,12 +133,21 @@ export default function raft(node: Node): Handlers {
       voteFor(src);
       resetElectionTimer();
     }
-    node.send(src, { type: "vote_result", term: currentTerm, voteGranted });
+    node.send(src, {
+      type: "vote_result",
+      term: currentTerm,
+      voteGranted,
+    });
   }
 
-  function onVoteResult({ term, voteGranted }: VoteResult, { src }: Request): void {
+  function onVoteResult(
+    { term, voteGranted }: VoteResult,
+    { src }: Request,
+  ): void {
     observeTerm(term);
-    if (role === "candidate" && term === currentTerm && voteGranted) countVote(src);
+    if (role === "candidate" && term === currentTerm && voteGranted) {
+      countVote(src);
+    }
   }
 
   function countVote(voter: string): void {
@@ -116,12 +160,17 @@ export default function raft(node: Node): Handlers {
   // Heartbeats, which will carry the entries in stage 2 (§5.3)
 
   function replicate(): void {
-    for (const other of others) node.send(other, { type: "append_entries", term: currentTerm });
+    for (const other of others) {
+      node.send(other, { type: "append_entries", term: currentTerm });
+    }
     timer?.cancel();
     timer = node.after(heartbeatMs, replicate);
   }
 
-  function onAppendEntries({ term }: AppendEntries, { src }: Request): void {
+  function onAppendEntries(
+    { term }: AppendEntries,
+    { src }: Request,
+  ): void {
     observeTerm(term);
     if (term === currentTerm) {
       if (role === "candidate") become("follower", currentTerm);
@@ -134,15 +183,23 @@ export default function raft(node: Node): Handlers {
     observeTerm(term);
   }
 
-  /** Stage 2 begins here. The second parameter of a handler has the sender: `(body, { src })`. */
+  /**
+   * Stage 2 begins here. The second parameter of a handler has the
+   * sender: `(body, { src })`.
+   */
   function onClientRequest(): void {
-    throw new Refusal(errorCodes.temporarilyUnavailable, `${node.id} is not the leader`);
+    throw new Refusal(
+      errorCodes.temporarilyUnavailable,
+      `${node.id} is not the leader`,
+    );
   }
 
   // Each start, also after a crash
 
   report({ type: "raft_role", role, term: currentTerm });
-  if (votedFor !== null) report({ type: "raft_vote", term: currentTerm, for: votedFor });
+  if (votedFor !== null) {
+    report({ type: "raft_vote", term: currentTerm, for: votedFor });
+  }
   report({ type: "raft_log", from: 1, entries: log });
   resetElectionTimer();
 
@@ -157,15 +214,31 @@ export default function raft(node: Node): Handlers {
   };
 }
 
-/** The state machine: executes a client's request, and returns the answer. */
-function execute(store: Map<unknown, unknown>, { type, key, value, from, to }: Body): Body {
+/**
+ * The state machine: executes a client's request, and returns the
+ * answer.
+ */
+function execute(
+  store: Map<unknown, unknown>,
+  { type, key, value, from, to }: Body,
+): Body {
   if (type === "write") {
     store.set(key, value);
     return {};
   }
-  if (!store.has(key)) return new Refusal(errorCodes.keyDoesNotExist, `${key} has no value`).body;
+  if (!store.has(key)) {
+    return new Refusal(
+      errorCodes.keyDoesNotExist,
+      `${key} has no value`,
+    ).body;
+  }
   if (type === "read") return { value: store.get(key) };
-  if (store.get(key) !== from) return new Refusal(errorCodes.preconditionFailed, `${key} is not ${from}`).body;
+  if (store.get(key) !== from) {
+    return new Refusal(
+      errorCodes.preconditionFailed,
+      `${key} is not ${from}`,
+    ).body;
+  }
   store.set(key, to);
   return {};
 }
