@@ -11,6 +11,8 @@ import type { Grade, LabFailure } from "./grade.ts";
 import type { Hint } from "./hint.ts";
 import type { Lab, LabCheck } from "./lab.ts";
 import type { Mistake } from "./learner.ts";
+import type { Instruction } from "./steps/instruction.ts";
+import { excerptsOf, isChanged } from "./steps/listing.ts";
 
 /** The terminal, and the learner's code. */
 export type Page = {
@@ -79,6 +81,13 @@ export function mistakeText({ problem, place, output = [] }: Mistake, page: Page
 /** A hint, with its number. */
 export function hintText({ text }: Hint, number: number, { paint, columns }: Page): string {
   return `\n${paint("yellow", `Hint ${number}`)}\n${paragraphs(text, columns)}`;
+}
+
+/** An instruction, with the model's changes for it. */
+export function stepCodeText({ title, text, code }: Instruction, { paint, columns }: Page): string {
+  const painted = (line: string) => (isChanged(line) ? paint(line.startsWith("+") ? "green" : "red", line) : line);
+  const excerpts = excerptsOf(code).map((lines) => lines.map(painted).join("\n"));
+  return `\n${paint("yellow", `The model's code: ${title}`)}\n${paragraphs(text, columns)}\n${excerpts.join("\n …\n")}\n`;
 }
 
 /** How to attach a debugger to a run that stops at `places`, such as `tell.ts:12`. */

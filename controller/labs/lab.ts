@@ -22,8 +22,13 @@ export const labSchema = z.strictObject({
   reading: text,
   /** The file that the learner changes. */
   file: text,
-  /** Present if a command in any language may replace `file`. `library` is copied beside the learner's files. */
-  anyLanguage: z.strictObject({ library: text }).optional(),
+  /** The fingerprints of the starting files of earlier releases, which still count as untouched. */
+  earlierStarts: z.array(z.int()).default([]),
+  /**
+   * Present if a command in any language may replace `file`. `library` is copied beside the learner's files, and the
+   * page `protocol` describes the messages.
+   */
+  anyLanguage: z.strictObject({ library: text, protocol: text }).optional(),
   /**
    * Present if the lab starts with the learner's work in the folder `lab`. `note` is shown until that lab is passed. A file
    * that is handed in without a folder also counts for this lab if it contains `mark`.

@@ -62,3 +62,14 @@ test("given a save while the earlier stages run, then the new code does not wait
   await answer("raft-replicate", "A read is stale.");
   await shows(/A read is stale/);
 });
+
+test("given the last hint, then the code of this step is shown on request, and the learner's file stays", async () => {
+  const failure = { check: "best-effort", problem: "", found: "", picture: [], story: [], prints: [], again: null };
+  const judge = { ask: () => Promise.resolve({ results: [], failure }), interrupt: () => undefined };
+  const { workspace, loop, press, text } = startLoop("14", temporaryFolder(), judge as Judge);
+  await expect.poll(text).toContain("h: a hint");
+  for (const key of "ahhhaq") press(key);
+  await loop;
+  expect(text()).toMatch(/Hint 2.*The model's code: best effort.*\n\+ +node\.send\(/s);
+  expect(workspace.source).toBe(workspace.start);
+});

@@ -25,9 +25,12 @@ import {
   type Page,
   paragraphs,
   questionText,
+  stepCodeText,
 } from "./lab-text.ts";
 import { picturePage } from "./picture-page.ts";
 import { failureIn, gradeAfterTrials, type Result, type Session } from "./session.ts";
+import type { Instruction } from "./steps/instruction.ts";
+import { readInstructions } from "./steps/read-instructions.ts";
 import type { Workspace } from "./workspace.ts";
 
 /** The learner's keys. */
@@ -89,6 +92,8 @@ class Loop {
   #hintsShown = 0;
   /** The stage at which the learner is; `null` if the code does not run or has passed, and in labs without stages. */
   #stage: NonNullable<LabCheck["stage"]> | null = null;
+  /** The failing check's steps whose code has not been shown. Empty in labs with stages, which offer whole programs. */
+  #steps: readonly Instruction[] = [];
   /** Whether `q` was pressed. */
   #hasQuit = false;
   #isPassed = false;
@@ -206,6 +211,7 @@ class Loop {
     this.#stage = lab.checks.find(({ check }) => check === failure?.check)?.stage ?? null;
     this.#hints = failure === null ? [] : session.hintsFor(failure);
     this.#hintsShown = 0;
+    this.#steps = this.#stage === null ? readInstructions(lab).filter(({ check }) => check === failure?.check) : [];
     this.#picture = failure === null ? null : this.#pictureOf(failure);
     this.#isPassed = "results" in result && failure === null;
     const hasLargerCases = session.trySeeds !== undefined && haveLargerCases(lab.checks.map(({ check }) => check));
@@ -273,6 +279,10 @@ class Loop {
     } else if (key === "a" && this.#stageAnswer !== null) {
       const path = workspace.showAnswer(folder, this.#stageAnswer);
       this.#write(`\nA program that passes this stage is in ${path}. Compare it with yours, or copy it.\n`);
+    } else if (key === "a" && this.#offeredStep !== undefined) {
+      this.#write(stepCodeText(this.#offeredStep, page));
+      this.#steps = this.#steps.slice(1);
+      this.#writeKeys();
     }
   }
 
@@ -300,6 +310,7 @@ class Loop {
         : [this.#debugged === null ? "d: stop here in the debugger" : "d: end the debugger"]),
       ...(this.#isPassed ? ["a: a model answer"] : []),
       ...(this.#stageAnswer === null ? [] : ["a: an answer to this stage"]),
+      ...(this.#offeredStep === undefined ? [] : [`a: the code for "${this.#offeredStep.title}"`]),
       "q: end",
     ];
     const task = this.#stage === null ? "" : `The task of this stage is in ${this.#pathOf(this.#stage.page)}\n`;
@@ -312,6 +323,11 @@ class Loop {
     // It would contain the answer to the earlier lab.
     if (this.#setting.workspace.earlyNote !== undefined) return null;
     return this.#hintsShown < this.#hints.length ? null : (this.#stage?.answer ?? null);
+  }
+
+  /** The next step whose code the learner may ask for, after all hints. */
+  get #offeredStep(): Instruction | undefined {
+    return this.#hintsShown < this.#hints.length ? undefined : this.#steps[0];
   }
 
   get #watched(): string {

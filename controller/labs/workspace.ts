@@ -18,6 +18,7 @@ import type { Desk, Progress } from "./session.ts";
 import { stampOf } from "./stamp.ts";
 import { CodeFile, readText } from "./work/code-file.ts";
 import { filesOf, followProgram } from "./work/continued-work.ts";
+import { isEarlierStart } from "./work/starting-code.ts";
 
 export { labsFolderName } from "./own-files.ts";
 
@@ -63,6 +64,11 @@ export class Workspace implements Desk {
   /** The code with which the learner starts, or starts again. */
   get start(): string {
     return this.#earlier?.source ?? this.codeFile().start;
+  }
+
+  /** Whether `source` is starting code, of this release or an earlier one. */
+  isStart(source: string): boolean {
+    return [this.start, this.codeFile().start].includes(source) || isEarlierStart(this.#lab, source);
   }
 
   /** The note for a learner who has not passed the lab that this one continues; otherwise `undefined`. */

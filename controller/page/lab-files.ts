@@ -5,6 +5,7 @@ import { haveLargerCases } from "../labs/checks.ts";
 import { isExperiment } from "../labs/experiment-bundle.ts";
 import { readLabs } from "../labs/lab-folders.ts";
 import { readProgram } from "../labs/lab-programs.ts";
+import { readInstructions } from "../labs/steps/read-instructions.ts";
 import type { TabLab } from "./labs/tab-lab.ts";
 
 /** Reads all labs with the texts of their files. */
@@ -15,10 +16,12 @@ export function readTabLabs(): readonly TabLab[] {
     return {
       ...lab,
       task: taskOf("README.md"),
+      protocol: lab.anyLanguage === undefined ? null : taskOf(lab.anyLanguage.protocol),
+      instructions: readInstructions({ ...lab, path }),
       start: textOf(`start/${lab.file}`),
       answer: textOf(`answer/${lab.file}`),
       stages: lab.checks.flatMap(({ check, stage }) =>
-        stage === undefined ? [] : [{ check, task: taskOf(stage.page), answer: textOf(`${stage.answer}/${lab.file}`) }],
+        stage === undefined ? [] : [{ check, task: taskOf(stage.page) }],
       ),
       // Drop local re-exports: a tab cannot import files, and the question's run does not call them.
       example: textOf(lab.question.run.program).replace(/^export .* from "\..*\n/gm, ""),

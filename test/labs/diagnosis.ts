@@ -14,8 +14,8 @@ import type { Lab } from "../../controller/labs/lab.ts";
 import { gradeText, mistakeText, type Page } from "../../controller/labs/lab-text.ts";
 import type { Bundle, Mistake } from "../../controller/labs/learner.ts";
 import { realRunsFile } from "../../controller/labs/real-servers.ts";
+import type { Step } from "../../controller/labs/steps/read-steps.ts";
 import { messageOf } from "../../device/errors.ts";
-import type { Step } from "./steps.ts";
 
 /** What a learner gets after a save. */
 export type Diagnosis = {

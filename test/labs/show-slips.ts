@@ -6,12 +6,12 @@ import { program } from "commander";
 import { Judge } from "../../controller/labs/judge/judge.ts";
 import type { Lab } from "../../controller/labs/lab.ts";
 import { findLab, readLabs } from "../../controller/labs/lab-folders.ts";
+import type { Step } from "../../controller/labs/steps/read-steps.ts";
 import { messageOf } from "../../device/errors.ts";
 import { applied } from "../fuzz/changes.ts";
 import { print, wholeNumber } from "../fuzz/options.ts";
 import { type Diagnosis, diagnose } from "./diagnosis.ts";
 import { drawSlips, type Slip, slipText } from "./slips.ts";
-import type { Step } from "./steps.ts";
 
 type Options = {
   readonly count: number;

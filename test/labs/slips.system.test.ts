@@ -3,12 +3,13 @@
 import { afterAll, describe, expect, test } from "vitest";
 import { Judge } from "../../controller/labs/judge/judge.ts";
 import { readLabs } from "../../controller/labs/lab-folders.ts";
+import { readSteps } from "../../controller/labs/steps/read-steps.ts";
 import { applied } from "../fuzz/changes.ts";
 import { wholeNumber } from "../fuzz/options.ts";
 import { testSeed } from "../seed.ts";
 import { diagnose } from "./diagnosis.ts";
+import { distinctSteps } from "./distinct-steps.ts";
 import { drawSlips, slipText } from "./slips.ts";
-import { distinctSteps, readSteps } from "./steps.ts";
 
 const slipsPerLab = wholeNumber(process.env["ADRIFT_SLIPS"] ?? "2");
 

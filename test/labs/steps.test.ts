@@ -7,8 +7,10 @@ import { allChecks } from "../../controller/labs/checks.ts";
 import { grade } from "../../controller/labs/grade.ts";
 import { readLabs } from "../../controller/labs/lab-folders.ts";
 import { readProgram } from "../../controller/labs/lab-programs.ts";
+import { readInstructions } from "../../controller/labs/steps/read-instructions.ts";
+import { readSteps } from "../../controller/labs/steps/read-steps.ts";
 import { bundleWork } from "./diagnosis.ts";
-import { distinctSteps, readSteps } from "./steps.ts";
+import { distinctSteps } from "./distinct-steps.ts";
 
 const isThorough = inject("isThorough");
 
@@ -23,6 +25,25 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       const items = textOf(page).match(/^\d+\. .*/gm) ?? [];
       expect(quotes, page).not.toEqual([]);
       expect(items.filter((item) => !quotes.some((quote) => item.startsWith(quote)))).toEqual([]);
+    }
+  });
+
+  test("each check has instructions, which fit above the editor", () => {
+    const instructions = readInstructions(lab);
+    expect([...new Set(instructions.map(({ check }) => check))]).toEqual(lab.checks.map(({ check }) => check));
+    for (const { text, lookFor } of instructions) {
+      expect(text.length, text).toBeLessThanOrEqual(240);
+      if ([19, 21, 23].includes(lab.number)) expect(lookFor?.length, text).toBeLessThanOrEqual(130);
+    }
+  });
+
+  test.runIf(lab.file.endsWith(".ts"))("the code of each step is the model's, and fits into 72 columns", () => {
+    const instructions = readInstructions(lab);
+    for (const [at, { previous, program, fields }] of steps.entries()) {
+      expect((previous + program).match(/.{73,}/g)).toBeNull();
+      expect(fields.has("shows")).toBe(program === previous);
+      const shown = instructions[at]?.code.filter((line) => !line.startsWith("-")).map((line) => `${line.slice(1)}\n`);
+      if (program !== previous) expect(shown?.join("")).toBe(program);
     }
   });
 

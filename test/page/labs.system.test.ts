@@ -73,7 +73,7 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
     await page.getByText("n1 is down").waitFor();
     await button(page, "To the end").click();
     await button(page, "line 8").click();
-    await button(page, "a hint (1 of 3)").click();
+    await button(page, "Hint").click();
     await page.getByText("Which node could still send it to n3?").waitFor();
 
     await replaceCode(page, applyPatch(fileOfLab("answer/tell.ts"), fileOfLab("wrong/remembers-100-messages.patch")));
@@ -144,7 +144,7 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
     const page = await open("labs.html#19");
     await page.locator("fieldset button").first().click();
     await button(page, "Change the code").click();
-    await button(page, "Your task").click();
+    await button(page, "Whole task").click();
     await page.getByRole("heading", { name: "Stage 1: elect" }).waitFor();
     await page.getByRole("link", { name: "the protocol" }).first().click();
     await page.getByText("Here n0 asks n1 for its vote").waitFor();
@@ -168,9 +168,12 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
     await button(page, "Change the code").waitFor();
     await findBarriers("what happens");
     await button(page, "Change the code").click();
-    await button(page, "a hint (1 of 3)").click();
+    await button(page, "Hint").click();
     await button(page, "Play").waitFor();
     await findBarriers("a failure with a hint");
+    await button(page, "Show this step's code").click();
+    await page.locator(".listing ins").getByText("node.send(other").waitFor();
+    await findBarriers("the model's code");
     await replaceCode(page, fileOfLab("answer/tell.ts"));
     await page.getByRole("heading", { name: "Passed" }).waitFor();
     await findBarriers("a lab that is passed");

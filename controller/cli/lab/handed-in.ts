@@ -86,9 +86,14 @@ function labOfFile({ path, name }: Place, labs: readonly Lab[]): Lab | undefined
   const file = originalName(name).toLowerCase();
   const named = labs.filter((lab) => lab.continues === undefined && [lab.file, pythonFileOf(lab)].includes(file));
   if (named.length < 2) return named[0];
-  const code = readTextFile(path, savedWorkBytesMax);
-  const longLinesOf = (lab: Lab) => readProgram(lab, `start/${file}`).match(/\S.{40,}/g) ?? [];
-  const begun = named.filter((lab) => longLinesOf(lab).some((line) => code.includes(line)));
+  // Releases wrap the same statements and comments differently.
+  const unwrapped = (text: string) => text.replaceAll(/[\s,*]/g, "");
+  const code = unwrapped(readTextFile(path, savedWorkBytesMax));
+  const linesOf = (lab: Lab) =>
+    readProgram(lab, `start/${file}`)
+      .split(/(?<=[;{/]|\},)$/m)
+      .map(unwrapped);
+  const begun = named.filter((lab) => linesOf(lab).some((line) => line.length > 36 && code.includes(line)));
   if (begun.length === 1) return begun[0];
   const names = named.map((lab) => lab.name).join(" or ");
   throw new Error(`It may belong to ${names}. Move it into a folder with one of these names.`);

@@ -7,6 +7,7 @@ import { messageOf } from "../../../device/errors.ts";
 import { groupBy } from "../../../device/lists.ts";
 import type { Lab } from "../../labs/lab.ts";
 import { startFolderOf } from "../../labs/lab-programs.ts";
+import { isEarlierStart } from "../../labs/work/starting-code.ts";
 import { labsFolderName, Workspace } from "../../labs/workspace.ts";
 import { totalLimits } from "./archive.ts";
 import { type Item, leavesOf, originalName, pythonFileOf, readItem } from "./handed-in.ts";
@@ -164,12 +165,12 @@ function writeLabFolder(lab: Lab, { code, beside, python }: LooseCode, scratch: 
 function isUntouched(lab: Lab, path: string): boolean {
   const start = startFolderOf(lab);
   const codeOf = (folder: string, file: string) => readTextFile(join(folder, file)).replaceAll(/\s/g, "");
+  const isStart = (file: string) =>
+    codeOf(path, file) === codeOf(start, file) || isEarlierStart(lab, codeOf(path, file));
   try {
     const files = readdirSync(start).filter((file) => existsSync(join(path, file)));
     const program = new Workspace(lab, path).command ?? [lab.file];
-    return (
-      files.some((file) => program.includes(file)) && files.every((file) => codeOf(path, file) === codeOf(start, file))
-    );
+    return files.some((file) => program.includes(file)) && files.every(isStart);
   } catch {
     // Grading reports why the file cannot be read.
     return false;

@@ -130,7 +130,7 @@ function merge({ source, author, serial, prediction, progress, versions, shared 
   if (source !== undefined && source !== shared.source && source !== present.source) {
     // The response to this tab's previous change may have been lost.
     const isOwn = present.author === author && present.serial < serial;
-    if (isOwn || [shared.source, code.start, workspace.start].includes(present.source))
+    if (isOwn || present.source === shared.source || workspace.isStart(present.source))
       code.replace({ source, author, serial }, "edit");
     else code.add({ source, atMs: Date.now(), reason: "conflict" });
   }

@@ -38,7 +38,6 @@ export class Attempt {
   readonly isChecking = signal(false);
   /** How many larger random cases the current code has passed. */
   readonly seeds = signal(0);
-  readonly hintsShown = signal(0);
   /** The internal error that prevented the latest check or example. Reset when the next one begins. */
   readonly fault = signal<string | null>(null);
   /** Changes when the code is replaced other than by typing, so that the editor must show it. */
@@ -74,28 +73,6 @@ export class Attempt {
   get isPassed(): boolean {
     const result = this.result.value;
     return result !== null && "results" in result && result.failure === null;
-  }
-
-  /** The hints for the current failure, starting with the one for a common mistake. */
-  get hints(): readonly string[] {
-    // They assume that the code passes the earlier lab.
-    if (this.earlyNote !== undefined) return [];
-    const failure = failureIn(this.result.value);
-    return failure === null ? [] : this.#session.hintsFor(failure).map(({ text }) => text);
-  }
-
-  /** The stage whose check fails; `undefined` if none does, and in labs without stages. */
-  get stage(): TabLab["stages"][number] | undefined {
-    const failure = failureIn(this.result.value);
-    return this.lab.stages.find(({ check }) => check === failure?.check);
-  }
-
-  /** The model answer that the learner may see: that of the lab once it is passed, or that of a stage after all hints. */
-  get answer(): string | null {
-    if (this.isPassed) return this.lab.answer;
-    // It would contain the answer to the earlier lab.
-    if (this.earlyNote !== undefined) return null;
-    return this.hintsShown.value < this.hints.length ? null : (this.stage?.answer ?? null);
   }
 
   /** The note for a learner who has not passed the lab that this one continues; otherwise `undefined`. */
@@ -205,12 +182,9 @@ export class Attempt {
   }
 
   #show(result: Result): void {
-    const before = this.hints.join();
     this.isChecking.value = false;
     this.seeds.value = 0;
     this.result.value = result;
-    // Hints stay while the learner tries out what they say.
-    if (this.hints.join() !== before) this.hintsShown.value = 0;
     if (!("problem" in result)) void this.#showRun(result.failure);
   }
 

@@ -24,7 +24,7 @@ export function StuckNote({ labName }: { readonly labName: string }) {
   const lessons = before.slice(before.findLastIndex(({ lab }) => lab) + 1);
   return (
     <p class="small">
-      Still stuck? You can go on and return later. A model answer appears once you pass.
+      Still stuck? You can go on and return later.
       {lessons.map((step, at) => (
         <span key={step.id}>
           {at === 0 ? " Look again at: " : " · "}

@@ -1,14 +1,13 @@
-/** The result for the current code: the checks that pass, or the smallest failure with its hints. */
+/** The result for the current code: the checks that pass, or the smallest failure. */
 
 import { useErrorBoundary } from "preact/hooks";
 import { count } from "../../base/words.ts";
 import type { Grade } from "../../labs/grade.ts";
 import { type Attempt, problemOf, stopPlaceOf } from "./attempt.ts";
-import { StuckNote } from "./earlier-steps.tsx";
 import { Figures } from "./figure-view.tsx";
 import { Markdown, withCode } from "./markdown.tsx";
 import { Place, RunView } from "./run-view.tsx";
-import { startOf } from "./store/code.ts";
+import { isStartOf } from "./store/code.ts";
 import type { TabLab } from "./tab-lab.ts";
 
 type ResultViewProps = {
@@ -25,7 +24,7 @@ function verdictOf({ lab, source, isPassed, isChecking, fault, result: { value: 
   if (result === null || isChecking.value) return ["", "…", "Checking"];
   if ("problem" in result) return ["stops", "!", "Does not run"];
   if (isPassed) return ["passes", "✓", "Passed"];
-  if (source === startOf(lab)) return ["", "›", "Your turn"];
+  if (isStartOf(lab, source)) return ["", "›", "Your turn"];
   const held = result.results.filter((each) => each.isPassed).length;
   if (held === 0) return ["fails", "✕", "Fails"];
   return ["fails", "✕", `${held} of ${lab.checks.length} guarantees ${held === 1 ? "holds" : "hold"}`];
@@ -68,7 +67,9 @@ export function ResultView({ attempt, onPlace }: ResultViewProps) {
     <>
       {problem}
       {failure !== null && (
-        <Hints attempt={attempt} promise={`"${failed?.name}": ${failure.promise ?? failed?.promise}`} />
+        <p class="small">
+          The guarantee "{failed?.name}": {failure.promise ?? failed?.promise}.
+        </p>
       )}
       {/* The run appears in one piece, so that its table pushes nothing away. */}
       {trace !== undefined && <RunView failure={failure} trace={trace} onPlace={onPlace} />}
@@ -112,31 +113,6 @@ function Promises({ checks, grade }: { readonly checks: TabLab["checks"]; readon
         );
       })}
     </ul>
-  );
-}
-
-function Hints({ attempt, promise }: { readonly attempt: Attempt; readonly promise: string }) {
-  const { hints } = attempt;
-  const shown = attempt.hintsShown.value;
-  return (
-    <div class="hints" aria-live="polite">
-      <span class="small">The guarantee {promise}. </span>
-      {hints.slice(0, shown).map((hint, at) => (
-        <Markdown key={at} text={hint} />
-      ))}
-      {shown > 0 && shown === hints.length && attempt.answer === null && <StuckNote labName={attempt.lab.name} />}
-      {shown < hints.length && (
-        <button
-          type="button"
-          class="quiet"
-          onClick={() => {
-            attempt.hintsShown.value += 1;
-          }}
-        >
-          a hint ({shown + 1} of {hints.length})
-        </button>
-      )}
-    </div>
   );
 }
 

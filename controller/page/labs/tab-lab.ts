@@ -1,15 +1,19 @@
 /** A lab as the page gets it: with the texts of its files. */
 
 import type { Lab } from "../../labs/lab.ts";
+import type { Instruction } from "../../labs/steps/instruction.ts";
 
 export type TabLab = Omit<Lab, "path"> & {
   /** The task, as Markdown. */
   readonly task: string;
+  /** In a lab for any language: the page on its messages, as Markdown. */
+  readonly protocol: string | null;
+  readonly instructions: readonly Instruction[];
   /** The learner's file: the starting version, and the model answer. */
   readonly start: string;
   readonly answer: string;
-  /** In a long lab: the task of each check, and an answer that passes up to it. */
-  readonly stages: readonly { readonly check: string; readonly task: string; readonly answer: string }[];
+  /** In a long lab: the task of each check. */
+  readonly stages: readonly { readonly check: string; readonly task: string }[];
   /** The program whose run answers the question. */
   readonly example: string;
   /** Whether code that has passed is tried in larger random cases. */

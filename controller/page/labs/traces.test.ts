@@ -30,11 +30,11 @@ test.each(labs)("lab $number has a trace for its starting file and for its quest
   }
 });
 
-test("a schedule that passes has the logs after each line, and names the boards that refuse a vote", () => {
+test("a schedule that passes has the logs after each line, and names the nodes that refuse a vote", () => {
   const { panels } = traced(labs.find(({ number }) => number === 6)?.answer ?? "", "figure-8");
   const hasA = (at: number) => panels.at(at)?.cards.filter(({ log }) => log?.some(({ text }) => text === '"A"')).length;
   expect(panels).toHaveLength(16);
-  expect(panels[8]).toMatchObject({ place: "own.ts:13", text: expect.stringContaining("n2 refuses.") });
+  expect(panels[8]).toMatchObject({ place: "own.ts:16", text: expect.stringContaining("n2 refuses.") });
   expect([5, 6, 12, -1].map(hasA)).toEqual([1, 2, 3, 0]);
 });
 
@@ -60,5 +60,5 @@ test.each([
 
 test("given a schedule that loses an entry too early, then the failure explains that", () => {
   const { problem } = traced(labs.find(({ number }) => number === 6)?.start ?? "", "figure-8");
-  expect(problem).toBe('"A" was replaced, but no board had applied it yet.');
+  expect(problem).toBe('"A" was replaced, but no node had applied it yet.');
 });

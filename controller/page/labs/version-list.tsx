@@ -1,6 +1,7 @@
 /** The earlier versions of a lab's code, to read and to go back to. */
 
 import { useEffect, useState } from "preact/hooks";
+import { isEarlierStart } from "../../labs/work/starting-code.ts";
 import { describeVersion, type Version } from "../../labs/work/versions.ts";
 import type { Attempt } from "./attempt.ts";
 import { readVersions } from "./store/folder-sync.ts";
@@ -10,7 +11,7 @@ type VersionListProps = { readonly attempt: Attempt; readonly onChoose: (source:
 export function VersionList({ attempt: { lab, source }, onChoose }: VersionListProps) {
   const [versions, setVersions] = useState<readonly Version[] | null>(null);
   useEffect(() => void readVersions(`lab ${lab.name}`).then(setVersions), [source]);
-  const shown = versions?.filter((version) => version.source !== lab.start);
+  const shown = versions?.filter(({ source }) => source !== lab.start && !isEarlierStart(lab, source));
   return (
     <div class="versions">
       <p>

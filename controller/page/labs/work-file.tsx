@@ -5,7 +5,7 @@ import { count, listed } from "../../base/words.ts";
 import { formatSavedWork, parseSavedWork, type SavedWork, savedWorkBytesMax } from "../../labs/course/saved-work.ts";
 import { coursePath } from "../tab/page-course.ts";
 import { finishStep, keep, readKept, stateOf } from "../tab/progress.ts";
-import { changeCode, startOf } from "./store/code.ts";
+import { changeCode, isStartOf, startOf } from "./store/code.ts";
 import type { TabLab } from "./tab-lab.ts";
 
 type WorkFileProps = { readonly labs: readonly TabLab[]; readonly onNote: (text: string) => void };
@@ -55,7 +55,7 @@ function workOf(name: string, labs: readonly TabLab[]): SavedWork {
   const saved = labs.flatMap((lab) => {
     const { source = startOf(lab), prediction = null, progress } = readKept(`lab ${lab.name}`);
     // The file cannot hold the recorded runs by which a terminal's labs are graded.
-    const isBegun = !lab.needsTerminal && (source !== startOf(lab) || prediction !== null);
+    const isBegun = !lab.needsTerminal && (!isStartOf(lab, source) || prediction !== null);
     return isBegun ? [[lab.name, { source, prediction, isPassed: progress?.isPassed === true }] as const] : [];
   });
   return {
@@ -72,7 +72,10 @@ function restore(work: SavedWork, labs: readonly TabLab[]): string {
     return saved === undefined || lab.needsTerminal ? [] : [{ lab, ...saved }];
   });
   const replaced = found
-    .filter(({ lab, source }) => ![undefined, startOf(lab), source].includes(readKept(`lab ${lab.name}`).source))
+    .filter(({ lab, source }) => {
+      const present = readKept(`lab ${lab.name}`).source ?? source;
+      return present !== source && !isStartOf(lab, present);
+    })
     .map(({ lab }) => `lab ${lab.number}`);
   if (
     replaced.length > 0 &&

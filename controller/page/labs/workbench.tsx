@@ -6,29 +6,26 @@ import { failureIn } from "../../labs/session.ts";
 import type { Reason } from "../../labs/work/versions.ts";
 import { type Attempt, stopPlaceOf } from "./attempt.ts";
 import { EarlyNote } from "./earlier-steps.tsx";
-import { Markdown } from "./markdown.tsx";
+import { useGuide } from "./guide/guide.ts";
+import { HelpPanel } from "./guide/help-panel.tsx";
+import { InstructionCard } from "./guide/instruction-card.tsx";
 import { ResultView, Verdict } from "./result-view.tsx";
 import { lineOf } from "./run-view.tsx";
 import { startOf } from "./store/code.ts";
 import type { LabEditor, MarkedLine } from "./tools.ts";
 import { VersionList } from "./version-list.tsx";
 
-/** The paragraph that sets the task, with its numbered guarantees. */
-const briefPattern = /\*\*Your task.*?(?=\n\r?\n(?!1\.))/s;
-
 export function Workbench({ attempt }: { readonly attempt: Attempt }) {
-  const { lab, stage, answer } = attempt;
+  const { lab } = attempt;
+  const answer = attempt.isPassed ? lab.answer : null;
+  const guide = useGuide(attempt);
+  const showsHelp = guide.panel.value !== null;
   const editor = useRef<LabEditor | null>(null);
   const [chosen, choose] = useState<"code" | "answer" | "versions">("code");
   const shown = chosen === "answer" && answer === null ? "code" : chosen;
   const result = attempt.result.value;
-  const [showsTask, showTask] = useState(false);
-  const [showsBrief, showBrief] = useState(attempt.source === startOf(lab));
   const [isWide, widen] = useState(false);
   const [isReset, setReset] = useState(false);
-  // The stage's task stays while the code does not run.
-  const stageTask = useRef("");
-  stageTask.current = stage?.task ?? stageTask.current;
   useEffect(() => editor.current?.mark(markedLines(attempt)), [result]);
   useEffect(() => attempt.replacements.subscribe(() => editor.current?.replace(attempt.source)), [attempt]);
   const goTo = (line: number): void => {
@@ -45,6 +42,7 @@ export function Workbench({ attempt }: { readonly attempt: Attempt }) {
   return (
     <main class={isWide ? "lab wide-result" : "lab"}>
       <section class="left" aria-label="Code">
+        <InstructionCard guide={guide} />
         <p class="files">
           <button type="button" aria-pressed={shown === "code"} onClick={() => choose("code")}>
             {lab.file}
@@ -67,28 +65,11 @@ export function Workbench({ attempt }: { readonly attempt: Attempt }) {
         <p class="lab-brief small" hidden={!isReset || attempt.source !== startOf(lab)}>
           <b>Your previous code is kept under "earlier versions".</b>
         </p>
-        <div class="lab-brief" hidden={!showsBrief}>
-          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
-          <div tabIndex={0}>
-            <Markdown text={briefPattern.exec(lab.task)?.[0] ?? ""} />
-          </div>
-          <p class="small">
-            Your code is checked as you type. The tab "Your task" has the details.{" "}
-            <button type="button" class="quiet" onClick={() => showBrief(false)}>
-              hide
-            </button>
-          </p>
-        </div>
       </section>
       <section class="right" aria-label="Result" aria-busy={attempt.isChecking.value}>
         <Verdict attempt={attempt} />
-        <p class="files">
-          <button type="button" aria-pressed={!showsTask} onClick={() => showTask(false)}>
-            What happens
-          </button>
-          <button type="button" aria-pressed={showsTask} onClick={() => showTask(true)}>
-            Your task
-          </button>
+        <HelpPanel guide={guide} />
+        <p class="files" hidden={showsHelp}>
           <button type="button" onClick={() => attempt.showExample()}>
             The question
           </button>
@@ -97,13 +78,9 @@ export function Workbench({ attempt }: { readonly attempt: Attempt }) {
           </button>
         </p>
         {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
-        <div class="outcome" key={showsTask} tabIndex={0}>
+        <div class="outcome" hidden={showsHelp} tabIndex={0}>
           <EarlyNote attempt={attempt} />
-          {showsTask ? (
-            <Markdown text={`${stageTask.current}\n${lab.task}`.replace(/^# (?=Stage|Lab)/gm, "## ")} />
-          ) : (
-            <ResultView attempt={attempt} onPlace={goTo} />
-          )}
+          <ResultView attempt={attempt} onPlace={goTo} />
         </div>
       </section>
     </main>

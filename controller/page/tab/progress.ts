@@ -16,6 +16,8 @@ export type Kept = StepWork &
     readonly shared?: StepWork;
     /** Whether its code has given way to other code in `my-labs`. Reset when the learner closes the notice. */
     readonly hasConflict?: boolean;
+    /** In a lab: the index of the instruction that the learner chose last. */
+    readonly instruction?: number;
   };
 
 declare global {

@@ -2,6 +2,7 @@ title: Two threads and a counter
 minutes: 10
 reading: "Tanenbaum and Van Steen, Distributed Systems, chapter 3.1"
 file: add.ts
+earlierStarts: [793980047]
 
 question:
   text: |

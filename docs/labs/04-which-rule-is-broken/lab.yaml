@@ -2,6 +2,7 @@ title: Which rule is broken?
 minutes: 20
 reading: "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014), figure 2"
 file: rules.ts
+earlierStarts: [3486566767, 613338178]
 
 question:
   text: |

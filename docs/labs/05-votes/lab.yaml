@@ -2,6 +2,7 @@ title: Votes
 minutes: 25
 reading: "Ongaro, Consensus: Bridging Theory and Practice (2014), sections 3.4 and 3.6.1"
 file: votes.ts
+earlierStarts: [2362127722]
 
 question:
   text: |

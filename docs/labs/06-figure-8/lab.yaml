@@ -2,6 +2,7 @@ title: Figure 8
 minutes: 30
 reading: "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014), figure 8"
 file: schedule.ts
+earlierStarts: [3020638363, 76690879]
 
 question:
   text: |

@@ -2,6 +2,7 @@ title: Your own machine
 minutes: 25
 reading: "Schneider, Implementing Fault-Tolerant Services Using the State Machine Approach (1990)"
 file: bank.ts
+earlierStarts: [3392894933]
 
 question:
   text: |

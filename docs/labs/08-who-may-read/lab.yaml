@@ -2,6 +2,7 @@ title: Who may read?
 minutes: 20
 reading: "Ongaro, Consensus: Bridging Theory and Practice (2014), section 6.4"
 file: lease.ts
+earlierStarts: [4260856320]
 
 question:
   text: |

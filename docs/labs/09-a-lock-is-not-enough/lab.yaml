@@ -2,6 +2,7 @@ title: A lock is not enough
 minutes: 25
 reading: "Kleppmann, How to do distributed locking (2016)"
 file: store.ts
+earlierStarts: [810627583]
 
 question:
   text: |

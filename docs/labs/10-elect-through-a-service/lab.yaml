@@ -2,6 +2,7 @@ title: Elect through a coordination service
 minutes: 25
 reading: "Hunt and others, ZooKeeper: Wait-free coordination for Internet-scale systems (2010), section 2.4"
 file: candidate.ts
+earlierStarts: [24727539]
 
 question:
   text: |

@@ -2,6 +2,7 @@ title: Answer first or copy first?
 minutes: 20
 reading: "Kleppmann, Designing Data-Intensive Applications (2017), chapter 5"
 file: leader.ts
+earlierStarts: [2948955369]
 
 question:
   text: |

@@ -2,6 +2,7 @@ title: Which records can be lost?
 minutes: 20
 reading: "Kafka's documentation, Design, section Replication"
 file: losses.ts
+earlierStarts: [3127610000]
 
 question:
   text: |

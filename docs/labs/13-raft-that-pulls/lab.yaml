@@ -2,6 +2,7 @@ title: Raft that pulls
 minutes: 30
 reading: "Kafka's KIP-595, A Raft Protocol for the Metadata Quorum; Ongaro, Consensus: Bridging Theory and Practice (2014), section 3.6.2"
 file: commit.ts
+earlierStarts: [3482758638]
 
 question:
   text: |

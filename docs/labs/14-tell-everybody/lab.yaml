@@ -2,6 +2,7 @@ title: Tell everybody
 minutes: 30
 reading: "Cachin, Guerraoui and Rodrigues, Introduction to Reliable and Secure Distributed Programming, chapter 3"
 file: tell.ts
+earlierStarts: [414568678]
 
 question:
   text: |

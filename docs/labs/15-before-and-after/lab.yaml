@@ -2,6 +2,7 @@ title: Before and after
 minutes: 30
 reading: "Lamport, Time, Clocks, and the Ordering of Events in a Distributed System (1978)"
 file: order.ts
+earlierStarts: [3456908980]
 
 question:
   text: |

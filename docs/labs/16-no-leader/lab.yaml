@@ -2,6 +2,7 @@ title: No leader at all
 minutes: 25
 reading: "Attiya, Bar-Noy and Dolev, Sharing Memory Robustly in Message-Passing Systems (1995)"
 file: register.ts
+earlierStarts: [2324157314]
 
 question:
   text: |

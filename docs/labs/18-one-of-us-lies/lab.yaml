@@ -2,6 +2,7 @@ title: One of us lies
 minutes: 40
 reading: "Bracha, Asynchronous Byzantine Agreement Protocols (1987)"
 file: tell.ts
+earlierStarts: [845207730]
 
 question:
   text: |

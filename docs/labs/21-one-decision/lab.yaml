@@ -2,6 +2,7 @@ title: One decision
 minutes: 60
 reading: "Lamport, Paxos Made Simple, section 2"
 file: paxos.ts
+earlierStarts: [587410985]
 
 question:
   text: |

@@ -2,6 +2,7 @@ title: All or nothing
 minutes: 40
 reading: "Gray and Lamport, Consensus on Transaction Commit (2006)"
 file: transfer.ts
+earlierStarts: [1086130763]
 
 question:
   text: |

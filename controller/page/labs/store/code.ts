@@ -1,5 +1,6 @@
 /** Changes a lab's code in the browser's storage. */
 
+import { isEarlierStart } from "../../../labs/work/starting-code.ts";
 import { type Reason, versionsAfter } from "../../../labs/work/versions.ts";
 import { keep, readKept } from "../../tab/progress.ts";
 import type { TabLab } from "../tab-lab.ts";
@@ -9,6 +10,11 @@ const author = `tab ${crypto.getRandomValues(new Uint32Array(2)).join("")}`;
 /** The code with which the learner starts a lab, or starts it again. */
 export function startOf({ continues, start }: TabLab): string {
   return (continues && readKept(`lab ${continues.lab}`).source) ?? start;
+}
+
+/** Whether the learner has not changed the code, which may be from an earlier release. */
+export function isStartOf(lab: TabLab, source: string): boolean {
+  return source === startOf(lab) || isEarlierStart(lab, source);
 }
 
 /** Replaces the stored code, which may be newer than this tab's, and leaves a version of it. */

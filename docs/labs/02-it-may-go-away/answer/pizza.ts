@@ -1,6 +1,9 @@
 import type { Handlers, Node } from "adrift-raft/node";
 
-/** Send each order again until the shop has confirmed it, also after a restart. */
+/**
+ * Send each order again until the shop has confirmed it, also after a
+ * restart.
+ */
 export function phone({ saved, save, send, after }: Node): Handlers {
   const open = new Set((saved as number[] | null) ?? []);
   const order = (number: number) => {
@@ -23,7 +26,9 @@ export function phone({ saved, save, send, after }: Node): Handlers {
   };
 }
 
-/** Count order numbers, not messages, and save them before you confirm. */
+/**
+ * Count order numbers, not messages, and save them before you confirm.
+ */
 export function shop({ saved, save, send }: Node): Handlers {
   const orders = new Set((saved as number[] | null) ?? []);
   return {

@@ -2,10 +2,10 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CheckName } from "../../controller/labs/checks.ts";
-import type { Lab } from "../../controller/labs/lab.ts";
-import { readProgram } from "../../controller/labs/lab-programs.ts";
-import { applyPatch } from "../../controller/labs/patch.ts";
+import type { CheckName } from "../checks.ts";
+import type { Lab } from "../lab.ts";
+import { readProgram } from "../lab-programs.ts";
+import { applyPatch } from "../patch.ts";
 
 /** An instruction, and the work of a learner who has followed the task up to it. */
 export type Step = {
@@ -13,6 +13,10 @@ export type Step = {
   readonly page: string;
   /** The instruction's first words, as on that page. */
   readonly instruction: string;
+  /** The section's lines `# NAME: VALUE`. */
+  readonly fields: ReadonlyMap<string, string>;
+  /** The program before this step, and after it. */
+  readonly previous: string;
   readonly program: string;
   /** How many runs on real benches the learner has made. */
   readonly realRuns: number;
@@ -27,23 +31,19 @@ export function readSteps(lab: Lab): readonly Step[] {
   const start = lab.continues === undefined ? "start" : `../${lab.continues.lab}/answer`;
   let program = readProgram(lab, `${start}/${lab.file}`);
   return sections.map((section) => {
-    const field = (name: string) => new RegExp(`^# ${name}: (.+)`, "m").exec(section)?.[1];
+    const lines = [...section.matchAll(/^# ([a-z ]+): (.+)/gm)];
+    const fields = new Map(lines.map(([, name = "", value = ""]) => [name, value]));
     const [, page, instruction] = /^## (\S+): (.+)/.exec(section) ?? [];
-    const fails = /^# passes$/m.test(section) ? null : lab.checks.find(({ check }) => check === field("fails"))?.check;
+    const fails = /^# passes$/m.test(section)
+      ? null
+      : lab.checks.find(({ check }) => check === fields.get("fails"))?.check;
     if (page === undefined || instruction === undefined || fails === undefined) {
       throw new RangeError(`${path}: expected "## PAGE: WORDS", then "# fails: CHECK" or "# passes", in:\n${section}`);
     }
-    const becomes = field("becomes");
+    const previous = program;
+    const becomes = fields.get("becomes");
     if (becomes !== undefined) program = readProgram(lab, becomes);
     if (/^[-+]/m.test(section)) program = applyPatch(program, section);
-    return { page, instruction, program, realRuns: Number(field("real runs") ?? 0), fails };
-  });
-}
-
-/** Leaves out the steps that repeat the previous one, because their instruction needed no work. */
-export function distinctSteps(steps: readonly Step[]): readonly Step[] {
-  return steps.filter(({ program, realRuns, fails }, at) => {
-    const previous = steps[at - 1];
-    return program !== previous?.program || realRuns !== previous.realRuns || fails !== previous.fails;
+    return { page, instruction, fields, previous, program, realRuns: Number(fields.get("real runs") ?? 0), fails };
   });
 }

@@ -1,0 +1,107 @@
+/** The current instruction of a lab, with the buttons for more help. */
+
+import { StuckNote } from "../earlier-steps.tsx";
+import { Markdown, withCode } from "../markdown.tsx";
+import type { Guide, Panel } from "./guide.ts";
+
+type Props = { readonly guide: Guide };
+
+/** Stands above the learner's code. */
+export function InstructionCard({ guide }: Props) {
+  const { lab, earlyNote } = guide.work;
+  const { text, lookFor } = guide.instruction;
+  const opener = (panel: Panel, label: string, look: string) => (
+    <button type="button" class={look} aria-expanded={guide.panel.value === panel} onClick={() => guide.toggle(panel)}>
+      {label}
+    </button>
+  );
+  return (
+    <section class="instruction" aria-label="Instruction">
+      <Heading guide={guide} />
+      <p>{withCode(text)}</p>
+      {lookFor !== undefined && (
+        <p class="look-for">
+          <b>Look for:</b> {withCode(lookFor)}
+        </p>
+      )}
+      <div class="guide-row">
+        <button type="button" class="guide-button" onClick={() => guide.showNextHint()}>
+          {guide.hint.value === null ? "Hint" : "Next hint"}
+        </button>
+        {/* The code would give away the answer to the lab that this one continues. */}
+        {earlyNote === undefined && opener("code", "Show this step's code", "guide-button")}
+        {opener("task", "Whole task", "quiet pushed")}
+        {lab.protocol !== null && opener("protocol", "Protocol", "quiet")}
+      </div>
+      <div aria-live="polite">
+        <Hint guide={guide} />
+      </div>
+    </section>
+  );
+}
+
+/** In a lab with stages, the steps of each stage are counted from 1. */
+function Heading({ guide }: Props) {
+  const { instruction } = guide;
+  const { instructions, stages } = guide.work.lab;
+  const stage = stages.findIndex(({ check }) => check === instruction.check);
+  const steps = instructions.filter(({ check }) => stage === -1 || check === instruction.check);
+  const arrow = (to: number, label: string, text: string) => (
+    <button
+      type="button"
+      class="guide-button"
+      aria-label={label}
+      aria-disabled={!(to in instructions)}
+      hidden={instructions.length === 1}
+      onClick={() => guide.choose(to)}
+    >
+      {text}
+    </button>
+  );
+  return (
+    <div class="guide-row">
+      <h2 aria-live="polite">
+        {stage !== -1 && <small>Stage {stage + 1} · </small>}
+        {instructions.length === 1
+          ? "Your task"
+          : `Step ${steps.indexOf(instruction) + 1} of ${steps.length}: ${instruction.title}`}
+        {guide.isDone && (
+          <span class="step-done" role="img" aria-label="done">
+            ✓
+          </span>
+        )}
+      </h2>
+      {arrow(guide.at.value - 1, "Previous step of the task", "‹")}
+      {arrow(guide.at.value + 1, "Next step of the task", "Next step ›")}
+    </div>
+  );
+}
+
+function Hint({ guide }: Props) {
+  const text = guide.hint.value;
+  if (text === null) return null;
+  const { hints, earlierFailing } = guide;
+  // The hint for a common mistake has no number once that mistake is gone.
+  const number = hints.indexOf(text) + 1;
+  const hide = (): void => {
+    guide.hint.value = null;
+  };
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
+    <div class="step-hint" key={text} tabIndex={0}>
+      <div class="guide-row">
+        <b>Hint {number > 0 && `${number} of ${hints.length}`}</b>
+        {earlierFailing !== null && (
+          <button type="button" class="quiet" onClick={() => guide.choose(earlierFailing)}>
+            An earlier step fails: go there
+          </button>
+        )}
+        <button type="button" class="quiet pushed" onClick={hide}>
+          Hide
+        </button>
+      </div>
+      <Markdown text={text} />
+      {number === hints.length && <StuckNote labName={guide.work.lab.name} />}
+    </div>
+  );
+}
