@@ -76,6 +76,18 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
     await page.getByText("a majority").waitFor();
   });
 
+  test("on a phone, a long diagram shows the present, scrolls back, and can be read as text", async () => {
+    const page = await open(storyLink("duel", 99), phone);
+    const diagram = page.getByRole("figure", { name: "Space-time diagram" });
+    await diagram.getByText("“prepare 1” from n1 reaches n2").waitFor({ state: "attached" });
+    await expect.poll(() => diagram.evaluate(({ scrollLeft }) => scrollLeft)).toBeGreaterThan(phone.viewport.width);
+    await (await barrierFinder(page))("a diagram");
+    const picture = () => diagram.locator("canvas").evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());
+    const present = await picture();
+    await diagram.evaluate((element) => element.scrollTo(0, 0));
+    await expect.poll(picture).not.toBe(present);
+  });
+
   test("the reader goes to a step by the list, takes over, and returns by the link and by the browser", async () => {
     const page = await open("", { reducedMotion: "reduce" });
     await page.getByRole("heading", { name: "3. Raft" }).click();

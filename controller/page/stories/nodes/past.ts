@@ -107,11 +107,13 @@ export function emphasizeSince(earlier: Past, past: Past): Past {
   };
 }
 
-/** A cut is shown on the side that has lost more of its peers. */
+/** A cut is shown on the side that has lost more of its peers, or else on the side with the later name. */
 function bandsOf({ row, isAlive, band, cutFrom }: NodeState, nodes: readonly NodeState[]): readonly OpenBand[] {
   if (!isAlive) return [{ row, look: "down", label: "down" }];
   const bands: OpenBand[] = band ? [{ ...band, row, look: "bar" }] : [];
-  if (nodes.some((other) => cutFrom.includes(other.row) && other.cutFrom.length <= cutFrom.length)) {
+  const losesMore = (other: NodeState): boolean =>
+    other.cutFrom.length === cutFrom.length ? other.row < row : other.cutFrom.length < cutFrom.length;
+  if (nodes.some((other) => cutFrom.includes(other.row) && losesMore(other))) {
     const label = cutFrom.length === nodes.length - 1 ? "cut off" : `cut off from ${cutFrom.join(", ")}`;
     bands.push({ row, look: "cut", label });
   }
