@@ -18,7 +18,7 @@ export function fateAt({ end, progress, isLost }: Arrow, now: number): "travels"
 
 /** How far an arrow has come at its end. */
 export function progressOf({ end, progress, isLost }: Arrow): number {
-  if (end === null) return progresses.waiting;
+  if (end === null) return progress ?? progresses.waiting;
   return progress ?? (isLost ? progresses.lost : 1);
 }
 

@@ -17,6 +17,7 @@ const strokes = {
   faint: { rank: 2, width: 1, alpha: 0.3 },
 } as const;
 const tipRadius = 5;
+const headGap = 3;
 const lettersMax = 32;
 
 /** @param left The width of the column of names. */
@@ -37,7 +38,9 @@ export function drawDiagram(sheet: Sheet, data: DiagramData, left: number): void
   canvas.fillStyle = theme.grid;
   for (const { start, end } of folds) canvas.fillRect(x(start), 0, x(Math.min(end, now)) - x(start), height);
   drawRows(sheet);
-  for (const band of bands) drawBand(sheet, band);
+  // A band that lasts reaches a little beyond the present, or one that has just begun would have no length.
+  const ahead = { ...sheet, now: now + shadeHalf / (x(1) - x(0)) };
+  for (const band of bands) drawBand(band.end === null ? ahead : sheet, band);
   for (const arrow of arrows) drawMessage(sheet, arrow);
   for (const mark of marks) drawMark(sheet, mark);
   canvas.clearRect(0, 0, left, height);
@@ -45,7 +48,7 @@ export function drawDiagram(sheet: Sheet, data: DiagramData, left: number): void
   const labels = [
     ...marks.toReversed().map((mark) => markLabel(sheet, mark)),
     ...folds.map((fold) => foldLabel(sheet, fold)),
-    ...bands.toReversed().map((band) => bandLabel(sheet, band, left)),
+    ...bands.map((band) => bandLabel(sheet, band, left)),
     ...arrowLabels(sheet, arrows.toReversed()),
   ];
   const tips = arrows.filter(({ fate }) => fate !== "arrived").map(({ line: [, to] }) => square(to.x, to.y, tipRadius));
@@ -87,10 +90,11 @@ function colourOfArrow({ theme }: Sheet, { tone }: Arrow): string {
   return tone ? colourOf(tone, theme) : theme["ink-2"];
 }
 
-/** Shortens a line whose head a mark would hide. */
+/** Shortens a line whose head a mark or a bar would hide. */
 function stopBefore(marks: readonly Box[], [from, to]: Line): Line {
   const mark = marks.find(({ x, y }) => Math.hypot(x - to.x, y - to.y) < 1);
-  return [from, mark ? along(to, from, mark.width / 2 / Math.hypot(to.x - from.x, to.y - from.y)) : to];
+  if (mark) return [from, along(to, from, mark.width / 2 / Math.hypot(to.x - from.x, to.y - from.y))];
+  return [from, { x: to.x, y: to.y - Math.sign(to.y - from.y) * headGap }];
 }
 
 function square(x: number, y: number, radius: number): Box {
@@ -123,6 +127,7 @@ function markLabel(sheet: Sheet, mark: Mark): RankedLabel {
   const x = sheet.x(at);
   const ys = [markRadii[look], shadeHalf].flatMap((distance) => besideRow(sheet, row, distance));
   const spots = ys.flatMap((y) => ([0, 1, -1] as const).map((side) => ({ x, y, side })));
+  if (at === sheet.now) spots.unshift({ x: x + markRadii[look] + 1, y: yOf(sheet, row), side: 1 });
   return {
     ...labelOf(sheet, mark, spots),
     ...(look === "print" && { face: "code" }),
@@ -136,6 +141,7 @@ function bandLabel(sheet: Sheet, band: Band, left: number): RankedLabel {
   const ys = besideRow(sheet, band.row, band.look === "cut" || band.look === "down" ? shadeHalf : sheet.barHeight / 2);
   const xs = [from, from + shadeHalf, (from + to) / 2];
   const spots = ys.flatMap((y) => xs.map((x): Spot => ({ x, y, side: 1 })));
+  if (band.look === "down") spots.unshift({ x: from + shadeHalf, y: yOf(sheet, band.row), side: 1 });
   // A band that lasts can have its label in the future, which is empty.
   if (band.end === null) spots.push({ x: to + shadeHalf, y: yOf(sheet, band.row), side: 1 });
   return { ...labelOf(sheet, band, spots), ...(band.look === "cut" && { colour: sheet.theme.cut }) };

@@ -29,6 +29,7 @@ export function font(size: number, weight: number): string {
   return `${weight} ${size}px "Atkinson Hyperlegible Next", system-ui, sans-serif`;
 }
 
+/** Strokes a line through these points. */
 export function strokeLine(canvas: CanvasRenderingContext2D, from: Point, ...points: readonly Point[]): void {
   canvas.beginPath();
   canvas.moveTo(from.x, from.y);
@@ -50,6 +51,7 @@ export function fillHead(canvas: CanvasRenderingContext2D, from: Point, to: Poin
   canvas.fill();
 }
 
+/** The circle remains the current path, so that `stroke` gives it a rim. */
 export function fillDisc(canvas: CanvasRenderingContext2D, x: number, y: number, radius: number, colour: string): void {
   canvas.beginPath();
   canvas.arc(x, y, radius, 0, 2 * Math.PI);

@@ -24,6 +24,7 @@ type OpenBand = Omit<Band, "start" | "end">;
 
 /** The time that a move takes in the diagram. */
 const durations = { travel: 1, change: 0.5, other: 0.25 } as const;
+const waitingProgresses = [0.55, 0.82, 0.28] as const;
 
 /** Collects the moves of one run. */
 export class PastRecorder {
@@ -51,12 +52,26 @@ export class PastRecorder {
     const marks = [...this.#pending.splice(0), ...nodes.flatMap((node) => this.#newNotes(node))];
     const lasting = nodes.flatMap((node) => bandsOf(node, nodes));
     const begun = lasting.filter((band) => !before.bands.some((old) => old.end === null && isSame(old, band)));
-    const otherwise = marks.length + begun.length > 0 ? durations.change : durations.other;
+    const otherwise =
+      marks.length + begun.length > 0 || messages.some(({ id }) => !this.#arrows.has(id))
+        ? durations.change
+        : durations.other;
     const now = before.now + (messages.some(({ progress }) => progress === 1) ? durations.travel : otherwise);
     for (const { id, sentMove, from, to, label, tone = 0, variant, isReply = false, progress, loss } of messages) {
       const start = this.#arrows.get(id)?.start ?? this.#times[sentMove] ?? before.now;
       const end = progress === 1 ? now : null;
-      this.#arrows.set(id, { from, to, label, tone: variant || tone, isReply, start, end, isLost: loss !== undefined });
+      const waiting = end === null && { progress: this.#arrows.get(id)?.progress ?? this.#freeProgress(to) };
+      this.#arrows.set(id, {
+        from,
+        to,
+        label,
+        tone: variant || tone,
+        isReply,
+        start,
+        end,
+        isLost: loss !== undefined,
+        ...waiting,
+      });
     }
     this.#times.push(now);
     const isOver = (old: Band): boolean => old.end === null && !lasting.some((band) => isSame(old, band));
@@ -71,6 +86,12 @@ export class PastRecorder {
       marks: [...before.marks, ...marks.map((mark) => ({ ...mark, at: now }))],
     };
     return this.#past;
+  }
+
+  /** Messages for one receiver wait at different distances, so that each can be seen. */
+  #freeProgress(receiver: string): number {
+    const taken = [...this.#arrows.values()].filter(({ to }) => to === receiver).map(({ progress }) => progress);
+    return waitingProgresses.find((progress) => !taken.includes(progress)) ?? waitingProgresses[0];
   }
 
   #newNotes({ row, isAlive, notes = [] }: NodeState): readonly Omit<Mark, "at">[] {

@@ -8,7 +8,7 @@ import { type FilmMessage, isFetch, isVote } from "../../film/film-message.ts";
 import type { Point } from "../../table/geometry.ts";
 import { colourOf } from "../theme.ts";
 import type { Slit } from "./disconnections.ts";
-import { type Drawing, type PlacedView } from "./drawing.ts";
+import type { Drawing, PlacedView } from "./drawing.ts";
 import { drawFetches } from "./fetches.ts";
 import { routeOf } from "./message-route.ts";
 
