@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { effortOf, mainSteps, optionalSteps, pathOf, titleOf } from "../../controller/labs/course/course.ts";
+import { mainSteps, optionalSteps, pathOf, timeOf, titleOf } from "../../controller/labs/course/course.ts";
 import { readCourse } from "../../controller/labs/course/read-course.ts";
 import { solutions } from "../../controller/page/tab/tries/solutions.fixture.ts";
 import { button, lacksBrowser } from "../browser.fixture.ts";
@@ -46,7 +46,7 @@ describe.skipIf(lacksBrowser)("the course", () => {
     for (const { title, steps } of course) {
       await page.goto(addressOf(mainSteps(steps).at(-1).address));
       for (const step of optionalSteps(steps)) {
-        await link(page, `${titleOf(step)} (${effortOf(step)})`).click();
+        await link(page, `Optional · ${titleOf(step)} (${timeOf([step])})`).click();
         await reachStep(page, step);
         await page.getByText(`${title}, optional`).waitFor();
       }

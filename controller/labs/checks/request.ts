@@ -138,15 +138,15 @@ const outOfOrder: LongCase = {
 
 /** The phone stops sending an order that the shop has, even if the first acknowledgement is lost. */
 function endOfRetries(restarts: boolean, lostAnswers: 0 | 1): LongCase {
-  function play(learner: Learner, orders: number): { run: ScriptedRun; lastSent: readonly Message[] } {
+  function play(learner: Learner, orders: number, messagesMax: number): ScriptedRun {
     const run = new ScriptedRun(learner, programOf(learner), ids, view);
     let answers = 0;
     run.isLate = ({ src, dest }) => src === "shop" && dest === "phone" && ++answers <= lostAnswers;
     for (let number = 1; number <= orders; number += 1) run.request("phone", { type: "tap", number });
     if (restarts) for (const id of ids) run.restart(id);
     waitForTotal(run, orders);
-    run.passYear();
-    return { run, lastSent: lastMessagesOfPhone(run) };
+    run.passYear(messagesMax);
+    return run;
   }
   return {
     sizes: [1, 3],
@@ -156,12 +156,16 @@ function endOfRetries(restarts: boolean, lostAnswers: 0 | 1): LongCase {
         lostAnswers === 0 ? "Every message arrives." : "The shop's first answer is lost. All other messages arrive.",
         ...(restarts ? ["Both restart, without what they had not saved."] : []),
       ];
-      const { run, lastSent } = play(learner, orders);
+      const run = play(learner, orders, 1_000);
+      const lastSent = lastMessagesOfPhone(run);
       const loss = run.finding(judgeLoss, sentences);
       if (loss !== null || !containsOrder(learner, lastSent)) return loss;
-      // Once more, so that the learner does not see what the other shop has printed.
+      // The learner sees a shorter run, without what the new shop has printed.
       const problem = "The phone never stops sending an order that the shop already has.";
-      return play(learner, orders).run.finding(() => problem, [...sentences, "A year later, phone is still sending."]);
+      return play(learner, orders, 5 * orders).finding(
+        () => problem,
+        [...sentences, "A year later, phone is still sending."],
+      );
     },
   };
 }

@@ -7,7 +7,7 @@ import { RunFrame } from "./run-frame.tsx";
 import { beforeChoice, runWithTimeout, type TimeoutRun, timeoutsMs } from "./timeout-run.ts";
 
 const task =
-  "n2 sends heartbeats, pauses three times, and then dies. n1 suspects that n2 is dead when it hears nothing for a whole timeout. Choose one that notices the death soon, but takes no pause for a death.";
+  "n2 sends heartbeats, pauses three times, and then dies. After a timeout of silence, n1 suspects that n2 is dead. Choose a timeout that is quick, but not fooled by a pause.";
 
 export function TimeoutExercise({ step }: { readonly step: CourseStep }) {
   const [chosenMs, setChosenMs] = useState<number | null>(null);

@@ -4,7 +4,6 @@ import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import {
   type CourseStep,
-  effortOf,
   mainSteps,
   optionalSteps,
   stepBeside,
@@ -67,8 +66,8 @@ export function StepFrame({ step, children, heading = titleOf(step), besideTitle
             </a>
           )}
           {isAtEnd && adjacent?.isOptional && (
-            <a href={hrefOf(adjacent.address)}>
-              {titleOf(adjacent)} ({effortOf(adjacent)})
+            <a class="optional-step" href={hrefOf(adjacent.address)}>
+              Optional · {titleOf(adjacent)} ({timeOf([adjacent])})
             </a>
           )}
         </p>
