@@ -44,6 +44,22 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
   const reach = (page: Page, step: string, phase = "done") =>
     page.locator(`main[data-step="${step}"][data-phase="${phase}"]`).waitFor();
 
+  test("a reader takes a story of nodes over, breaks its guarantee by keyboard, and returns", async () => {
+    const page = await open(storyLink("commit"), phone);
+    const expectNoBarriers = await barrierFinder(page);
+    await button(page, "try it from here").click();
+    await button(page, "move $150").click();
+    await expectNoBarriers("the controls");
+    await button(page, "deliver").first().press("Enter");
+    await page.getByText('n2 receives "−$150" from n1.').first().waitFor();
+    await page.keyboard.press("Enter");
+    await page.getByText("n3 has committed, but n2 has aborted.").waitFor();
+    await button(page, "Undo").click();
+    await page.getByText("Holds so far").waitFor();
+    await button(page, "back to the story").click();
+    await page.getByText("A bank spreads").waitFor();
+  });
+
   test.each(storyList)(
     "a phone shows each step of $id as Node.js computes it, with its picture and Next",
     async ({ id }) => {

@@ -75,7 +75,7 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
     ],
     draw: (random) => caseOf(holders.map(() => drawPayments(random))),
     judge: (run) => judge(run, isSumChecked),
-    byHand: { requestsAt, judge: (run) => judge(run, isSumChecked) },
+    byHand: { requestsAt, isTooEarly, judge: (run) => judge(run, isSumChecked) },
     narrator,
     cardOf(world, id) {
       const label = world.peek(id, { type: "view" })?.["deed"]?.label ?? "";
@@ -137,6 +137,10 @@ function requestsAt(node: string, { calls }: PlayedRun): readonly Offer[] {
   if (node === "store" || last?.answer === null) return [];
   const token = last?.body["token"] ?? Math.max(0, ...calls.map(({ body }) => body["token"])) + 1;
   return [{ label: `pay 10 with token ${token}`, body: { type: "pay", token, amount: 10, msg_id: 1 } }];
+}
+
+function isTooEarly(node: string, _request: unknown, { calls }: PlayedRun): boolean {
+  return node !== "store" && calls.some((call) => call.node === node && call.answer === null);
 }
 
 function drawPayments(random: Random): readonly number[] {

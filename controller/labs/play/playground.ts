@@ -64,6 +64,11 @@ export class Playground implements PlayedRun {
     for (const move of play.moves) this.take(move);
   }
 
+  /** What a move has broken. The rules' `review` may find more at the end. */
+  get problem(): string | null {
+    return this.#problem;
+  }
+
   get isSettled(): boolean {
     return this.#pending.size === 0 && this.#nextEvent() === null;
   }
@@ -83,10 +88,14 @@ export class Playground implements PlayedRun {
     };
   }
 
-  /** Plays a move. One that does not apply is skipped, since any other order of events is a valid run too. */
-  take(move: Move): void {
+  /**
+   * Plays a move. One that does not apply is skipped, since any other order of events is a valid run too.
+   *
+   * @param onEvent Called after each event, with what `next` and `run` have turned out to be.
+   */
+  take(move: Move, onEvent?: (event: Action) => void): void {
     if (move.kind === "run") {
-      this.#run();
+      this.#run(onEvent);
       return;
     }
     this.#moves.push(move);
@@ -99,12 +108,16 @@ export class Playground implements PlayedRun {
     if (move.atUs === undefined) this.#passOwnMessages();
     const isPower = move.kind === "crash" || move.kind === "restart";
     this.world.runUntil(move.atUs ?? this.world.nowUs + (isPower ? durationUs.power : durationUs.event));
+    const next = move.kind === "next" ? this.#nextEvent() : null;
+    if (next !== null) this.world.runUntil(next.dueUs);
+    const event = next?.action ?? move;
     this.#move = move;
-    this.#apply(move);
+    this.#apply(event);
     this.#finishTurns();
     this.#move = undefined;
     if (move.atUs === undefined) this.#passOwnMessages();
     this.#judge();
+    onEvent?.(event);
   }
 
   /** The trace of all moves so far. */
@@ -124,12 +137,12 @@ export class Playground implements PlayedRun {
     };
   }
 
-  #run(): void {
+  #run(onEvent?: (event: Action) => void): void {
     const endUs = Math.max(this.world.nowUs, this.#nextEvent()?.dueUs ?? 0) + runMax.us;
     for (let events = 0; events < runMax.events && this.#problem === null; events += 1) {
       const next = this.#nextEvent();
       if (next === null || (next.dueUs >= endUs && next.action.kind === "timer")) return;
-      this.take({ kind: "next" });
+      this.take({ kind: "next" }, onEvent);
     }
   }
 
@@ -141,7 +154,9 @@ export class Playground implements PlayedRun {
     }
     if (move.kind === "timer" && this.#clockOf(move.node).dueUs > horizonUs)
       return `${move.node} has no timer this time.`;
-    return move.kind === "request" && !this.world.isAlive(move.node) ? `${move.node} is down.` : null;
+    if (move.kind !== "request") return null;
+    if (!this.world.isAlive(move.node)) return `${move.node} is down.`;
+    return this.#rules.isTooEarly?.(move.node, move.body, this) ? `${move.node} has not answered yet this time.` : null;
   }
 
   #apply(action: Action): unknown {
@@ -166,20 +181,17 @@ export class Playground implements PlayedRun {
       case "plug":
         return this.#setCable(action.node, action.kind);
       case "cut":
-        return world.cut(action.cable, action.direction);
       case "heal":
-        return world.heal(action.cable);
+        recording.pulled = null;
+        return action.kind === "cut" ? world.cut(action.cable, action.direction) : world.heal(action.cable);
       case "reconnect":
         recording.pulled = null;
         for (const cable of recording.cuts) world.heal(cable);
         return;
       case "next":
-      case "run": {
-        const next = this.#nextEvent();
-        if (next === null) return;
-        world.runUntil(next.dueUs);
-        return this.#apply(next.action);
-      }
+      case "run":
+        // Nothing is due.
+        return;
       default:
         return action satisfies never;
     }

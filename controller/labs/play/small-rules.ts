@@ -2,25 +2,25 @@
 
 import type { Body, Program } from "../../../device/node/index.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
+import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import type { SmallCase, SmallRun } from "../../../sim/nodes/surprises.ts";
 import type { Offer, PlayedRun, Rules } from "./rules.ts";
 
 /** What such a lab adds for playing by hand. */
-export type ByHand = {
-  readonly requestsAt: Rules["requestsAt"];
-  /** Judges a run that may go on. `isOver`: it cannot, and only messages from or to dead nodes were lost. */
+export type ByHand = Pick<Rules, "requestsAt" | "isTooEarly"> & {
+  /** Judges a run that may go on. `isOver`: it cannot, and had only faults that the lab allows. */
   readonly judge: (run: SmallRun, isOver: boolean) => string | null;
 };
 
 /** Allows the crashes and restarts that the case has as surprises. */
-export function smallRules(program: Program, small: SmallCase, { requestsAt, judge }: ByHand): Rules {
+export function smallRules(program: Program, small: SmallCase, { judge, ...requests }: ByHand): Rules {
   const { surprises, restarting, view } = small;
   /** A dead node keeps its last view. */
   const views = new Map<string, Body>();
   return {
     start: hostOf(program),
     view,
-    requestsAt,
+    ...requests,
     allows: (fault, node) =>
       surprises.includes("restarts") ? (restarting?.includes(node) ?? true) : fault === "crash",
     judge({ ids, world, calls, isSettled }) {
@@ -29,10 +29,9 @@ export function smallRules(program: Program, small: SmallCase, { requestsAt, jud
       for (const id of ids) if (!dead.has(id)) views.set(id, (view && world.peek(id, view)) ?? {});
       const isUp = (name: string) => ids.includes(name) && !dead.has(name);
       const deadMax = surprises.includes("dies") ? (ids.length - 1) / 2 : 0;
-      const isOver =
-        isSettled &&
-        dead.size <= deadMax &&
-        !log.some((event) => event.kind === "message" && event.lost && isUp(event.by) && isUp(event.message.dest));
+      const isLoss = (event: NodeEvent) =>
+        event.kind === "message" && event.lost && isUp(event.by) && isUp(event.message.dest);
+      const isOver = isSettled && dead.size <= deadMax && (surprises.includes("cut") || !log.some(isLoss));
       return judge({ surprises: [], places: [], calls, views, dead, log, isEndless: false }, isOver);
     },
   };

@@ -1,11 +1,11 @@
 /** A coordinator and two shards, for the story of two-phase commit. */
 
-import type { Program } from "../../../../device/node/index.ts";
+import type { Body, Program } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import type { Line, Machine, Variant } from "../../table/model.ts";
 import { arrivalsAt, tallyOf } from "./arrivals.ts";
 import type { RowState } from "./past.ts";
-import { Script, type ScriptSettings } from "./script.ts";
+import { type ByHand, Script, type ScriptSettings } from "./script.ts";
 import { answersAt } from "./seat.ts";
 
 /** The nodes that hold an account. */
@@ -17,12 +17,12 @@ const variants: Readonly<Record<string, Variant>> = { commit: 5, abort: 3 };
 /** A run in which n1 moves money from n2 to n3. */
 export class Bank extends Script {
   constructor(program: Program) {
-    super({ ids: ["n1", ...shards], program, cardOf, rowOf, labelOf });
+    super({ ids: ["n1", ...shards], program, cardOf, rowOf, labelOf, byHand });
   }
 
   /** Starts the transfer, and delivers its first messages. */
   transfer(amount: number): void {
-    this.request("a person", "n1", { type: "transfer", changes: { n2: -amount, n3: amount } });
+    this.request("a person", "n1", transferOf(amount));
     this.deliver();
   }
 
@@ -39,6 +39,25 @@ export class Bank extends Script {
     const accounts = shards.map((id) => this.world.peek(id, { type: "read" }) ?? {});
     return accounts.every(({ balance, isLocked }, at) => expected[at] === (isLocked ? "locked" : balance));
   }
+}
+
+const byHand: ByHand = {
+  guarantee: "no shard commits while the other aborts.",
+  rules: () => ({
+    requestsAt: (node, { calls }) =>
+      node === "n1" && calls.length === 0
+        ? [30, 150].map((amount) => ({ label: `move $${amount}`, body: transferOf(amount) }))
+        : [],
+    judge({ world }) {
+      const shardWith = (outcome: string) => shards.find((id) => Object(world.savedBy(id)).outcome === outcome);
+      const [committed, aborted] = [shardWith("commit"), shardWith("abort")];
+      return committed && aborted ? `${committed} has committed, but ${aborted} has aborted.` : null;
+    },
+  }),
+};
+
+function transferOf(amount: number): Body {
+  return { type: "transfer", changes: { n2: -amount, n3: amount } };
 }
 
 function cardOf(id: string, world: NodeWorld): Partial<Machine> {

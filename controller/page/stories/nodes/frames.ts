@@ -3,6 +3,7 @@
 import type { Body } from "../../../../device/node/index.ts";
 import type { Message, TableData } from "../../table/model.ts";
 import type { Timeline } from "../../table/timeline.ts";
+import type { Handover } from "./hand-run.ts";
 import { type Past, pastBetween } from "./past.ts";
 
 /** The table after one move of a script. */
@@ -14,6 +15,8 @@ export type Frame = Omit<TableData, "messages"> & {
   readonly calls: readonly ScriptedCall[];
   readonly timeline?: Timeline;
   readonly past?: Past;
+  /** Present if the reader can take over here. */
+  readonly handover?: Handover;
 };
 
 /** A client's request. Its times are numbers of moves; `answer` and `toMove` are `null` while the client waits. */

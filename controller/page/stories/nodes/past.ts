@@ -18,7 +18,12 @@ export type RowState = {
 /** The diagram after a move. The pasts of one run share their `rows`. */
 export type Past = DiagramData & { readonly now: number };
 
-type NodeState = RowState & { readonly row: string; readonly isAlive: boolean; readonly cutFrom: readonly string[] };
+/** A node after a move. */
+export type NodeState = RowState & {
+  readonly row: string;
+  readonly isAlive: boolean;
+  readonly cutFrom: readonly string[];
+};
 type MovedMessage = Message & { readonly id: number; readonly sentMove: number };
 type OpenBand = Omit<Band, "start" | "end">;
 
@@ -39,6 +44,16 @@ export class PastRecorder {
 
   constructor(rows: readonly string[]) {
     this.#past = { rows, arrows: [], bands: [], marks: [], now: 0 };
+  }
+
+  /** A recorder that goes on from the last move, independently of this one. */
+  copy(): PastRecorder {
+    const copy = new PastRecorder([]);
+    copy.#past = this.#past;
+    copy.#times.push(...this.#times);
+    for (const [id, arrow] of this.#arrows) copy.#arrows.set(id, arrow);
+    for (const [row, labels] of this.#labels) copy.#labels.set(row, labels);
+    return copy;
   }
 
   /** Adds a mark to the next move. */

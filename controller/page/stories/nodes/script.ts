@@ -2,29 +2,27 @@
 
 import type { Body, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
-import { cableBetween, type Flight, meshOf, NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import { sidesOf } from "../../../report/trace/world-recording.ts";
-import type { Cable, Machine, Message } from "../../table/model.ts";
+import { cableBetween, type Flight, NodeWorld } from "../../../../sim/nodes/nodes.ts";
+import type { Rules } from "../../../labs/play/rules.ts";
+import { sidesOf, WorldRecording } from "../../../report/trace/world-recording.ts";
+import type { Machine } from "../../table/model.ts";
 import { connections, type Wiring, wire } from "../../table/wiring.ts";
 import { required } from "../scene.ts";
 import type { Clip, Frame, ScriptedCall } from "./frames.ts";
-import { type Note, PastRecorder, type RowState } from "./past.ts";
+import { type Note, PastRecorder } from "./past.ts";
+import { boardsOf, cablesOf, heldShare, lookOf, type Pictures, rowsOf } from "./pictures.ts";
 
-export type ScriptSettings = {
-  readonly ids: readonly string[];
+export type ScriptSettings = Pictures & {
   readonly program: Program;
   readonly seed?: number;
   /** The clients on the table, with the nodes to which each is connected. The messages of other clients pass unseen. */
   readonly clients?: Readonly<Record<string, readonly string[]>>;
-  /** A running node's card. A dead node keeps its last one. */
-  readonly cardOf: (id: string, world: NodeWorld) => Partial<Machine>;
-  /** A running node's row in the space-time diagram. Without it, the story has no diagram. */
-  readonly rowOf?: (id: string, world: NodeWorld) => RowState;
-  /** `null` lets a message pass at once and unseen, as a node's messages to itself do. */
-  readonly labelOf: (body: Body) => string | Look | null;
+  /** Lets the reader take the run over. */
+  readonly byHand?: ByHand;
 };
 
-type Look = Pick<Message, "label" | "detail" | "tone" | "variant" | "isReply">;
+/** The guarantee that is watched while the reader plays, and the rules of one such run. */
+export type ByHand = { readonly guarantee: string; rules(): Pick<Rules, "requestsAt" | "judge"> };
 
 /** Selects among the messages that were sent and have not arrived. `label` is the beginning of their label. */
 export type Selection = { readonly [Key in "from" | "to" | "label"]?: string | readonly string[] };
@@ -33,7 +31,6 @@ type Sent = { readonly id: number; readonly sentMove: number; readonly flight: F
 
 /** With more nodes, a cable between every two would fill the table, so they get a switch. */
 const meshNodesMax = 4;
-const heldShare = 0.45;
 const roundsMax = 100;
 
 /** A message moves, and is drawn, only when the script selects it. A selection without messages throws. */
@@ -42,7 +39,8 @@ export class Script {
   readonly #settings: ScriptSettings;
   readonly #sent = new Set<Sent>();
   readonly #cuts = new Set<string>();
-  readonly #cards = new Map<string, Partial<Machine>>();
+  #boards: readonly Machine[] = [];
+  readonly #recording: WorldRecording | undefined;
   /** By `msg_id`. */
   readonly #calls: ScriptedCall[] = [];
   readonly #past: PastRecorder;
@@ -56,7 +54,15 @@ export class Script {
     const { ids, program, seed = 1, clients = {} } = settings;
     this.#past = new PastRecorder([...Object.keys(clients), ...ids]);
     this.#settings = settings;
-    this.world = new NodeWorld({ ids, seed, start: hostOf(program), holdsOwnMessages: true, onDeparture() {} });
+    this.#recording = settings.byHand && new WorldRecording({ ids, seed });
+    this.world = new NodeWorld({
+      ids,
+      seed,
+      witness: this.#recording,
+      start: hostOf(program),
+      holdsOwnMessages: true,
+      onDeparture() {},
+    });
     this.#runNodes();
     this.#clip = [this.#frameOf([])];
   }
@@ -104,7 +110,7 @@ export class Script {
 
   lose(selection: Selection): void {
     const lost = this.#select(selection);
-    for (const sent of lost) this.#sent.delete(sent);
+    for (const sent of lost) this.#drop(sent);
     this.#endMove(lost.map((sent) => this.#shown(sent, 1, true)));
   }
 
@@ -135,7 +141,7 @@ export class Script {
   crash(id: string): void {
     this.world.crash(id);
     this.#past.mark({ row: id, look: "crash" });
-    for (const sent of this.#matching({ from: id })) if (!sent.isHeld) this.#sent.delete(sent);
+    for (const sent of this.#matching({ from: id })) if (!sent.isHeld) this.#drop(sent);
     this.#endMove();
   }
 
@@ -146,11 +152,15 @@ export class Script {
 
   /** Cuts all cables between two groups of nodes. */
   cut(some: readonly string[], others: readonly string[]): void {
-    for (const one of some) for (const other of others) this.#cuts.add(cableBetween(one, other));
+    for (const cable of some.flatMap((one) => others.map((other) => cableBetween(one, other)))) {
+      this.#cuts.add(cable);
+      this.world.cut(cable);
+    }
     this.#endMove();
   }
 
   heal(): void {
+    for (const cable of this.#cuts) this.world.heal(cable);
     this.#cuts.clear();
     this.#endMove();
   }
@@ -175,8 +185,13 @@ export class Script {
       ({ flight: { by, message } }) =>
         has(from, by) &&
         has(to, message.dest) &&
-        [label].flat().some((start) => this.#lookOf(message.body).label.startsWith(start)),
+        [label].flat().some((start) => lookOf(this.#settings, message.body).label.startsWith(start)),
     );
+  }
+
+  #drop(sent: Sent): void {
+    this.#sent.delete(sent);
+    sent.flight.lost = "noise";
   }
 
   /** Returns whether the message reaches its receiver. */
@@ -184,7 +199,10 @@ export class Script {
     this.#sent.delete(sent);
     const { flight } = sent;
     const { dest, body } = flight.message;
-    if (this.#cuts.has(cableBetween(flight.by, dest))) return false;
+    if (this.#cuts.has(cableBetween(flight.by, dest))) {
+      flight.lost = "cut";
+      return false;
+    }
     if (this.#settings.ids.includes(dest)) {
       this.world.deliver(flight);
       return flight.lost === null;
@@ -218,14 +236,19 @@ export class Script {
   #frameOf(ended: Frame["messages"]): Frame {
     const held = [...this.#sent].filter(({ isHeld }) => isHeld).map((sent) => this.#shown(sent, heldShare, false));
     const frame = { ...this.#wiring(), messages: [...ended, ...held], move: this.#moves++, calls: [...this.#calls] };
-    const { ids, rowOf } = this.#settings;
-    if (rowOf === undefined) return frame;
-    const nodes = ids.map((row) => {
-      const isAlive = this.world.isAlive(row);
-      const cutFrom = ids.filter((other) => this.#cuts.has(cableBetween(row, other)));
-      return { row, isAlive, cutFrom, ...(isAlive && rowOf(row, this.world)) };
-    });
-    return { ...frame, past: this.#past.add(frame.messages, nodes) };
+    if (this.#settings.rowOf === undefined) return frame;
+    const past = this.#past.add(frame.messages, rowsOf(this.#settings, this.world, this.#cuts));
+    return { ...frame, past, ...this.#handover() };
+  }
+
+  #handover(): Pick<Frame, "handover"> {
+    const { byHand } = this.#settings;
+    if (byHand === undefined || this.#recording === undefined) return {};
+    const { play, tape } = this.#recording;
+    const sent = new Map(
+      Array.from(this.#sent, ({ flight, id, sentMove }) => [tape.messageIds.of(flight.message), { id, sentMove }]),
+    );
+    return { handover: { settings: { ...this.#settings, byHand }, play, past: this.#past.copy(), sent } };
   }
 
   #shown(
@@ -234,7 +257,7 @@ export class Script {
     isLost: boolean,
   ): Frame["messages"][number] {
     return {
-      ...this.#lookOf(message.body),
+      ...lookOf(this.#settings, message.body),
       id,
       sentMove,
       from: by,
@@ -244,17 +267,11 @@ export class Script {
     };
   }
 
-  #lookOf(body: Body): Look {
-    const look = this.#settings.labelOf(body) ?? "";
-    return typeof look === "string" ? { label: look, tone: 1, isReply: "in_reply_to" in body } : look;
-  }
-
   #wiring(): Wiring {
     const { ids, clients = {} } = this.#settings;
-    const boards = ids.map((id) => this.#nodeCard(id));
-    const mesh = meshOf(ids).cables.map(({ name, ends: [one, other] }): Cable => {
-      return { name, ends: [one.node, other.node], look: this.#cuts.has(name) ? "cut" : "whole" };
-    });
+    const boards = boardsOf(this.#settings, this.world, this.#boards);
+    const mesh = cablesOf(this.#settings, this.#cuts);
+    this.#boards = boards;
     const { machines, cables } =
       ids.length > meshNodesMax ? wire(boards, sidesOf(ids, this.#cuts)) : { machines: boards, cables: mesh };
     return {
@@ -263,16 +280,9 @@ export class Script {
     };
   }
 
-  #nodeCard(name: string): Machine {
-    const isAlive = this.world.isAlive(name);
-    if (isAlive) this.#cards.set(name, this.#settings.cardOf(name, this.world));
-    const card: Machine = { name, kind: "board", ...this.#cards.get(name) };
-    return isAlive ? card : { ...card, look: "off", title: `${card.title ?? name} is down` };
-  }
-
   #clientCard(name: string): Machine {
     const call = this.#calls.findLast(({ client }) => client === name);
-    const [request, answer] = [call?.request, call?.answer].map((body) => body && this.#lookOf(body).label);
+    const [request, answer] = [call?.request, call?.answer].map((body) => body && lookOf(this.#settings, body).label);
     const lines = [{ text: request ?? "" }, { text: answer ?? (call ? "waits" : ""), look: "strong" }] as const;
     return { name, kind: "client", lines };
   }

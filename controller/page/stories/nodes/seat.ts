@@ -6,7 +6,7 @@ import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import type { Line, Machine, Variant } from "../../table/model.ts";
 import { arrivalsAt, messagesOf, tallyOf } from "./arrivals.ts";
 import type { RowState } from "./past.ts";
-import { Script, type ScriptSettings } from "./script.ts";
+import { type ByHand, Script, type ScriptSettings } from "./script.ts";
 
 /** The values that compete. */
 export const customers = ["A", "B", "C"];
@@ -28,6 +28,7 @@ export class Seat extends Script {
       cardOf,
       rowOf,
       labelOf,
+      byHand,
     });
   }
 
@@ -56,6 +57,30 @@ export class Seat extends Script {
     return texts.every((text) => shown.includes(text));
   }
 }
+
+const byHand: ByHand = {
+  guarantee: "no two nodes decide differently.",
+  rules() {
+    /** By value: the first node that decided it. A restart does not take a decision back. */
+    const deciders = new Map<string, string>();
+    return {
+      requestsAt: (node, { world }) => {
+        const { wish, decision } = world.peek(node, { type: "read" }) ?? {};
+        return wish || decision
+          ? []
+          : customers.map((value) => ({ label: `book ${value}`, body: { type: "book", value } }));
+      },
+      judge({ ids, world }) {
+        for (const id of ids) {
+          const { decision } = world.peek(id, { type: "read" }) ?? {};
+          if (decision && !deciders.has(decision)) deciders.set(decision, id);
+        }
+        const decisions = Array.from(deciders, ([value, id]) => `${id} has decided ${value}`);
+        return decisions.length > 1 ? `${decisions.join(", but ")}.` : null;
+      },
+    };
+  },
+};
 
 /** Counts the answers to the latest ballot of one of three nodes: promises, until its `accept` reaches another node. */
 export function answersAt(id: string, world: NodeWorld): Line {

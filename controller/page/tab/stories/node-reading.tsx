@@ -2,7 +2,7 @@
 
 import { signal } from "@preact/signals-core";
 import { Diagram } from "../../diagram/diagram.tsx";
-import { durationMsOf, frameAt } from "../../stories/nodes/frames.ts";
+import { durationMsOf, type Frame, frameAt } from "../../stories/nodes/frames.ts";
 import { diagramOf, type NodeStep } from "../../stories/nodes/node-story.ts";
 import { type Action, Table } from "../../table/table.tsx";
 import { Bars } from "../bars/bars.tsx";
@@ -10,6 +10,13 @@ import { Reading } from "./reading.ts";
 
 export class NodeReading extends Reading<NodeStep> {
   readonly playedMs = signal(0);
+  /** The frame at which the reader has taken over; `undefined` while the story is told. Each step resets it. */
+  readonly tried = signal<Frame | undefined>(undefined);
+
+  /** Where "try it from here" begins: after the step, unless that would give its outcome away. */
+  get frameToTry(): Frame | undefined {
+    return this.step.clip.at(this.isOutcomeHidden ? 0 : -1);
+  }
 
   get isMoving(): boolean {
     return this.step.clip.length > 1;
@@ -34,6 +41,7 @@ export class NodeReading extends Reading<NodeStep> {
 
   protected enter(): void {
     this.playedMs.value = 0;
+    this.tried.value = undefined;
   }
 }
 

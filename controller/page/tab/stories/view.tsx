@@ -13,6 +13,7 @@ import type { Ready } from "../ready.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 import { Menu, StepFrame, wayFrom } from "../step/frame.tsx";
 import { FilmReading } from "./film-reading.ts";
+import { HandView } from "./hand-view.tsx";
 import type { StoriesProps } from "./loader.tsx";
 import { NodePicture, NodeReading } from "./node-reading.tsx";
 import { Picture } from "./picture.tsx";
@@ -27,6 +28,7 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
   if (reducedMotion.matches) reading.tick(Number.POSITIVE_INFINITY);
   const { place, steps } = reading;
   const phase = reading.phase.value;
+  const tried = reading instanceof NodeReading ? reading.tried.value : undefined;
   const next = useRef<HTMLButtonElement>(null);
   const following = wayFrom(listed, 1);
   const isAtEnd = place === steps.length - 1 && !reading.isOutcomeHidden;
@@ -59,8 +61,9 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
       controls={
         <>
           {reading instanceof FilmReading && <a href={takeOverLink(reading, ready)}>try it from here</a>}
+          {reading instanceof NodeReading && <TryButton reading={reading} />}
           <CopyLink hashOf={() => linkTo(listed, place)} />
-          {reading.isMoving && !reading.isOutcomeHidden && !reducedMotion.matches && (
+          {!tried && reading.isMoving && !reading.isOutcomeHidden && !reducedMotion.matches && (
             <button type="button" class="quiet" onClick={() => reading.play()}>
               play again
             </button>
@@ -70,7 +73,7 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
       next={
         <button
           type="button"
-          class={phase === "predict" ? "next" : "next due"}
+          class={phase === "predict" || tried ? "next" : "next due"}
           ref={next}
           onClick={() => goOn(listed, reading)}
         >
@@ -79,11 +82,29 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
       }
     >
       <main class="page told" data-phase={phase} data-step={`${listed.story}/${place + 1}`}>
-        <Words reading={reading} />
-        {reading instanceof FilmReading && <Picture reading={reading} page={page} />}
-        {reading instanceof NodeReading && <NodePicture reading={reading} />}
+        {tried?.handover ? (
+          <HandView from={tried} handover={tried.handover} />
+        ) : (
+          <>
+            <Words reading={reading} />
+            {reading instanceof FilmReading && <Picture reading={reading} page={page} />}
+            {reading instanceof NodeReading && <NodePicture reading={reading} />}
+          </>
+        )}
       </main>
     </StepFrame>
+  );
+}
+
+function TryButton({ reading: { tried, frameToTry } }: { readonly reading: NodeReading }) {
+  if (frameToTry?.handover === undefined) return null;
+  const toggle = (): void => {
+    tried.value = tried.value ? undefined : frameToTry;
+  };
+  return (
+    <button type="button" class="quiet" onClick={toggle}>
+      {tried.value ? "back to the story" : "try it from here"}
+    </button>
   );
 }
 
@@ -136,6 +157,8 @@ function useKeys(listed: CourseStep, reading: Reading): void {
     const onKey = (event: KeyboardEvent): void => {
       const { key, ctrlKey, metaKey, altKey, repeat } = event;
       if (ctrlKey || metaKey || altKey || repeat) return;
+      // An arrow that scrolls the reader's own run must not discard it.
+      if (reading instanceof NodeReading && reading.tried.value) return;
       if (key === "ArrowRight" || key === "PageDown") goOn(listed, reading);
       else if (key === "ArrowLeft" || key === "PageUp") goBack(listed, reading);
       else return;
