@@ -196,7 +196,7 @@ describe.skipIf(lacksBrowser)("in a browser", () => {
     await button(page, "Cut cable pi-1").click();
     await button(page, "Plug in cable pi-1").waitFor();
     await page.goto(`${home}page/`);
-    expect(await page.getByRole("link", { name: "manual", exact: true }).getAttribute("href")).toBe("../docs/");
+    expect(await page.getByRole("link", { name: /^manual$/i }).getAttribute("href")).toBe("../docs/");
     await page.locator(".chapters details", { hasText: "The architecture" }).locator("summary").click();
     const architecture = page.getByRole("link", { name: /^The architecture/ });
     await architecture.waitFor();

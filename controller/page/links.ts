@@ -2,6 +2,8 @@
 
 export const links = {
   start: "#start",
+  /** The first screen, scrolled to the course. */
+  chapters: "#chapters",
   gallery: "#gallery",
   /** A bench without faults, which plays at once. */
   play: "#play",

@@ -12,14 +12,14 @@ import { button, launchBrowser, visit } from "../browser.fixture.ts";
 
 const pictures = `${root}docs/pictures`;
 const frameMs = 80;
-const framesMax = 400;
+const framesMax = 600;
 
 const folder = mkdtempSync(join(tmpdir(), "adrift-pictures-"));
 const server = await servePage(await readSite(null), 0);
 const address = `http://127.0.0.1:${server.port}/`;
 const browser = await launchBrowser();
 try {
-  await filmFirstScreen(await browser.newPage({ viewport: { width: 900, height: 460 } }));
+  await filmFirstScreen(await browser.newPage({ viewport: { width: 1_180, height: 620 } }));
 
   const election = await visit(browser, `${address}#boards-5/quiet?seed=4&do=1:cut:pi-1&at=1.283644`, []);
   await button(election, "Plug in cable pi-1").waitFor();
@@ -56,11 +56,11 @@ async function filmFirstScreen(page: Page): Promise<void> {
   await page.clock.pauseAt(3_600_000);
   await film("led by pi-1", 2_500);
   await button(page, "Cut cable pi-1").dispatchEvent("click");
-  await film("is elected", 3_500);
+  await film("The others elected", 9_000);
   await button(page, "Plug in cable pi-1").dispatchEvent("click");
   await film("All five agree", 3_000);
   // With one palette for all frames, each stores only the pixels that have changed.
-  const filter = "split[a][b];[a]palettegen=64[palette];[b][palette]paletteuse=dither=none";
+  const filter = "split[a][b];[a]palettegen=128[palette];[b][palette]paletteuse=dither=none";
   const input = ["-framerate", `${1_000 / frameMs}`, "-i", join(folder, "%d.png")];
   execFileSync("ffmpeg", ["-y", "-v", "error", ...input, "-lavfi", filter, `${pictures}/first-screen.gif`]);
 }

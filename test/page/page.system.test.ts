@@ -159,7 +159,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await page.getByRole("heading", { name: "Invalid" }).waitFor();
     await headline(page, "breaks “one vote in a term”").waitFor();
     await page
-      .locator(".card", { hasText: /^\dn\d.*(leads|asks for votes)/ })
+      .locator(".card", { hasText: /^\dn\d.*(leader|leads|candidate)/ })
       .first()
       .waitFor();
   });

@@ -30,7 +30,6 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
     expect(await page.title()).toContain("Raft");
     const first = page.locator(".chapters ul li[aria-current=step] a");
     expect(await link(page, /^Start the course/).getAttribute("href")).toBe(await first.getAttribute("href"));
-    expect(await link(page, /^Start the course/).textContent()).toContain(await first.textContent());
     expect(await page.locator(".chapters [open] h3").allTextContents()).toEqual(["1. Crashes and lost messages"]);
     for (const chapter of (await page.locator(".chapters summary").all()).slice(1)) await chapter.press("Enter");
     for (const { id, title } of storyList) {
@@ -43,10 +42,14 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
     const sentence = (text: string) => page.getByRole("status").filter({ hasText: text }).innerText();
     await sentence("led by pi-1");
     await button(page, "Cut cable pi-1").click();
-    const [leader] = (await sentence("is elected, and they carry on without pi-1")).split(" ");
-    await page.locator(`[data-machine=${leader}]`).getByText("leads").waitFor();
+    const [leader] = /pi-\d/.exec(await sentence("You unplugged the leader. The others elected")) ?? [];
+    const logOf = (name?: string) => page.locator(`[data-machine=${name}] .cell`);
+    await page.locator(`[data-machine=${leader}]`).getByText("leader").waitFor();
+    await logOf(leader).getByText("x = 3").waitFor();
+    expect(await logOf("pi-1").last().textContent()).toContain("x = 2");
     await button(page, "Plug in cable pi-1").press("Enter");
     await sentence(`All five agree that ${leader} leads`);
+    await logOf("pi-1").getByText("x = 3").waitFor();
     await button(page, "Cut cable pi-1").click();
     await sentence("4 of 5 are enough");
     for (const name of ["pi-2", "pi-3"]) await button(page, `Cut cable ${name}`).click();
@@ -85,6 +88,8 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
     await headline(page, "acknowledged records are gone").waitFor();
     await page.goBack();
     await page.locator("a:focus", { hasText: "log-acks-one" }).waitFor();
+    await link(page, "Course").click();
+    expect((await page.getByRole("heading", { name: "The course" }).boundingBox())?.y).toBeLessThan(100);
   });
 
   test.each([

@@ -4,7 +4,7 @@ import { endOfFetch } from "../../film/fetches.ts";
 import { type Film, outagesAt } from "../../film/film.ts";
 import { isFetch, isFromLeader, messagesBefore } from "../../film/film-message.ts";
 import type { Cell, Dial, Line, Machine } from "../../table/model.ts";
-import { type BoardLog, boardLogAt } from "../log-view/state.ts";
+import { type BoardLog, boardLogAt, type ShownEntry } from "../log-view/state.ts";
 import { sidesAt } from "../sandbox/split.ts";
 import { type BoardNow, boardAt } from "./board-state.ts";
 import { copiesLine, voteLine } from "./tallies.ts";
@@ -51,8 +51,8 @@ export function raftCard(film: Film, name: string, nowUs: number, parts: readonl
     kind: "board",
     tone: isOff ? 0 : now.term,
     look: isOff ? "off" : leads ? "strong" : "plain",
+    role: { text: roleName(text), look: now.isWrong ? "wrong" : leads ? "strong" : "plain" },
     lines: [
-      { text, look: now.isWrong ? "wrong" : leads ? "strong" : "plain" },
       ...(has("votes") || has("copies") ? [votes ?? copies ?? { text: "" }] : []),
       ...(has("entryTerm") ? [entryLine(log, index ?? log.last)] : []),
       ...(has("fetches") ? [parkedLine(film, board, nowUs)] : []),
@@ -62,6 +62,19 @@ export function raftCard(film: Film, name: string, nowUs: number, parts: readonl
     ...(has("values") && { value: latest?.join(" = ") ?? "" }),
     ...(has("log") && { log: cellsOf(log) }),
   };
+}
+
+const roleNames = new Map([
+  ["leads", "leader"],
+  ["believes it leads", "thinks it leads"],
+  ["asks for votes", "candidate"],
+  ["asks in vain", "candidate"],
+  ["waits for a leader", "follower"],
+]);
+
+/** Shortens what a sentence says of a board, such as "is cut off", to the label below its name. */
+export function roleName(words: string): string {
+  return roleNames.get(words) ?? words.replace(/^is /, "");
 }
 
 function roleWords(film: Film, name: string, now: BoardNow, nowUs: number, knowsElections: boolean): string {
@@ -82,17 +95,18 @@ export function cutOffWords(film: Film, name: string, nowUs: number): string {
 
 /** One cell stands for all entries in the snapshot. The first entry that was just overwritten stands before its successor. */
 function cellsOf({ entries, overwritten, snapshot }: BoardLog): readonly Cell[] {
-  const kept = entries
-    .filter(({ index }) => index >= snapshot)
-    .map(({ index, term, command, state }): Cell => {
-      if (state === "compacted") return { index, text: "snapshot", state: "final" };
-      return { index, text: command ?? "", tone: term, state: state === "committed" ? "final" : "open" };
-    });
+  const kept = entries.filter(({ index }) => index >= snapshot).map(cellOf);
   const lost = overwritten
     .slice(0, 1)
     .filter(({ index }) => index >= (kept[0]?.index ?? 0))
     .map(({ index, command }): Cell => ({ index, text: command ?? "", state: "lost" }));
   return [...lost, ...kept].sort((one, other) => one.index - other.index);
+}
+
+/** An entry in the colour of its term, which is solid once it is committed. */
+export function cellOf({ index, term, command, state }: ShownEntry): Cell {
+  if (state === "compacted") return { index, text: "snapshot", state: "final" };
+  return { index, text: command ?? "", tone: term, state: state === "committed" ? "final" : "open" };
 }
 
 function entryLine({ entries }: BoardLog, index: number): Line {

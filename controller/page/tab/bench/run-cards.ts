@@ -14,8 +14,8 @@ export type CardChoice = {
   readonly hasUser: boolean;
 };
 
-/** How many boards fit with all parts, with their terms, and with a line below their names. */
-const boardsMax = { whole: 7, terms: 10, lines: 14 } as const;
+/** How many boards fit with all parts, and with their terms. */
+const boardsMax = { whole: 7, terms: 10 } as const;
 /** More clients share one card. */
 const clientsMax = 3;
 const lengthsMax = { value: 9, command: 24, narrowCommand: 11 } as const;
@@ -26,8 +26,6 @@ export function runCards(film: Film, nowUs: number, { parts, isNarrow, hasUser }
   const shown = fittingParts(film, parts).filter((part) => isRecorded(film, part));
   const boards = film.bench.boards.map(({ name }): Machine => {
     const card = raftCard(film, name, nowUs, shown);
-    if (film.bench.boards.length > boardsMax.lines)
-      return { ...card, title: `${name} ${card.lines?.[0]?.text}`, lines: [] };
     return {
       ...card,
       ...(card.log && { log: card.log.map((cell) => shortened(cell, isNarrow)) }),
@@ -43,10 +41,14 @@ export function runCards(film: Film, nowUs: number, { parts, isNarrow, hasUser }
   ];
 }
 
-function fittingParts({ bench: { boards } }: Film, wanted: CardChoice["parts"]): readonly CardPart[] {
+function fittingParts({ bench: { boards }, operations }: Film, wanted: CardChoice["parts"]): readonly CardPart[] {
   if (boards.length > boardsMax.terms) return ["roles"];
-  const hasLogs = boards.length <= boardsMax.whole;
-  return wanted ?? ["roles", "terms", "timers", "votes", ...(hasLogs ? (["log", "values"] as const) : [])];
+  if (wanted !== undefined) return wanted;
+  const ofElections = ["roles", "terms", "timers", "votes"] as const;
+  if (boards.length > boardsMax.whole) return ofElections;
+  // Under a workload, the count of copies would only flicker.
+  const isQuiet = operations.clients.join() === "you";
+  return [...ofElections, "log", "values", ...(isQuiet ? (["copies"] as const) : [])];
 }
 
 /** Learners' nodes and real servers may report neither terms nor logs. */

@@ -41,7 +41,10 @@ export function Half({ player, name, title, branch, view }: HalfProps) {
   const service = serviceAt(branch, nowUs, stretchUsOf(player, film));
   const wiring = service?.wiring ?? filmWiring(film, nowUs, cards, false);
   // Half a window has room only for the top of each card.
-  const machines = wiring.machines.map(({ log: _, lines = [], ...card }) => ({ ...card, lines: lines.slice(0, 2) }));
+  const machines = wiring.machines.map(({ log: _, lines = [], ...card }) => ({
+    ...card,
+    lines: lines.slice(0, card.role ? 1 : 2),
+  }));
   const explained = player.explained.value;
   const isExplained = explained?.film === film;
   const paper = { ...until(summary.endUs, { ...view, ...size }), film, rows, fontSize: 14, isExplained };

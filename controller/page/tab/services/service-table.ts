@@ -7,6 +7,7 @@ import type { Line, Machine } from "../../table/model.ts";
 import { connections } from "../../table/wiring.ts";
 import { boardAt, spanAt } from "../bench/board-state.ts";
 import { filmWiring } from "../bench/film-table.ts";
+import { roleName } from "../bench/raft-card.ts";
 import type { Branch } from "../branch.ts";
 import type { Flight } from "../travel/flight.ts";
 
@@ -70,10 +71,10 @@ export function isOfWorkload(client: string): boolean {
   return /^c\d+$/.test(client);
 }
 
-/** A board's card. Its first line is its role, unless the board does not run. */
-export function boardCard(film: Film, name: string, nowUs: number, role: Line, ...more: readonly Line[]): Machine {
+/** A board's card. It shows the role, unless the board does not run. */
+export function boardCard(film: Film, name: string, nowUs: number, role: Line, ...lines: readonly Line[]): Machine {
   const { state, words } = boardAt(film, film.placeOf(name), nowUs);
   const first: Line = ["down", "paused", "unobserved"].includes(state) ? { text: words, look: "wrong" } : role;
   const look = state === "down" ? "off" : first.look === "strong" ? "strong" : "plain";
-  return { name, kind: "board", look, lines: [first, ...more] };
+  return { name, kind: "board", tone: 1, look, role: { ...first, text: roleName(first.text) }, lines };
 }

@@ -26,8 +26,8 @@ export function filmedReady(...run: Parameters<typeof playedReady>): Film {
 export function readerOf(table: ServiceTable, branch: Branch) {
   const source = sourceOf(table, branch);
   const cardsAt = (second: number) =>
-    table.cards(source, 1e6 * second, true).map(({ name, value, lines = [], log = [] }) => {
-      const texts = [name, value, ...lines.map(({ text }) => text), log.at(-1)?.state];
+    table.cards(source, 1e6 * second, true).map(({ name, value, role, lines = [], log = [] }) => {
+      const texts = [name, value, role?.text, ...lines.map(({ text }) => text), log.at(-1)?.state];
       return texts.filter(Boolean).join(" | ");
     });
   const flightsIn = (from: number, to: number) =>

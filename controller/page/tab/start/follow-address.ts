@@ -65,7 +65,11 @@ function visit(hash: string, navigation: Navigation): void {
   } else open(address);
 }
 
-const screens: { readonly [Hash in string]?: ScreenName } = { [links.start]: "start", [links.gallery]: "gallery" };
+const screens: { readonly [Hash in string]?: ScreenName } = {
+  [links.start]: "start",
+  [links.chapters]: "start",
+  [links.gallery]: "gallery",
+};
 /** A bench that can split in any way, before its first election. */
 const sandbox = {
   bench: "boards-5",

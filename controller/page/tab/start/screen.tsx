@@ -20,6 +20,7 @@ export function Screen({ player, name, children }: FrameProps) {
     const link = [...(main.current?.querySelectorAll("a") ?? [])].find(({ text }) => text === chosen.get(name));
     scrollTo(0, 0);
     link?.focus();
+    if (location.hash === links.chapters) main.current?.querySelector(links.chapters)?.scrollIntoView();
     return () => scrollTo(0, 0);
   }, [name]);
   const remember = ({ target }: Event): void => {
@@ -30,13 +31,11 @@ export function Screen({ player, name, children }: FrameProps) {
     <main class="screen" ref={main} onFocusIn={remember}>
       <nav aria-label="Adrift">
         <HomeLink player={player} />
-        <a href={links.play}>play</a>
-        <a href={links.gallery} aria-current={name === "gallery" && "page"}>
-          experiments
-        </a>
-        {isServed && <a href="labs.html">labs</a>}
-        {isServed && <a href={manualHref({ id: "" })}>manual</a>}
-        {runHash !== null && <a href={runHash}>back to the run</a>}
+        <a href={links.chapters}>Course</a>
+        <a href={links.play}>Playground</a>
+        {isServed && <a href="labs.html">Labs</a>}
+        {isServed && <a href={manualHref({ id: "" })}>Manual</a>}
+        {runHash !== null && <a href={runHash}>Back to the run</a>}
       </nav>
       {children}
     </main>

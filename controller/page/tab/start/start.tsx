@@ -22,7 +22,7 @@ export function Start(props: ScreenProps) {
     <Opening {...props}>
       <a class="begin" {...(isFramed ? { href: `./${address}`, target: "_top" } : { href: address })}>
         <strong>{isNew ? "Start the course" : "Go on"}</strong>{" "}
-        {next === undefined ? "Experiments beyond the course" : `${titleOf(next)} (chapter ${chapter})`}
+        {!isNew && (next === undefined ? "Experiments beyond the course" : `${titleOf(next)} (chapter ${chapter})`)}
       </a>
     </Opening>
   );
@@ -30,8 +30,11 @@ export function Start(props: ScreenProps) {
   return (
     <Screen {...props} name="start">
       {opening}
-      <h2>The course</h2>
+      <h2 id="chapters">The course</h2>
       <Chapters next={next} />
+      <p>
+        Beyond the course, each of the <a href={links.gallery}>experiments</a> answers one question with a run.
+      </p>
       <KeptLink ready={props.ready} />
     </Screen>
   );

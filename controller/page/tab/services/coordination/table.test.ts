@@ -11,7 +11,7 @@ test("given a holder that sleeps, then its session runs down, it only believes, 
   expect(at(7)).toMatch(/holds the lock \| sleeps.*session: 1\.\d s/);
   const [, client, value, token] =
     /(c\d) \| thinks it holds \| sleeps; next: (\d+) \| session ended \| (.*)/.exec(at(10)) ?? [];
-  expect(at(10).match(new RegExp(`.*lock: ${client}`, "g"))).toEqual([expect.stringContaining("is paused")]);
+  expect(at(10).match(new RegExp(`.*lock: ${client}`, "g"))).toEqual([expect.stringContaining("paused")]);
   expect(flightsIn(0, 12.5).join()).not.toContain("refused");
   expect(flightsIn(12.9, 13.5).join()).toContain(`write ${value} ${token},refused old token`);
   expect(at(13.5)).not.toContain("thinks");
