@@ -74,7 +74,7 @@ describe.skipIf(lacksBrowser)("the page of a bench that runs now", () => {
     await button(page, "Write").click();
     await winner.locator(".card-value", { hasText: "x = 1" }).waitFor();
     await page.keyboard.press("Shift+ArrowLeft");
-    await winner.locator(".card-line", { hasText: "votes" }).getByLabel("2 of 3").waitFor();
+    await winner.getByText("2 votes").waitFor();
     await vote.waitFor();
   });
 

@@ -42,6 +42,7 @@ test.each([
   ["overlaps", "try overlap", "try moments"],
   ["logs", "story write", "try rule"],
   ["conflicts between logs", "story repair", "lab 04-which-rule-is-broken"],
+  ["the previous entry", "story repair", "lab 04-which-rule-is-broken"],
   ["the rules of Figure 2", "paper raft", "read rules"],
 ])("%s are taught in %s, before %s needs them", (_, ...ids) => {
   expect(path.map(({ id }) => id).filter((id) => ids.includes(id))).toEqual(ids);

@@ -106,7 +106,7 @@ export const repair: Story = {
         ],
       },
       at: (run) => run.nextMessage(reply).endUs - 1,
-      text: "The entry 3 of pi-1 has term 1, not term 2. So pi-1 stores nothing, and answers “no match”. Otherwise x = 2 would stay in its log, and be applied on this board alone.",
+      text: "On pi-1, entry 3 has term 1, not term 2. So pi-1 stores nothing, and answers “no match”. Otherwise x = 2 would stay in its log, and be applied on this board alone.",
       claims: (now) => ({ "its log is the same": hasTerms(now, "pi-1", 1, 1, 1) }),
       messages: ["append"],
       indexes: [3],
@@ -124,6 +124,7 @@ export const repair: Story = {
       at: beforeCheck,
       text: "The leader backs up, and sends entries 3 and 4: “These come after entry 2 of term 1.” After each “no match” it would back up further, at worst to the start of the log.",
       messages: ["append"],
+      hidesReplies: true,
       indexes: [2],
     },
     {

@@ -16,7 +16,7 @@ function unshownCounts({ text, branch: { film }, atUs, show, indexes }: ToldStep
   const parts = cardParts.filter((part) => part === "roles" || show.includes(part));
   const shown = film.bench.boards
     .flatMap(({ name }) => raftCard(film, name, atUs, parts, indexes[0]).lines ?? [])
-    .map((line) => `${line.tally?.count} of ${line.tally?.of} ${line.text}`);
+    .map((line) => line.text.replace(" ", ` of ${line.tally?.of} `));
   return (text.match(/\d of \d (votes|copies)/g) ?? []).filter((count) => !shown.includes(count));
 }
 

@@ -38,7 +38,7 @@ export function raftCard(film: Film, name: string, nowUs: number, parts: readonl
   const has = (part: CardPart): boolean => parts.includes(part);
   const isOff = now.state === "down";
   const leads = has("roles") && now.state === "leader";
-  const role = roleWords(film, name, now, nowUs, has("terms"));
+  const role = roleWords(film, name, now, nowUs, has("votes"));
   const text =
     has("roles") || isOff || now.state === "paused" ? role : now.isCutOff ? cutOffWords(film, name, nowUs) : "";
   const log = boardLogAt(film, name, nowUs, entriesMax);

@@ -14,7 +14,7 @@ export function ViewChoice({ player }: { readonly player: Player }) {
           aria-pressed={player.ui.view.value === view}
           onClick={() => player.showView(view)}
         >
-          {view === "bench" ? "table" : view}
+          {view === "bench" ? "cluster" : view}
         </button>
       ))}
     </fieldset>

@@ -82,7 +82,7 @@ function labelOf(film: Film, message: FilmMessage): Label {
     case "preVote":
       return isReply ? label(isGranted ? "yes" : "no", "to pre-vote") : label("pre-vote?");
     case "vote":
-      return isReply ? label(isGranted ? "yes" : "no", "to vote") : label("vote?");
+      return isReply ? label(isGranted ? "yes" : "no") : label("vote?");
     case "append":
       if (!isReply) return withCargo("append", film, message);
       return number === 0 ? rejectionLabel(film, message) : indexed("stored", `up to ${number}`);
