@@ -7,6 +7,7 @@ import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { bundlePage } from "./page.mjs";
 import { bundleChecker, bundleClients, bundlePrograms } from "./programs.mjs";
+import { bundleTypeService } from "./type-service.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const folder = resolve(process.argv[2] ?? root);
@@ -28,6 +29,7 @@ await bundlePrograms(dist);
 await bundleClients(dist);
 await bundleChecker(dist);
 await bundlePage(join(dist, "page"));
+await bundleTypeService(join(dist, "page"));
 if (folder !== resolve(root)) {
   for (const file of ["package.json", "bin"]) cpSync(join(root, file), join(folder, file), { recursive: true });
 }

@@ -26,7 +26,7 @@ function licenceOf(folder) {
     readdirSync(folder)
       .filter((file) => names.test(file))
       .map(read);
-  const files = readAll(/^(licen[cs]e|copying|notice)/i).join("\n");
+  const files = readAll(/^(licen[cs]e|copying|notice|thirdPartyNotice)/i).join("\n");
   // Some packages have their licence only in a section of the README.
   const text = files || /\n#+ *licen[cs]e\s(.*?)(?:\n#|$)/is.exec(readAll(/^readme/i).join("\n"))?.[1];
   return `== ${name} ${version} ${license}\n\n${text?.trim() ?? "This package has no licence text."}\n`;

@@ -66,7 +66,7 @@ export async function bundlePage(folder) {
     bundle(
       folder,
       { extras: "controller/page/tab/extras-entry.tsx", stories: "controller/page/tab/stories/entry.tsx" },
-      [packagesOfPage],
+      { plugins: [packagesOfPage] },
     ),
   ]);
   const files = [
@@ -83,15 +83,16 @@ export async function bundlePage(folder) {
 }
 
 /**
+ * Bundles for browsers, and appends the licences.
+ *
  * @param {string} folder
  * @param {Record<string, string>} entryPoints the sources by the names of their bundles
- * @param {import("esbuild").Plugin[]} plugins
+ * @param {Pick<import("esbuild").BuildOptions, "plugins" | "define" | "external">} options
  */
-async function bundle(folder, entryPoints, plugins = []) {
+export async function bundle(folder, entryPoints, options = {}) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
     entryPoints,
-    plugins,
     outdir: folder,
     bundle: true,
     metafile: true,
@@ -105,6 +106,7 @@ async function bundle(folder, entryPoints, plugins = []) {
     jsxImportSource: "preact",
     write: false,
     logLevel: "warning",
+    ...options,
   });
   const inputs = new Map(Object.entries(metafile.outputs).map(([path, each]) => [basename(path), each.inputs]));
   return outputFiles.map(({ path, text }) => {

@@ -4,6 +4,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { dirname, join } from "node:path";
 import { build } from "vitepress";
 import { readSite } from "../controller/page/site.ts";
+import { withTypeService } from "../controller/page/type-service-file.ts";
 import { root, sourceAt } from "./documents.ts";
 import { sourcePages } from "./source-pages.ts";
 import { writeReference } from "./typedoc/reference.ts";
@@ -18,7 +19,7 @@ export async function buildSite(folder: string, base: string): Promise<void> {
   await writeReference();
   await build(`${root}site`, { base, outDir: folder });
   for (const [address, html] of sourcePages(linkedSources(folder), base)) write(address, html);
-  for (const [name, { content }] of await readSite(null)) {
+  for (const [name, { content }] of await withTypeService(await readSite(null))) {
     // With this link, the page's course leads back to the guides.
     const linked =
       name.endsWith(".html") && String(content).replace("<title>", '<link rel="help" href="../docs/">\n<title>');

@@ -51,8 +51,9 @@ export async function visit(
   page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
   page.on("pageerror", (error) => errors.push(error.message));
   page.on("requestfailed", (request) => {
-    // An edit ends the labs' worker, even while it loads the learner's script.
-    const isAbortedScript = request.url().startsWith("blob:") && request.failure()?.errorText === "net::ERR_ABORTED";
+    // An edit ends the labs' worker, even while it loads the learner's script. Leaving a lab ends the language service.
+    const isOfWorker = /^blob:|\/labs-types\.js$/.test(request.url());
+    const isAbortedScript = isOfWorker && request.failure()?.errorText === "net::ERR_ABORTED";
     if (!isAbortedScript) errors.push(`${request.url()} was not loaded.`);
   });
   await page.goto(address);

@@ -40,7 +40,7 @@ describe("adrift open", () => {
   it("given --export, then it writes all files of the page, which refer to each other by relative links", async () => {
     expect(await adrift(["open", "--export", "site/raft"])).toMatchObject({ status: 0, err: "" });
     const files = readdirSync(join(folder, "site/raft"));
-    expect(files).toEqual(expect.arrayContaining(["index.html", "page.css", "tab.js", "worker.js"]));
+    expect(files).toEqual(expect.arrayContaining(["index.html", "page.css", "tab.js", "worker.js", "labs-types.js"]));
     const page = readFileSync(join(folder, "site/raft/index.html"), "utf8");
     const links = Array.from(page.matchAll(/ (?:src|href)="([^"]+)"/g), ([, link]) => link);
     expect(links.filter((link) => link !== "data:,").toSorted()).toEqual(["font.woff2", "page.css", "tab.js"]);

@@ -12,6 +12,7 @@ import { serveBenchPage } from "../page/live/live-page.ts";
 import { PagePerson } from "../page/live/page-person.ts";
 import { servePage } from "../page/server.ts";
 import { readFreeExperiment, readSite, type Site } from "../page/site.ts";
+import { withTypeService } from "../page/type-service-file.ts";
 import { offerBench } from "../panel/offer.ts";
 import { isDrawnDifferently } from "../runs/drawn-run.ts";
 import { openedRunOf } from "../runs/opened-run.ts";
@@ -44,7 +45,7 @@ export async function open(shell: Shell, runs: readonly string[], options: OpenO
   const site = await siteOf(runs, choice, shell);
   if (site === null) return exitStatus.unknown;
   if (options.export === undefined) await serveUntilInterrupted(shell, site, options);
-  else exportTo(options.export, site, shell);
+  else exportTo(options.export, await withTypeService(site), shell);
   return exitStatus.done;
 }
 

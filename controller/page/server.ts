@@ -11,8 +11,10 @@ import {
   onlyReading,
   serveOnLoopback,
 } from "../../device/broker/loopback-server.ts";
+import { typeServiceFile } from "./editor/types/protocol.ts";
 import type { LiveFeed } from "./live/live-feed.ts";
 import type { Site } from "./site.ts";
+import { withTypeService } from "./type-service-file.ts";
 import type { WorkRoute } from "./work-route.ts";
 
 /** Everything comes from this server, and the page contains no inline scripts. */
@@ -61,11 +63,17 @@ export function servePage(
   live: LiveFeed | null = null,
   folder: string | null = null,
 ): Promise<LoopbackServer> {
-  const respond = (path: string, request: IncomingMessage): HttpResponse => {
+  let wholeSite: Promise<Site> | undefined;
+  const siteWith = (name: string): Site | Promise<Site> => {
+    if (name !== typeServiceFile) return site;
+    wholeSite ??= withTypeService(site);
+    return wholeSite;
+  };
+  const respond = async (path: string, request: IncomingMessage): Promise<HttpResponse> => {
     const answer = live?.respond(path) ?? null;
     if (answer !== null) return { ...answer, headers: { ...headers, ...answer.headers } };
     const name = path === "/" ? "index.html" : path.slice(1);
-    const file = site.get(name);
+    const file = (await siteWith(name)).get(name);
     if (file === undefined) return { status: 404, headers, content: "There is no such file. The page is at /.\n" };
     const ownPolicy = name === judgeName ? { "content-security-policy": judgePolicy } : {};
     // The view of a live bench shows no progress, and reading the labs would delay the bench's traffic.

@@ -14,7 +14,7 @@ export type Node = {
   readonly id: string;
   /** The names of all nodes, including this one, in the same order everywhere. */
   readonly ids: readonly string[];
-  /** This board's clock in ms, which may be wrong. Read it as `node.nowMs`: a destructured copy does not advance. */
+  /** This node's clock in ms, which may be wrong. Read it as `node.nowMs`: a destructured copy does not advance. */
   readonly nowMs: number;
   /** The state that `save` last stored. It survives a crash; `null` at first. */
   readonly saved: Json;
@@ -22,7 +22,7 @@ export type Node = {
   send(to: string, body: Body): void;
   /** Answers a request after its handler has returned. Without a `type`, the answer is `<type>_ok`. */
   reply(request: Request, body: Body): void;
-  /** Calls `then` after `ms` of this board's clock, at least 1. A crash cancels all timers. */
+  /** Calls `then` after `ms` of this node's clock, at least 1. A crash cancels all timers. */
   after(ms: number, then: () => void): Timer;
   /** A random number from 0 up to, but not including, 1. */
   random(): number;

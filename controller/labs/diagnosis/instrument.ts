@@ -11,7 +11,7 @@ type Wrapping = { readonly node: SyntaxNode; readonly before: string; readonly a
 type Rewrite = (node: SyntaxNode) => readonly Wrapping[];
 
 /** A longer script would take seconds to parse. */
-const lengthMax = 1_000_000;
+export const lengthMax = 1_000_000;
 
 /** A script that the parser does not fully understand stays unchanged, and its loops are left to the watchdog. */
 export function instrument(code: string, moreRewrites: readonly Rewrite[] = []): string {

@@ -21,9 +21,21 @@ export type LabEditor = {
   replace(source: string): void;
   /** Marks lines with the numbers of the steps that they caused. Lines count from 1. */
   mark(steps: readonly MarkedLine[]): void;
+  /** Shows what happened in one step of a run, in place of the previous step. */
+  markRun(marks: RunMarks): void;
+  /** Scrolls to a line that is out of sight, unless the editor has the focus: then the learner is typing. The selection stays. */
+  reveal(line: number): void;
   /** Selects a line, and gives the editor the focus. */
   goTo(line: number): void;
   close(): void;
+};
+
+/** Lines count from 1. Those that the text no longer has are ignored. */
+export type RunMarks = {
+  /** The lines of the handler that ran. */
+  readonly handler: { readonly first: number; readonly last: number } | null;
+  /** The text appears beneath the line. */
+  readonly exception: { readonly line: number; readonly text: string } | null;
 };
 
 export type MarkedLine = { readonly line: number; readonly label: string };

@@ -50,6 +50,16 @@ test.each([
   expect("code" in bundle && bundle.code.split("][0]").length - 1).toBe(tailCalls);
 });
 
+test("one statement can export several variables", () => {
+  const source = `
+    export const a = 1, b = new Map<number, number>([[a, 2]]),
+      [c, d] = [3, 4];
+    export let e: number, f = 6;
+    e = 5;
+    export default [a, b.get(a), c, d, e, f];`;
+  expect(run(source)).toEqual([1, 2, 3, 4, 5, 6]);
+});
+
 test("break and continue work without semicolons", () => {
   const source = `
     let sum = 0

@@ -1,0 +1,78 @@
+/** The editor for the TypeScript of a lab. */
+
+import { acceptCompletion, autocompletion } from "@codemirror/autocomplete";
+import { javascript } from "@codemirror/lang-javascript";
+import { EditorState, type Line, Transaction } from "@codemirror/state";
+import { EditorView, keymap } from "@codemirror/view";
+import { basicSetup } from "codemirror";
+import type { EditorSettings, LabEditor } from "../labs/tools.ts";
+import { codeTheme } from "./code-theme.ts";
+import { runMarks, setRunMarks } from "./run-marks.ts";
+import { setSteps, stepNumbers } from "./step-numbers.ts";
+import { addTypes } from "./types/extension.ts";
+import { typingOverLines } from "./typing.ts";
+
+/** Opens an editor in an element. */
+export function openEditor(parent: HTMLElement, { label, source, onChange }: EditorSettings): LabEditor {
+  // In a shadow root, styles are added by script, which the content security policy allows.
+  const root = parent.shadowRoot ?? parent.attachShadow({ mode: "open" });
+  const extensions = [
+    stepNumbers,
+    runMarks,
+    basicSetup,
+    javascript({ typescript: true }),
+    autocompletion({ icons: false }),
+    keymap.of([{ key: "Tab", run: acceptCompletion }]),
+    codeTheme,
+    typingOverLines,
+    EditorView.contentAttributes.of({ "aria-label": label, tabindex: "0" }),
+    onChange === null
+      ? EditorState.readOnly.of(true)
+      : EditorView.updateListener.of(({ docChanged, state, transactions }) => {
+          if (docChanged && !transactions.every((each) => each.annotation(Transaction.remote)))
+            onChange(state.doc.toString());
+        }),
+  ];
+  const view = new EditorView({ doc: source, parent: root, root, extensions });
+  void addTypes(view);
+  return {
+    replace(text) {
+      const { doc, selection } = view.state;
+      const insert = view.state.toText(text);
+      if (insert.eq(doc)) return;
+      view.dispatch({
+        changes: { from: 0, to: doc.length, insert },
+        selection: { anchor: Math.min(selection.main.head, insert.length) },
+        annotations: Transaction.remote.of(true),
+      });
+    },
+    mark: (steps) => view.dispatch({ effects: setSteps.of(steps) }),
+    markRun: (marks) => view.dispatch({ effects: setRunMarks.of(marks) }),
+    reveal(line) {
+      if (!view.hasFocus) reveal(view, line);
+    },
+    goTo(line) {
+      const { from, to } = nearestLine(view, line);
+      view.dispatch({ selection: { anchor: from, head: to }, scrollIntoView: true });
+      view.focus();
+    },
+    close: () => view.destroy(),
+  };
+}
+
+function nearestLine({ state: { doc } }: EditorView, line: number): Line {
+  return doc.line(Math.min(Math.max(line, 1), doc.lines));
+}
+
+/** Scrolls only the editor: `scrollIntoView` would also move the page, away from the control that the learner uses. */
+function reveal(view: EditorView, line: number): void {
+  const scroller = view.scrollDOM;
+  view.requestMeasure({
+    read: () => view.lineBlockAt(nearestLine(view, line).from),
+    write({ top, bottom }) {
+      const { scrollTop, clientHeight } = scroller;
+      const isInSight = top >= scrollTop && bottom + view.defaultLineHeight <= scrollTop + clientHeight;
+      if (!isInSight) scroller.scrollTo(0, top - clientHeight / 3);
+    },
+  });
+}
