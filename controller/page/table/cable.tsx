@@ -13,6 +13,7 @@ export function CableShape(cable: Shape) {
   const whole = { d: pathOf(curve), pathLength: 100 };
   return (
     <>
+      <path class="glow" d={d} />
       <path class="line" d={d} style={{ d: `path("${d}")` }} />
       {(look === "opening" || (isPlanned && !isOut(cable))) && <path class="gap" {...whole} />}
       {look === "opening" && <path class="asked" {...whole} />}

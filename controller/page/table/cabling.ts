@@ -2,8 +2,7 @@
 
 import { ahead, type Curve, distance, type Pose, reversed, startOf } from "./geometry.ts";
 import { type Cable, isOut } from "./model.ts";
-import type { PlacedMachine } from "./places.ts";
-import { sortedBy } from "./seating.ts";
+import { type PlacedMachine, sortedBy } from "./seating.ts";
 
 /** Both curves lead from the first of `ends` to the second. */
 export type PlacedCable = Cable & {
@@ -25,7 +24,7 @@ export const portStep = 32;
 /** From the edge of a machine to where the cable leaves its plug. */
 const plugLength = 14;
 /** How far a plug comes out. */
-const pullLength = 46;
+const pullLength = 38;
 
 /** @param lane The room before a row, in which the cables between its machines hang. */
 export function placeCables(all: readonly Cable[], machines: readonly PlacedMachine[], lane: number) {
@@ -66,7 +65,7 @@ export function placeCables(all: readonly Cable[], machines: readonly PlacedMach
 /** A cable whose first plug is out. It keeps close to its course, so that it lies on no neighbour. */
 export function pulledOut(curve: Curve, length = pullLength): Curve {
   let part = 0.05;
-  while (part < 0.45 && distance(curve[0], startOf(curve, part)[3]) < length) part += 0.01;
+  while (part < 0.36 && distance(curve[0], startOf(curve, part)[3]) < length) part += 0.01;
   const [plug, ...rest] = reversed(startOf(reversed(curve), 1 - part));
   // A plug that still pointed at its socket would look as if it were in.
   const x = plug.x + (Math.abs(plug.x - curve[0].x) < 8 ? 18 : 0);

@@ -138,16 +138,17 @@ function Marks({ count, of, needed, names = [] }: Tally) {
 }
 
 function LogCell(cell: PlacedCell) {
-  const { index, text, tone = 0, variant, state, left, width, isShort } = cell;
+  const { index, text, tone = 0, variant, state, left, width, isShort, isHalf } = cell;
+  const hasText = text !== "" && !isShort && !(isHalf && isStacked(text));
   const style = { "--left": `${left}`, "--width": `${width}`, ...(!isShort && shrunkTo(width, cellWidth(cell))) };
   return (
     <span
-      {...inTerm(variant || tone, `cell ${state}`, style)}
+      {...inTerm(variant || tone, `cell ${state} ${isHalf ? "half" : ""}`, style)}
       title={`${index}: ${text} (${state === "open" ? "not final yet" : state})`}
     >
       <small>{index}</small>
       <VariantSymbol variant={variant} />
-      {text !== "" && !isShort && <span class={isStacked(text) ? "stacked" : ""}>{text}</span>}
+      {hasText && <span class={isStacked(text) ? "stacked" : ""}>{text}</span>}
     </span>
   );
 }

@@ -3,7 +3,8 @@
 import { inTerm } from "../tab/theme.ts";
 import type { Port } from "./cabling.ts";
 import { type Box, grown, rectOf, transformOf } from "./geometry.ts";
-import { type PlacedMachine, turnedSize } from "./places.ts";
+import { turnedSize } from "./places.ts";
+import type { PlacedMachine } from "./seating.ts";
 
 type HardwareProps = {
   readonly machine: PlacedMachine;

@@ -107,9 +107,9 @@ function parcelOf(places: Places, message: Message): readonly Parcel[] {
   return [{ ...message, trail, tip, isStopped, lines: isOneLine ? [parts.join(" ")] : parts }];
 }
 
-/** Breaks the lines between words, after at most 12 characters. */
+/** Breaks the lines between words, after at most 13 characters. A number stays with the word before it. */
 function narrowed(parcel: Parcel): Parcel {
-  return { ...parcel, lines: parcel.lines.flatMap((line) => line.match(/\S.{0,11}(?= |$)|\S+/g) ?? []) };
+  return { ...parcel, lines: parcel.lines.flatMap((line) => line.match(/\S.{0,12}(?= \D|$)|\S+/g) ?? []) };
 }
 
 /** The copies of a message share a label until their ways part. */
@@ -130,12 +130,12 @@ function tipBoxOf({ tip, isStopped }: Parcel): Box {
   return { ...ahead(tip, isStopped ? 0 : -6), width: 14, height: 14 };
 }
 
-/** A label follows its tip along the cable. Only that of a message that matters may leave the cable. */
+/** A label follows its tip along the cable. That of routine traffic leaves the cable only at its sender, or where it is lost. */
 function* centresOf({ trail, tip, isRoutine, isStopped }: Parcel): Iterable<Point> {
   const length = lengthOfLine(trail);
   const lagMax = isRoutine || isStopped ? Math.min(length, shortLag) : length;
   for (const lag of lags.filter((each) => each < lagMax)) yield* covered(trail, 1 - lag / length).slice(-1);
-  if (!isRoutine) yield* near(tip);
+  if (!isRoutine || isStopped || length < shortLag) yield* near(tip);
 }
 
 function near({ x, y }: Point): readonly Point[] {

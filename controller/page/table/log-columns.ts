@@ -4,10 +4,11 @@ import type { Cell } from "./model.ts";
 import { textWidth } from "./text-width.ts";
 import { symbolWidth } from "./variant.tsx";
 
-/** A cell in its column. One that `isShort` has room only for its index. */
-export type PlacedCell = Cell & { readonly left: number; readonly width: number; readonly isShort: boolean };
+/** The place of an index. One that `isShort` has no room for text. */
+type Column = { readonly index: number; readonly width: number; readonly isShort: boolean };
 
-type Column = { readonly key: number; readonly width: number; readonly isShort: boolean };
+/** A cell in its column. An overwritten entry and its successor each take half of its height. */
+export type PlacedCell = Cell & Column & { readonly left: number; readonly isHalf: boolean };
 
 const gap = 2;
 
@@ -17,7 +18,7 @@ export function cellWidth({ index, text, variant }: Cell): number {
   return 9 + textWidth(String(index), 11) + symbolWidth(variant) + (text === "" ? 0 : 2 + words);
 }
 
-/** Whether a text takes two small lines, as "new leader" does. That leaves room for the entries that matter. */
+/** Whether a text takes two small lines, as "new client" does. That leaves room for the entries that matter. */
 export function isStacked(text: string): boolean {
   return /^[a-z]{3,} [a-z]{5,}$/.test(text);
 }
@@ -26,32 +27,30 @@ export function isStacked(text: string): boolean {
 export function placeCells(log: readonly Cell[], all: readonly (readonly Cell[])[], room: number): PlacedCell[] {
   const placed: PlacedCell[] = [];
   let left = 0;
-  for (const { key, width, isShort } of columnsOf(all, room)) {
-    const cell = log.find((each, at) => keyOf(each, log[at + 1]) === key);
-    if (cell !== undefined) placed.push({ ...cell, left, width, isShort });
-    left += width + gap;
+  for (const column of columnsOf(all.flat(), room)) {
+    const cells = log.filter(({ index }) => index === column.index);
+    for (const cell of cells) placed.push({ ...cell, ...column, left, isHalf: cells.length > 1 });
+    left += column.width + gap;
   }
   if (placed.length > 0) return placed;
-  return log.slice(-1).map((cell) => ({ ...cell, left: 0, width: cellWidth({ ...cell, text: "" }), isShort: true }));
+  return log.slice(-1).map((cell) => ({ ...cell, left: 0, width: shortWidth(cell), isShort: true, isHalf: false }));
 }
 
-/** An overwritten entry has a column of its own, before its successor. */
-function keyOf({ index }: Cell, next: Cell | undefined): number {
-  return next?.index === index ? index - 0.5 : index;
+function shortWidth(cell: Cell): number {
+  return cellWidth({ ...cell, text: "" });
 }
 
 /** Earlier columns lose their text, and then their place. */
-function columnsOf(logs: readonly (readonly Cell[])[], room: number): readonly Column[] {
-  const cells = logs.flatMap((log) => log.map((cell, at) => ({ ...cell, key: keyOf(cell, log[at + 1]) })));
+function columnsOf(cells: readonly Cell[], room: number): readonly Column[] {
   const columns: Column[] = [];
   let free = room;
-  for (const key of new Set(cells.map((cell) => cell.key).sort((one, other) => other - one))) {
-    const own = cells.filter((cell) => cell.key === key);
+  for (const index of new Set(cells.map((cell) => cell.index).sort((one, other) => other - one))) {
+    const own = cells.filter((cell) => cell.index === index);
     const whole = Math.min(room, Math.max(...own.map(cellWidth)));
     const isShort = whole > free;
-    const width = isShort ? Math.max(...own.map((cell) => cellWidth({ ...cell, text: "" }))) : whole;
+    const width = isShort ? Math.max(...own.map(shortWidth)) : whole;
     if (width > free) break;
-    columns.unshift({ key, width, isShort });
+    columns.unshift({ index, width, isShort });
     free -= width + gap;
   }
   return columns;

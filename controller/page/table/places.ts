@@ -9,14 +9,11 @@
 import type { Size } from "../tab/size.ts";
 import { type PlacedCable, type Port, placeCables, portStep } from "./cabling.ts";
 import { cardHeightOf } from "./card.tsx";
-import { type Box, type Curve, mean, type Point, sum } from "./geometry.ts";
+import { type Curve, mean, type Point, sum } from "./geometry.ts";
 import type { Cable, Machine } from "./model.ts";
-import { type Seating, seatingsOf } from "./seating.ts";
+import { type PlacedMachine, type Seating, seatingsOf } from "./seating.ts";
 import { textWidth } from "./text-width.ts";
 import { neighboursOf, type Wiring } from "./wiring.ts";
-
-/** `facing` is the direction in which its cables leave: 1 in the first row, -1 in the second, and 0 in the middle. */
-export type PlacedMachine = Machine & Box & { readonly facing: number };
 
 /** The origin is the centre of the picture. */
 export type Places = Size & {
@@ -46,8 +43,8 @@ const switchHeight = 32;
 const trunkMin = 76;
 const clientShift = 90;
 const flankShift = 260;
-const margin = 10;
-const scaleMax = 1.2;
+const margin = 12;
+const scaleMax = 1.35;
 const usualLines = [{ text: "" }, { text: "" }];
 
 /** Fits machines and cables into a picture of a size. */

@@ -1,8 +1,11 @@
 /** The ways to seat machines in two rows that face each other, with the switches between them. */
 
-import { mean } from "./geometry.ts";
+import { type Box, mean } from "./geometry.ts";
 import type { Machine } from "./model.ts";
 import { neighboursOf, type Wiring } from "./wiring.ts";
+
+/** `facing` is the direction in which its cables leave: 1 in the first row, -1 in the second, and 0 in the middle. */
+export type PlacedMachine = Machine & Box & { readonly facing: number };
 
 /** The second row may be empty. */
 export type Seating = {
@@ -51,7 +54,7 @@ export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
   return [
     { middle: switches, merit: isHosted ? 0.75 : 1, rows: [boards, others] },
     ...(switches.length === 1 && others.length <= 2 && !isHosted ? [flanked] : []),
-    { middle: switches, merit: 0.88, rows: [all, []] },
+    { middle: switches, merit: 0.92, rows: [all, []] },
     {
       middle: switches,
       merit: isHosted ? 0.6 : 0.78,

@@ -112,6 +112,13 @@ describe("given logs of different lengths", () => {
     expect(placesOf(shorter)).toEqual(placesOf(longest.slice(0, -1)));
   });
 
+  test("then an overwritten entry shares the place of its successor, and moves no other", () => {
+    const repaired = logs[0].toSpliced(-1, 0, { index: 9, text: "x = 1", state: "lost" });
+    const [lost, successor] = placeCells(repaired, [...logs, repaired], 200).slice(-2);
+    expect(lost).toMatchObject({ left: successor.left, isHalf: true });
+    expect(placeCells(logs[1], [...logs, repaired], 200)).toEqual(shorter);
+  });
+
   test("then one that is far behind does not look empty", () => {
     expect(behind).toMatchObject([{ index: 2 }]);
   });

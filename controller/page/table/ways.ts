@@ -3,7 +3,8 @@
 import type { PlacedCable } from "./cabling.ts";
 import { ahead, covered, lengthOfLine, type Point, pointsOn, poseOf, reversed } from "./geometry.ts";
 import { isOut, type Message } from "./model.ts";
-import type { PlacedMachine, Places } from "./places.ts";
+import type { Places } from "./places.ts";
+import type { PlacedMachine } from "./seating.ts";
 
 /** A cable, and the machine to which a message travels on it. */
 type Leg = { readonly cable: PlacedCable; readonly to: PlacedMachine };
