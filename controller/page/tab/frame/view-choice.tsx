@@ -1,4 +1,4 @@
-/** Chooses the picture: the table alone, or beside the messages, the logs, or both. */
+/** Chooses the picture: the cluster view alone, or beside the messages, the logs, or both. */
 
 import type { Player } from "../player.ts";
 import { views } from "../ui-state.ts";
