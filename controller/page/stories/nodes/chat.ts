@@ -5,7 +5,7 @@ import type { Body } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import type { Line, Machine, Variant } from "../../table/model.ts";
 import { arrivalsAt } from "./arrivals.ts";
-import type { RowState } from "./past.ts";
+import type { Note, RowState } from "./past.ts";
 import { Script, type ScriptSettings } from "./script.ts";
 
 const variants: Readonly<Record<string, Variant>> = { "Lunch?": 1, "Yes!": 2, "Hi!": 3, Tea: 1, Soup: 2 };
@@ -41,20 +41,29 @@ export function variantOf(text: string): Variant {
 }
 
 /** Marks a node's deliveries. */
-export function rowOf(id: string, world: NodeWorld): RowState {
-  return {
-    notes: deliveredAt(id, world).map((text) => ({ label: `shows ${text}`, tone: variantOf(text), look: "decision" })),
-  };
+export function deliveryNotes(id: string, world: NodeWorld): readonly Note[] {
+  return deliveredAt(id, world).map((text) => ({ label: `shows ${text}`, tone: variantOf(text), look: "decision" }));
+}
+
+function rowOf(id: string, world: NodeWorld): RowState {
+  const held = heldAt(id, world);
+  return { band: held ? { label: "holds back", tone: variantOf(held) } : null, notes: deliveryNotes(id, world) };
 }
 
 function cardOf(id: string, world: NodeWorld): Partial<Machine> {
   const delivered = deliveredAt(id, world);
-  const held = arrivalsAt(id, world, ({ type }) => type === "link")
-    .map(({ message }) => contentOf(message.body)["message"])
-    .find((text) => !delivered.includes(text));
+  const held = heldAt(id, world);
   const [first = "", second = ""] = delivered;
   const lines = [first, second].map((text): Line => ({ text, look: "strong", variant: variantOf(text) }));
   return { role: { text: held ? `holds back ${held}` : `${delivered.length} delivered` }, lines };
+}
+
+/** A text that a node has received, but not delivered. */
+function heldAt(id: string, world: NodeWorld): string | undefined {
+  const delivered = deliveredAt(id, world);
+  return arrivalsAt(id, world, ({ type }) => type === "link")
+    .map(({ message }) => contentOf(message.body)["message"])
+    .find((text) => !delivered.includes(text));
 }
 
 const labelOf: ScriptSettings["labelOf"] = (body) => {

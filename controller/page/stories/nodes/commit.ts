@@ -141,7 +141,7 @@ function* agreeing(): Iterable<NodeStep> {
         ["Nothing, it needs n1", bank.count({ from: "n3" }) === 0],
       ],
     },
-    text: "Two promises are a majority. n2 reports commit, so n3 must adopt it. Only if neither had accepted anything could n3 propose abort.",
+    text: "Two promises are a majority. n2 reports commit, so n3 must adopt it. Had neither accepted anything, n3 would propose abort.",
     focus: ["n3"],
   });
   bank.deliver({ from: "n3" });

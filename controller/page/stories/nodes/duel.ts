@@ -40,7 +40,7 @@ function* rivals(seat: Seat): Iterable<NodeStep> {
   yield step(seat, {
     title: "The accept arrives",
     predict: {
-      question: "At last, “accept A” of ballot 1 reaches n2. What does n2 do?",
+      question: "At last, “accept A in 1” reaches n2. What does n2 do?",
       choices: [
         ["It accepts A", isAccepted],
         ["It rejects A", !isAccepted],
@@ -62,7 +62,7 @@ function* retries(seat: Seat): Iterable<NodeStep> {
   seat.deliver({ to: "n2", label: "prepare" });
   yield step(seat, {
     title: "Another try",
-    text: "After a timeout, n1 prepares ballot 4, and n2 promises.",
+    text: "After a timeout, n1 prepares the next of its own numbers 1, 4, 7 and so on. n2 promises ballot 4.",
     claims: { "n2 promises 4": seat.shows("n2", "promised 4") },
   });
   seat.deliver({ label: "promise" });
@@ -75,7 +75,7 @@ function* retries(seat: Seat): Iterable<NodeStep> {
   seat.deliver({ from: "n3", to: "n2" });
   yield step(seat, {
     title: "Too late",
-    text: "Only now does “accept B” of ballot 3 arrive. n2 must reject this one too.",
+    text: "Only now does “accept B in 3” arrive. n2 must reject this one too.",
     claims: { "n2 rejects": seat.count({ label: "rejected" }) === 1 },
     focus: ["n2"],
   });

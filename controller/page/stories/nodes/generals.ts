@@ -122,7 +122,7 @@ function camps(acknowledgements: number): Script {
     cardOf(id, world) {
       const count = arrivalsAt(id, world, ({ type }) => type === "handshake").length;
       const of = receivers.filter((receiver) => receiver === id).length;
-      const lines = [of === 0 ? { text: "" } : { text: "received", tally: { count, of } }];
+      const lines = [of === 0 ? { text: "" } : { text: `received ${count} of ${of}`, tally: { count, of } }];
       return attacks(id, world) ? { value: "will attack", look: "strong", tone: 1, lines } : { value: "waits", lines };
     },
     rowOf: (id, world) => ({ band: attacks(id, world) ? { label: "will attack", tone: 1 } : null }),

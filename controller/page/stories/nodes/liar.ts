@@ -6,7 +6,7 @@ import type { Body } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import type { Machine, Tally } from "../../table/model.ts";
 import { arrivalsAt, messagesOf, tallyOf } from "./arrivals.ts";
-import { Chat, contentOf, deliveredAt, rowOf, variantOf } from "./chat.ts";
+import { Chat, contentOf, deliveredAt, deliveryNotes, variantOf } from "./chat.ts";
 import { type NodeStep, step } from "./node-story.ts";
 import type { RowState } from "./past.ts";
 
@@ -15,7 +15,7 @@ const ids = ["n1", ...honest];
 const texts = ["Tea", "Soup"];
 
 export function* liar(): Iterable<NodeStep> {
-  const chat = new Chat(bestEffort, { ids, cardOf, rowOf: markedRowOf });
+  const chat = new Chat(bestEffort, { ids, cardOf, rowOf });
   chat.write("n1", "Tea");
   chat.forge({ to: "n4" }, (body) => ({ ...body, message: "Soup" }));
   chat.deliver();
@@ -29,7 +29,7 @@ export function* liar(): Iterable<NodeStep> {
 }
 
 function* echoing(): Iterable<NodeStep> {
-  const chat = new Chat(consistent, { ids, cardOf: countingCardOf, rowOf: markedRowOf });
+  const chat = new Chat(consistent, { ids, cardOf: countingCardOf, rowOf });
   const allCount = (text: string, count: number): boolean =>
     honest.every((id) => echoesAt(id, chat.world, text).count === count);
   const allShow = (text: string): boolean => honest.every((id) => chat.shownAt(id) === text);
@@ -41,19 +41,19 @@ function* echoing(): Iterable<NodeStep> {
     text: "Once more, with a new rule. Each node repeats to all what it got: its echo. It delivers a message only when it has three echoes of it. Its own echo counts.",
     claims: { "none delivers": allShow("") },
   });
-  chat.deliver({ from: "n2" });
+  chat.deliver({ from: "n2", to: honest });
   yield step(chat, {
     title: "The first echo",
-    text: "n2 echoes “Tea”. n4 got “Soup”, so it can already see that some node lies.",
+    text: "n2 echoes “Tea”. n4 got “Soup”, so it can already see that some node lies. We leave out the echoes to n1.",
     focus: ["n4"],
   });
-  chat.deliver({ from: "n3" });
+  chat.deliver({ from: "n3", to: honest });
   yield step(chat, {
     title: "The second echo",
     text: "n3 echoes “Tea” too. Each honest node now counts two echoes of it: one too few.",
     claims: { "all count two": allCount("Tea", 2) },
   });
-  chat.deliver({ from: "n4" });
+  chat.deliver({ from: "n4", to: honest });
   yield step(chat, {
     title: "Who lies?",
     text: "n4 echoes “Soup”. You can see who the liar is, but n2 cannot: n4 could have made “Soup” up.",
@@ -78,7 +78,7 @@ function* echoing(): Iterable<NodeStep> {
   });
   yield step(chat, {
     title: "Why three",
-    text: "Could “Soup” get three echoes too? Two groups of three share two nodes. With one liar, one of those is honest, and echoes only one message. So honest nodes never disagree.",
+    text: "Could “Soup” get three echoes too? Two groups of three share at least two nodes. Only one can be the liar, and the other echoes just one message. So it cannot.",
   });
   yield step(chat, {
     title: "What is left",
@@ -101,8 +101,8 @@ function countingCardOf(id: string, world: NodeWorld): Partial<Machine> {
   return { ...cardOf(id, world), lines: honest.includes(id) ? lines : [] };
 }
 
-function markedRowOf(id: string, world: NodeWorld): RowState {
-  return honest.includes(id) ? rowOf(id, world) : { band: { label: "liar", tone: 3 } };
+function rowOf(id: string, world: NodeWorld): RowState {
+  return honest.includes(id) ? { notes: deliveryNotes(id, world) } : { band: { label: "liar", tone: 3 } };
 }
 
 /** A node counts its own echo when it sends it. */

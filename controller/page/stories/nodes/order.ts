@@ -49,12 +49,12 @@ function* overtaking(): Iterable<NodeStep> {
   });
   yield step(chat, {
     title: "Happens-before",
-    text: "In the timeline, a path leads from asking to answering, forward along arrows and rows. This relation between two events is called happens-before. How can n3 detect it?",
+    text: "In the timeline, a path leads from “Lunch?” at n1 to “Yes!” at n2, forward along arrows and rows. This relation between events is called happens-before. How can n3 detect it?",
   });
 }
 
 function* oneCount(): Iterable<NodeStep> {
-  const run = asking(asNode(lamportClock));
+  const run = asking(asNode(lamportClock), "0");
   yield step(run, {
     title: "Count the events",
     text: "Once more, with Lamport clocks, which count events instead of seconds. Asking is event 1 at n1, and the message carries that number.",
@@ -85,7 +85,7 @@ function* oneCount(): Iterable<NodeStep> {
 }
 
 function* countForEach(): Iterable<NodeStep> {
-  const run = asking(asNode(vectorClock));
+  const run = asking(asNode(vectorClock), "[0,0,0]");
   yield step(run, {
     title: "A count for each node",
     text: "Once more, with vector clocks, which keep a count for each node. Asking gets [1,0,0]: one event of n1, and none of n2 or n3.",
@@ -152,12 +152,12 @@ function* waiting(): Iterable<NodeStep> {
 }
 
 /** A run of a clock in which the question of n1 is on its way to n2. */
-function asking(program: Program): Script {
+function asking(program: Program, initialStamp: string): Script {
   const script = new Script({
     ids: ["n1", "n2", "n3"],
     program,
-    cardOf: (id, world) => ({ role: { text: "clock" }, value: stampsAt(id, world).at(-1) ?? "–" }),
-    rowOf: (id, world) => ({ notes: stampsAt(id, world).map((stamp, at) => `${eventsAt[id]?.[at]} ${stamp}`) }),
+    cardOf: (id, world) => ({ role: { text: "clock" }, value: stampsAt(id, world).at(-1) ?? initialStamp }),
+    rowOf: (id, world) => ({ notes: stampsAt(id, world).map((stamp, at) => `${eventsAt[id]?.[at]}: ${stamp}`) }),
     labelOf: ({ stamp }) => ({ label: `Lunch? ${stampText(stamp ?? "")}`, variant: variantOf("Lunch?") }),
   });
   script.request("a person", "n1", { type: "event", to: ["n2"] });

@@ -46,7 +46,10 @@ function* firstBallot(seat: Seat): Iterable<NodeStep> {
   yield step(seat, {
     title: "Accept",
     text: "Its “accept” is lost. A value is chosen once a majority accepts it in the same ballot. Only n1 has accepted A, so A is not chosen.",
-    claims: { "no other accepts": !["n2", "n3"].some((id) => seat.shows(id, "accepted A in 1")) },
+    claims: {
+      "no other accepts": !["n2", "n3"].some((id) => seat.shows(id, "accepted A in 1")),
+      "n1 counts only itself": seat.shows("n1", "1 accepts"),
+    },
   });
 }
 

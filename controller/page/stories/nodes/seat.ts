@@ -82,14 +82,17 @@ const byHand: ByHand = {
   },
 };
 
-/** Counts the answers to the latest ballot of one of three nodes: promises, until its `accept` reaches another node. */
+/**
+ * Counts the answers to the latest ballot of one of three nodes: promises, until an `accept` has arrived or is lost.
+ * Empty once the node has promised a higher ballot.
+ */
 export function answersAt(id: string, world: NodeWorld): Line {
   const { ballot } =
     messagesOf(world, ({ type }) => type === "prepare").findLast(({ by }) => by === id)?.message.body ?? {};
-  if (ballot === undefined) return { text: "" };
+  if (ballot === undefined || ballot < Object(world.savedBy(id)).promised) return { text: "" };
   const is = (type: string) => (body: Body) => body.type === type && body["ballot"] === ballot;
   const isSecondPhase = messagesOf(world, is("accept")).some(
-    ({ message, arrivedUs }) => message.dest !== id && arrivedUs !== null,
+    ({ message, arrivedUs, lost }) => message.dest !== id && (arrivedUs !== null || lost !== null),
   );
   const answers = arrivalsAt(id, world, is(isSecondPhase ? "accepted" : "promise"));
   return { text: isSecondPhase ? "accepts" : "promises", tally: tallyOf(answers, { of: 3, needed: 2 }) };
@@ -116,7 +119,8 @@ function rowOf(id: string, world: NodeWorld): RowState {
 
 const labelOf: ScriptSettings["labelOf"] = ({ type = "", ballot, value, accepted }) => {
   const report = accepted ? `: ${accepted.value} in ${accepted.ballot}` : "";
-  const label = `${type} ${value ?? ballot ?? ""}${report}`.trim();
+  const content = type === "accept" ? `${value} in ${ballot}` : (value ?? ballot ?? "");
+  const label = `${type} ${content}${report}`.trim();
   const isReply = ["promise", "accepted", "rejected"].includes(type);
   return { label, variant: variantOf(value ?? accepted?.value), isReply };
 };
