@@ -12,7 +12,7 @@ import { sentencesOf } from "./sentences.ts";
 type DiagramProps = {
   /** Its time begins at 0. One unit has room for one labelled arrow. */
   readonly data: DiagramData;
-  /** Nothing later is shown. */
+  /** Nothing later is shown, except in outline if it can be chosen. */
   readonly now: number;
   /** The end of the run, which sets the scale. */
   readonly end?: number;
@@ -34,7 +34,12 @@ export function Diagram({ data, now, end = now, onChoose }: DiagramProps) {
   }, [now, unit, size.width]);
   const x = (time: number): number => left + time * unit - scrolled;
   const draw = (canvas: CanvasRenderingContext2D): void =>
-    drawDiagram({ ...layout, ...size, canvas, theme: readTheme(canvas.canvas), now, x }, data, left);
+    drawDiagram(
+      { ...layout, ...size, canvas, theme: readTheme(canvas.canvas), now, x },
+      data,
+      left,
+      onChoose !== undefined,
+    );
   const choose = ({ clientX, target }: MouseEvent): void => {
     if (!(target instanceof HTMLCanvasElement)) return;
     const clicked = (clientX - target.getBoundingClientRect().left) / (target.currentCSSZoom ?? 1);

@@ -20,8 +20,11 @@ const tipRadius = 5;
 const headGap = 3;
 const lettersMax = 32;
 
-/** @param left The width of the column of names. */
-export function drawDiagram(sheet: Sheet, data: DiagramData, left: number): void {
+/**
+ * @param left The width of the column of names.
+ * @param showsFuture Whether later messages and folds are hinted at, so that they can be clicked.
+ */
+export function drawDiagram(sheet: Sheet, data: DiagramData, left: number, showsFuture = false): void {
   const { canvas, theme, width, height, rows, now, x } = sheet;
   const isVisible = ({ start, end }: Pick<Band, "start" | "end">): boolean =>
     start <= now && x(start) <= width && x(Math.min(end ?? now, now)) >= left;
@@ -37,6 +40,7 @@ export function drawDiagram(sheet: Sheet, data: DiagramData, left: number): void
   canvas.clearRect(0, 0, width, height);
   canvas.fillStyle = theme.grid;
   for (const { start, end } of folds) canvas.fillRect(x(start), 0, x(Math.min(end, now)) - x(start), height);
+  if (showsFuture) drawFuture(sheet, data);
   drawRows(sheet);
   // A band that lasts reaches a little beyond the present, or one that has just begun would have no length.
   const ahead = { ...sheet, now: now + shadeHalf / (x(1) - x(0)) };
@@ -59,6 +63,17 @@ export function drawDiagram(sheet: Sheet, data: DiagramData, left: number): void
     ({ name, y }): Label => ({ text: name, size, face: "bold", spots: [{ x: left - 4, y, side: -1 }] }),
   );
   writeLabels(sheet, names);
+}
+
+function drawFuture(sheet: Sheet, { arrows, folds = [] }: DiagramData): void {
+  const { canvas, theme, now, x, width, height } = sheet;
+  canvas.fillStyle = theme.grid;
+  for (const { start, end } of folds) if (end > now) canvas.fillRect(x(start), 0, x(end) - x(start), height);
+  for (const arrow of arrows) {
+    if (arrow.end === null || arrow.end <= now || x(arrow.start) > width) continue;
+    const line = lineOf({ ...sheet, now: arrow.end }, arrow);
+    drawArrow(sheet, [line], { colour: theme.rule, width: 1, alpha: 1, hasHead: !arrow.isLost });
+  }
 }
 
 /** The rows, which are paler in the future, and the line of the present. */
@@ -164,7 +179,13 @@ function arrowLabels(sheet: Sheet, arrows: readonly PlacedArrow[]): readonly Ran
     const cost = fate === "lost" ? 2 : 0;
     const shifts = fate === "arrived" ? [] : [0, -1, 1];
     const atTip = shifts.map((shift): Spot => ({ x: tipX, y: y + shift * (sheet.fontSize + 3), side: 1, cost }));
-    const spots = [...atTip, ...spotsAlong(sheet, line)];
+    const middle = along(...line, 0.5).x;
+    const besideOwn = from === arrow.to ? besideRow(sheet, from, shadeHalf) : [];
+    const spots = [
+      ...atTip,
+      ...spotsAlong(sheet, line),
+      ...besideOwn.map((at): Spot => ({ x: middle, y: at, side: 0 })),
+    ];
     const shared = labels.get(key) ?? labelOf(sheet, arrow, []);
     labels.set(key, { ...shared, tint: colourOfArrow(sheet, arrow), spots: [...shared.spots, ...spots] });
   }

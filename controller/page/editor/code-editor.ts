@@ -8,7 +8,6 @@ import { basicSetup } from "codemirror";
 import type { EditorSettings, LabEditor } from "../labs/tools.ts";
 import { codeTheme } from "./code-theme.ts";
 import { runMarks, setRunMarks } from "./run-marks.ts";
-import { setSteps, stepNumbers } from "./step-numbers.ts";
 import { addTypes } from "./types/extension.ts";
 import { typingOverLines } from "./typing.ts";
 
@@ -17,7 +16,6 @@ export function openEditor(parent: HTMLElement, { label, source, onChange }: Edi
   // In a shadow root, styles are added by script, which the content security policy allows.
   const root = parent.shadowRoot ?? parent.attachShadow({ mode: "open" });
   const extensions = [
-    stepNumbers,
     runMarks,
     basicSetup,
     javascript({ typescript: true }),
@@ -46,10 +44,9 @@ export function openEditor(parent: HTMLElement, { label, source, onChange }: Edi
         annotations: Transaction.remote.of(true),
       });
     },
-    mark: (steps) => view.dispatch({ effects: setSteps.of(steps) }),
     markRun: (marks) => view.dispatch({ effects: setRunMarks.of(marks) }),
-    reveal(line) {
-      if (!view.hasFocus) reveal(view, line);
+    reveal(first, last = first) {
+      if (!view.hasFocus) reveal(view, first, last);
     },
     goTo(line) {
       const { from, to } = nearestLine(view, line);
@@ -65,14 +62,15 @@ function nearestLine({ state: { doc } }: EditorView, line: number): Line {
 }
 
 /** Scrolls only the editor: `scrollIntoView` would also move the page, away from the control that the learner uses. */
-function reveal(view: EditorView, line: number): void {
+function reveal(view: EditorView, first: number, last: number): void {
   const scroller = view.scrollDOM;
+  const blockOf = (line: number) => view.lineBlockAt(nearestLine(view, line).from);
   view.requestMeasure({
-    read: () => view.lineBlockAt(nearestLine(view, line).from),
+    read: () => ({ top: blockOf(first).top, bottom: blockOf(last).bottom }),
     write({ top, bottom }) {
       const { scrollTop, clientHeight } = scroller;
       const isInSight = top >= scrollTop && bottom + view.defaultLineHeight <= scrollTop + clientHeight;
-      if (!isInSight) scroller.scrollTo(0, top - clientHeight / 3);
+      if (!isInSight) scroller.scrollTo(0, top - Math.max(0, (clientHeight - (bottom - top)) / 3));
     },
   });
 }

@@ -25,7 +25,7 @@ const highlighting = HighlightStyle.define([
 ]);
 
 const theme = EditorView.theme({
-  "&": { height: "100%", color: "var(--ink)", background: "var(--paper)", fontSize: "14px" },
+  "&": { height: "100%", color: "var(--ink)", background: "var(--paper)", fontSize: "var(--code-size, 14px)" },
   "&.cm-focused": { outline: "none" },
   ".cm-scroller": {
     fontFamily: monospace,
@@ -44,8 +44,6 @@ const theme = EditorView.theme({
   // Gutters and the scroll bar have fixed widths, so that the code stays where it is.
   ".cm-lineNumbers": { minWidth: "36px" },
   ".cm-foldGutter": { width: "12px" },
-  ".steps": { width: "30px", textAlign: "right" },
-  ".steps .cm-gutterElement": { color: "var(--ink)", fontWeight: "700", paddingRight: "4px" },
   ".ran": { background: tint("--term-1", 8), boxShadow: "inset 3px 0 var(--term-1)" },
   ".threw, .exception": { background: tint("--cut", 8), boxShadow: "inset 3px 0 var(--cut)" },
   ".exception p": {

@@ -6,11 +6,11 @@ import { StepFrame } from "../tab/step/frame.tsx";
 import type { Attempt } from "./attempt.ts";
 import { LabList } from "./lab-list.tsx";
 import { Question } from "./question.tsx";
+import { Workbench } from "./screen/workbench.tsx";
 import type { TabLab } from "./tab-lab.ts";
 import { Manual } from "./texts/manual.tsx";
 import { TextStep } from "./texts/text-step.tsx";
 import { WorkPlace } from "./work-place.tsx";
-import { Workbench } from "./workbench.tsx";
 
 export type AppProps = {
   readonly labs: readonly TabLab[];

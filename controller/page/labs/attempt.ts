@@ -3,9 +3,9 @@
 import { signal } from "@preact/signals-core";
 import { messageOf } from "../../../device/errors.ts";
 import type { CheckName } from "../../labs/checks.ts";
-import type { LabFailure } from "../../labs/grade.ts";
+import type { Grade, LabFailure } from "../../labs/grade.ts";
 import type { Bundle, Mistake } from "../../labs/learner.ts";
-import { failureIn, gradeAfterTrials, LabSession, type Result } from "../../labs/session.ts";
+import { gradeAfterTrials, LabSession, type Result } from "../../labs/session.ts";
 import type { Reason } from "../../labs/work/versions.ts";
 import type { Trace } from "../../report/trace/trace.ts";
 import { revision, stateOfStep } from "../tab/progress.ts";
@@ -18,7 +18,7 @@ import type { LabTools } from "./tools.ts";
 /** The code is checked once the learner has stopped typing for this long. */
 const pauseMs = 300;
 /** Most failures are found sooner. Otherwise an ordinary run is shown while the checks go on. */
-const ordinaryRunAfterMs = 700;
+const ordinaryRunAfterMs = 1_500;
 /** Larger random cases run in steps, so that a change interrupts them soon. */
 const seedsStepMs = 100;
 const seedsForMs = 30_000;
@@ -32,6 +32,8 @@ export class Attempt {
   /** Whether the learner has read the answer, and now changes the code. */
   readonly isCoding = signal(false);
   readonly result = signal<Result | null>(null);
+  /** The latest result of code that ran. */
+  readonly grade = signal<Grade | null>(null);
   /** The runs of the example and of the learner's code. */
   readonly exampleTrace = signal<Trace | null>(null);
   readonly player = new Player();
@@ -42,6 +44,7 @@ export class Attempt {
   readonly fault = signal<string | null>(null);
   /** Changes when the code is replaced other than by typing, so that the editor must show it. */
   readonly replacements = signal(0);
+  readonly #isRunAhead = signal(false);
   readonly #stopFollowing: () => void;
   readonly #desk: TabDesk;
   readonly #judge = new TabJudge();
@@ -73,6 +76,18 @@ export class Attempt {
   get isPassed(): boolean {
     const result = this.result.value;
     return result !== null && "results" in result && result.failure === null;
+  }
+
+  /** Whether the player shows newer code than `result` is about. */
+  get isRunAhead(): boolean {
+    return this.#isRunAhead.value;
+  }
+
+  /** Why the code does not run, in the checks or in a run that is taken over. */
+  get mistake(): Mistake | null {
+    const result = this.result.value;
+    if (result !== null && "problem" in result && !this.isRunAhead) return result;
+    return this.player.isTakenOver.value ? this.player.mistake.value : null;
   }
 
   /** The note for a learner who has not passed the lab that this one continues; otherwise `undefined`. */
@@ -151,8 +166,7 @@ export class Attempt {
   async #check(version: number): Promise<void> {
     if (version !== this.#version) return;
     this.#isGrading = true;
-    const showUngraded = () => version === this.#version && this.isChecking.value && this.#showRun(null);
-    setTimeout(showUngraded, this.player.isTakenOver.value ? 0 : ordinaryRunAfterMs);
+    setTimeout(() => void this.#showUngraded(version), this.player.isTakenOver.value ? 0 : ordinaryRunAfterMs);
     const grading = this.#session.grade({
       onProgress: () => undefined,
       isCancelled: () => version !== this.#version,
@@ -162,10 +176,7 @@ export class Attempt {
       this.#isGrading = false;
     });
     if (version !== this.#version) return;
-    const failure = failureIn(result);
-    // If an early failure only gains its ticks, the replay stays at its step.
-    if (failure !== null && failure === failureIn(this.result.value)) this.result.value = result;
-    else this.#show(result);
+    this.#show(result);
     if (this.isPassed && this.lab.hasLargerCases) await this.#tryMore(version);
   }
 
@@ -185,7 +196,17 @@ export class Attempt {
     this.isChecking.value = false;
     this.seeds.value = 0;
     this.result.value = result;
-    if (!("problem" in result)) void this.#showRun(result.failure);
+    this.#isRunAhead.value = false;
+    if ("problem" in result) return;
+    this.grade.value = result;
+    void this.#showRun(result.failure);
+  }
+
+  async #showUngraded(version: number): Promise<void> {
+    if (version !== this.#version || !this.isChecking.value) return;
+    const before = this.player.trace.value;
+    await this.#showRun(null);
+    if (this.isChecking.value && this.player.trace.value !== before) this.#isRunAhead.value = true;
   }
 
   /** Shows the run of a failure, or else an ordinary run under the lab's last check. */
@@ -203,16 +224,6 @@ export class Attempt {
       if (version === this.#version) this.showFault(error);
     });
   }
-}
-
-/** What is wrong, in one sentence. */
-export function problemOf(result: Result | null): string | undefined {
-  return result !== null && "problem" in result ? result.problem : result?.failure?.problem;
-}
-
-/** The learner's line at which the code stopped, if it did. */
-export function stopPlaceOf(result: Result): string | null {
-  return ("problem" in result ? result.place : result.failure?.place) ?? null;
 }
 
 /** `null` also if the code throws this time: the verdict and its story stand without a trace. */

@@ -3,6 +3,7 @@
 import type { ComponentChildren } from "preact";
 import type { EventsFigure, Figure, LanesFigure, TableFigure } from "../../report/labs/figure.ts";
 import type { TraceStep } from "../../report/trace/trace.ts";
+import { Place } from "../run/place.tsx";
 import { inTerm } from "../tab/theme.ts";
 import { ticksOf } from "../tab/time.ts";
 
@@ -53,13 +54,8 @@ function Events({ nodes, events }: EventsFigure) {
   );
 }
 
-type AlignedLogsProps = {
-  readonly panels: readonly TraceStep[];
-  readonly placeOf: (place: string | null) => ComponentChildren;
-};
-
 /** The logs after each line of a schedule, as in Figure 8 of the Raft paper. */
-export function AlignedLogs({ panels, placeOf }: AlignedLogsProps) {
+export function AlignedLogs({ panels }: { readonly panels: readonly TraceStep[] }) {
   return (
     <div class="panels">
       <p class="small">The logs after each line. A box is an entry with its term, and is solid once it is applied.</p>
@@ -85,7 +81,7 @@ export function AlignedLogs({ panels, placeOf }: AlignedLogsProps) {
               ),
           )}
           <figcaption>
-            {placeOf(place)} {text}
+            <Place place={place} /> {text}
           </figcaption>
         </figure>
       ))}

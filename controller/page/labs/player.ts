@@ -1,9 +1,10 @@
 /** The run that a lab shows, which the learner can take over. It has its own worker, so playing never touches the grading. */
 
 import { signal } from "@preact/signals-core";
+import { messageOf } from "../../../device/errors.ts";
 import type { CheckName } from "../../labs/checks.ts";
 import type { LabFailure } from "../../labs/grade.ts";
-import type { Bundle } from "../../labs/learner.ts";
+import type { Bundle, Mistake } from "../../labs/learner.ts";
 import { type Action, branchOf, type Play } from "../../report/trace/play.ts";
 import type { Trace } from "../../report/trace/trace.ts";
 import { TabJudge } from "./tab-judge.ts";
@@ -15,6 +16,8 @@ export type Shown = { readonly bundle: Bundle; readonly check: CheckName; readon
 export class Player {
   /** `undefined` before the first run is recorded, and `null` if the code has none. It stays until the next one is ready. */
   readonly trace = signal<Trace | null | undefined>(undefined);
+  /** Why the latest request has no run. `trace` is then an earlier one. */
+  readonly mistake = signal<Mistake | null>(null);
   readonly isTakenOver = signal(false);
   /** Whether a run is being recorded. */
   readonly isBusy = signal(false);
@@ -80,11 +83,16 @@ export class Player {
     const job = play
       ? ({ kind: "play", bundle: shown.bundle, check, play } as const)
       : ({ kind: "trace", ...shown } as const);
-    // Code that cannot be loaded, or hangs, has no run. The grading reports why.
-    const answer = await this.#judge.ask(job).catch(() => null);
+    const answer = await this.#judge.ask(job).catch((error: unknown) => ({ problem: messageOf(error), place: null }));
     if (version !== this.#version) return;
-    this.#check = check;
     this.isBusy.value = false;
-    this.trace.value = answer !== null && "trace" in answer ? answer.trace : null;
+    if ("trace" in answer) {
+      this.#check = check;
+      this.mistake.value = null;
+      this.trace.value = answer.trace;
+    } else {
+      this.mistake.value = answer;
+      this.trace.value ??= null;
+    }
   }
 }

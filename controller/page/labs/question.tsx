@@ -1,9 +1,13 @@
 /** The question of a lab. What happens is shown only after the learner has predicted it. */
 
+import type { LabFailure } from "../../labs/grade.ts";
+import type { Trace } from "../../report/trace/trace.ts";
+import { noTrace, useCursor } from "../run/cursor.ts";
+import { RunPanes } from "../run/run-view.tsx";
 import type { Attempt } from "./attempt.ts";
 import { EarlyNote } from "./earlier-steps.tsx";
 import { Markdown } from "./markdown.tsx";
-import { RunView } from "./run-view.tsx";
+import { FailureDetails } from "./screen/failure-details.tsx";
 
 /** Without `hasCode`, the code and its task belong to the next step of the course. */
 type QuestionProps = { readonly attempt: Attempt; readonly hasCode: boolean };
@@ -33,7 +37,7 @@ export function Question({ attempt, hasCode }: QuestionProps) {
       <section class="right" aria-label="What happens">
         <h2>What happens</h2>
         {!isPredicted && <p>First predict. Then you see here what happens.</p>}
-        {example !== null && <RunView failure={example} trace={attempt.exampleTrace.value} onPlace={null} />}
+        {example !== null && <Example failure={example} trace={attempt.exampleTrace.value ?? noTrace} />}
       </section>
       {isPredicted && hasCode && (
         <section class="assignment" aria-label="The task">
@@ -42,6 +46,19 @@ export function Question({ attempt, hasCode }: QuestionProps) {
         </section>
       )}
     </main>
+  );
+}
+
+/** The run that answers the question. It plays at once. */
+function Example({ failure, trace }: { readonly failure: LabFailure; readonly trace: Trace }) {
+  const cursor = useCursor(trace, true);
+  return (
+    <>
+      <RunPanes cursor={cursor} />
+      <div class="run-details">
+        <FailureDetails failure={failure} cursor={cursor} />
+      </div>
+    </>
   );
 }
 

@@ -19,12 +19,10 @@ export type EditorSettings = {
 export type LabEditor = {
   /** Replaces the whole text, without a call of `onChange`. */
   replace(source: string): void;
-  /** Marks lines with the numbers of the steps that they caused. Lines count from 1. */
-  mark(steps: readonly MarkedLine[]): void;
   /** Shows what happened in one step of a run, in place of the previous step. */
   markRun(marks: RunMarks): void;
-  /** Scrolls to a line that is out of sight, unless the editor has the focus: then the learner is typing. The selection stays. */
-  reveal(line: number): void;
+  /** Scrolls to lines that are out of sight, unless the editor has the focus: then the learner is typing. The selection stays. */
+  reveal(first: number, last?: number): void;
   /** Selects a line, and gives the editor the focus. */
   goTo(line: number): void;
   close(): void;
@@ -37,5 +35,3 @@ export type RunMarks = {
   /** The text appears beneath the line. */
   readonly exception: { readonly line: number; readonly text: string } | null;
 };
-
-export type MarkedLine = { readonly line: number; readonly label: string };

@@ -1,9 +1,9 @@
 /** What a learner's code printed in a run, grouped by step. */
 
 import type { ComponentChildren } from "preact";
-import { count } from "../../base/words.ts";
-import type { LabFailure } from "../../labs/grade.ts";
-import type { Print } from "../../report/trace/trace.ts";
+import { count } from "../../../base/words.ts";
+import type { LabFailure } from "../../../labs/grade.ts";
+import type { Print } from "../../../report/trace/trace.ts";
 
 type PrintsViewProps = {
   readonly failure: LabFailure;

@@ -1,0 +1,43 @@
+/** Makes the editor follow the step that is shown. */
+
+import { useEffect } from "preact/hooks";
+import { failureIn } from "../../../labs/session.ts";
+import type { TraceStep } from "../../../report/trace/trace.ts";
+import { type Cursor, hasNodes } from "../../run/cursor.ts";
+import { lineOf } from "../../run/place.tsx";
+import type { Attempt } from "../attempt.ts";
+import { isStartOf } from "../store/code.ts";
+import type { LabEditor, RunMarks } from "../tools.ts";
+
+/** Marks the code that ran, and scrolls to it. The lines of a stale run may have moved, so it gets no marks. */
+export function useCodeMarks(editor: LabEditor | null, attempt: Attempt, cursor: Cursor, isStale: boolean): void {
+  const { trace, at, targets } = cursor;
+  const step = isStale ? undefined : trace.steps[at];
+  const stop = (attempt.mistake ?? (hasNodes(trace) ? null : failureIn(attempt.result.value)))?.place;
+  useEffect(() => {
+    const { lab, source } = attempt;
+    const handler = step === undefined ? null : handlerOf(step);
+    // A text below a line that is still being typed would make the code jump.
+    const exception = stop ? { line: lineOf(stop), text: "" } : exceptionOf(step);
+    editor?.markRun({ handler, exception });
+    const isUntouched = isStartOf(lab, source) && at >= targets.last;
+    const line = (isUntouched && beginningIn(source)) || (exception?.line ?? handler?.first);
+    if (line !== undefined) editor?.reveal(line, exception || isUntouched ? line : handler?.last);
+  }, [editor, step, stop]);
+}
+
+function handlerOf({ turn, place }: TraceStep): RunMarks["handler"] {
+  if (turn?.lines !== undefined) return { first: turn.lines[0], last: turn.lines[1] };
+  return place === null ? null : { first: lineOf(place), last: lineOf(place) };
+}
+
+function exceptionOf(step: TraceStep | undefined): RunMarks["exception"] {
+  const { node, error } = step?.turn ?? {};
+  const place = error?.place ?? step?.place;
+  return error && place ? { line: lineOf(place), text: `${node} threw here: ${error.text}` } : null;
+}
+
+/** The line of the comment that tells the learner where to begin in a long file; 0 if there is none. */
+function beginningIn(source: string): number {
+  return source.split("\n").findIndex((line) => line.includes("begins here")) + 1;
+}

@@ -1,0 +1,90 @@
+/** What a lab says about the run that it shows. */
+
+import type { ComponentChildren } from "preact";
+import type { LabFailure } from "../../../labs/grade.ts";
+import { Diagnosis } from "../../run/diagnosis.tsx";
+import { Place } from "../../run/place.tsx";
+import type { Attempt } from "../attempt.ts";
+import { withCode } from "../markdown.tsx";
+import type { TabLab } from "../tab-lab.ts";
+
+type LabDiagnosisProps = {
+  readonly attempt: Attempt;
+  /** The button for the details of a grade. */
+  readonly more: ComponentChildren;
+};
+
+/** Code that does not run comes first, then a run that is taken over, then the grade. */
+export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
+  const { lab, player } = attempt;
+  const [result, fault, trace] = [attempt.result.value, attempt.fault.value, player.trace.value];
+  const explained = ({ problem, place }: Pick<LabFailure, "problem" | "place">) => (
+    <>
+      {withCode(problem)} {adviceFor(problem, lab)} <Place place={place} />
+    </>
+  );
+  if (fault !== null) {
+    const text = `Adrift could not check this code. Your next change is checked again.\n${fault}`;
+    return <Diagnosis kind="stops">{text}</Diagnosis>;
+  }
+  const { mistake } = attempt;
+  if (mistake !== null) return <Diagnosis kind="stops">{explained(mistake)}</Diagnosis>;
+  if (player.isTakenOver.value) {
+    const { problem, skipped } = trace ?? {};
+    const usual = "An edit replays these steps with your new code. Playing never changes your grade.";
+    const advice = <p>{skipped ? `After step ${skipped.step + 1}: ${skipped.text}` : usual}</p>;
+    return (
+      <Diagnosis kind={problem === undefined ? "plain" : "fails"} advice={advice}>
+        {withCode(problem ?? "You are in control: click a cable or a node. No safety check has failed in this run.")}
+      </Diagnosis>
+    );
+  }
+  if (result === null || "problem" in result || attempt.isRunAhead) {
+    const meanwhile = trace && (trace.problem ?? "Meanwhile, this is an ordinary run of your code.");
+    return <Diagnosis kind="plain">The checks are running. {meanwhile}</Diagnosis>;
+  }
+  const { failure } = result;
+  if (failure === null) {
+    const advice = trace?.play && (
+      <p>This is your code at work. Play the run, or take over and try to break it. {more}</p>
+    );
+    return (
+      <Diagnosis kind="passes" advice={advice || more}>
+        Your code does all that this lab asks for.
+      </Diagnosis>
+    );
+  }
+  const advice = (
+    <>
+      {failure.absentFields?.slice(0, 2).map(({ text, place }) => (
+        <p key={text}>
+          Always undefined: {withCode(text)} <Place place={place} />
+        </p>
+      ))}
+      <p>
+        {failure.rule === undefined ? guaranteeOf(failure, lab) : withCode(`Check this rule. ${failure.rule}`)} {more}
+      </p>
+    </>
+  );
+  return (
+    <Diagnosis kind="fails" advice={advice}>
+      {explained(failure)}
+    </Diagnosis>
+  );
+}
+
+/** The guarantee that a failure breaks, as a sentence. */
+export function guaranteeOf(failure: LabFailure, { checks }: TabLab): string {
+  const failed = checks.find(({ check }) => check === failure.check);
+  return `The guarantee "${failed?.name}": ${failure.promise ?? failed?.promise}.`;
+}
+
+/** Explains where to get a tool of the lab that the code uses as an unknown variable. */
+function adviceFor(problem: string, { task, start }: TabLab): string | undefined {
+  // The second wording is Safari's.
+  const name = /\w+(?= is not defined)|(?<=find variable: )\w+/.exec(problem)?.[0];
+  if (name === undefined) return undefined;
+  if (task.includes(`yield ${name}(`)) return `\nAdd it to your function's parameters: { …, ${name} }: Memory.`;
+  const tool = new RegExp(`\\b(node|bench)\\.${name}\\b`).exec(task + start)?.[0];
+  return tool && `\nDo you mean ${tool}?`;
+}

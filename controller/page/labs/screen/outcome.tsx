@@ -1,0 +1,98 @@
+/** What the learner's code does: the diagnosis, the run, and the details of the grade. */
+
+import { useErrorBoundary, useState } from "preact/hooks";
+import { count } from "../../../base/words.ts";
+import type { Grade } from "../../../labs/grade.ts";
+import { type Cursor, hasNodes, noTrace, useCursor } from "../../run/cursor.ts";
+import { RunPanes } from "../../run/run-view.tsx";
+import type { Attempt } from "../attempt.ts";
+import { Figures } from "../figure-view.tsx";
+import { Markdown } from "../markdown.tsx";
+import type { LabEditor } from "../tools.ts";
+import { useCodeMarks } from "./code-marks.ts";
+import { FailureDetails } from "./failure-details.tsx";
+import { guaranteeOf, LabDiagnosis } from "./lab-diagnosis.tsx";
+
+const aboutSurprises =
+  "A surprise is a late or lost message, a crash or a restart. The check runs your code many times, with other surprises each time.";
+
+type OutcomeProps = { readonly attempt: Attempt; readonly editor: LabEditor | null };
+
+/** A run of nodes fills the column, and its details open in place of its pictures. Other runs have theirs below. */
+export function Outcome({ attempt, editor }: OutcomeProps) {
+  const { player } = attempt;
+  const isFaulty = attempt.fault.value !== null;
+  const cursor = useCursor((!isFaulty && player.trace.value) || noTrace);
+  const [isOpen, setOpen] = useState(false);
+  const isStale = attempt.mistake !== null || player.mistake.value !== null;
+  useErrorBoundary((error) => attempt.showFault(error));
+  useCodeMarks(editor, attempt, cursor, isStale);
+
+  const isFull = hasNodes(cursor.trace);
+  const isGraded = !isFaulty && attempt.mistake === null && !player.isTakenOver.value && !attempt.isRunAhead;
+  const [grade, seeds] = [attempt.grade.value, attempt.seeds.value];
+  const go = (to: number): void => {
+    setOpen(false);
+    cursor.go(to);
+  };
+  // The details wait for the first run, which would push them away.
+  const details = isGraded && grade !== null && player.trace.value !== undefined && (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
+    <section class="run-details" aria-label="Details" tabIndex={0}>
+      <Details attempt={attempt} grade={grade} seeds={seeds} cursor={{ ...cursor, go }} />
+    </section>
+  );
+  const more = isFull && (
+    <button type="button" class="quiet more" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+      {isOpen ? "Hide the details" : "Details"}
+    </button>
+  );
+  return (
+    <>
+      <LabDiagnosis attempt={attempt} more={more} />
+      <RunPanes cursor={cursor} player={player} isStale={isStale} cover={isFull && isOpen && details} />
+      {!isFull && details}
+    </>
+  );
+}
+
+type DetailsProps = {
+  readonly attempt: Attempt;
+  readonly grade: Grade;
+  /** The larger random cases that the code has passed as well. */
+  readonly seeds: number;
+  readonly cursor: Cursor;
+};
+
+function Details({ attempt: { lab }, grade: { results, failure }, seeds, cursor }: DetailsProps) {
+  if (failure !== null) {
+    return (
+      <>
+        <FailureDetails failure={failure} cursor={cursor} />
+        <p class="small">
+          {failure.rule !== undefined && guaranteeOf(failure, lab)} This run: {failure.found}.{" "}
+          {failure.found.includes("surprise") && aboutSurprises}
+        </p>
+      </>
+    );
+  }
+  return (
+    <>
+      <ul class="small">
+        {results.map(({ check, summary }) => (
+          <li key={check}>
+            {lab.checks.find((each) => each.check === check)?.name}: {summary}
+          </li>
+        ))}
+        {seeds > 0 && <li>It also holds in {count(seeds, "larger random case")}.</li>}
+      </ul>
+      <Figures figures={results.flatMap(({ figures = [] }) => figures)} />
+      <details>
+        <summary>All hints</summary>
+        {lab.checks.flatMap(({ check, hints }) =>
+          hints.map((hint, at) => <Markdown key={`${check} ${at}`} text={hint} />),
+        )}
+      </details>
+    </>
+  );
+}

@@ -1,0 +1,59 @@
+/** The result in a few words, and the checks with their ticks. */
+
+import type { Grade } from "../../../labs/grade.ts";
+import type { Attempt } from "../attempt.ts";
+import { isStartOf } from "../store/code.ts";
+
+const signs = {
+  holds: ["✓", "holds"],
+  held: ["✓", "held before this change"],
+  fails: ["✕", "fails"],
+  untried: ["·", "not tried yet"],
+} as const;
+
+/** The ticks stay while the code is checked or does not run, but lose their colour. */
+export function Verdict({ attempt }: { readonly attempt: Attempt }) {
+  const { checks } = attempt.lab;
+  const [kind, words] = verdictOf(attempt);
+  const grade = attempt.grade.value;
+  const isCurrent = grade === attempt.result.value && !attempt.isChecking.value;
+  const failedAt = checks.findIndex(({ check }) => check === grade?.failure?.check);
+  return (
+    <div class={`lab-verdict ${kind}`}>
+      <h2 aria-live="polite">{words}</h2>
+      <ul class="stages">
+        {checks.map(({ check, name, promise }, at) => {
+          const result = grade?.results.find((each) => each.check === check);
+          const state = stateOf(result, isCurrent, at < failedAt);
+          const [sign, label] = signs[state];
+          return (
+            <li key={check} class={state} title={promise}>
+              <span role="img" aria-label={label}>
+                {sign}
+              </span>{" "}
+              {name}
+            </li>
+          );
+        })}
+      </ul>
+    </div>
+  );
+}
+
+/** The check that failed last time runs first. Those before it have no result yet, but held then. */
+function stateOf(result: Grade["results"][number] | undefined, isCurrent: boolean, isBeforeFailure: boolean) {
+  if (result === undefined) return isBeforeFailure ? "held" : "untried";
+  if (!result.isPassed) return "fails";
+  return isCurrent ? "holds" : "held";
+}
+
+function verdictOf({ lab, source, isPassed, isChecking, fault, result: { value: result } }: Attempt) {
+  if (fault.value !== null) return ["", "Not checked"];
+  if (result === null || isChecking.value) return ["", "Checking"];
+  if ("problem" in result) return ["", "Does not run"];
+  if (isPassed) return ["passes", "Passed"];
+  if (isStartOf(lab, source)) return ["", "Your turn"];
+  const held = result.results.filter((each) => each.isPassed).length;
+  if (held === 0) return ["", "Fails"];
+  return ["", `${held} of ${lab.checks.length} guarantees ${held === 1 ? "holds" : "hold"}`];
+}

@@ -1,0 +1,142 @@
+/** One step in detail: what a node received, printed, sent and saved. */
+
+import type { ComponentChildren } from "preact";
+import { groupBy } from "../../../device/lists.ts";
+import type { Field, TracedMessage, TracedTurn, TraceStep } from "../../report/trace/trace.ts";
+import type { Cursor } from "./cursor.ts";
+import { Place } from "./place.tsx";
+
+/** Its size is the same for all steps, so that the controls stay under the pointer. */
+export function Inspector({ cursor: { trace, at, isPlaying } }: { readonly cursor: Cursor }) {
+  const step = trace.steps[at];
+  if (step === undefined) return null;
+  const { text, notes = [], atUs, turn, place, isCause } = step;
+  const hasPrints = trace.steps.some(({ prints }) => prints !== undefined);
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
+    <section class="inspector" aria-label="This step" tabIndex={0}>
+      <p class="step-sentence" aria-live={isPlaying ? "off" : "polite"}>
+        {atUs !== undefined && <small>{(atUs / 1e6).toFixed(3)} s</small>}{" "}
+        {isCause && <small class="cause">cause</small>} <b>{text}</b> <Place place={turn?.lines?.[0]} />{" "}
+        {notes.join(" ")} {!turn?.error && <Place place={place} />}
+      </p>
+      {turn === undefined ? <Contents step={step} /> : <Turn step={step} turn={turn} hasPrints={hasPrints} />}
+    </section>
+  );
+}
+
+type TurnProps = { readonly step: TraceStep; readonly turn: TracedTurn; readonly hasPrints: boolean };
+
+function Turn({ step: { prints = [], messages }, turn: { node, input, sent, saved, error }, hasPrints }: TurnProps) {
+  const isLost = ({ id }: TracedMessage) => messages.some((each) => each.id === id && each.loss !== undefined);
+  const receiverOf = (message: TracedMessage) => (isLost(message) ? `${message.to} (lost)` : message.to);
+  const broadcasts = [...groupBy(sent, ({ content, place }) => `${place} ${content}`).values()];
+  const isChanged = saved.some(({ before }) => before !== undefined);
+  return (
+    <div class="turn">
+      <div>
+        <Part title={`${node} received`}>
+          {typeof input === "object" && <Message message={input} way={`from ${input.from}`} />}
+        </Part>
+        <Part title={`${node} printed`} otherwise={hasPrints ? "nothing" : "nothing; try console.log"}>
+          {prints.length > 0 && <samp>{prints.map(({ text }) => text).join("\n")}</samp>}
+        </Part>
+      </div>
+      {error === undefined ? (
+        <Part title={`${node} sent`}>
+          {sent.length > 0 &&
+            broadcasts.map(
+              (all) => all[0] && <Message message={all[0]} way={`to ${all.map(receiverOf).join(", ")}`} />,
+            )}
+        </Part>
+      ) : (
+        <Part title={`${node} threw`}>
+          <samp class="thrown">{error.text}</samp>
+        </Part>
+      )}
+      <Part title={`${node} ${isChanged ? "saved" : "had saved"}`}>
+        {saved.length > 0 && <Fields fields={saved} />}
+      </Part>
+    </div>
+  );
+}
+
+type PartProps = { readonly title: string; readonly otherwise?: string; readonly children: ComponentChildren };
+
+function Part({ title, otherwise = "nothing", children }: PartProps) {
+  return (
+    <div role="group" aria-label={title}>
+      <b>{title}</b> {children || <i>{otherwise}</i>}
+    </div>
+  );
+}
+
+function Message({ message, way }: { readonly message: TracedMessage; readonly way: string }) {
+  const { label, place, fields = [] } = message;
+  return (
+    <>
+      <Place place={place}>{label}</Place> {way}
+      <Fields fields={fields} />
+    </>
+  );
+}
+
+/** The items of lists come last, since they are long, and the changed ones first among them. */
+function Fields({ fields }: { readonly fields: readonly Field[] }) {
+  const isItem = ({ name }: Field) => name.endsWith("]");
+  const items = fields.filter(isItem).sort((one, other) => Number("before" in other) - Number("before" in one));
+  return (
+    <div class="fields">
+      {fields
+        .filter((field) => !isItem(field))
+        .map((field) => (
+          <span key={field.name}>{fieldText(field)}</span>
+        ))}
+      {items.map((field) => (
+        <span key={field.name} class="item">
+          {fieldText(field)}
+        </span>
+      ))}
+    </div>
+  );
+}
+
+function fieldText({ name, text, before }: Field) {
+  return (
+    <>
+      <i>{name}:</i> {before && <del>{withBareKeys(before)}</del>}{" "}
+      {before === undefined ? withBareKeys(text) : <ins>{withBareKeys(text) || "removed"}</ins>}
+    </>
+  );
+}
+
+/** Shortens JSON to a JavaScript literal. The second alternative skips all other strings. */
+function withBareKeys(json: string): string {
+  return json.replace(/"([a-z_]\w*)":|"(?:[^"\\]|\\.)*"/gi, (all, key?: string) => (key ? `${key}:` : all));
+}
+
+/** A step in which no node ran. */
+function Contents({ step: { prints = [], messages, cards } }: { readonly step: TraceStep }) {
+  return (
+    <ul aria-label="Messages and states">
+      {prints.map(({ node, text }) => (
+        <li>
+          <b>{node}</b> prints <code>{text}</code>
+        </li>
+      ))}
+      {messages.map(({ from, to, label, content = label, place, isWaiting, loss }) => (
+        <li>
+          <b>{`${from} → ${to}`}</b> {isWaiting ? "on its way" : loss && "lost"} <code>{content}</code>{" "}
+          <Place place={place} />
+        </li>
+      ))}
+      {cards
+        .filter(({ state }) => state)
+        .map(({ name, state }) => (
+          <li>
+            <b>{name}</b> <code>{state}</code>
+          </li>
+        ))}
+    </ul>
+  );
+}

@@ -1,0 +1,69 @@
+/** The two pictures of a run: the cluster at one step, and the diagram of its past. */
+
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import type { Card } from "../../report/trace/trace.ts";
+import { Diagram } from "../diagram/diagram.tsx";
+import { reducedMotion } from "../tab/reduced-motion.ts";
+import { Table, type TableProps } from "../table/table.tsx";
+import { wire } from "../table/wiring.ts";
+import type { Cursor } from "./cursor.ts";
+import { diagramOf, stepNear, timeSteps } from "./trace-diagram.ts";
+
+const travelMs = 400;
+/** How far a message has come that is still on its way. */
+const waitingShare = 0.3;
+/** A shorter run is not stretched further, so that its scale stays while it grows. */
+const diagramUnitsMin = 8;
+
+type ClusterProps = Pick<TableProps, "cableAction" | "cardAction"> & { readonly cursor: Cursor };
+
+/** The machines after the cursor's step. The node that ran is marked. */
+export function RunCluster({ cursor: { trace, at }, ...actions }: ClusterProps) {
+  const progress = useTravel(at);
+  const step = trace.steps[at];
+  if (step === undefined) return null;
+  const isTravelling = progress < 1 && step.messages.some(({ isWaiting }) => !isWaiting);
+  const { cards } = (isTravelling && trace.steps[at - 1]) || step;
+  // The diagram has the messages of earlier turns.
+  const own = step.messages.filter(
+    ({ id, isWaiting }) => !isWaiting || (step.turn?.sent.some((sent) => sent.id === id) ?? true),
+  );
+  const messages = own.map((message) => ({
+    ...message,
+    isReply: message.isWaiting === true,
+    progress: waitingShare + (message.isWaiting ? 0 : (1 - waitingShare) * progress),
+  }));
+  const marked = step.turn && !step.turn.error ? [step.turn.node] : [];
+  return <Table data={{ ...wire(cards.map(titled), step.sides), messages }} marked={marked} {...actions} />;
+}
+
+/** A click shows the nearest step, or opens a fold. */
+export function RunDiagram({ cursor: { trace, at, folds, go } }: { readonly cursor: Cursor }) {
+  const steps = useMemo(() => timeSteps(trace.steps, folds), [trace, folds]);
+  const data = useMemo(() => diagramOf(steps, folds, at), [steps, at]);
+  const end = Math.max(diagramUnitsMin, steps.at(-1)?.end ?? 0);
+  return <Diagram data={data} now={steps[at]?.end ?? 0} end={end} onChoose={(time) => go(stepNear(steps, time))} />;
+}
+
+function titled(card: Card) {
+  return card.look === "off" ? { ...card, title: `${card.name} is down` } : card;
+}
+
+/** Grows from 0 to 1 after a single step forwards, and is 1 otherwise. */
+function useTravel(at: number): number {
+  const [progress, setProgress] = useState(1);
+  const before = useRef(at);
+  useLayoutEffect(() => {
+    const endMs = at === before.current + 1 && !reducedMotion.matches ? performance.now() + travelMs : 0;
+    before.current = at;
+    let frame = 0;
+    const move = (): void => {
+      const leftMs = Math.max(0, endMs - performance.now());
+      setProgress(1 - leftMs / travelMs);
+      if (leftMs > 0) frame = requestAnimationFrame(move);
+    };
+    move();
+    return () => cancelAnimationFrame(frame);
+  }, [at]);
+  return progress;
+}

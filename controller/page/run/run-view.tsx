@@ -1,0 +1,103 @@
+/** A run, step by step: its diagnosis, the cluster, the space-time diagram, the inspector and the controls. */
+
+import type { ComponentChildren } from "preact";
+import { useRef } from "preact/hooks";
+import type { Action } from "../../report/trace/play.ts";
+import type { Trace } from "../../report/trace/trace.ts";
+import { PlayControls, tableActions } from "../play/controls.tsx";
+import { type Cursor, hasNodes, useCursor } from "./cursor.ts";
+import { Diagnosis } from "./diagnosis.tsx";
+import { Inspector } from "./inspector.tsx";
+import { RunCluster, RunDiagram } from "./pictures.tsx";
+import { StepControls, useStepKeys } from "./step-controls.tsx";
+
+/** Lets the user continue a run by hand. Each call leads to a new trace. */
+export type Takeover = {
+  readonly isTakenOver: { readonly value: boolean };
+  takeOver(step: number): unknown;
+  act(action: Action): unknown;
+  leave(): unknown;
+};
+
+type RunViewProps = {
+  readonly trace: Trace;
+  /** Default: the trace's problem. */
+  readonly diagnosis?: ComponentChildren;
+};
+
+/** A recorded run. It fills a column. */
+export function RunView({ trace, diagnosis }: RunViewProps) {
+  return (
+    <>
+      {diagnosis ?? (trace.problem && <Diagnosis kind="fails">{trace.problem}</Diagnosis>)}
+      <RunPanes cursor={useCursor(trace)} />
+    </>
+  );
+}
+
+type RunPanesProps = {
+  readonly cursor: Cursor;
+  readonly player?: Takeover;
+  /** Whether the code has changed since this run, and has no run of its own. */
+  readonly isStale?: boolean;
+  /** Replaces the pictures. */
+  readonly cover?: ComponentChildren;
+};
+
+/** All below the diagnosis, for a caller that also follows or moves the cursor. */
+export function RunPanes({ cursor, player, isStale = false, cover }: RunPanesProps) {
+  const { trace, at, targets } = cursor;
+  const view = useRef<HTMLDivElement>(null);
+  useStepKeys(cursor, view);
+  const isTakenOver = player?.isTakenOver.value === true;
+  const isAtEnd = at === targets.last;
+  const canAct = isTakenOver && isAtEnd && !isStale;
+  const canTakeOver = !isStale && trace.steps[at]?.moveCount !== undefined;
+  const act = (action: Action) => player?.act(action);
+  const moveCount = trace.steps.at(-1)?.moveCount ?? Number.POSITIVE_INFINITY;
+  const undone = trace.steps.findLastIndex((step) => (step.moveCount ?? moveCount) < moveCount);
+  if (trace.steps.length === 0) return null;
+  return (
+    <div class={hasNodes(trace) ? "run-panes of-nodes" : "run-panes"} ref={view}>
+      <div class={isStale ? "run-pictures stale" : "run-pictures"}>
+        {cover || (
+          <>
+            <RunCluster cursor={cursor} {...(canAct && tableActions(trace.choices, act))} />
+            {hasNodes(trace) && <RunDiagram cursor={cursor} />}
+          </>
+        )}
+        {isStale && <p class="stale-note">A run of your earlier code</p>}
+      </div>
+      <Inspector cursor={cursor} />
+      {isTakenOver && (
+        <div class="run-actions" data-paused={!canAct}>
+          <PlayControls choices={trace.choices} onAct={act}>
+            <button type="button" aria-disabled={undone < 0} onClick={() => player.takeOver(undone)}>
+              Undo
+            </button>
+          </PlayControls>
+          {!isAtEnd && canTakeOver && (
+            <p>
+              <button type="button" class="run-button" onClick={() => player.takeOver(at)}>
+                Continue from here
+              </button>
+              This discards the later steps.
+            </p>
+          )}
+        </div>
+      )}
+      <StepControls cursor={cursor}>
+        {player && trace.play && (
+          <button
+            type="button"
+            class="run-button"
+            aria-disabled={!isTakenOver && !canTakeOver}
+            onClick={() => (isTakenOver ? player.leave() : canTakeOver && player.takeOver(at))}
+          >
+            {isTakenOver ? "Back to the check" : "Take over here"}
+          </button>
+        )}
+      </StepControls>
+    </div>
+  );
+}

@@ -1,0 +1,147 @@
+/** A run of nodes as a space-time diagram. Its axis keeps the order of the steps, but not their durations. */
+
+import type { Card, TracedMessage, TraceStep } from "../../report/trace/trace.ts";
+import type { Arrow, Band, DiagramData, Emphasis, Mark } from "../diagram/model.ts";
+import { foldAt, type Span } from "./folding.ts";
+
+/** A step on the axis. Its messages have left by `end`. The steps of a fold share their time. */
+export type TimedStep = TraceStep & { readonly time: number; readonly end: number; readonly isFolded: boolean };
+
+/** In the diagram's units: the least room between steps, between turns of one node, and for a message. */
+const room = { step: 0.15, turn: 0.4, message: 1.1, departure: 0.3, fold: 0.6 };
+
+/** Gives each step the earliest time that leaves room for its arrow. */
+export function timeSteps(steps: readonly TraceStep[], folds: readonly Span[]): readonly TimedStep[] {
+  const sendings = new Map<string | undefined, number>();
+  const turns = new Map<string | undefined, number>();
+  let [time, end] = [0, room.step];
+  return steps.map((step, at) => {
+    const { node, sent = [] } = step.turn ?? {};
+    const fold = foldAt(folds, at);
+    if (fold === undefined) {
+      const sentAt = endingIn(step).map(({ id }) => sendings.get(id) ?? end + room.departure - room.message);
+      time = Math.max(end + room.step, (turns.get(node) ?? 0) + room.turn, Math.max(...sentAt) + room.message);
+      end = sent.length > 0 ? time + room.departure : time;
+    } else if (at === fold.first) {
+      time = end + room.step + room.fold / 2;
+      end = time + room.fold / 2;
+    }
+    turns.set(node, time);
+    for (const { id } of sent) sendings.set(id, time);
+    return { ...step, time, end, isFolded: fold !== undefined };
+  });
+}
+
+/** The index of the step that is nearest to a time. For a fold, that is its first. */
+export function stepNear(steps: readonly TimedStep[], time: number): number {
+  const distances = steps.map((step) => Math.abs(step.time - time));
+  return distances.indexOf(Math.min(...distances));
+}
+
+/** The whole run, in which the step `at` and the causes of a problem stand out. */
+export function diagramOf(steps: readonly TimedStep[], folds: readonly Span[], at: number): DiagramData {
+  const rows = steps[0]?.cards.map(({ name }) => name) ?? [];
+  const emphasisOf = (step: TimedStep): Emphasis => {
+    if (step === steps[at] || step.isCause) return "strong";
+    return step.isRoutine || step.isFolded ? "faint" : "plain";
+  };
+  const marks = steps.flatMap((step, index) => {
+    const [row, emphasis] = [step.turn?.node, emphasisOf(step)];
+    if (row === undefined || step.isFolded) return [];
+    const own = marksOf(step, step.isCause === true && index === steps.length - 1, emphasis);
+    return own.map((mark) => ({ ...mark, row, at: step.time, emphasis }));
+  });
+  return {
+    rows,
+    arrows: arrowsOf(steps, emphasisOf).filter(({ from, to }) => rows.includes(from) && rows.includes(to)),
+    bands: rows.flatMap((row) => [...bandsOf(steps, row, cutOf), ...bandsOf(steps, row, roleOf)]),
+    marks,
+    folds: folds.map(({ first, last }) => {
+      const end = steps[first]?.end ?? 0;
+      return { start: end - room.fold, end, label: `+${last - first + 1}` };
+    }),
+  };
+}
+
+/** The messages that arrive or are lost in a step. */
+function endingIn({ messages }: TraceStep): readonly TracedMessage[] {
+  return messages.filter(({ isWaiting }) => !isWaiting);
+}
+
+function arrowsOf(steps: readonly TimedStep[], emphasisOf: (step: TimedStep) => Emphasis): readonly Arrow[] {
+  const senders = new Map<string | undefined, TimedStep>();
+  const travelling = new Map<string | undefined, Arrow>();
+  const arrows: Arrow[] = [];
+  const arrowOf = (message: TracedMessage, step: TimedStep, start: number, end: number | null): Arrow => {
+    const { from, to, tone = 0, loss } = message;
+    const emphasis = emphasisOf(step);
+    return { from, to, tone, start, end, emphasis, label: labelOf(message), isLost: loss !== undefined };
+  };
+  for (const step of steps) {
+    // A step without a time stands for those that the recording has left out.
+    if (step.atUs === undefined) travelling.clear();
+    for (const message of step.turn?.sent ?? []) {
+      senders.set(message.id, step);
+      // A message that never arrives has caused nothing.
+      const emphasis = step === steps.at(-1) ? "plain" : "faint";
+      if (!step.isFolded) travelling.set(message.id, { ...arrowOf(message, step, step.time, null), emphasis });
+    }
+    for (const message of endingIn(step)) {
+      const sender = senders.get(message.id);
+      travelling.delete(message.id);
+      if (step.isFolded && (sender?.isFolded ?? true)) continue;
+      const start = sender?.time ?? step.time - room.departure;
+      arrows.push(arrowOf(message, step, start, sender === step ? step.end : step.time));
+    }
+  }
+  return [...arrows, ...travelling.values()];
+}
+
+/** A reply that grants or refuses something says so. */
+function labelOf({ label, fields = [] }: TracedMessage): string {
+  const outcome = fields.find(({ name }) => /granted|success/i.test(name))?.text;
+  if (outcome === "true") return `${label}: yes`;
+  return outcome === "false" ? `${label}: no` : label;
+}
+
+function marksOf(step: TraceStep, isViolation: boolean, emphasis: Emphasis): readonly Pick<Mark, "look" | "label">[] {
+  const { turn, notes = [], prints = [] } = step;
+  const printed = prints.slice(-1).map(({ text }) => ({ look: "print", label: text }) as const);
+  const subject = `${turn?.node} `;
+  const note = notes.findLast((each) => each.startsWith(subject) && emphasis === "strong");
+  const labelled = note === undefined ? {} : { label: note.slice(subject.length).replace(/ \(.*|\.$/, "") };
+  if (turn?.error !== undefined) return [...printed, { look: "error", label: "threw" }];
+  if (isViolation) return [...printed, { look: "error", ...labelled }];
+  if (turn?.input === "timer") return [...printed, { look: "timer", ...labelled }];
+  return emphasis === "strong" ? [...printed, labelled] : printed;
+}
+
+type State = Pick<Band, "look" | "label" | "tone"> | null;
+
+function bandsOf(steps: readonly TimedStep[], row: string, stateOf: (card: Card, step: TraceStep) => State) {
+  const changes: { readonly time: number; readonly state: State }[] = [];
+  for (const step of steps) {
+    const card = step.cards.find(({ name }) => name === row);
+    const state = card === undefined ? null : stateOf(card, step);
+    if (state?.label !== changes.at(-1)?.state?.label) changes.push({ time: step.time, state });
+  }
+  return changes.flatMap(({ time, state }, at): readonly Band[] =>
+    state === null ? [] : [{ ...state, row, start: time, end: changes[at + 1]?.time ?? null }],
+  );
+}
+
+function roleOf({ look, role, dial, tone = 0 }: Card): State {
+  if (look === "off") return { look: "down", label: "down" };
+  if (role === undefined) return null;
+  const label = dial === undefined ? role.text : `${role.text}, term ${dial.text}`;
+  if (look === "strong") return { look: "bar", label, tone };
+  if (dial?.look === "dashed") return { look: "dotted", label, tone };
+  return role.look === "strong" ? { look: "line", label, tone } : null;
+}
+
+/** A node is cut off if its side has no majority. */
+function cutOf({ name }: Card, { sides, cards }: TraceStep): State {
+  const side = sides.find((each) => each.includes(name));
+  const nodes = cards.filter(({ kind }) => kind === "board");
+  return side !== undefined && 2 * side.length <= nodes.length ? { look: "cut", label: "cut off" } : null;
+}
