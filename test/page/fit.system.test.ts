@@ -72,6 +72,8 @@ describe.skipIf(lacksBrowser)("no text overlaps or is cut off", () => {
 
   test("and the check notices a message's label that covers another, or a board", async () => {
     const page = await openAt(storyLink("split", 6), projector);
+    await page.locator("main[data-phase=act]").waitFor();
+    await page.locator("button.next").click();
     await page.locator(".parcels > g").nth(1).waitFor();
     await page
       .locator(".parcels > g > rect")

@@ -7,7 +7,7 @@ import { CableShape } from "./cable.tsx";
 import { Card } from "./card.tsx";
 import { around, type Box, overlap, pathOf, rectOf } from "./geometry.ts";
 import { Hardware } from "./hardware.tsx";
-import { placeLabels } from "./labels.ts";
+import { type Note, placeLabels } from "./labels.ts";
 import type { Cable, Machine, TableData } from "./model.ts";
 import { Parcels } from "./parcels.tsx";
 import { frameOf, type Places, place } from "./places.ts";
@@ -77,10 +77,8 @@ function Placed({
           );
         })}
         <Parcels parcels={parcels} />
-        {notes.map(({ x, y, cable }) => (
-          <text class={`cable-words ${cable.look}`} x={x} y={y} dy="0.35em">
-            {cable.words}
-          </text>
+        {notes.map((note) => (
+          <CableWords {...note} action={cableAction?.(note.cable) ?? null} />
         ))}
         {machines.map((machine) => (
           <Hardware
@@ -119,6 +117,16 @@ function Placed({
         ];
       })}
     </div>
+  );
+}
+
+/** Words that ask for a click take that click too. The keyboard has the cable itself. */
+function CableWords({ x, y, cable, action }: Note & { readonly action: Action | null }) {
+  const pointer = action?.isAsked ? { onClick: action.run, cursor: "pointer" } : { "pointer-events": "none" };
+  return (
+    <text class={`cable-words ${cable.look}`} x={x} y={y} dy="0.35em" {...pointer}>
+      {cable.words}
+    </text>
   );
 }
 
