@@ -85,7 +85,7 @@ export function lieCheck(all: boolean): Check {
       const { lying, lie } = again as Again;
       return failureOfLie(learner, lying, new Map(lie), "the same lie as before");
     },
-    playing: { usual: { ids, given: { lying: honestSender("B", []), lie: [...(boldLies[1] ?? [])] } }, rulesOf },
+    playing: { usual: { ids, given: { lying: honestSender("B", []), lie: [...(boldLies[1] ?? [])] } }, rulesOf: (learner, play) => rulesOf(learner, play, all) },
     trySeed(learner, seed) {
       const random = createRandom(seed);
       for (let tried = 0; tried < liesPerSeed; tried += 1) {
@@ -124,7 +124,7 @@ function looksOf({ liar }: LyingCase): Looks {
 }
 
 /** The liar is the one fault that four nodes can bear, so none crashes. */
-function rulesOf(learner: Learner, { given }: Play): Rules {
+function rulesOf(learner: Learner, { given }: Play, all: boolean): Rules {
   const { lying, lie } = given as Again;
   const { liar, request } = lying;
   return {
@@ -133,8 +133,10 @@ function rulesOf(learner: Learner, { given }: Play): Rules {
     allows: () => false,
     requestsAt: (node, { calls }) =>
       node === request?.node && calls.length === 0 ? [{ label: "broadcast", body: request.body }] : [],
-    judge({ world }) {
+    judge({ world, calls, isSettled }) {
       const views = ids.filter((id) => id !== liar).map((id) => [id, world.peek(id, { type: "read" }) ?? {}] as const);
+      // The links repeat what is lost, so in a settled run every note has arrived.
+      if (isSettled && (request === undefined || calls.length > 0)) return judgeViews(lying, new Map(views), all);
       // The others may still deliver.
       return judgeViews(lying, new Map(views.filter(([, view]) => deliveredIn(view) !== "")), false);
     },

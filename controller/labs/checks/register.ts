@@ -29,7 +29,7 @@ export function registerCheck(promise: RegisterPromise): Check {
     cases: cases[promise],
     draw: drawCase,
     judge: (run) => judge(run, promise),
-    byHand: { requestsAt, judge: (run, isOver) => (isOver ? judge : judgeAnswers)(run, promise) },
+    byHand: { requestsAt, isTooEarly, judge: (run, isOver) => (isOver ? judge : judgeAnswers)(run, promise) },
     patienceMs: 20_000,
     narrator: registerNarrator,
     cardOf(world, id) {
@@ -276,6 +276,11 @@ function requestsAt(node: string, run: PlayedRun): readonly Offer[] {
     { label: `write ${value}`, client, body: { type: "write", value, msg_id } },
     { label: "read", client, body: { type: "read", msg_id } },
   ];
+}
+
+/** Two writes at one node would get the same version. */
+function isTooEarly(node: string, { type }: Call["body"], { calls }: PlayedRun): boolean {
+  return type === "write" && calls.some((call) => call.node === node && call.body.type === type && call.answer === null);
 }
 
 function isBefore({ answeredUs }: Call, { sentUs }: Call): boolean {

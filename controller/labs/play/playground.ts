@@ -9,6 +9,7 @@ import type { Action, Choices, Move, NodeChoices, Play } from "../../report/trac
 import { messageText } from "../../report/trace/tape.ts";
 import type { Trace } from "../../report/trace/trace.ts";
 import { WorldRecording } from "../../report/trace/world-recording.ts";
+import { beat } from "../judge/pulse.ts";
 import { HandClock } from "./hand-clock.ts";
 import type { PlayedCall, PlayedRun, Rules } from "./rules.ts";
 
@@ -18,6 +19,8 @@ const durationUs = { message: 1_000, event: 10, power: 25_000 };
 const runMax = { us: 1_000_000, events: 150 };
 /** Pauses that keep doubling would overflow the clocks. */
 const horizonUs = 2 ** 52;
+/** A judge reads the whole run. So of a long recording, only the first moves are each judged. */
+const judged = { first: 300, thenEvery: 200 };
 const ownMessagesMax = 100;
 const offeredMessagesMax = 40;
 
@@ -62,6 +65,7 @@ export class Playground implements PlayedRun {
     this.#finishTurns();
     this.#judge();
     for (const move of play.moves) this.take(move);
+    this.#judge();
   }
 
   /** What a move has broken. The rules' `review` may find more at the end. */
@@ -100,6 +104,7 @@ export class Playground implements PlayedRun {
     }
     this.#moves.push(move);
     if (this.#problem !== null) return;
+    beat();
     const obstacle = this.#obstacleTo(move);
     if (obstacle !== null) {
       this.#skipped ??= { at: this.#moves.length - 1, text: obstacle };
@@ -116,7 +121,9 @@ export class Playground implements PlayedRun {
     this.#finishTurns();
     this.#move = undefined;
     if (move.atUs === undefined) this.#passOwnMessages();
-    this.#judge();
+    const { length } = this.#moves;
+    this.#problem = this.recording.failure;
+    if (move.atUs === undefined || length < judged.first || length % judged.thenEvery === 0) this.#judge();
     onEvent?.(event);
   }
 

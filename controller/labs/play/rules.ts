@@ -14,7 +14,7 @@ export type Rules = Looks & {
   readonly requestsAt: (node: string, run: PlayedRun) => readonly Offer[];
   /** Whether a request must wait for an answer, which an edit may have delayed. It is skipped then. Default: no. */
   readonly isTooEarly?: (node: string, body: Body, run: PlayedRun) => boolean;
-  /** Called after each move. Returns what is wrong, or `null`. */
+  /** Called after each action, and during recorded moves. Returns what is wrong, or `null`. */
   readonly judge?: (run: PlayedRun) => string | null;
   /** Called after the last move, for checks that are too slow for each. */
   readonly review?: (run: PlayedRun) => Violation | null;

@@ -2,6 +2,7 @@
 
 import type { Body } from "../../../device/node/index.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import type { Violation } from "../../report/trace/marks.ts";
 import type { Play } from "../../report/trace/play.ts";
 import { excerptOf, lined, Recording } from "../../report/trace/recording.ts";
 import type { Card, Trace } from "../../report/trace/trace.ts";
@@ -15,6 +16,7 @@ import type { Rules } from "../play/rules.ts";
 
 /** More do not fit on the table. */
 const nodesMax = 13;
+const searchedMovesMax = 300;
 
 /** The trace of a failure, or without one of an ordinary run. That also stands in for a failure that cannot be shown. */
 export function traceOf(
@@ -33,7 +35,19 @@ export function traceOf(
     stepsMax !== undefined ||
     repeated.problem === problem ||
     diagnose(check, loadLearner(bundle), repeated).problem === problem;
-  return isSame ? { ...repeated.recording.end(problem, failure.place), problem } : traceOfPlay(check, bundle, null);
+  if (!isSame) return traceOfPlay(check, bundle, null);
+  const { recording } = repeated;
+  // A run in which the code has thrown ends there already.
+  if (recording instanceof WorldRecording && recording.failure === null) recording.violation ??= firstViolation(check, bundle, recording.play, problem);
+  return { ...recording.end(problem, failure.place), problem };
+}
+
+/** Many checks judge a run only at its end. The rules for playing find the turn at which the same problem arises. */
+function firstViolation(check: Check, bundle: Bundle, play: Play, problem: string): Violation | null {
+  const played = play.moves.length <= searchedMovesMax ? traceOfPlay(check, bundle, play) : null;
+  const { atUs, turn } = played?.steps.at(-1) ?? {};
+  if (played?.problem !== problem || atUs === undefined || turn === undefined) return null;
+  return { problem, atUs, evidence: [{ node: turn.node, atUs }] };
 }
 
 /** The trace of these moves, or without any of an ordinary run. `null` if the check has no nodes. */

@@ -71,6 +71,12 @@ test.each([
   expect(trace().problem).toBeUndefined();
 });
 
+test("given a check that judges only the end of a run, then the trace still ends at the violation", async () => {
+  const { trace } = await open(answerOf(9, "wrong/refuses-equal-tokens.ts"), "fenced", { isGraded: true });
+  expect(trace().problem).toMatch(/^The store refused/);
+  expect(trace().steps.at(-1).notes.join()).toContain("store refuses");
+});
+
 const pinging = `export default (node) => ({
   propose({ value }) {
     console.log("got", value);

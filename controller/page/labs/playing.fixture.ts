@@ -20,7 +20,8 @@ export function answerOf(lab: number, file?: string): string {
   if (file === undefined) return answer;
   const folder = readdirSync("docs/labs").find((name) => Number.parseInt(name, 10) === lab);
   const text = readFileSync(`docs/labs/${folder}/${file}`, "utf8");
-  return file.endsWith(".patch") ? applyPatch(answer, text) : text;
+  const base = /changes: ([^\s,]+)/.exec(text)?.[1];
+  return file.endsWith(".patch") ? applyPatch(answerOf(lab, base), text) : text;
 }
 
 /** Throws at a syntax error. */

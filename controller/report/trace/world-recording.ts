@@ -133,6 +133,14 @@ export class WorldRecording extends Recording implements Witness {
     this.#told.add(this.#current);
   }
 
+  /** Ends the trace in place of the turn that has just begun. */
+  override stop(text: string): void {
+    if (this.hasStopped) return;
+    this.steps.pop();
+    this.#current = this.steps.at(-1);
+    super.stop(text);
+  }
+
   /** Adds a step for an action that leaves no event in the world's log. */
   addAction(text: string): void {
     this.#begin(text, this.#world?.nowUs ?? 0, true);
