@@ -85,7 +85,10 @@ export function lieCheck(all: boolean): Check {
       const { lying, lie } = again as Again;
       return failureOfLie(learner, lying, new Map(lie), "the same lie as before");
     },
-    playing: { usual: { ids, given: { lying: honestSender("B", []), lie: [...(boldLies[1] ?? [])] } }, rulesOf: (learner, play) => rulesOf(learner, play, all) },
+    playing: {
+      usual: { ids, given: { lying: honestSender("B", []), lie: [...(boldLies[1] ?? [])] } },
+      rulesOf: (learner, play) => rulesOf(learner, play, all),
+    },
     trySeed(learner, seed) {
       const random = createRandom(seed);
       for (let tried = 0; tried < liesPerSeed; tried += 1) {

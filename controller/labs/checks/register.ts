@@ -280,7 +280,9 @@ function requestsAt(node: string, run: PlayedRun): readonly Offer[] {
 
 /** Two writes at one node would get the same version. */
 function isTooEarly(node: string, { type }: Call["body"], { calls }: PlayedRun): boolean {
-  return type === "write" && calls.some((call) => call.node === node && call.body.type === type && call.answer === null);
+  return (
+    type === "write" && calls.some((call) => call.node === node && call.body.type === type && call.answer === null)
+  );
 }
 
 function isBefore({ answeredUs }: Call, { sentUs }: Call): boolean {

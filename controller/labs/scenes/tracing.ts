@@ -38,7 +38,8 @@ export function traceOf(
   if (!isSame) return traceOfPlay(check, bundle, null);
   const { recording } = repeated;
   // A run in which the code has thrown ends there already.
-  if (recording instanceof WorldRecording && recording.failure === null) recording.violation ??= firstViolation(check, bundle, recording.play, problem);
+  if (recording instanceof WorldRecording && recording.failure === null)
+    recording.violation ??= firstViolation(check, bundle, recording.play, problem);
   return { ...recording.end(problem, failure.place), problem };
 }
 

@@ -4,8 +4,9 @@ import type { Body, Program } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import type { Line, Machine, Variant } from "../../table/model.ts";
 import { arrivalsAt, tallyOf } from "./arrivals.ts";
+import type { ByHand } from "./handover.ts";
 import type { RowState } from "./past.ts";
-import { type ByHand, Script, type ScriptSettings } from "./script.ts";
+import { Script, type ScriptSettings } from "./script.ts";
 import { answersAt } from "./seat.ts";
 
 /** The nodes that hold an account. */

@@ -3,7 +3,7 @@
 import type { Body } from "../../../../device/node/index.ts";
 import type { Message, TableData } from "../../table/model.ts";
 import type { Timeline } from "../../table/timeline.ts";
-import type { Handover } from "./hand-run.ts";
+import type { Handover } from "./handover.ts";
 import { type Past, pastBetween } from "./past.ts";
 
 /** The table after one move of a script. */

@@ -3,23 +3,11 @@
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import { Playground } from "../../../labs/play/playground.ts";
-import type { Action, Play } from "../../../report/trace/play.ts";
+import type { Action } from "../../../report/trace/play.ts";
 import type { Trace } from "../../../report/trace/trace.ts";
 import type { Clip, Frame } from "./frames.ts";
-import type { PastRecorder } from "./past.ts";
+import type { Drawn, Handover } from "./handover.ts";
 import { boardsOf, cablesOf, heldShare, lookOf, rowsOf } from "./pictures.ts";
-import type { ByHand, ScriptSettings } from "./script.ts";
-
-/** What is needed to take a run over at a frame. */
-export type Handover = {
-  readonly settings: ScriptSettings & { readonly byHand: ByHand };
-  readonly play: Play;
-  readonly past: PastRecorder;
-  /** The messages on their way, by their ids in `play`. */
-  readonly sent: ReadonlyMap<string, Drawn>;
-};
-
-type Drawn = Pick<Frame["messages"][number], "id" | "sentMove">;
 
 /** More messages would hide the cables. */
 const heldMax = 6;

@@ -3,12 +3,12 @@
 import type { Body, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import { cableBetween, type Flight, NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Rules } from "../../../labs/play/rules.ts";
 import { sidesOf, WorldRecording } from "../../../report/trace/world-recording.ts";
 import type { Machine } from "../../table/model.ts";
 import { connections, type Wiring, wire } from "../../table/wiring.ts";
 import { required } from "../scene.ts";
 import type { Clip, Frame, ScriptedCall } from "./frames.ts";
+import type { ByHand } from "./handover.ts";
 import { type Note, PastRecorder } from "./past.ts";
 import { boardsOf, cablesOf, heldShare, lookOf, type Pictures, rowsOf } from "./pictures.ts";
 
@@ -20,9 +20,6 @@ export type ScriptSettings = Pictures & {
   /** Lets the reader take the run over. */
   readonly byHand?: ByHand;
 };
-
-/** The guarantee that is watched while the reader plays, and the rules of one such run. */
-export type ByHand = { readonly guarantee: string; rules(): Pick<Rules, "requestsAt" | "judge"> };
 
 /** Selects among the messages that were sent and have not arrived. `label` is the beginning of their label. */
 export type Selection = { readonly [Key in "from" | "to" | "label"]?: string | readonly string[] };

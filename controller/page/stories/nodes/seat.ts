@@ -5,8 +5,9 @@ import type { Body } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import type { Line, Machine, Variant } from "../../table/model.ts";
 import { arrivalsAt, messagesOf, tallyOf } from "./arrivals.ts";
+import type { ByHand } from "./handover.ts";
 import type { RowState } from "./past.ts";
-import { type ByHand, Script, type ScriptSettings } from "./script.ts";
+import { Script, type ScriptSettings } from "./script.ts";
 
 /** The values that compete. */
 export const customers = ["A", "B", "C"];
