@@ -40,6 +40,12 @@ export class Recording {
     this.#cards = changed(this.#cards, name, change);
   }
 
+  /** Changes a card from the step on that has caused the change. */
+  amend(name: string, change: Partial<Card>, cause: TraceStep): void {
+    this.set(name, change);
+    for (const step of this.steps.slice(this.steps.lastIndexOf(cause))) step.cards = changed(step.cards, name, change);
+  }
+
   /** Adds what the learner's code did to the turn of the latest step, if it has one. */
   noteCode(code: Pick<TracedTurn, "lines" | "error">): void {
     const step = this.steps.at(-1);
@@ -149,7 +155,7 @@ export class Recording {
 }
 
 /** The same cards, with a change to the one that has this name. */
-export function changed(cards: readonly Card[], name: string, change: Partial<Card>): readonly Card[] {
+function changed(cards: readonly Card[], name: string, change: Partial<Card>): readonly Card[] {
   return cards.map((card) => (card.name === name ? { ...card, ...change } : card));
 }
 

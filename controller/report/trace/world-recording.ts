@@ -10,7 +10,7 @@ import { listed, shortened } from "../../base/words.ts";
 import { fieldsOf } from "./fields.ts";
 import { upToViolation, type Violation, withCauses, withRoutine, withWaiting } from "./marks.ts";
 import type { Play } from "./play.ts";
-import { changed, type Draft, excerptOf, lengthMax, lined, Recording, sidesWithout } from "./recording.ts";
+import { type Draft, excerptOf, lengthMax, lined, Recording, sidesWithout } from "./recording.ts";
 import { movesMax, Tape } from "./tape.ts";
 import type { Card, Trace, TracedMessage, TracedTurn, TraceStep } from "./trace.ts";
 
@@ -281,8 +281,7 @@ export class WorldRecording extends Recording implements Witness {
     const before = step.cards.find((card) => card.name === name);
     if (JSON.stringify({ ...before, ...change }) === JSON.stringify(before)) return;
     step.isMoment = true;
-    this.set(name, change);
-    for (const each of this.steps.slice(this.steps.lastIndexOf(step))) each.cards = changed(each.cards, name, change);
+    this.amend(name, change, step);
   }
 
   #isNode(name: string): boolean {
