@@ -33,10 +33,25 @@ export function withCauses(steps: readonly TraceStep[], told: WeakSet<TraceStep>
   const causes = new Set(steps.filter(({ isMoment, turn }) => isMoment && turn === undefined));
   let latest = steps.filter((step) => step.isCause || told.has(step) || step === steps.at(-1));
   for (let hops = 0; hops <= hopsMax; hops += 1) {
+    latest = [...new Set(latest.flatMap((step) => quorumOf(step, steps)))];
     for (const step of latest) causes.add(step);
     latest = latest.flatMap(({ turn }) => (typeof turn?.input === "object" ? (senders.get(turn.input.id) ?? []) : []));
   }
   return steps.map((step) => (causes.has(step) ? { ...step, isCause: true } : step));
+}
+
+/** A node acts on the last reply of a quorum. Adds each other sender's latest message of that type and term or ballot. */
+function quorumOf(step: TraceStep, steps: readonly TraceStep[]): readonly TraceStep[] {
+  const last = step.turn?.input;
+  if (typeof last !== "object" || last.tone === undefined) return [step];
+  const [type] = last.label.split(" ");
+  const bySender = new Map<string, TraceStep>();
+  for (const each of steps.slice(0, steps.indexOf(step) + 1)) {
+    const input = each.turn?.input;
+    if (typeof input !== "object" || input.to !== last.to || input.tone !== last.tone) continue;
+    if (input.label.split(" ")[0] === type) bySender.set(input.from, each);
+  }
+  return [...bySender.values()];
 }
 
 /** Marks the steps that change nothing, and repeat an earlier one. */
