@@ -4,6 +4,7 @@ import { describe, expect, test } from "vitest";
 import { applyPatch } from "../../controller/labs/patch.ts";
 import { button, lacksBrowser } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
+import { replaceCode } from "./editing.ts";
 import { usePage } from "./page.fixture.ts";
 
 const endlessLoop = `export default function tell() {
@@ -64,15 +65,17 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
     await problem(page, 'n2 delivered "A", but n3 never delivered it.').waitFor();
     await page.getByRole("heading", { name: "1 of 3 guarantees holds" }).waitFor();
     await page.getByText('"reliable": if one surviving node delivers').waitFor();
+    await page.locator(".right[aria-busy=false]").waitFor();
+    await button(page, "Details").click();
     await button(page, "show").nth(1).click();
     await page.getByText("n1 is down").waitFor();
-    await button(page, "A step back").click();
+    await button(page, "Step back").click();
     await page.getByText("n1 is down").waitFor({ state: "detached" });
-    await page.getByRole("list", { name: "Messages and states" }).getByText('"message":"A"').first().waitFor();
+    await page.getByRole("group", { name: "n1 sent" }).getByText('message: "A"').first().waitFor();
     await button(page, "Play").click();
     await page.getByText("n1 is down").waitFor();
-    await button(page, "To the end").click();
-    await button(page, "line 8").click();
+    await button(page, "Details").click();
+    await button(page, "line 8").first().click();
     await button(page, "Hint").click();
     await page.getByText("Which node could still send it to n3?").waitFor();
 
@@ -182,18 +185,6 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
 
 function fileOfLab(name: string): string {
   return readFileSync(new URL(`../../docs/labs/14-tell-everybody/${name}`, import.meta.url), "utf8");
-}
-
-/** Selects all code, and pastes other code. */
-async function replaceCode(page: Page, text: string): Promise<void> {
-  await page.getByRole("textbox", { name: "tell.ts" }).focus();
-  await page.keyboard.press("ControlOrMeta+a");
-  await page.evaluate(`{
-    const clipboardData = new DataTransfer();
-    clipboardData.setData("text/plain", ${JSON.stringify(text)});
-    const paste = new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true });
-    document.activeElement.shadowRoot.activeElement.dispatchEvent(paste);
-  }`);
 }
 
 function problem(page: Page, text: string) {

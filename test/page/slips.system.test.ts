@@ -58,7 +58,7 @@ for (const { name, isLacking, openTab } of engines) {
 
     test.each(slipsInRuns)("given %s, then its stage fails with a line and a replay", async (...slip) => {
       await expectDiagnosis(slip);
-      expect(await textOf(".promises")).toContain("✕ elect");
+      expect(await textOf(".stages")).toContain("✕ elect");
       await expectReplay();
     });
 
@@ -80,7 +80,7 @@ for (const { name, isLacking, openTab } of engines) {
       await expectReplay();
       expect(await textOf(".prints")).toMatch(/n\d receives "request_vote".*asked in 1/);
       await click(".prints button");
-      await shows(".replay-contents", /n\d prints asked in 1/);
+      await shows(".inspector", /n\d printed asked in 1/);
     });
 
     test("given a fault of the worker, then it is one message, until the next change", async () => {
@@ -133,8 +133,9 @@ for (const { name, isLacking, openTab } of engines) {
     }
 
     async function expectReplay(): Promise<void> {
+      await shows(".step-controls", /Play/);
+      if ((await textOf(".more")) === "Details") await click(".more");
       await shows(".steps", /./);
-      expect(await textOf(".replay")).toContain("Play");
     }
 
     async function click(selector: string): Promise<void> {

@@ -17,6 +17,7 @@ const strokes = {
   faint: { rank: 2, width: 1, alpha: 0.3 },
 } as const;
 const tipRadius = 5;
+const faintRadius = 3;
 const headGap = 3;
 const lettersMax = 32;
 
@@ -72,7 +73,7 @@ function drawFuture(sheet: Sheet, { arrows, folds = [] }: DiagramData): void {
   for (const arrow of arrows) {
     if (arrow.end === null || arrow.end <= now || x(arrow.start) > width) continue;
     const line = lineOf({ ...sheet, now: arrow.end }, arrow);
-    drawArrow(sheet, [line], { colour: theme.rule, width: 1, alpha: 1, hasHead: !arrow.isLost });
+    drawArrow(sheet, [line], { colour: theme["ink-3"], width: 1, alpha: 0.4, hasHead: !arrow.isLost });
   }
 }
 
@@ -94,7 +95,7 @@ function drawMessage(sheet: Sheet, arrow: PlacedArrow): void {
   const [, tip] = line;
   const colour = colourOfArrow(sheet, arrow);
   drawArrow(sheet, [line], { ...strokeOf(arrow), colour, isReply, hasHead: fate === "arrived" });
-  if (fate === "lost") drawCross(sheet, tip, tipRadius, theme.cut);
+  if (fate === "lost") drawCross(sheet, tip, arrow.emphasis === "faint" ? faintRadius : tipRadius, theme.cut);
   if (fate === "travels") {
     fillDisc(canvas, tip.x, tip.y, tipRadius - 1, theme.paper);
     canvas.stroke();

@@ -33,7 +33,8 @@ export function useCursor(trace: Trace, playsAtOnce = false): Cursor {
   const last = steps.length - 1;
   // Without nodes, the last step only repeats the verdict.
   const end = hasNodes(trace) ? last : Math.max(0, last - 1);
-  const opening = { trace, at: playsAtOnce ? 0 : end, wantsToPlay: playsAtOnce && !reducedMotion.matches };
+  const plays = playsAtOnce && !reducedMotion.matches;
+  const opening = { trace, at: plays ? 0 : end, wantsToPlay: plays };
   const [state, setState] = useState(opening);
   const { at, wantsToPlay } = state.trace === trace ? state : opening;
   const isPlaying = wantsToPlay && at < last;

@@ -8,8 +8,8 @@ export type Filter = "all" | "news" | "causes";
 /** Consecutive steps, by their indexes. */
 export type Span = { readonly first: number; readonly last: number };
 
-/** Fewer steps need no more room than their fold. */
-const foldedMin = 3;
+/** A single step needs no more room than its fold. */
+const foldedMin = 2;
 
 /** The spans that a filter folds. The first and the last step always stay. */
 export function foldsOf(steps: readonly TraceStep[], filter: Filter): readonly Span[] {

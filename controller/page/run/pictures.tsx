@@ -13,7 +13,7 @@ const travelMs = 400;
 /** How far a message has come that is still on its way. */
 const waitingShare = 0.3;
 /** A shorter run is not stretched further, so that its scale stays while it grows. */
-const diagramUnitsMin = 8;
+const diagramUnitsMin = 4;
 
 type ClusterProps = Pick<TableProps, "cableAction" | "cardAction"> & { readonly cursor: Cursor };
 
@@ -34,7 +34,9 @@ export function RunCluster({ cursor: { trace, at }, ...actions }: ClusterProps) 
     progress: waitingShare + (message.isWaiting ? 0 : (1 - waitingShare) * progress),
   }));
   const marked = step.turn && !step.turn.error ? [step.turn.node] : [];
-  return <Table data={{ ...wire(cards.map(titled), step.sides), messages }} marked={marked} {...actions} />;
+  const disputed = step.isCause ? /\bentry\s(\d+)/.exec(trace.problem ?? "")?.[1] : undefined;
+  const machines = cards.map((card) => titled(disputed === undefined ? card : withLogUpTo(Number(disputed), card)));
+  return <Table data={{ ...wire(machines, step.sides), messages }} marked={marked} {...actions} />;
 }
 
 /** A click shows the nearest step, or opens a fold. */
@@ -43,6 +45,15 @@ export function RunDiagram({ cursor: { trace, at, folds, go } }: { readonly curs
   const data = useMemo(() => diagramOf(steps, folds, at), [steps, at]);
   const end = Math.max(diagramUnitsMin, steps.at(-1)?.end ?? 0);
   return <Diagram data={data} now={steps[at]?.end ?? 0} end={end} onChoose={(time) => go(stepNear(steps, time))} />;
+}
+
+/** A card shows the end of its log. To show an earlier entry, all that follow it share one cell. */
+function withLogUpTo(index: number, card: Card): Card {
+  const { log = [] } = card;
+  const kept = log.filter((cell) => cell.index <= index);
+  const later = log.length - kept.length;
+  if (kept.length === 0 || later < 2) return card;
+  return { ...card, log: [...kept, { index: index + 1, text: `${later} more`, state: "open" }] };
 }
 
 function titled(card: Card) {

@@ -7,8 +7,8 @@ import { foldAt, type Span } from "./folding.ts";
 /** A step on the axis. Its messages have left by `end`. The steps of a fold share their time. */
 export type TimedStep = TraceStep & { readonly time: number; readonly end: number; readonly isFolded: boolean };
 
-/** In the diagram's units: the least room between steps, between turns of one node, and for a message. */
-const room = { step: 0.15, turn: 0.4, message: 1.1, departure: 0.3, fold: 0.6 };
+/** In the diagram's units: the least room between steps, between turns of one node, for a message and for a letter of its label. */
+const room = { step: 0.15, turn: 0.4, message: 1.1, letter: 0.115, departure: 0.3, fold: 0.6 };
 
 /** Gives each step the earliest time that leaves room for its arrow. */
 export function timeSteps(steps: readonly TraceStep[], folds: readonly Span[]): readonly TimedStep[] {
@@ -19,8 +19,12 @@ export function timeSteps(steps: readonly TraceStep[], folds: readonly Span[]): 
     const { node, sent = [] } = step.turn ?? {};
     const fold = foldAt(folds, at);
     if (fold === undefined) {
-      const sentAt = endingIn(step).map(({ id }) => sendings.get(id) ?? end + room.departure - room.message);
-      time = Math.max(end + room.step, (turns.get(node) ?? 0) + room.turn, Math.max(...sentAt) + room.message);
+      const arrivals = endingIn(step).map((message) => {
+        const sentAt = sendings.get(message.id);
+        if (sentAt === undefined) return end + room.departure;
+        return sentAt + Math.max(room.message, room.letter * labelOf(message).length);
+      });
+      time = Math.max(end + room.step, (turns.get(node) ?? 0) + room.turn, ...arrivals);
       end = sent.length > 0 ? time + room.departure : time;
     } else if (at === fold.first) {
       time = end + room.step + room.fold / 2;
@@ -48,7 +52,7 @@ export function diagramOf(steps: readonly TimedStep[], folds: readonly Span[], a
   const marks = steps.flatMap((step, index) => {
     const [row, emphasis] = [step.turn?.node, emphasisOf(step)];
     if (row === undefined || step.isFolded) return [];
-    const own = marksOf(step, step.isCause === true && index === steps.length - 1, emphasis);
+    const own = marksOf(step, step.isCause === true && index === steps.length - 1, index === at);
     return own.map((mark) => ({ ...mark, row, at: step.time, emphasis }));
   });
   return {
@@ -72,48 +76,50 @@ function arrowsOf(steps: readonly TimedStep[], emphasisOf: (step: TimedStep) => 
   const senders = new Map<string | undefined, TimedStep>();
   const travelling = new Map<string | undefined, Arrow>();
   const arrows: Arrow[] = [];
-  const arrowOf = (message: TracedMessage, step: TimedStep, start: number, end: number | null): Arrow => {
-    const { from, to, tone = 0, loss } = message;
-    const emphasis = emphasisOf(step);
-    return { from, to, tone, start, end, emphasis, label: labelOf(message), isLost: loss !== undefined };
-  };
   for (const step of steps) {
     // A step without a time stands for those that the recording has left out.
     if (step.atUs === undefined) travelling.clear();
     for (const message of step.turn?.sent ?? []) {
       senders.set(message.id, step);
-      // A message that never arrives has caused nothing.
-      const emphasis = step === steps.at(-1) ? "plain" : "faint";
-      if (!step.isFolded) travelling.set(message.id, { ...arrowOf(message, step, step.time, null), emphasis });
+      // A message that has not arrived by the end is a stub, since its line would cross all later ones.
+      const stub = { ...arrowOf(message, step === steps.at(-1) ? "plain" : "faint"), progress: 0.5 };
+      if (!step.isFolded) travelling.set(message.id, { ...stub, start: step.time, end: step.end });
     }
     for (const message of endingIn(step)) {
       const sender = senders.get(message.id);
       travelling.delete(message.id);
       if (step.isFolded && (sender?.isFolded ?? true)) continue;
       const start = sender?.time ?? step.time - room.departure;
-      arrows.push(arrowOf(message, step, start, sender === step ? step.end : step.time));
+      const emphasis = message.loss === "cut" ? "faint" : emphasisOf(step);
+      arrows.push({ ...arrowOf(message, emphasis), start, end: sender === step ? step.end : step.time });
     }
   }
   return [...arrows, ...travelling.values()];
 }
 
+/** Faint arrows have no labels, which would hide the others. */
+function arrowOf(message: TracedMessage, emphasis: Emphasis): Omit<Arrow, "start" | "end"> {
+  const { from, to, tone = 0, loss } = message;
+  return { from, to, tone, emphasis, isLost: loss !== undefined, label: emphasis === "faint" ? "" : labelOf(message) };
+}
+
 /** A reply that grants or refuses something says so. */
 function labelOf({ label, fields = [] }: TracedMessage): string {
-  const outcome = fields.find(({ name }) => /granted|success/i.test(name))?.text;
+  const outcome = fields.find(({ name }) => /granted|success|^yes$|^ok$/i.test(name))?.text;
   if (outcome === "true") return `${label}: yes`;
   return outcome === "false" ? `${label}: no` : label;
 }
 
-function marksOf(step: TraceStep, isViolation: boolean, emphasis: Emphasis): readonly Pick<Mark, "look" | "label">[] {
+function marksOf(step: TraceStep, isViolation: boolean, isShown: boolean): readonly Pick<Mark, "look" | "label">[] {
   const { turn, notes = [], prints = [] } = step;
   const printed = prints.slice(-1).map(({ text }) => ({ look: "print", label: text }) as const);
   const subject = `${turn?.node} `;
-  const note = notes.findLast((each) => each.startsWith(subject) && emphasis === "strong");
+  const note = notes.findLast((each) => each.startsWith(subject) && (isShown || step.isCause));
   const labelled = note === undefined ? {} : { label: note.slice(subject.length).replace(/ \(.*|\.$/, "") };
   if (turn?.error !== undefined) return [...printed, { look: "error", label: "threw" }];
   if (isViolation) return [...printed, { look: "error", ...labelled }];
   if (turn?.input === "timer") return [...printed, { look: "timer", ...labelled }];
-  return emphasis === "strong" ? [...printed, labelled] : printed;
+  return isShown || note !== undefined ? [...printed, labelled] : printed;
 }
 
 type State = Pick<Band, "look" | "label" | "tone"> | null;

@@ -31,7 +31,9 @@ export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
   if (mistake !== null) return <Diagnosis kind="stops">{explained(mistake)}</Diagnosis>;
   if (player.isTakenOver.value) {
     const { problem, skipped } = trace ?? {};
-    const usual = "An edit replays these steps with your new code. Playing never changes your grade.";
+    const usual = problem
+      ? "Edit your code to try a fix on this very run, or press Undo to act before it fails."
+      : "An edit replays these steps with your new code. Playing never changes your grade.";
     const advice = <p>{skipped ? `After step ${skipped.step + 1}: ${skipped.text}` : usual}</p>;
     return (
       <Diagnosis kind={problem === undefined ? "plain" : "fails"} advice={advice}>
@@ -41,7 +43,7 @@ export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
   }
   if (result === null || "problem" in result || attempt.isRunAhead) {
     const meanwhile = trace && (trace.problem ?? "Meanwhile, this is an ordinary run of your code.");
-    return <Diagnosis kind="plain">The checks are running. {meanwhile}</Diagnosis>;
+    return <Diagnosis kind="waits">The checks are running. {meanwhile}</Diagnosis>;
   }
   const { failure } = result;
   if (failure === null) {

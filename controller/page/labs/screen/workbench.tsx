@@ -42,7 +42,7 @@ export function Workbench({ attempt }: { readonly attempt: Attempt }) {
     <main class="lab workbench">
       <section class="left" aria-label="Code">
         <EarlyNote attempt={attempt} />
-        {attempt.isPassed && !wantsSteps ? (
+        {attempt.grade.value?.failure === null && !wantsSteps ? (
           <Lesson text={lab.end} onClose={() => showSteps(true)} />
         ) : (
           <InstructionCard guide={guide} />
