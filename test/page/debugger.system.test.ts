@@ -8,9 +8,19 @@ import { replaceCode } from "./editing.ts";
 import { usePage } from "./page.fixture.ts";
 
 const elect = readProgram(findLab("19"), "steps/elect/raft.ts");
-const throwing = elect.replace("const isVoteFree", 'console.log("asked in", term);\nlog[0].term;\nconst isVoteFree');
+const raft = readProgram(findLab("19"), "answer/raft.ts");
+const throwing = raft.replace("const isVoteFree", 'console.log("asked in", term);\nlog[0].term;\nconst isVoteFree');
 const tell = readProgram(findLab("14"), "answer/tell.ts");
-const parts = ".instruction, .code, .stages, .diagnosis, .tabletop, .space-time, .inspector, .step-controls";
+const parts = [
+  ".instruction",
+  ".code",
+  ".stages",
+  ".diagnosis",
+  ".tabletop",
+  ".space-time",
+  ".inspector",
+  ".run-panes",
+];
 
 describe.skipIf(lacksBrowser)("a lab as a debugger", () => {
   const { open } = usePage();
@@ -112,7 +122,7 @@ function part(page: Page, verb: string) {
 }
 
 async function expectOneScreen(page: Page): Promise<void> {
-  for (const selector of [...parts.split(", "), ".run-panes"]) {
+  for (const selector of parts) {
     const { y = -1, height = 0 } = (await page.locator(selector).boundingBox()) ?? {};
     expect([y >= 0, height > 0, y + height <= 720], selector).toEqual([true, true, true]);
   }

@@ -90,7 +90,7 @@ export function RunPanes({ cursor, player, isStale = false, cover }: RunPanesPro
         {player && trace.play && (
           <button
             type="button"
-            class="run-button"
+            class={trace.problem === undefined && !isTakenOver ? "run-button" : ""}
             aria-disabled={!isTakenOver && !canTakeOver}
             onClick={() => (isTakenOver ? player.leave() : canTakeOver && player.takeOver(at))}
           >

@@ -2,8 +2,11 @@
 
 import type { ComponentChildren, RefObject } from "preact";
 import { useLayoutEffect } from "preact/hooks";
-import type { Cursor } from "./cursor.ts";
+import { type Cursor, hasNodes } from "./cursor.ts";
 import type { Filter } from "./folding.ts";
+
+/** A run of this many steps needs no filter. */
+const shortMax = 12;
 
 type StepControlsProps = { readonly cursor: Cursor; readonly children?: ComponentChildren };
 
@@ -48,9 +51,10 @@ export function StepControls({ cursor, children }: StepControlsProps) {
           step {at + 1} of {steps.length}
         </small>
       </div>
-      {(hasCauses || steps.some(({ isRoutine }) => isRoutine)) && (
+      {hasNodes(trace) && (steps.length > shortMax || cursor.folds.length > 0 || filter !== "news") && (
         <select
           aria-label="Steps to show"
+          title="Repeats, such as heartbeats, change nothing. Causes are the steps that led to the failure."
           value={filter}
           onChange={({ currentTarget }) => cursor.setFilter(currentTarget.value as Filter)}
         >

@@ -56,8 +56,10 @@ export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
       </Diagnosis>
     );
   }
+  const isOrdinary = trace?.play !== undefined && trace.problem === undefined && !player.isBusy.value;
   const advice = (
     <>
+      {isOrdinary && <p>This failure cannot be drawn, so you see an ordinary run. The details tell its story.</p>}
       {failure.absentFields?.slice(0, 2).map(({ text, place }) => (
         <p key={text}>
           Always undefined: {withCode(text)} <Place place={place} />

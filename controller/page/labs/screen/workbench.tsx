@@ -18,7 +18,7 @@ import { VersionList } from "./version-list.tsx";
 
 /** Two columns that fill the window, or one on a phone. */
 export function Workbench({ attempt }: { readonly attempt: Attempt }) {
-  const { lab } = attempt;
+  const { lab, player } = attempt;
   const answer = attempt.isPassed ? lab.answer : null;
   const guide = useGuide(attempt);
   const showsHelp = guide.panel.value !== null;
@@ -80,10 +80,10 @@ export function Workbench({ attempt }: { readonly attempt: Attempt }) {
         </p>
       </section>
       <Divider />
-      <section class="right" aria-label="Result" aria-busy={attempt.isChecking.value || attempt.player.isBusy.value}>
+      <section class="right" aria-label="Result" aria-busy={attempt.isChecking.value || player.isBusy.value}>
         <Verdict attempt={attempt} />
         <HelpPanel guide={guide} />
-        <div class="outcome" hidden={showsHelp}>
+        <div class={player.isBusy.value ? "outcome recording" : "outcome"} hidden={showsHelp}>
           <GoToLine.Provider value={goTo}>
             <Outcome attempt={attempt} editor={editor} />
           </GoToLine.Provider>
