@@ -83,7 +83,7 @@ function review({ ids, world, calls: copies }: PlayedRun, stage: StageName): Vio
   return checked?.violation ? violationOf(checked.violation) : wrongAnswerIn(calls);
 }
 
-/** However often a request is sent, it is one call. The client waits for its answer until it sends another request. */
+/** However often a request is sent, it is one call. It has the last answer before the client's next request. */
 function callsOfClient(sent: readonly PlayedCall[]): readonly Call[] {
   const requests = [...groupBy(sent, ({ body }) => body.msg_id).values()];
   return requests.flatMap(([first, ...retries], at) => {
@@ -91,7 +91,7 @@ function callsOfClient(sent: readonly PlayedCall[]): readonly Call[] {
     const { client, node, body: request, sentUs } = first;
     const open = { client, node, request, invokedAtUs: sentUs - marginUs, isFinal: false };
     const untilUs = requests[at + 1]?.[0]?.sentUs ?? Number.POSITIVE_INFINITY;
-    for (const { node: src, answer, answeredUs } of [first, ...retries]) {
+    for (const { node: src, answer, answeredUs } of [first, ...retries].reverse()) {
       if (answer === null || answeredUs === null || answeredUs >= untilUs) continue;
       const read = readAnswer(linearizableStore, request, { src, dest: client, body: answer });
       // A refusal says nothing about the other copies.

@@ -44,6 +44,7 @@ test.each([
   [19, "votes-twice", "raft-elect"],
   [21, "keeps-its-own-value", "paxos-one-value"],
   [22, "guesses-abort", "transfer-network"],
+  [23, "answers-ok-again", "raft-retry"],
 ] as const)(
   "lab %i: the run that %s is the same when taken over, and passes after the fix",
   async (lab, bug, check) => {
