@@ -118,7 +118,7 @@ function settled(page: Page, diagnosis: string): Promise<void> {
 }
 
 function part(page: Page, verb: string) {
-  return page.getByRole("group", { name: new RegExp(`^n\\d ${verb}$`) });
+  return page.locator(".inspector .part", { hasText: new RegExp(`^n\\d ${verb}`) });
 }
 
 async function expectOneScreen(page: Page): Promise<void> {

@@ -71,7 +71,7 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
     await page.getByText("n1 is down").waitFor();
     await button(page, "Step back").click();
     await page.getByText("n1 is down").waitFor({ state: "detached" });
-    await page.getByRole("group", { name: "n1 sent" }).getByText('message: "A"').first().waitFor();
+    await page.locator(".inspector .part", { hasText: "n1 sent" }).getByText('message: "A"').first().waitFor();
     await button(page, "Play").click();
     await page.getByText("n1 is down").waitFor();
     await button(page, "Details").click();
@@ -81,7 +81,7 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
 
     await replaceCode(page, applyPatch(fileOfLab("answer/tell.ts"), fileOfLab("wrong/remembers-100-messages.patch")));
     await problem(page, 'n2 delivered "1" twice.').waitFor();
-    await page.getByText("After a year, the late copies arrive.").waitFor();
+    await page.getByRole("listitem").getByText("After a year, the late copies arrive.").waitFor();
 
     await replaceCode(page, fileOfLab("answer/tell.ts"));
     await page.getByRole("heading", { name: "Passed" }).waitFor();

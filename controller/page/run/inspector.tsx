@@ -65,7 +65,7 @@ type PartProps = { readonly title: string; readonly otherwise?: string; readonly
 
 function Part({ title, otherwise = "nothing", children }: PartProps) {
   return (
-    <div role="group" aria-label={title}>
+    <div class="part">
       <b>{title}</b> {children || <i>{otherwise}</i>}
     </div>
   );
