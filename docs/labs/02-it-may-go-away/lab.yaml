@@ -2,6 +2,7 @@ title: It may go away
 minutes: 20
 reading: "Waldo and others, A Note on Distributed Computing (1994)"
 file: pizza.ts
+earlierStarts: [320775678]
 
 question:
   text: |
@@ -24,8 +25,8 @@ checks:
     promise: the phone repeats an order until the shop acknowledges it, and then stops
     hints:
       - The order was lost. How can the phone find out?
-      - "It cannot know that an order was lost, only that no answer came. So the shop must answer: `node.send(\"phone\", { type: \"thanks\", number })`, and the phone needs a handler `thanks`."
-      - "`node.after(100, () => …)` calls a function after 100 ms. Send the order again, and again, until the shop has sent `thanks` for this number."
+      - "It cannot know that an order was lost, only that no answer came. So the shop must answer: `node.send(\"phone\", { type: \"thanks\", number })`. That runs the phone's handler `thanks`."
+      - "`node.after(100, () => …)` calls a function after 100 ms. Let the function that sends the order call itself that way, for as long as the order is open."
     mistakes:
       tries-twice:
         code: 'send\("shop"[^;]*;\s*(node\.)?send\("shop"'
@@ -51,8 +52,8 @@ checks:
         code: 'shop\([^]*save'
         when: '^(?![^]*(After a year|have to wait))[^]*phone restarts'
         hint: |
-          The phone has restarted, and has forgotten an order that the shop does not have. The phone also needs `save`, and it must send
-          what it has saved when it starts.
+          The phone has restarted, and no longer repeats an order that the shop does not have. Its timers are gone. Does it save all
+          open orders, and send them again when it starts?
 
 mistakes:
   acknowledges-once:

@@ -1,42 +1,43 @@
 import type { Handlers, Node } from "adrift-raft/node";
 
-/**
- * Send each order again until the shop has confirmed it, also after a
- * restart.
- */
-export function phone({ saved, save, send, after }: Node): Handlers {
-  const open = new Set((saved as number[] | null) ?? []);
-  const order = (number: number) => {
+/** Runs when the phone starts. Returns a handler for each message. */
+export function phone(node: Node): Handlers {
+  // The numbers of the orders that still wait for "thanks".
+  const open = new Set(node.saved as number[] | null);
+  for (const number of open) sendOrder(number);
+
+  function sendOrder(number: number) {
     if (!open.has(number)) return;
-    send("shop", { type: "order", number });
-    after(100, () => order(number));
-  };
-  for (const number of open) order(number);
+    node.send("shop", { type: "order", number });
+    node.after(100, () => sendOrder(number));
+  }
 
   return {
+    /** A person taps on "order". Each order has its own number. */
     tap({ number }) {
       open.add(number);
-      save([...open]);
-      order(number);
+      node.save([...open]);
+      sendOrder(number);
     },
+    /** The message { type: "thanks", number } has arrived. */
     thanks({ number }) {
       open.delete(number);
-      save([...open]);
+      node.save([...open]);
     },
   };
 }
 
-/**
- * Count order numbers, not messages, and save them before you confirm.
- */
-export function shop({ saved, save, send }: Node): Handlers {
-  const orders = new Set((saved as number[] | null) ?? []);
+/** Runs when the shop starts. */
+export function shop(node: Node): Handlers {
+  const orders = new Set(node.saved as number[] | null);
   return {
+    /** An order has arrived. */
     order({ number }) {
       orders.add(number);
-      save([...orders]);
-      send("phone", { type: "thanks", number });
+      node.save([...orders]);
+      node.send("phone", { type: "thanks", number });
     },
+    /** How many pizzas the shop makes. */
     read: () => ({ total: orders.size }),
   };
 }
