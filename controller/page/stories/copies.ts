@@ -59,9 +59,9 @@ export const copies: Story = {
     },
     {
       title: "One value",
-      act: { prompt: "Give it something to remember.", button: "Write x = 1" },
+      act: { prompt: "Give it something to remember: click “Write x = 1” below.", button: "Write x = 1" },
       at: (run) => run.nextAnswer("write").toUs + 10_000,
-      text: "pi-1 has stored x = 1, and has confirmed it. Every read of x now returns 1.",
+      text: "pi-1 stores x = 1, and confirms it: “done”. From then on, every read of x returns 1.",
       claims: (run) => ({ "it is stored": xOn(run, "pi-1") === "1", "it is answered": isAnswered(run, 'write x "1"') }),
       hidesRoles: true,
     },
@@ -78,13 +78,13 @@ export const copies: Story = {
       run: "three",
       act: { prompt: "Start again with three boards, and write the same value.", button: "Write x = 1" },
       at: (run) => run.when((now) => holders(now, "1").length === 3),
-      text: "The boards pass the value on, until each has a copy. This is called replication.",
+      text: "The boards pass the value on in “append” messages, until each has a copy. This is called replication.",
       hidesRoles: true,
     },
     {
       title: "One of three fails",
       predict: {
-        question: `In a moment ${unlucky} fails, and then you ask for x. What will you get?`,
+        question: `What will you get if you ask for x while ${unlucky} is off?`,
         choices: [
           { text: "No answer, as before", happens: (run) => !isAnswered(run, "read") },
           { text: "x = 1", happens: (run) => isAnswered(run, 'read x → "1"') },
@@ -111,7 +111,7 @@ export const copies: Story = {
       title: "The copies disagree",
       act: { prompt: "Now change the value.", button: "Write x = 2" },
       at: (run) => run.when((now) => holders(now, "2").length === 2),
-      text: `Two boards have x = 2, and ${unlucky} still has x = 1. That is the price of copies: they can disagree, so they need rules.`,
+      text: `The write reaches two boards, but ${unlucky} keeps x = 1. That is the price of copies: they can disagree, so they need rules.`,
       claims: (run) => ({ "one is behind": xOn(run, unlucky) === "1" }),
       hidesRoles: true,
     },
@@ -150,7 +150,8 @@ export const copies: Story = {
       title: "The copies agree again",
       act: { prompt: `Plug the cable of ${unlucky} in again.`, button: "Plug it in" },
       at: (run) => run.when((now) => holders(now, "2").length === 3) + 5_000,
-      text: `The leader sends ${unlucky} the write that it missed. All three copies agree again.`,
+      text: `The leader sends ${unlucky} the write that it missed. Then all three copies agree again.`,
+      show: ["table", "values", "client"],
       hidesReplies: true,
     },
     {

@@ -143,7 +143,7 @@ export const election: Story = {
     {
       title: "And the old leader?",
       predict: {
-        question: `${old} is still cut off, and has missed all this. What does it do?`,
+        question: `${old} has missed all this, and nobody answers its heartbeats. What will it do next?`,
         choices: [
           {
             text: "It goes on leading",
@@ -164,7 +164,7 @@ export const election: Story = {
     {
       title: "The old leader returns",
       predict: {
-        question: `The cable of ${old} is about to be plugged in again. Who will lead then?`,
+        question: `Who will lead once the cable of ${old} is plugged in again?`,
         choices: [
           { text: `${old} again`, happens: (run) => run.leader === old },
           {
@@ -186,7 +186,7 @@ export const election: Story = {
     {
       title: "The whole election",
       text: (run) =>
-        `That is an election: silence, a timer, a new term, a majority of votes. ${Math.round((electedUs(run) - cutUs) / 1_000)} ms after the cut there was a new leader. In this timeline, each board is a row, and time runs to the right. Stripes mark a cut-off leader.`,
+        `That is an election: silence, a timer, a new term, a majority of votes. ${Math.round((electedUs(run) - cutUs) / 1_000)} ms after the cut there was a new leader. In this timeline, each board is a row, and time runs to the right. Stripes mean “thinks it leads”.`,
       show: ["rows", "terms"],
       spanUs: ({ nowUs }) => nowUs - cutUs + 400_000,
     },

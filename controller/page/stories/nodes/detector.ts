@@ -60,7 +60,7 @@ function* growingTimeout(): Iterable<NodeStep> {
   pair.beat();
   yield step(pair.script, {
     title: "Learn from mistakes",
-    text: `The same again, with a new rule: after each false suspicion, n1 doubles its timeout. It is now ${pair.view.timeoutMs} ms.`,
+    text: `The same again, with a new rule: after each false suspicion, n1 doubles its timeout, here to ${pair.view.timeoutMs} ms.`,
     focus: ["n1"],
   });
   pair.pause(400);

@@ -19,7 +19,7 @@ function* acknowledging(): Iterable<NodeStep> {
   const hasty = camps(0);
   yield step(hasty, {
     title: "Two generals",
-    text: "Two generals, West and East, win only if both attack. They can only send messages, and any message can be lost.",
+    text: "Can more messages make up for a missing answer? Two generals, West and East, win only if both attack. They can only send messages, and any message can be lost.",
   });
   sendPlan(hasty);
   hasty.lose({});
@@ -77,7 +77,7 @@ function* retrying(): Iterable<NodeStep> {
   const plain = new Payment(null);
   yield step(plain, {
     title: "Your own requests",
-    text: "Once more, in your web shop. It asks a bank to charge a customer $10, and the bank does.",
+    text: "Once more, with your web shop in place of West. It asks a bank to charge a customer $10, and the bank does.",
     claims: { "the bank charges": plain.charged === 10 },
   });
   plain.lose({});
@@ -109,7 +109,7 @@ function* retrying(): Iterable<NodeStep> {
   numbered.deliver({ label: "ack" });
   yield step(numbered, {
     title: "Idempotence",
-    text: "The bank acknowledges the duplicate too, so the shop stops. Doing it twice has the same effect as once: the request is idempotent. In lab 2 you build this.",
+    text: "The bank acknowledges the duplicate too, so the shop stops. Doing it twice has the same effect as once: the request is idempotent. Next you build this, in your first lab.",
   });
 }
 
@@ -122,7 +122,7 @@ function camps(acknowledgements: number): Script {
     cardOf(id, world) {
       const count = arrivalsAt(id, world, ({ type }) => type === "handshake").length;
       const of = receivers.filter((receiver) => receiver === id).length;
-      const lines = [of === 0 ? { text: "" } : { text: `received ${count} of ${of}`, tally: { count, of } }];
+      const lines = [of === 0 ? { text: "" } : { text: `${count} received`, tally: { count, of } }];
       return attacks(id, world) ? { value: "will attack", look: "strong", tone: 1, lines } : { value: "waits", lines };
     },
     rowOf: (id, world) => ({ band: attacks(id, world) ? { label: "will attack", tone: 1 } : null }),

@@ -23,6 +23,8 @@ export function TimeoutExercise({ step }: { readonly step: CourseStep }) {
   const goal = hasSeenBoth ? null : "find a timeout with false suspicions, and one without";
   const ending = hasSeenBoth ? "No timeout is both quick and certain." : "Try another timeout.";
   const choose = (ms: number): void => {
+    // A run that the learner cuts short still fills its column.
+    if (run !== null) setSeen((before) => new Map(before).set(run.timeoutMs, run));
     setChosenMs(ms);
     playback.start();
   };

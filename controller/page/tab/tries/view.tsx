@@ -35,7 +35,7 @@ export function TryView({ step, plan, ...page }: ScreenProps & { readonly step: 
       <button type="button" class="quiet" onClick={() => trial.start()}>
         start again
       </button>
-      {isDone && !plan.hasBars && <a href={formatAddress(shownAddress(player, page.ready))}>go on in Play</a>}
+      {isDone && !plan.hasBars && <a href={formatAddress(shownAddress(player, page.ready))}>go on in the playground</a>}
     </>
   );
   return (
