@@ -220,6 +220,17 @@ export function createCommandLine(shell: Shell): CommandLine {
     .argument("[lab]", "the lab's number. Without it, show the course and your progress")
     .argument("[command...]", "for labs 19 and 23: the command that starts a node, after --, such as: python3 raft.py")
     .option("--once", "check the code once, and do not wait for changes")
+    .addOption(
+      new Option("--open", "check the code once, and show its failing run in the browser").conflicts([
+        "grade",
+        "bench",
+        "json",
+        "versions",
+        "restore",
+      ]),
+    )
+    .option("--port <port>", "the page's port. If it is taken, the next free one is used", portOption, pagePort)
+    .option("--no-browser", "print the page's address without opening a browser")
     .addOption(new Option("--versions", "list the earlier versions of your code").conflicts(checking))
     .addOption(
       new Option("--restore <version>", "go back to the version with this number")

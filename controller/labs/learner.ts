@@ -123,6 +123,7 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
     `(function (${Object.keys(globals)}) { "use strict"; return (globalThis, global = globalThis, self = globalThis) => function (module, exports, require) {${code}\n}; })\n//# sourceURL=${url}`,
   )(...Object.values(globals));
   const placeAt = createPlaceFinder(map);
+  const hasSeveralFiles = JSON.parse(map).sources.length > 1;
   const run = () => {
     const module = { exports: {} };
     scriptWith(Object.create(sharedGlobal))(module, module.exports, importPackage);
@@ -150,7 +151,9 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
             ?.split(":")
             .at(-1) ?? 1,
         );
-      return [lineAt(0), lineAt(source.length - 1)];
+      const lines = [lineAt(0), lineAt(source.length - 1)] as const;
+      const file = hasSeveralFiles ? placeOfOffset(code.indexOf(source))?.split(":")[0] : undefined;
+      return file === undefined ? lines : [...lines, file];
     },
     lineOfLastCall: () => limits.lastCalled && learner.lineOfCode(Function.prototype.toString.call(limits.lastCalled)),
     journal,

@@ -26,7 +26,7 @@ export function startLoop(number: string, folder: string, judge: Judge) {
     interruption,
     folder,
     noteRuns: () => undefined,
-    showFile: () => undefined,
+    showRun: ({ check }) => Promise.resolve(`the page of ${check}`),
   });
   return { workspace, loop, interruption, press: (key: string) => keys.push(key), text: () => text };
 }

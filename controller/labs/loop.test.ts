@@ -43,6 +43,14 @@ test("given a stage that still fails, then its failure and hints come first, and
   await shows(/A write is lost.*✓ elect {2}✗ replicate(?!.*still running).*Hint 1/s);
 });
 
+test("given a failure, then the key that it names opens its run", async () => {
+  const { press, answer, shows } = restartAtSecondStage();
+  await answer("raft-replicate", "A write is lost.");
+  await shows(/Press p to step through this run/);
+  press("p");
+  await shows(/The run is at the page of raft-replicate/);
+});
+
 test.each(["A write is lost.", undefined])(
   "given a change that breaks an earlier stage, then the result ends at that stage (later failure: %s)",
   async (problem) => {

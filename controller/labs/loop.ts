@@ -2,6 +2,7 @@
 
 import { join, relative } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { messageOf } from "../../device/errors.ts";
 import { printable } from "../../device/printable.ts";
 import { commandText } from "../base/command-text.ts";
 import type { Interruption, Stream } from "../base/shell.ts";
@@ -27,7 +28,6 @@ import {
   questionText,
   stepCodeText,
 } from "./lab-text.ts";
-import { picturePage } from "./picture-page.ts";
 import { failureIn, gradeAfterTrials, type Result, type Session } from "./session.ts";
 import type { Instruction } from "./steps/instruction.ts";
 import { readInstructions } from "./steps/read-instructions.ts";
@@ -52,10 +52,8 @@ export type LoopSetting = {
   readonly folder: string;
   /** Picks up the runs that the learner has made in another terminal since the last call. */
   readonly noteRuns: () => void;
-  /** Makes the page with the picture of a failure, and returns its path. Default: from the failure's own drawing. */
-  readonly draw?: ((failure: LabFailure) => Promise<string | null>) | undefined;
-  /** Opens a file in the browser, if there is a desktop. */
-  readonly showFile: (path: string) => void;
+  /** Opens the run of a failure in the browser, and returns its address. */
+  readonly showRun: (failure: LabFailure) => Promise<string>;
 };
 
 /** Polling a few small files is cheap and, unlike file system notifications, never stops silently. */
@@ -85,8 +83,6 @@ class Loop {
   /** The failure that a debugger can show; `null` without one, and for experiments, which have no code. */
   #failure: LabFailure | null = null;
   #hints: readonly Hint[] = [];
-  /** Stores the page with the picture of the current failure, and returns its path; `null` if there is no picture. */
-  #picture: (() => Promise<string | null>) | null = null;
   /** The failing run that is waiting for a debugger or being debugged. */
   #debugged: DebuggedRun | null = null;
   #hintsShown = 0;
@@ -206,13 +202,11 @@ class Loop {
   #show(result: Result, note = ""): void {
     const { lab, page, session, workspace, screen } = this.#setting;
     const failure = failureIn(result);
-    const isScript = workspace.command === null && !isExperiment(lab.file);
-    this.#failure = isScript ? failure : null;
+    this.#failure = isExperiment(lab.file) ? null : failure;
     this.#stage = lab.checks.find(({ check }) => check === failure?.check)?.stage ?? null;
     this.#hints = failure === null ? [] : session.hintsFor(failure);
     this.#hintsShown = 0;
     this.#steps = this.#stage === null ? readInstructions(lab).filter(({ check }) => check === failure?.check) : [];
-    this.#picture = failure === null ? null : this.#pictureOf(failure);
     this.#isPassed = "results" in result && failure === null;
     const hasLargerCases = session.trySeeds !== undefined && haveLargerCases(lab.checks.map(({ check }) => check));
     this.#trials = this.#isPassed && hasLargerCases ? { seeds: 0, ms: 0 } : null;
@@ -231,13 +225,6 @@ class Loop {
     this.#clear();
     this.#write(("problem" in result ? mistakeText(result, page) : gradeText(lab, result, page)) + textBelow);
     this.#textBelow = textBelow;
-  }
-
-  #pictureOf(failure: LabFailure): (() => Promise<string | null>) | null {
-    const { lab, page, workspace, draw } = this.#setting;
-    if (draw !== undefined) return () => draw(failure);
-    const html = picturePage(lab, failure, page.lineAt);
-    return html === null ? null : () => Promise.resolve(workspace.storePicture(html));
   }
 
   /** Tries larger cases for a moment, and updates their number in place. */
@@ -265,14 +252,11 @@ class Loop {
       this.#hintsShown += 1;
       this.#write(hintText(hint, this.#hintsShown, page));
       this.#writeKeys();
-    } else if (key === "p" && this.#picture !== null) {
-      const path = await this.#picture();
-      if (path === null) return;
-      this.#write(`\nThe picture is in ${relative(folder, path)}.\n`);
-      this.#setting.showFile(path);
+    } else if (key === "p" && this.#failure !== null) {
+      await this.#showRun(this.#failure);
     } else if (key === "d" && this.#debugged !== null) {
       this.#debugged.end();
-    } else if (key === "d" && this.#failure !== null) {
+    } else if (key === "d" && this.#failure !== null && workspace.command === null) {
       await this.#debug(this.#failure);
     } else if (key === "a" && this.#isPassed) {
       this.#write(`\nThe model answer is in ${workspace.showAnswer(folder)}.\n`);
@@ -284,6 +268,15 @@ class Loop {
       this.#steps = this.#steps.slice(1);
       this.#writeKeys();
     }
+  }
+
+  async #showRun(failure: LabFailure): Promise<void> {
+    this.#write("\nOpening …");
+    const text = await this.#setting.showRun(failure).then(
+      (address) => `The run is at ${address} until you end the lab.`,
+      (error: unknown) => `The run cannot be opened. ${messageOf(error)}`,
+    );
+    this.#write(`${terminal.toLineStart}${text}\n`);
   }
 
   /** Repeats a failing run for a debugger. */
@@ -300,12 +293,12 @@ class Loop {
   }
 
   #writeKeys(): void {
+    const { page, workspace } = this.#setting;
     const keys = [
       ...(this.#hintsShown < this.#hints.length
         ? [`h: a hint (${this.#hintsShown + 1} of ${this.#hints.length})`]
         : []),
-      ...(this.#picture === null ? [] : ["p: the picture"]),
-      ...(this.#failure === null
+      ...(this.#failure === null || workspace.command !== null
         ? []
         : [this.#debugged === null ? "d: stop here in the debugger" : "d: end the debugger"]),
       ...(this.#isPassed ? ["a: a model answer"] : []),
@@ -315,7 +308,8 @@ class Loop {
     ];
     const task = this.#stage === null ? "" : `The task of this stage is in ${this.#pathOf(this.#stage.page)}\n`;
     const text = `${task}Watching ${this.#watched}\n${keys.join("   ")}`;
-    this.#write(`\n${this.#setting.page.paint("dim", text)}\n`);
+    const offer = this.#failure === null ? "" : "Press p to step through this run in your browser.\n";
+    this.#write(`\n${offer}${page.paint("dim", text)}\n`);
   }
 
   /** The lab's folder with an answer to the current stage, once the learner has seen all hints. */

@@ -195,13 +195,6 @@ export class Workspace implements Desk {
     return this.#lab.adapters !== undefined;
   }
 
-  /** Stores a page with the picture of the latest failure. Returns its path. */
-  storePicture(page: string): string {
-    const path = join(this.path, "picture.html");
-    replaceFile(path, page);
-    return path;
-  }
-
   /**
    * Copies a model answer beside the learner's code. Returns its path, relative to `folder`.
    *

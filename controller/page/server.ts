@@ -11,6 +11,7 @@ import {
   onlyReading,
   serveOnLoopback,
 } from "../../device/broker/loopback-server.ts";
+import { terminalRunFile } from "../labs/terminal-run.ts";
 import { typeServiceFile } from "./editor/types/protocol.ts";
 import type { LiveFeed } from "./live/live-feed.ts";
 import type { Site } from "./site.ts";
@@ -73,6 +74,7 @@ export function servePage(
     const answer = live?.respond(path) ?? null;
     if (answer !== null) return { ...answer, headers: { ...headers, ...answer.headers } };
     const name = path === "/" ? "index.html" : path.slice(1);
+    if (name === terminalRunFile && !isDirect(request)) return refused;
     const file = (await siteWith(name)).get(name);
     if (file === undefined) return { status: 404, headers, content: "There is no such file. The page is at /.\n" };
     const ownPolicy = name === judgeName ? { "content-security-policy": judgePolicy } : {};

@@ -2,7 +2,7 @@
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Program } from "../../device/node/index.ts";
-import type { MessageLog } from "../../sim/nodes/nodes.ts";
+import type { MessageLog, Witness } from "../../sim/nodes/nodes.ts";
 import { judgeTrial } from "../analysis/trial.ts";
 import { runGuarded } from "../programs/drive.ts";
 import { withGuard } from "../programs/guarded.ts";
@@ -31,6 +31,8 @@ export type StagePlan = Pick<TrialSettings, "storedFormat"> & {
   readonly earlier?: StageCase | undefined;
   /** Receives the transcript of the run that is returned. */
   readonly onTranscript?: (transcript: Transcript) => void;
+  /** Creates the witness of each run. `repeated` is the earlier run that this one repeats, if any. */
+  readonly createWitness?: (isRealTime: boolean, repeated?: StageRun) => Witness;
 };
 
 /** Follows the runs of a stage. */
@@ -51,12 +53,13 @@ export async function runStage(
   const folder = tools.logFolder;
   const logsOf = new WeakMap<StageRun, readonly (readonly [string, Buffer])[]>();
   const transcripts = new WeakMap<StageRun, Transcript>();
-  const runCase = async (stageCase: StageCase, onMessage?: MessageLog): Promise<StageRun> => {
+  const runCase = async (stageCase: StageCase, onMessage?: MessageLog, repeated?: StageRun): Promise<StageRun> => {
     for (const log of logsIn(folder)) rmSync(log);
     const settings = {
       ...stageSettings(stageCase, isRealTime, plan.nodes),
       storedFormat: plan.storedFormat,
       onMessage,
+      ...(plan.createWitness && { witness: plan.createWitness(isRealTime, repeated) }),
     };
     const transcript = plan.onTranscript && new Transcript();
     const result = await (program.kind === "module"
@@ -89,7 +92,7 @@ export async function runStage(
   const { run } = next.value;
   const { interrupted, benchFailure, isCostly = false } = run.result;
   const isCutShort = interrupted || benchFailure !== undefined || (run.judged.verdict === "invalid" && isCostly);
-  const again = isRealTime || isCutShort ? null : await runCase(run.stageCase, watcher.onMessage);
+  const again = isRealTime || isCutShort ? null : await runCase(run.stageCase, watcher.onMessage, run);
   for (const log of logsIn(folder)) rmSync(log);
   for (const [log, bytes] of logsOf.get(run) ?? []) writeFileSync(log, bytes);
   plan.onTranscript?.(transcripts.get(run) ?? new Transcript());

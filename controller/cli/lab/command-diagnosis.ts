@@ -106,7 +106,8 @@ function withCauses(failure: Failure, title: string, links: readonly Link[]): Fa
   return steps.length === 0 ? failure : { ...failure, causes: { title, steps } };
 }
 
-function printsOf(steps: readonly CommandStep[], dropped: number): Pick<Diagnosis, "prints" | "earlierPrints"> {
+/** The last lines that these steps have printed. */
+export function printsOf(steps: readonly CommandStep[], dropped: number): Pick<Diagnosis, "prints" | "earlierPrints"> {
   const all = steps.flatMap((step) => step.printed.map((line) => ({ step, line })));
   const prints = all.slice(-printsMax).map(({ step, line }) => ({
     node: step.node,

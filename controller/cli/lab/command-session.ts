@@ -8,23 +8,28 @@ import type { LabFailure } from "../../labs/grade.ts";
 import { type Hint, hintsFor } from "../../labs/hint.ts";
 import type { Lab } from "../../labs/lab.ts";
 import type { Mistake } from "../../labs/learner.ts";
-import { type Follower, gradeStages, progressAfter, type Result, type Session } from "../../labs/session.ts";
+import { violationIn } from "../../labs/play/raft-rules.ts";
+import { type Follower, failureIn, gradeStages, progressAfter, type Result, type Session } from "../../labs/session.ts";
+import type { RecordedRun } from "../../labs/terminal-run.ts";
 import type { Workspace } from "../../labs/workspace.ts";
 import type { ProgramCommand } from "../../programs/program-process.ts";
 import { failureOf, stageSettings } from "../../programs/stages/in-process.ts";
 import { Transcript } from "../../programs/transcript.ts";
 import type { ReportedTrial } from "../../report/trial/trial-figures.ts";
+import type { StagePlan } from "../../runs/stage-runs.ts";
 import { runTrials } from "../../runs/trials.ts";
 import { stageNames } from "../../workload/stages/names.ts";
-import type { StageCase } from "../../workload/stages/schedule.ts";
 import { findCommand } from "../trial/find-program.ts";
 import { diagnoseRun, diagnoseStart, type LabPaths } from "./command-diagnosis.ts";
+import { CommandRecording, traceOfStart } from "./command-recording.ts";
+import { historyOf } from "./command-steps.ts";
 
 /** A learner's program, and its folder. */
 export type LabCommand = LabPaths & { readonly command: ProgramCommand };
 
-/** The cases of a stage: `runs` is 1 more than its random schedules, and `earlier` runs first. */
-type Cases = { readonly firstSeed: number; readonly runs: number; readonly earlier?: StageCase | undefined };
+/** The cases of a stage. Default: its own schedules. */
+type Cases = Pick<StagePlan, "firstSeed" | "runs" | "earlier" | "createWitness"> &
+  Partial<Pick<StagePlan, "nodes" | "schedule">>;
 
 const caseSchema = z.object({
   stage: z.enum(stageNames),
@@ -84,23 +89,25 @@ export function silentFollower(shell: Shell): Follower {
 export async function gradeCommand(
   { command, ...paths }: LabCommand,
   check: CheckName,
-  { earlier, ...seeds }: Cases,
+  cases: Cases,
   follower: Follower,
-): Promise<{ readonly result: Result; readonly trial: ReportedTrial }> {
+): Promise<{ readonly result: Result; readonly trial: ReportedTrial; readonly transcript: Transcript }> {
+  const { firstSeed, runs, earlier } = cases;
   const stage = stageOf(check);
-  const calmCase = { stage, seed: seeds.firstSeed, nodeCount: 3, schedule: "none" };
+  const calmCase = { stage, seed: firstSeed, nodeCount: 3, schedule: "none" };
   const settings = stageSettings(calmCase, false);
   let transcript = new Transcript();
   const onTranscript = (last: Transcript) => {
     transcript = last;
   };
   const plan = {
-    ...seeds,
+    firstSeed,
+    runs,
     settings,
     demands: { ...settings, availability: null },
     program: { kind: "command", command },
     isReal: false,
-    stage: { ...seeds, name: stage, nodes: undefined, schedule: undefined, earlier, onTranscript },
+    stage: { name: stage, nodes: undefined, schedule: undefined, ...cases, onTranscript },
   } as const;
   const trial = await runTrials(plan, {
     onRun: (run, of) => follower.onProgress(`${stage}, run ${run} of ${of}`),
@@ -108,11 +115,32 @@ export async function gradeCommand(
     isInterrupted: () => follower.isCancelled(),
   });
   const { failure, stage: record } = trial.result;
-  if (failure === null || record !== undefined) return { trial, result: resultOf(check, trial, transcript, paths) };
+  if (failure === null || record !== undefined)
+    return { trial, transcript, result: resultOf(check, trial, transcript, paths) };
   const start = diagnoseStart(failure, earlier ?? calmCase, paths);
-  if (!("again" in start)) return { trial, result: start };
+  if (!("again" in start)) return { trial, transcript, result: start };
   const results = [{ check, isPassed: false, summary: start.found }];
-  return { trial, result: { results, failure: { ...start, check } } };
+  return { trial, transcript, result: { results, failure: { ...start, check } } };
+}
+
+/** Repeats the run of a failure, and records it. In real time, it may fail in another way, or not at all. */
+export async function recordCommand(command: LabCommand, shown: LabFailure, follower: Follower): Promise<RecordedRun> {
+  const { seed, nodeCount, schedule } = caseSchema.parse(shown.again);
+  const nodes = Array.from({ length: nodeCount }, (_, at) => `n${at}`);
+  let recording: CommandRecording | undefined;
+  const createWitness: Cases["createWitness"] = (isRealTime, repeated) => {
+    recording = new CommandRecording(nodes, isRealTime);
+    if (repeated !== undefined) recording.violation = violationIn({ ...repeated.judged, result: repeated.result });
+    return recording;
+  };
+  const cases = { firstSeed: seed, runs: 1, nodes, schedule, createWitness };
+  const { result, trial, transcript } = await gradeCommand(command, shown.check, cases, follower);
+  const failure = failureIn(result);
+  if (failure === null || trial.difference !== null) return { failure: shown, trace: null };
+  if (recording === undefined) return { failure, trace: traceOfStart(failure) };
+  recording.violation ??= violationIn({ ...trial.judged, result: trial.result });
+  const trace = recording.endWith(failure, historyOf(transcript, trial.result));
+  return { failure, trace: { ...trace, processes: trial.realTime === null ? "virtual time" : "real time" } };
 }
 
 function resultOf(check: CheckName, trial: ReportedTrial, transcript: Transcript, paths: LabPaths): Result {

@@ -1,30 +1,32 @@
 /** `adrift lab`: predict, change the code, find out. */
 
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { adrift } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { courseText, textAfterLab } from "../../labs/course/course-text.ts";
 import { readCourse } from "../../labs/course/read-course.ts";
 import { readLabState, readProgress } from "../../labs/course/read-progress.ts";
+import { isExperiment } from "../../labs/experiment-bundle.ts";
 import { Judge } from "../../labs/judge/judge.ts";
 import type { Lab } from "../../labs/lab.ts";
 import { findLab, readLabs } from "../../labs/lab-folders.ts";
 import { gradeText, mistakeText, type Page, paragraphs, questionText } from "../../labs/lab-text.ts";
 import { runLoop } from "../../labs/loop.ts";
-import { LabSession, type Result, type Session } from "../../labs/session.ts";
+import { failureIn, LabSession, type Result, type Session } from "../../labs/session.ts";
 import { labsFolderName, Workspace } from "../../labs/workspace.ts";
 import { painter } from "../../report/paint.ts";
-import { openBrowser } from "../browser.ts";
+import { untilInterrupted } from "../interruption.ts";
+import { type Execute, runOnBench } from "./bench-run.ts";
 import { gradeClass } from "./class.ts";
 import { CommandSession, silentFollower } from "./command-session.ts";
 import { openKeyboard } from "./keyboard.ts";
+import { LabPage, type PageOptions } from "./lab-page.ts";
 import { createRunWatch } from "./second-run.ts";
-import { type Execute, TestRuns } from "./test-runs.ts";
 import { listVersions, restoreVersion } from "./versions.ts";
 
 /** The options of `adrift lab`. */
-export type LabOptions = {
+export type LabOptions = PageOptions & {
+  readonly open?: true;
   readonly once?: true;
   readonly versions?: true;
   readonly restore?: number;
@@ -52,16 +54,25 @@ export async function lab(
   if (options.csv !== undefined)
     throw new UserError(`--csv needs --grade, as in: ${adrift} lab --grade class --csv grades.csv`);
   if (found === null) return list(shell, options);
+  if (options.open === true && isExperiment(found.file))
+    throw new UserError(`Lab ${found.number} has no code to step through: leave out --open.`);
   const workspace = new Workspace(found, join(shell.folder, labsFolderName, found.name));
   if (options.versions === true) return listVersions(shell, workspace.editedFile);
   if (options.restore !== undefined) return restoreVersion(shell, workspace.editedFile, options.restore);
   workspace.prepare();
   if (command.length > 0) workspace.command = command.join(" ") === found.file ? null : command;
   workspace.editedFile.noteChange();
-  const testRuns = found.anyLanguage === undefined ? null : new TestRuns(shell, execute, found, workspace);
-  if (testRuns !== null && options.bench !== undefined)
-    return await testRuns.runOn(options.bench, options.json === true);
-  const isOnce = options.once === true || options.json === true || !shell.out.isTerminal || !process.stdin.isTTY;
+  const { bench, json = false } = options;
+  if (bench === undefined) return await check(shell, found, workspace, options);
+  const program = workspace.command ?? [found.file];
+  return await runOnBench(shell, execute, { program, path: workspace.path, bench, json });
+}
+
+/** Checks the learner's code once, or after each save. */
+async function check(shell: Shell, found: Lab, workspace: Workspace, options: LabOptions): Promise<ExitStatus> {
+  const isOnce =
+    (options.once ?? options.json ?? options.open) === true || !shell.out.isTerminal || !process.stdin.isTTY;
+  const labPage = new LabPage(shell, found, workspace, options);
   const noteRuns = createRunWatch(workspace, shell.folder);
   noteRuns();
   const judge = new Judge(!isOnce && workspace.command === null);
@@ -71,10 +82,14 @@ export async function lab(
     const session = words === null ? ofScript : new CommandSession(found, workspace, words, ofScript);
     const page = pageOf(shell, workspace);
     if (isOnce && workspace.earlyNote !== undefined) shell.err.write(paragraphs(workspace.earlyNote, page.columns));
-    if (isOnce) return await gradeOnce(shell, found, session, page, options);
+    if (isOnce) {
+      const result = await gradeOnce(shell, found, session, page, options);
+      if (options.open === true) await showUntilInterrupted(shell, labPage, result);
+      return isPassed(result) ? exitStatus.done : exitStatus.failed;
+    }
     const keyboard = openKeyboard(process.stdin);
-    const draw = testRuns?.draw.bind(testRuns);
-    const setting = { lab: found, workspace, session, page, keyboard, folder: shell.folder, noteRuns, showFile, draw };
+    const showRun = labPage.show.bind(labPage);
+    const setting = { lab: found, workspace, session, page, keyboard, folder: shell.folder, noteRuns, showRun };
     try {
       const isPassed = await runLoop({ ...setting, screen: shell.out, interruption: shell.noteInterruption() });
       return isPassed ? exitStatus.done : exitStatus.failed;
@@ -83,6 +98,7 @@ export async function lab(
     }
   } finally {
     judge.close();
+    await labPage.close();
   }
 }
 
@@ -93,8 +109,14 @@ function refuseProgram(command: readonly string[], { bench }: LabOptions): void 
   if (bench !== undefined) throw new UserError(`Only labs 19 and 23 take a bench, as in: ${example} --bench local`);
 }
 
-function showFile(path: string): void {
-  openBrowser(pathToFileURL(path).href);
+async function showUntilInterrupted(shell: Shell, labPage: LabPage, result: Result): Promise<void> {
+  const failure = failureIn(result);
+  if (failure === null) {
+    shell.out.write("\nThere is no failing run to open.\n");
+    return;
+  }
+  shell.out.write(`\nThe run is at ${await labPage.show(failure)} until Ctrl-C.\n`);
+  await untilInterrupted(shell.noteInterruption());
 }
 
 async function gradeOnce(
@@ -102,8 +124,8 @@ async function gradeOnce(
   found: Lab,
   session: Session,
   page: Page,
-  { json }: LabOptions,
-): Promise<ExitStatus> {
+  { json, open }: LabOptions,
+): Promise<Result> {
   const { out } = shell;
   const result = await session.grade(silentFollower(shell));
   if (json === true)
@@ -113,8 +135,10 @@ async function gradeOnce(
     out.write(`${questionText(found, page)}\n${text}`);
     if (isPassed(result))
       out.write(`\n${textAfterLab(readCourse(), found.number, readProgress(shell.folder), page.columns)}`);
+    if (failureIn(result) !== null && open !== true && !isExperiment(found.file))
+      out.write(`\nStep through this run in your browser:\n  ${adrift} lab ${found.number} --open\n`);
   }
-  return isPassed(result) ? exitStatus.done : exitStatus.failed;
+  return result;
 }
 
 /** What `--json` prints. */
@@ -139,8 +163,9 @@ function pageOf({ out }: Shell, workspace: Workspace): Page {
 }
 
 /** Shows the course, with the state of its labs. */
-function list({ out, folder }: Shell, { once, json, versions, restore }: LabOptions): ExitStatus {
-  if ((versions ?? restore) !== undefined) throw new UserError("Which lab? Write its number before the option.");
+function list({ out, folder }: Shell, { once, open, json, versions, restore }: LabOptions): ExitStatus {
+  if ((versions ?? restore ?? open) !== undefined)
+    throw new UserError("Which lab? Write its number before the option.");
   if (once === true) throw new UserError(`Which lab? Write its number, such as: ${adrift} lab 14 --once`);
   const paint = painter(out.isColoured);
   const chapters = readCourse();

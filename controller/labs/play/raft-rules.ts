@@ -27,8 +27,7 @@ const marginUs = 1;
 /** The rules of a run of a stage. */
 export function raftRules(program: Program, ids: readonly string[], stage: StageName): Rules {
   return {
-    cardOf: reportedCards(ids),
-    labelOf,
+    ...raftLooks(ids),
     start: hostOf(program),
     requestsAt: (_node, { calls }) => offersAfter(calls, isLaterStage(stage)),
     review(run) {
@@ -43,12 +42,22 @@ export function raftRules(program: Program, ids: readonly string[], stage: Stage
 }
 
 /** The witness for a repetition of a failing run. Its trace ends at the violation. */
-export function raftRecording({ stageCase, result, violation }: StageFailure, looks: Looks = {}): WorldRecording {
-  const { nodes: ids, calls, failure } = result;
-  const recording = new WorldRecording({ ids, seed: stageCase.seed, cardOf: reportedCards(ids), labelOf, ...looks });
-  if (violation !== null) recording.violation = violationOf(violation);
-  else if (failure === null) recording.violation = wrongAnswerIn(calls);
+export function raftRecording(failure: StageFailure, looks: Looks): WorldRecording {
+  const ids = failure.result.nodes;
+  const recording = new WorldRecording({ ids, seed: failure.stageCase.seed, ...raftLooks(ids), ...looks });
+  recording.violation = violationIn(failure);
   return recording;
+}
+
+/** How the nodes and messages of one run are shown. */
+export function raftLooks(ids: readonly string[]): Looks {
+  return { cardOf: reportedCards(ids), labelOf };
+}
+
+/** Where the trace of a failing run ends; `null` if it ends with the run. */
+export function violationIn({ result, violation }: Pick<StageFailure, "result" | "violation">): Violation | null {
+  if (violation !== null) return violationOf(violation);
+  return result.failure === null ? wrongAnswerIn(result.calls) : null;
 }
 
 /** Each write has a new value, since the checks recognise an entry by it. */

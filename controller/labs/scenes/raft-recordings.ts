@@ -98,12 +98,14 @@ export function requestLabel({ type, key, value, from, to }: Body): string {
 type Reported = Omit<RaftState, "commitIndex"> & { readonly log: ReportedLog; reply?: Flight | undefined };
 
 /** The cards of one run of a learner's Raft, from its reports. */
-export function reportedCards(ids: readonly string[]): (world: NodeWorld, id: string) => Partial<Card> {
+export function reportedCards(
+  ids: readonly string[],
+): (world: NodeWorld, id: string, events?: number) => Partial<Card> {
   const nodes = new Map<string, Reported>();
   let read = 0;
-  return (world, id) => {
-    for (const event of world.log.slice(read)) follow(nodes, event);
-    read = world.log.length;
+  return (world, id, events = world.log.length) => {
+    for (const event of world.log.slice(read, events)) follow(nodes, event);
+    read = events;
     const node = nodes.get(id);
     if (node === undefined) return {};
     const { commitIndex, terms, commands } = node.log;

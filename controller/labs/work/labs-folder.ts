@@ -60,6 +60,15 @@ export class LabsFolder {
     return { path: this.#path, steps, problems: [...new Set(problems)] };
   }
 
+  /** Whether the page may use a lab folder. */
+  shares(id: string): boolean {
+    try {
+      return this.#workspace(id).exists;
+    } catch {
+      return false;
+    }
+  }
+
   /** A lab's earlier versions. */
   versions(id: string): readonly Version[] {
     const code = this.#workspace(id).codeFile();

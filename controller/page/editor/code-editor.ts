@@ -12,13 +12,13 @@ import { addTypes } from "./types/extension.ts";
 import { typingOverLines } from "./typing.ts";
 
 /** Opens an editor in an element. */
-export function openEditor(parent: HTMLElement, { label, source, onChange }: EditorSettings): LabEditor {
+export function openEditor(parent: HTMLElement, { label, source, isPlain, onChange }: EditorSettings): LabEditor {
   // In a shadow root, styles are added by script, which the content security policy allows.
   const root = parent.shadowRoot ?? parent.attachShadow({ mode: "open" });
   const extensions = [
     runMarks,
     basicSetup,
-    javascript({ typescript: true }),
+    isPlain ? EditorView.lineWrapping : javascript({ typescript: true }),
     autocompletion({ icons: false }),
     keymap.of([{ key: "Tab", run: acceptCompletion }]),
     codeTheme,
@@ -32,7 +32,7 @@ export function openEditor(parent: HTMLElement, { label, source, onChange }: Edi
         }),
   ];
   const view = new EditorView({ doc: source, parent: root, root, extensions });
-  void addTypes(view);
+  if (!isPlain) void addTypes(view);
   return {
     replace(text) {
       const { doc, selection } = view.state;

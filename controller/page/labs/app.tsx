@@ -8,6 +8,8 @@ import { LabList } from "./lab-list.tsx";
 import { Question } from "./question.tsx";
 import { Workbench } from "./screen/workbench.tsx";
 import type { TabLab } from "./tab-lab.ts";
+import type { OpenedTerminalRun } from "./terminal/open-run.ts";
+import { TerminalView } from "./terminal/terminal-view.tsx";
 import { Manual } from "./texts/manual.tsx";
 import { TextStep } from "./texts/text-step.tsx";
 import { WorkPlace } from "./work-place.tsx";
@@ -18,11 +20,13 @@ export type AppProps = {
   /** The place in the manual that the learner looks up during the step. */
   readonly place?: string | undefined;
   readonly attempt: Attempt | null;
+  /** Present if the address names a run of the terminal; `null` if that is no longer served. */
+  readonly terminalRun?: OpenedTerminalRun | null | undefined;
   /** Why the page does not work. */
   readonly fault: string | null;
 };
 
-export function App({ labs, step, place, attempt, fault }: AppProps) {
+export function App({ labs, step, place, attempt, terminalRun, fault }: AppProps) {
   if (step !== undefined && place !== undefined) {
     const back = (
       <button type="button" onClick={() => history.back()}>
@@ -39,6 +43,14 @@ export function App({ labs, step, place, attempt, fault }: AppProps) {
         <Manual key={place} place={place} />
       </StepFrame>
     );
+  }
+  if (step !== undefined && terminalRun !== undefined) {
+    const missing = (
+      <main>
+        <p class="failure">This run is no longer served. Open it again from the lab in your terminal.</p>
+      </main>
+    );
+    return <StepFrame step={step}>{terminalRun === null ? missing : <TerminalView {...terminalRun} />}</StepFrame>;
   }
   if (step !== undefined && attempt === null) return <TextStep key={step.id} step={step} />;
   const workPlace = labs.length > 0 && <WorkPlace labs={labs} />;

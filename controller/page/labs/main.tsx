@@ -12,6 +12,7 @@ import { App, type AppProps } from "./app.tsx";
 import { Attempt } from "./attempt.ts";
 import { openStore } from "./store/open-store.ts";
 import type { TabLab } from "./tab-lab.ts";
+import { fetchRun, openRun } from "./terminal/open-run.ts";
 import type { LabTools } from "./tools.ts";
 
 declare const adriftLabTools: LabTools;
@@ -41,20 +42,25 @@ async function start(): Promise<void> {
   await toolsLoaded;
 }
 
-/** Opens the step named in the URL, or the list. */
+/** Opens the step named in the URL, or the list. `#19/code` skips the lab's question, and `#19/run` is the terminal's run. */
 async function open(): Promise<void> {
-  const { hash } = location;
+  const given = location.hash;
+  const [, hash = given, view] = /^(#\d+)\/(code|run)$/.exec(given) ?? [];
   const step = coursePath.find(({ address, lab }) => address === `labs.html${hash}` || lab?.name === hash.slice(1));
   const lab = shown.value.labs.find(
     ({ name, number, needsTerminal }) => !needsTerminal && [`lab ${name}`, `watch ${number}`].includes(step?.id ?? ""),
   );
   if (lab !== undefined) await toolsLoaded;
-  if (hash !== location.hash) return;
+  const run = lab !== undefined && view === "run" ? await fetchRun(lab) : undefined;
+  if (given !== location.hash) return;
+  shown.value.terminalRun?.player.close();
   shown.value.attempt?.close();
-  const attempt = lab === undefined ? null : new Attempt(lab, adriftLabTools);
+  const terminalRun = lab && run && openRun(lab, run, adriftLabTools);
+  const attempt = lab === undefined || view === "run" ? null : new Attempt(lab, adriftLabTools);
+  if (view === "code") attempt?.begin();
   if (attempt !== null && step?.kind === "watch") watchQuestion(attempt, step.id);
   const place = hash === "#manual" ? "docs/README.md" : /^#manual\/(.+)/.exec(hash)?.[1];
-  shown.value = { ...shown.value, step: place === undefined ? step : stepBeforeManual(), place, attempt };
+  shown.value = { ...shown.value, step: place === undefined ? step : stepBeforeManual(), place, attempt, terminalRun };
 }
 
 function stepBeforeManual(): CourseStep | undefined {

@@ -37,7 +37,7 @@ export function Question({ attempt, hasCode }: QuestionProps) {
       <section class="right" aria-label="What happens">
         <h2>What happens</h2>
         {!isPredicted && <p>First predict. Then you see here what happens.</p>}
-        {example !== null && <Example failure={example} trace={attempt.exampleTrace.value ?? noTrace} />}
+        {isPredicted && example !== null && <Example failure={example} trace={attempt.exampleTrace.value ?? noTrace} />}
       </section>
       {isPredicted && hasCode && (
         <section class="assignment" aria-label="The task">

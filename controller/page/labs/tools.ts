@@ -12,6 +12,8 @@ export type EditorSettings = {
   /** For screen readers. */
   readonly label: string;
   readonly source: string;
+  /** Whether the code is in another language. It then wraps, and gets neither colours nor types. */
+  readonly isPlain?: boolean;
   /** Called with the whole text after each change. `null` makes the editor read-only. */
   readonly onChange: ((source: string) => void) | null;
 };

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { groupBy } from "../../../device/lists.ts";
-import type { Field, TracedMessage, TracedTurn, TraceStep } from "../../report/trace/trace.ts";
+import type { Field, Trace, TracedMessage, TracedTurn, TraceStep } from "../../report/trace/trace.ts";
 import type { Cursor } from "./cursor.ts";
 import { Place } from "./place.tsx";
 
@@ -11,7 +11,6 @@ export function Inspector({ cursor: { trace, at, isPlaying } }: { readonly curso
   const step = trace.steps[at];
   if (step === undefined) return null;
   const { text, notes = [], atUs, turn, place, isCause } = step;
-  const hasPrints = trace.steps.some(({ prints }) => prints !== undefined);
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
     <section class="inspector" aria-label="This step" tabIndex={0}>
@@ -20,14 +19,16 @@ export function Inspector({ cursor: { trace, at, isPlaying } }: { readonly curso
         {isCause && <small class="cause">cause</small>} <b>{text}</b> <Place place={turn?.lines?.[0]} />{" "}
         {notes.join(" ")} {!turn?.error && <Place place={place} />}
       </p>
-      {turn === undefined ? <Contents step={step} /> : <Turn step={step} turn={turn} hasPrints={hasPrints} />}
+      {turn === undefined ? <Contents step={step} /> : <Turn step={step} turn={turn} trace={trace} />}
     </section>
   );
 }
 
-type TurnProps = { readonly step: TraceStep; readonly turn: TracedTurn; readonly hasPrints: boolean };
+type TurnProps = { readonly step: TraceStep; readonly turn: TracedTurn; readonly trace: Trace };
 
-function Turn({ step: { prints = [], messages }, turn: { node, input, sent, saved, error }, hasPrints }: TurnProps) {
+function Turn({ step: { prints = [], messages }, turn: { node, input, sent, saved, error }, trace }: TurnProps) {
+  const hasPrints = trace.steps.some((step) => step.prints !== undefined);
+  const noPrints = trace.processes ? "nothing to standard error" : "nothing; try console.log";
   const isLost = ({ id }: TracedMessage) => messages.some((each) => each.id === id && each.loss !== undefined);
   const receiverOf = (message: TracedMessage) => (isLost(message) ? `${message.to} (lost)` : message.to);
   const broadcasts = [...groupBy(sent, ({ content, place }) => `${place} ${content}`).values()];
@@ -38,7 +39,7 @@ function Turn({ step: { prints = [], messages }, turn: { node, input, sent, save
         <Part title={`${node} received`}>
           {typeof input === "object" && <Message message={input} way={`from ${input.from}`} />}
         </Part>
-        <Part title={`${node} printed`} otherwise={hasPrints ? "nothing" : "nothing; try console.log"}>
+        <Part title={`${node} printed`} otherwise={hasPrints ? "nothing" : noPrints}>
           {prints.length > 0 && <samp>{prints.map(({ text }) => text).join("\n")}</samp>}
         </Part>
       </div>
@@ -54,7 +55,10 @@ function Turn({ step: { prints = [], messages }, turn: { node, input, sent, save
           <samp class="thrown">{error.text}</samp>
         </Part>
       )}
-      <Part title={`${node} ${isChanged ? "saved" : "had saved"}`}>
+      <Part
+        title={`${node} ${isChanged ? "saved" : "had saved"}`}
+        otherwise={trace.processes === "real time" ? "not recorded" : "nothing"}
+      >
         {saved.length > 0 && <Fields fields={saved} />}
       </Part>
     </div>

@@ -4,7 +4,7 @@ import { type ComponentChildren, createContext } from "preact";
 import { useContext } from "preact/hooks";
 
 /** Shows a line in the editor. `null` where there is no editor. */
-export const GoToLine = createContext<((line: number) => void) | null>(null);
+export const GoToLine = createContext<((line: number, file?: string) => void) | null>(null);
 
 type PlaceProps = { readonly place: string | number | null | undefined; readonly children?: ComponentChildren };
 
@@ -12,12 +12,17 @@ type PlaceProps = { readonly place: string | number | null | undefined; readonly
 export function Place({ place, children }: PlaceProps) {
   const goTo = useContext(GoToLine);
   if (goTo === null || place == null) return <>{children}</>;
-  const line = typeof place === "number" ? place : lineOf(place);
+  const [line, file] = typeof place === "number" ? [place] : [lineOf(place), fileOf(place)];
   return (
-    <button type="button" class="quiet place" title={`Go to line ${line}`} onClick={() => goTo(line)}>
+    <button type="button" class="quiet place" title={`Go to line ${line}`} onClick={() => goTo(line, file)}>
       {children ?? `line ${line}`}
     </button>
   );
+}
+
+/** The file of a place such as `tell.ts:12`. */
+export function fileOf(place: string | null | undefined): string | undefined {
+  return place?.replace(/:\d+$/, "");
 }
 
 /** The line of a place such as `tell.ts:12`. */

@@ -9,6 +9,8 @@ export type Trace = {
   readonly panels: readonly TraceStep[];
   /** What is wrong at the last step. */
   readonly problem?: string;
+  /** Present if the nodes were processes, which print to standard error. In real time, what they save is not recorded. */
+  readonly processes?: "virtual time" | "real time";
   /** Repeats the run. Absent if it cannot be taken over. */
   readonly play?: Play;
   /** What the user can do after the last step. Only in a run that was played, and has no problem. */
@@ -57,8 +59,8 @@ export type TracedTurn = {
   readonly sent: readonly TracedMessage[];
   /** The saved state after the turn, with its changes. */
   readonly saved: readonly Field[];
-  /** The first and the last line of the learner's function that ran. */
-  readonly lines?: readonly [first: number, last: number];
+  /** The first and the last line of the learner's function that ran, and its file if the program has several. */
+  readonly lines?: readonly [first: number, last: number, file?: string];
   /** What it threw. Nothing of such a turn is sent or saved. */
   readonly error?: { readonly text: string; readonly place: string | null };
 };

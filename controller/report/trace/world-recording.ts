@@ -16,8 +16,8 @@ import type { Card, Trace, TracedMessage, TracedTurn, TraceStep } from "./trace.
 
 /** How a protocol's nodes, clients and messages are shown. */
 export type Looks = {
-  /** What a running node's card shows after a turn. */
-  readonly cardOf?: (world: NodeWorld, id: string) => Partial<Card>;
+  /** What a running node's card shows after a turn or, in real time, after this many events of the log. */
+  readonly cardOf?: (world: NodeWorld, id: string, events?: number) => Partial<Card>;
   /** The part of a saved state that is shown. Default: all. */
   readonly savedOf?: (saved: Json) => Json;
   /** Replaces the usual label of a message. */
@@ -31,8 +31,15 @@ export type Looks = {
 };
 
 /** The seed is that of the world. Default: 1. */
-export type WorldRecordingSettings = Looks & Pick<Play, "ids" | "given"> & Partial<Pick<Play, "seed">>;
+export type WorldRecordingSettings = Looks &
+  Pick<Play, "ids" | "given"> &
+  Partial<Pick<Play, "seed">> & {
+    /** Whether the nodes are processes in real time, which send outside of turns. */
+    readonly isRealTime?: boolean;
+  };
 
+/** In real time, what a node sends within this time of a step counts as part of that step. */
+const reactionUs = 25_000;
 const perStepMax = { sent: 30, notes: 8 };
 
 /** A trace of nodes under construction. */
@@ -66,6 +73,8 @@ export class WorldRecording extends Recording implements Witness {
   readonly #saved = new Map<string, Json>();
   /** The steps that have a sentence of the check's story. */
   readonly #told = new WeakSet<TraceStep>();
+  /** In real time: when each step last sent a message. */
+  readonly #outputsUs = new WeakMap<Draft, number>();
   /** The step that has begun or ended last, and the latest one that changed cables. */
   #current: Draft | undefined;
   #rewiring: Draft | undefined;
@@ -166,7 +175,8 @@ export class WorldRecording extends Recording implements Witness {
       // A loss is shown while its cause is still in the picture.
       if (event.kind === "heal" || event.kind === "starts") this.#showLosses(event.atUs);
       this.tape.addEvent(event);
-      this.#take(event);
+      if (this.#settings.isRealTime) this.#takeInRealTime(world, event);
+      else this.#take(event);
     }
     if (!this.hasStopped) this.#showLosses(this.steps.at(-1)?.atUs ?? 0);
     return this.#reaches(world.nowUs);
@@ -215,6 +225,26 @@ export class WorldRecording extends Recording implements Witness {
       this.failure = `${event.node} stopped with an error: ${last?.turn?.error?.text ?? messageOf(event.error)}`;
       this.hasStopped = true;
     }
+  }
+
+  #takeInRealTime(world: NodeWorld, event: NodeEvent): void {
+    const node = event.kind === "message" ? event.by : event.kind === "report" ? event.node : null;
+    let step = this.steps.findLast(({ turn }) => turn?.node === node);
+    if (node === null || step === undefined) {
+      this.#take(event);
+      return;
+    }
+    // A process may take long to start.
+    const sinceUs = this.#outputsUs.get(step) ?? (step.turn?.input === "start" ? event.atUs : (step.atUs ?? 0));
+    if (event.atUs > sinceUs + reactionUs) {
+      step = this.#begin(`${node} acts, probably on a timer.`, event.atUs, false);
+      step.turn = { node, input: "timer", sent: [], saved: [] };
+    }
+    this.#outputsUs.set(step, event.atUs);
+    this.#unsent.set(node, [step]);
+    this.#take(event);
+    this.#unsent.set(node, []);
+    this.#changeFrom(step, node, this.#settings.cardOf?.(world, node, world.log.lastIndexOf(event) + 1) ?? {});
   }
 
   #showSending(flight: Flight): void {

@@ -26,12 +26,14 @@ export function useCodeMarks(editor: LabEditor | null, attempt: Attempt, cursor:
   }, [editor, step, stop]);
 }
 
-function handlerOf({ turn, place }: TraceStep): RunMarks["handler"] {
+/** The lines that ran in a step. */
+export function handlerOf({ turn, place }: TraceStep): RunMarks["handler"] {
   if (turn?.lines !== undefined) return { first: turn.lines[0], last: turn.lines[1] };
   return place === null ? null : { first: lineOf(place), last: lineOf(place) };
 }
 
-function exceptionOf(step: TraceStep | undefined): RunMarks["exception"] {
+/** What a step threw, and where. */
+export function exceptionOf(step: TraceStep | undefined): RunMarks["exception"] {
   const { node, error } = step?.turn ?? {};
   const place = error?.place ?? step?.place;
   return error && place ? { line: lineOf(place), text: `${node} threw here: ${error.text}` } : null;

@@ -8,6 +8,9 @@ import type { Attempt } from "../attempt.ts";
 import { withCode } from "../markdown.tsx";
 import type { TabLab } from "../tab-lab.ts";
 
+/** The diagnosis of a run that is taken over, and has no problem. */
+export const inControl = "You are in control: click a cable or a node. No safety check has failed in this run.";
+
 type LabDiagnosisProps = {
   readonly attempt: Attempt;
   /** The button for the details of a grade. */
@@ -37,7 +40,7 @@ export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
     const advice = <p>{skipped ? `After step ${skipped.step + 1}: ${skipped.text}` : usual}</p>;
     return (
       <Diagnosis kind={problem === undefined ? "plain" : "fails"} advice={advice}>
-        {withCode(problem ?? "You are in control: click a cable or a node. No safety check has failed in this run.")}
+        {withCode(problem ?? inControl)}
       </Diagnosis>
     );
   }

@@ -1,0 +1,94 @@
+/** Shows the failures of `adrift lab` in the browser. */
+
+import { existsSync, statSync } from "node:fs";
+import { join } from "node:path";
+import type { LoopbackServer } from "../../../device/broker/loopback-server.ts";
+import type { Shell } from "../../base/shell.ts";
+import { portsFrom } from "../../benches/local/ports.ts";
+import type { LabFailure } from "../../labs/grade.ts";
+import type { Lab } from "../../labs/lab.ts";
+import { isOwnFile } from "../../labs/own-files.ts";
+import { type TerminalRun, terminalRunFile } from "../../labs/terminal-run.ts";
+import { readText } from "../../labs/work/code-file.ts";
+import { LabsFolder } from "../../labs/work/labs-folder.ts";
+import type { Workspace } from "../../labs/workspace.ts";
+import { servePage } from "../../page/server.ts";
+import type { SiteFile } from "../../page/site.ts";
+import { openBrowser } from "../browser.ts";
+import type { OpenOptions } from "../open.ts";
+import { findCommand } from "../trial/find-program.ts";
+import { recordCommand, silentFollower } from "./command-session.ts";
+
+/** Where the page is served, and whether a browser is opened. */
+export type PageOptions = Pick<OpenOptions, "port" | "browser">;
+
+const sourceBytesMax = 1_000_000;
+
+/** The page of one lab. Its server starts on first use. */
+export class LabPage {
+  readonly #shell: Shell;
+  readonly #lab: Lab;
+  readonly #workspace: Workspace;
+  readonly #options: PageOptions;
+  readonly #site = new Map<string, SiteFile>();
+  #server: LoopbackServer | null = null;
+
+  constructor(shell: Shell, lab: Lab, workspace: Workspace, options: PageOptions) {
+    this.#shell = shell;
+    this.#lab = lab;
+    this.#workspace = workspace;
+    this.#options = options;
+  }
+
+  /** Opens the run of a failure, and returns its address. */
+  async show(failure: LabFailure): Promise<string> {
+    const run = await this.#runOf(failure);
+    if (run !== null) this.#site.set(terminalRunFile, { type: "application/json", content: JSON.stringify(run) });
+    this.#server ??= await this.#serve();
+    const view = run === null ? "code" : "run";
+    const address = `http://127.0.0.1:${this.#server.port}/labs.html#${this.#lab.number}/${view}`;
+    const isWanted = this.#options.browser && !this.#shell.noteInterruption().isRequested;
+    if (isWanted && this.#shell.out.isTerminal) openBrowser(address);
+    return address;
+  }
+
+  async close(): Promise<void> {
+    await this.#server?.close();
+  }
+
+  async #serve(): Promise<LoopbackServer> {
+    // Imported lazily: most sessions need no page.
+    const { readSite } = await import("../../page/site.ts");
+    for (const [name, file] of await readSite(null)) this.#site.set(name, file);
+    return await servePage(this.#site, await portsFrom(this.#options.port)(), null, this.#shell.folder);
+  }
+
+  /** `null` if the page can edit the program. It then finds the code and the failing case in `my-labs`. */
+  async #runOf(failure: LabFailure): Promise<TerminalRun | null> {
+    const { path, command: words } = this.#workspace;
+    const lab = this.#lab.name;
+    if (words !== null) {
+      const command = findCommand(undefined, words, path);
+      const recorded = await recordCommand({ command, path, folder: path }, failure, silentFollower(this.#shell));
+      const stoppedIn = recorded.failure.place?.split(":", 1) ?? [];
+      return { ...recorded, lab, files: readSources(path, [...stoppedIn, ...words]) };
+    }
+    const bundle = await this.#workspace.bundle();
+    // The file was saved a moment ago, with a mistake that the page will show.
+    if ("problem" in bundle) return null;
+    const files = readSources(path, [this.#lab.file, ...JSON.parse(bundle.map).sources]);
+    return files.length === 1 && new LabsFolder(this.#shell.folder).shares(`lab ${lab}`)
+      ? null
+      : { failure, bundle, lab, files };
+  }
+}
+
+/** Skips the names that are not text files of the learner, such as options and compiled programs. */
+function readSources(folder: string, names: readonly string[]): TerminalRun["files"] {
+  return [...new Set(names.map((name) => name.replace(/^\.\//, "")))].flatMap((name) => {
+    const path = join(folder, name);
+    const stats = existsSync(path) && isOwnFile(path, folder) ? statSync(path) : null;
+    const source = stats?.isFile() && stats.size <= sourceBytesMax ? readText(path) : null;
+    return source === null || source.includes("\0") ? [] : [{ name, source }];
+  });
+}
