@@ -90,7 +90,8 @@ function arrowsOf(steps: readonly TimedStep[], emphasisOf: (step: TimedStep) => 
       travelling.delete(message.id);
       if (step.isFolded && (sender?.isFolded ?? true)) continue;
       const start = sender?.time ?? step.time - room.departure;
-      const emphasis = message.loss === "cut" ? "faint" : emphasisOf(step);
+      const isSentIntoCut = message.loss === "cut" && sender === step && Boolean(step.cuts?.length);
+      const emphasis = isSentIntoCut ? "faint" : emphasisOf(step);
       arrows.push({ ...arrowOf(message, emphasis), start, end: sender === step ? step.end : step.time });
     }
   }
@@ -117,8 +118,10 @@ function marksOf(step: TraceStep, isViolation: boolean, isShown: boolean): reado
   const note = notes.findLast((each) => each.startsWith(subject) && (isShown || step.isCause));
   const labelled = note === undefined ? {} : { label: note.slice(subject.length).replace(/ \(.*|\.$/, "") };
   if (turn?.error !== undefined) return [...printed, { look: "error", label: "threw" }];
+  // If a run ends with its start, something is missing, and the node that started last is not to blame.
+  if (turn?.input === "start" && step.atUs === 0) return [...printed, { label: "starts" }];
   if (isViolation) return [...printed, { look: "error", ...labelled }];
-  if (turn?.input === "timer") return [...printed, { look: "timer", ...labelled }];
+  if (turn?.input === "timer") return [...printed, { look: "timer", ...(isShown && labelled) }];
   return isShown || note !== undefined ? [...printed, labelled] : printed;
 }
 

@@ -28,7 +28,8 @@ export function useCodeMarks(editor: LabEditor | null, attempt: Attempt, cursor:
 
 /** The lines that ran in a step. */
 export function handlerOf({ turn, place }: TraceStep): RunMarks["handler"] {
-  if (turn?.lines !== undefined) return { first: turn.lines[0], last: turn.lines[1] };
+  // The function that starts a node contains all handlers, which have not run.
+  if (turn?.lines !== undefined) return { first: turn.lines[0], last: turn.lines[turn.input === "start" ? 0 : 1] };
   return place === null ? null : { first: lineOf(place), last: lineOf(place) };
 }
 
@@ -41,5 +42,5 @@ export function exceptionOf(step: TraceStep | undefined): RunMarks["exception"] 
 
 /** The line of the comment that tells the learner where to begin in a long file; 0 if there is none. */
 function beginningIn(source: string): number {
-  return source.split("\n").findIndex((line) => line.includes("begins here")) + 1;
+  return source.split("\n").findIndex((line) => line.includes("Stage 1 begins here")) + 1;
 }
