@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { readTypeSources } from "../../../../scripts/type-service.mjs";
-import { readTabLabs } from "../../lab-files.ts";
-import { createTypeService } from "./service.ts";
+import { createTypeService } from "../../controller/page/editor/types/service.ts";
+import { readTabLabs } from "../../controller/page/lab-files.ts";
+import { readTypeSources } from "../../scripts/type-service.mjs";
 
 const service = createTypeService(readTypeSources());
 const start = 'import type { Node } from "adrift-raft/node"; declare const node: Node;\n';
