@@ -25,6 +25,7 @@ export const portStep = 32;
 const plugLength = 14;
 /** How far a plug comes out. */
 const pullLength = 38;
+const asideMin = 16;
 
 /** @param lane The room before a row, in which the cables between its machines hang. */
 export function placeCables(all: readonly Cable[], machines: readonly PlacedMachine[], lane: number) {
@@ -48,7 +49,7 @@ export function placeCables(all: readonly Cable[], machines: readonly PlacedMach
     const to = ahead(portOf(opposite(start), ends), plugs > 1 ? plugLength : 0);
     // A longer cable hangs lower, and so passes below the shorter ones.
     const sag = (lane - plugLength) * (0.2 + (0.95 * spanOf(start)) / spanMax) * (plugs === 0 ? 0.6 : 1);
-    const reach = own.facing === other.facing ? Math.abs(to.x - from.x) : Math.abs(to.y - from.y);
+    const reach = own.facing === 0 && other.facing === 0 ? Math.abs(to.x - from.x) : Math.abs(to.y - from.y);
     const bend = isInRow(start) ? sag : 0.62 * reach;
     const curve: Curve = [from, ahead(from, bend), ahead(to, bend), to];
     return {
@@ -67,8 +68,9 @@ export function pulledOut(curve: Curve, length = pullLength): Curve {
   let part = 0.05;
   while (part < 0.36 && distance(curve[0], startOf(curve, part)[3]) < length) part += 0.01;
   const [plug, ...rest] = reversed(startOf(reversed(curve), 1 - part));
-  // A plug that still pointed at its socket would look as if it were in.
-  const x = plug.x + (Math.abs(plug.x - curve[0].x) < 8 ? 18 : 0);
+  // A plug that still pointed at its socket would look as if it were in. All get equally far aside, so neighbours stay apart.
+  const aside = plug.x - curve[0].x;
+  const x = curve[0].x + (aside < -0.1 ? -1 : 1) * Math.max(asideMin, Math.abs(aside));
   const y = plug.y - (Math.abs(plug.y - curve[0].y) < 1 ? 14 : 0);
   return [{ x, y }, ...rest];
 }
@@ -78,7 +80,11 @@ function opposite({ cable, own, other }: End): End {
 }
 
 function isInRow({ own, other }: End): boolean {
-  return own.facing === other.facing && own.facing !== 0;
+  return own.facing === other.facing && own.facing !== 0 && !isBehind(own, other) && !isBehind(other, own);
+}
+
+function isBehind(guest: PlacedMachine, board: PlacedMachine): boolean {
+  return guest.host === board.name && guest.facing === board.facing && guest.y < board.y - board.height / 2;
 }
 
 /** The connections of clients come and go, and must not move a board's sockets. */
@@ -92,10 +98,10 @@ function directionOf({ own, other }: End): number {
 
 function portOf(end: End, ends: readonly End[]): Port {
   const { own, other } = end;
-  const degrees = directionOf(end);
+  const degrees = isBehind(other, own) ? -90 : directionOf(end);
   const isSideways = degrees % 180 === 0;
   const centre = { ...ahead({ ...own, degrees }, (isSideways ? own.width : own.height) / 2), machine: own.name };
-  if (own.kind === "client") return centre;
+  if (own.kind === "client" || isBehind(other, own)) return centre;
   if (!hasSocket(end)) return { ...centre, x: centre.x + (other.x < own.x - 1 ? -0.36 : 0.36) * own.width };
   const siblings = ends.filter((each) => each.own === own && hasSocket(each) && directionOf(each) === degrees);
   const place = sortedBy(siblings, orderOf).findIndex(({ cable }) => cable === end.cable) - (siblings.length - 1) / 2;

@@ -128,10 +128,7 @@ function Marks({ count, of, needed, names = [] }: Tally) {
   return (
     <span class="card-tally" role="img" aria-label={label} title={label}>
       {Array.from({ length: of }, (_, at) => (
-        <i
-          class={`${at < count ? "counted" : ""} ${at === needed ? "spare" : ""}`}
-          data-name={names[at]?.match(/\d+$/)?.[0] ?? names[at]?.[0]}
-        />
+        <i class={`${at < count ? "counted" : ""} ${at === needed ? "spare" : ""}`} />
       ))}
     </span>
   );

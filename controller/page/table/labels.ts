@@ -39,7 +39,7 @@ export type Note = Box & { readonly cable: PlacedCable };
 /** The distance between the lines of a label. */
 export const lineHeight = 16;
 const fontSize = 14;
-const oneLineMax = 16;
+const oneLineMax = 17;
 const copiesWithin = 50;
 /** How far a label may lag behind the tip of its message. */
 const lags = Array.from({ length: 60 }, (_, at) => 3 * at);
@@ -112,10 +112,10 @@ function narrowed(parcel: Parcel): Parcel {
   return { ...parcel, lines: parcel.lines.flatMap((line) => line.match(/\S.{0,12}(?= \D|$)|\S+/g) ?? []) };
 }
 
-/** The copies of a message share a label until their ways part. */
+/** The copies of a message share a label until their ways part. So do equal messages that are lost at one place. */
 function isCopy(one: Parcel, other: Parcel): boolean {
   return (
-    one.from === other.from &&
+    (one.from === other.from || (one.isStopped && other.isStopped)) &&
     one.lines.join(" ") === other.lines.join(" ") &&
     distance(one.tip, other.tip) < copiesWithin
   );

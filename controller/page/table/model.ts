@@ -29,6 +29,8 @@ export type Machine = {
   readonly name: string;
   /** Only a switch passes messages on. A device has no card, only its title. */
   readonly kind: "board" | "client" | "switch" | "device";
+  /** The board on which a client runs. Its connection to that board carries messages, but is no cable. */
+  readonly host?: string;
   /** Default: its name. */
   readonly title?: string;
   readonly tone?: Tone;
@@ -70,7 +72,7 @@ export type Tally = {
   readonly of: number;
   /** A bar stands after this many marks, such as a majority. */
   readonly needed?: number;
-  /** Who was counted. A mark shows the number in its name: 3 for `pi-3`. */
+  /** Who was counted. Only the tooltip names them, since a number in a mark would read as a value. */
   readonly names?: readonly string[];
 };
 
@@ -120,6 +122,11 @@ export type Message = {
   /** The way of a lost message ends at a cut, or at a machine that is off. Otherwise it ends early, with these words. */
   readonly loss?: string;
 };
+
+/** Gives neighbouring numbers different variants, but never the first: that is the colour of a first leader. */
+export function variantOfNumber(value: number): Variant {
+  return Number.isInteger(value) ? 2 + ((Math.abs(value) + 5) % 6) : 0;
+}
 
 export function isOut({ look }: Pick<Cable, "look">): boolean {
   return look === "cut" || look === "pulled";

@@ -44,6 +44,10 @@ const trunkMin = 76;
 const clientShift = 90;
 const flankShift = 260;
 const margin = 12;
+/** Between a board and the clients that run on it: room for a label. */
+const guestLane = 40;
+/** Boards are best compared side by side. */
+const uprightMerit = 0.78;
 const scaleMax = 1.35;
 const usualLines = [{ text: "" }, { text: "" }];
 
@@ -75,9 +79,9 @@ function choosePlan(wiring: Wiring, size: Size): Plan {
   // A client's card grows with its requests, which must not rearrange the picture.
   const steady = (row: readonly Machine[]) =>
     row.map((each) => (each.kind === "client" ? { ...each, lines: usualLines } : each));
-  // Boards are best compared side by side. A single one is best beside its clients.
-  const uprightMerit = wiring.machines.filter(({ kind }) => kind === "board").length === 1 ? 1.1 : 0.78;
-  const rated = seatingsOf(wiring).flatMap((seating) =>
+  // Below their clients, boards must stand side by side, for which a narrow picture has no room.
+  const seatings = seatingsOf(wiring).filter(({ guests }) => guests === undefined || size.width > size.height);
+  const rated = seatings.flatMap((seating) =>
     [false, true].map((isUpright) => {
       const plan = { ...seating, isUpright, cables: wiring.cables };
       const rows = [steady(plan.rows[0]), steady(plan.rows[1])] as const;
@@ -102,6 +106,8 @@ function measure(plan: Plan, along: number, across: number) {
   const sizeOf = sizerOf(plan, turnedSize({ width: along, height: across }, isUpright));
   const sized = (row: readonly Machine[]) => row.map((machine) => ({ machine, ...sizeOf(machine) }));
   const [first, middle, second] = [sized(plan.rows[0]), sized(plan.middle), sized(plan.rows[1])];
+  const guests = sized(plan.guests ?? []);
+  const guestDepth = guests.length === 0 ? 0 : depthOf(guests) + guestLane;
   const ranges = lanes[isUpright ? "upright" : "wide"];
   const firstLane = within(middle.length > 0 ? ranges.boards : ranges.mesh, across);
   const isClients = plan.rows[1].every(({ kind }) => kind === "client");
@@ -109,15 +115,15 @@ function measure(plan: Plan, along: number, across: number) {
     second.length === 0 ? 0 : within(isClients || middle.length === 0 ? ranges.clients : ranges.boards, across);
   const hasLogs = plan.rows[0].some(({ log }) => log);
   const gap = within(hasLogs || isUpright ? gaps.close : middle.length === 0 ? gaps.mesh : gaps.usual, along);
-  const width = Math.max(lengthOf(first, gap), lengthOf(second, gap), lengthOf(middle, trunkMin));
-  const height = sum([first, middle, second].map(depthOf)) + firstLane + secondLane;
-  return { first, middle, second, firstLane, gap, width, height };
+  const width = Math.max(...[guests, first, second].map((row) => lengthOf(row, gap)), lengthOf(middle, trunkMin));
+  const height = guestDepth + sum([first, middle, second].map(depthOf)) + firstLane + secondLane;
+  return { guests, guestDepth, first, middle, second, firstLane, gap, width, height };
 }
 
 /** Machines of one kind have one size. */
-function sizerOf({ rows, middle, cables, isUpright }: Plan, stretch: Size): (machine: Machine) => Size {
+function sizerOf({ rows, middle, guests = [], cables, isUpright }: Plan, stretch: Size): (machine: Machine) => Size {
   const cardOf = (kind: "board" | "client"): Size => {
-    const all = [...rows[0], ...middle, ...rows[1]].filter((each) => each.kind === kind);
+    const all = [...guests, ...rows[0], ...middle, ...rows[1]].filter((each) => each.kind === kind);
     const width = within(cardWidths[all.some(({ log }) => log) ? "withLog" : kind], stretch.width);
     return { width, height: Math.max(within(cardHeightsMin[kind], stretch.height), ...all.map(cardHeightOf)) };
   };
@@ -144,7 +150,8 @@ function placeMachines(plan: Plan, room: Size) {
   // A tenth of the spare room stays free, as a border.
   const stretchOf = (side: keyof Size): number =>
     Math.min(1, (0.9 * (room[side] - least[side])) / Math.max(1, most[side] - least[side]));
-  const { first, middle, second, firstLane, gap, height } = measure(plan, stretchOf("width"), stretchOf("height"));
+  const sizes = measure(plan, stretchOf("width"), stretchOf("height"));
+  const { guests, guestDepth, first, middle, second, firstLane, gap, height } = sizes;
   const machines: PlacedMachine[] = [];
   const add = (row: typeof first, edge: number, facing: number, between: number): void => {
     const wanted = row.map(({ machine, ...size }) => {
@@ -153,8 +160,9 @@ function placeMachines(plan: Plan, room: Size) {
     });
     machines.push(...pushedApart(wanted, between, row === first ? lengthOf(row, between) : room.width));
   };
-  const edge = depthOf(first) - height / 2;
+  const edge = guestDepth + depthOf(first) - height / 2;
   add(first, edge, 1, gap);
+  add(guests, depthOf(guests) - height / 2, 1, gap);
   add(middle, edge + firstLane, 0, trunkMin);
   add(second, height / 2 - depthOf(second), -1, gap);
   const isShared = plan.rows[1].some(({ kind }) => kind === "board");
@@ -162,13 +170,14 @@ function placeMachines(plan: Plan, room: Size) {
 }
 
 /** Where a machine has the shortest cables to those that are placed. */
-function wantedX(machine: Machine, { middle, cables }: Plan, placed: readonly PlacedMachine[]): number {
+function wantedX(machine: Machine, { middle, guests, cables }: Plan, placed: readonly PlacedMachine[]): number {
   if (machine.kind !== "switch" && middle.includes(machine)) return middle[0] === machine ? -flankShift : flankShift;
   const names = neighboursOf(machine.name, cables);
   const neighbours = placed.filter(({ name }) => names.includes(name));
   const switches = neighbours.filter(({ kind }) => kind === "switch");
   if (switches.length > 0) return mean(switches.map(({ x }) => x));
   const centre = mean(neighbours.map(({ x }) => x));
+  if (guests?.includes(machine)) return centre;
   // The client of a board stands aside, so that its connection passes the switch.
   const isAside = machine.kind === "client" && middle.length > 0 && neighbours.length > 0;
   return isAside ? centre + (centre < -1 ? -clientShift : clientShift) : centre;

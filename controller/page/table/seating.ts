@@ -12,11 +12,16 @@ export type Seating = {
   readonly rows: readonly [readonly Machine[], readonly Machine[]];
   /** The switches, and the machines beside them. */
   readonly middle: readonly Machine[];
+  /** Clients that stand behind the first row, each at the board on which it runs. */
+  readonly guests?: readonly Machine[];
   /** How easy it is to read, up to 1. A seating with less merit is chosen only if that makes the picture larger. */
   readonly merit: number;
 };
 
-/** The boards opposite the other machines; those beside the switch; all machines in one row; and the boards in both rows. */
+/**
+ * Clients behind their hosts; the boards opposite the other machines; those beside the switch; all machines in one row; and the
+ * boards in both rows.
+ */
 export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
   const ofKind = (...kinds: Machine["kind"][]) => machines.filter(({ kind }) => kinds.includes(kind));
   const placesAmong = (row: readonly Machine[], { name }: Machine): readonly number[] => {
@@ -32,6 +37,8 @@ export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
     if (machine.kind === "board") return boards.indexOf(machine);
     if (placesAmong(switches, machine).length > 0)
       return 2 * sideOf(machine) < switches.length - 1 ? -1 : boards.length;
+    // A single board sits between its clients.
+    if (boards.length === 1) return ofKind("client").indexOf(machine) % 2 === 0 ? -1 : 1;
     const hosts = placesAmong(boards, machine);
     const host = hosts.length === 1 ? mean(hosts) : boards.length;
     return host + (2 * host < boards.length ? -0.4 : 0.4);
@@ -51,13 +58,17 @@ export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
     merit: 0.94,
     rows: [boards, []],
   };
+  const guests = others.filter(({ host }) => host !== undefined);
+  const hosting: Seating = { middle: switches, guests, merit: 1, rows: [boards, others.filter(({ host }) => !host)] };
   return [
+    ...(guests.length > 0 ? [hosting] : []),
     { middle: switches, merit: isHosted ? 0.75 : 1, rows: [boards, others] },
     ...(switches.length === 1 && others.length <= 2 && !isHosted ? [flanked] : []),
     { middle: switches, merit: 0.92, rows: [all, []] },
     {
       middle: switches,
-      merit: isHosted ? 0.6 : 0.78,
+      // Two rows blur the sides of a split.
+      merit: isHosted ? 0.6 : switches.length > 1 ? 0.7 : 0.78,
       rows: [firstHalves, all.filter((each) => !firstHalves.includes(each))],
     },
   ];

@@ -5,7 +5,7 @@ import { placeLabels } from "./labels.ts";
 import { placeCells } from "./log-columns.ts";
 import { place } from "./places.ts";
 import { wayOf } from "./ways.ts";
-import { groupsOf, wire } from "./wiring.ts";
+import { connections, groupsOf, wire } from "./wiring.ts";
 
 const laptop = { width: 1_280, height: 420 };
 const low = [
@@ -21,9 +21,7 @@ test("the table imports nothing of Raft, of a service or of a film", () => {
   const imports = sources.flatMap(
     (name) => readFileSync(`${import.meta.dirname}/${name}`, "utf8").match(/(?<=from ")\.\.[^"]+/g) ?? [],
   );
-  expect(new Set(imports)).toEqual(
-    new Set(["../../report/trace/trace.ts", "../tab/reduced-motion.ts", "../tab/size.ts", "../tab/theme.ts"]),
-  );
+  expect(new Set(imports)).toEqual(new Set(["../tab/size.ts", "../tab/theme.ts"]));
 });
 
 test.each(sizes)(
@@ -73,6 +71,32 @@ test.each([laptop, ...low])("at $width × $height, five boards stand side by sid
   const { machines, scale } = place(wire([...named("board", 5), ...named("client", 1)]), size);
   expect(new Set(machines.filter(({ kind }) => kind === "board").map(({ y }) => y)).size).toBe(1);
   expect(scale).toBeGreaterThan(0.7);
+});
+
+test.each(sizes)("at $width × $height, a single board does not lie on its side", (size) => {
+  expect(place(wire([...named("board", 1), ...named("client", 1)]), size).isUpright).toBe(false);
+});
+
+test("a client stands above the board on which it runs", () => {
+  const { machines, cables } = wire(named("board", 3));
+  const guest = { name: "c1", kind: "client", host: "b3" };
+  const places = place({ machines: [...machines, guest], cables: [...cables, ...connections("c1", ["b3"])] }, laptop);
+  const [client, board] = ["c1", "b3"].map((name) => places.machines.find((each) => each.name === name));
+  expect(client.x).toBeCloseTo(board.x);
+  expect(client.y).toBeLessThan(board.y - board.height / 2);
+});
+
+test("a client's own way to a board that is cut off avoids the switch and the empty socket", () => {
+  const places = place(wire([...named("board", 3), ...named("client", 1)], [["b2"], ["b1", "b3"]]), laptop);
+  const { points } = wayOf(places, { from: "c1", to: "b2", label: "", progress: 1 });
+  const avoided = [places.machines.find(({ kind }) => kind === "switch"), ...places.ports];
+  expect(Math.min(...points.flatMap((point) => avoided.map((each) => distance(point, each))))).toBeGreaterThan(30);
+});
+
+test.each(sizes)("at $width × $height, two loose plugs of a node lie apart", (size) => {
+  const cables = ["b2", "b3"].map((name) => ({ name, ends: ["b1", name], look: "cut" }));
+  const [one, other] = place({ machines: named("board", 3), cables }, size).cables;
+  expect(distance(one.loose[0], other.loose[0])).toBeGreaterThan(24);
 });
 
 test("without a switch, the plugs come out of the node that is cut off", () => {

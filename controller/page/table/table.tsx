@@ -54,6 +54,8 @@ function Placed({
 }: TableProps & { readonly places: Places }) {
   const { width, height, scale, isUpright, machines, cables, ports } = places;
   const { notes, parcels } = placeLabels(places, data.messages);
+  const homes = homesOf(places);
+  const drawn = cables.filter(({ ends }) => !homes.some(({ names }) => ends.every((end) => names.includes(end))));
   const px = (units: number): string => `${(units * scale).toFixed(1)}px`;
   const hasCard = ({ kind }: Machine): boolean => kind === "board" || kind === "client";
   const styleOf = (box: Box) => {
@@ -63,10 +65,10 @@ function Placed({
   return (
     <div style={{ "--unit": `${scale}px` }}>
       <svg viewBox={`${-width / 2} ${-height / 2} ${width} ${height}`} role="group" aria-label="Cables and messages">
-        {regionsOf(places).map((box) => (
+        {[...regionsOf(places), ...homes].map((box) => (
           <rect class="region" {...rectOf(box)} rx={13} />
         ))}
-        {cables.map((cable) => {
+        {drawn.map((cable) => {
           const action = cable.look === "thin" ? null : cableAction?.(cable);
           return (
             <g key={cable.name} class={`cable ${cable.look}`} data-cable={cable.name} {...buttonOf(action)}>
@@ -141,6 +143,16 @@ function regionsOf(places: Places): readonly Box[] {
   );
   const isClear = boxes.every((one) => boxes.every((other) => one === other || !overlap(one, other)));
   return boxes.length > 1 && isClear ? boxes : [];
+}
+
+/** A patch below each board and the clients that run on it, if they stand together. It replaces the lines between them. */
+function homesOf({ machines }: Places) {
+  return machines.flatMap((board) => {
+    const members = machines.filter((each) => each === board || each.host === board.name);
+    const box = around(members, 4);
+    const isClear = members.length > 1 && machines.every((each) => members.includes(each) || !overlap(box, each));
+    return isClear ? [{ ...box, names: members.map(({ name }) => name) }] : [];
+  });
 }
 
 function buttonOf(action: Action | null | undefined) {

@@ -1,7 +1,7 @@
 /** The way of a message along the cables, and where it ends. */
 
 import type { PlacedCable } from "./cabling.ts";
-import { ahead, covered, lengthOfLine, type Point, pointsOn, poseOf, reversed } from "./geometry.ts";
+import { ahead, covered, lengthOfLine, type Point, type Pose, pointsOn, poseOf, reversed, sum } from "./geometry.ts";
 import { isOut, type Message } from "./model.ts";
 import type { Places } from "./places.ts";
 import type { PlacedMachine } from "./seating.ts";
@@ -16,6 +16,9 @@ export type Way = { readonly points: readonly Point[]; readonly loss: string };
 const lostAtShare = 0.9;
 /** How far before a loose plug, or a machine that is off, a message stops. */
 const stopBefore = 14;
+/** Where a way without a cable leaves a machine, from its centre, and by how many degrees it leans outwards. */
+const cornerShare = 0.38;
+const freeWayTilt = 25;
 
 /** The whole way, however far the message has come. */
 export function wayOf(places: Places, { from, to, via, loss }: Message): Way {
@@ -56,11 +59,15 @@ function blockedWay(before: readonly Leg[], last: Leg): readonly Point[] {
   return covered(points, Math.max(0.5, 1 - stopBefore / lengthOfLine(points)));
 }
 
-/** A curve between two machines that needs no cable. */
+/** A curve between two machines that needs no cable. It joins their outer corners, to keep clear of sockets and switches. */
 function freeWay({ isUpright }: Places, ends: readonly PlacedMachine[]): readonly Point[] {
-  const [from, to] = ends.map(({ x, y, width, height, facing }) => {
-    const degrees = facing > 0 ? 90 : -90;
-    return isUpright ? ahead({ x, y, degrees: 90 - degrees }, width / 2) : ahead({ x, y, degrees }, height / 2);
+  const side = sum(ends.map(({ x, y }) => (isUpright ? y : x))) > 1 ? 1 : -1;
+  const [from, to] = ends.map(({ x, y, width, height, facing }): Pose => {
+    const front = facing > 0 ? 1 : -1;
+    const degrees = front * (90 - side * freeWayTilt);
+    return isUpright
+      ? { x: x + (front * width) / 2, y: y + side * cornerShare * height, degrees: 90 - degrees }
+      : { x: x + side * cornerShare * width, y: y + (front * height) / 2, degrees };
   });
   return from && to ? pointsOn([from, ahead(from, 70), ahead(to, 70), to]) : [];
 }

@@ -2,10 +2,14 @@
 
 import type { Entry } from "../../../../device/algorithms/paxos/multi/learner.ts";
 import { createMultiPaxos } from "../../../../device/algorithms/paxos/multi/multi-paxos.ts";
+import type { Body } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Cell } from "../../table/model.ts";
+import type { Cell, Machine } from "../../table/model.ts";
+import { arrivalsAt, messagesOf, tallyOf } from "./arrivals.ts";
 import { type NodeStep, step } from "./node-story.ts";
 import { Script } from "./script.ts";
+
+const majority = { of: 3, needed: 2 };
 
 export function* ballots(): Iterable<NodeStep> {
   const run = createRun();
@@ -20,7 +24,10 @@ export function* ballots(): Iterable<NodeStep> {
   yield step(run, {
     title: "One prepare",
     text: "A log needs a decision for each place, or slot. In Multi-Paxos, one “prepare” covers all slots. n1 gets a majority for ballot 1, and leads. In Raft's words, the ballot is a term, and a promise is a vote.",
-    claims: { "n2 promises 1": cardOf("n2", run.world).tone === 1 },
+    claims: {
+      "n2 promises 1": cardOf("n2", run.world).tone === 1,
+      "n1 leads": cardOf("n1", run.world).look === "strong",
+    },
   });
   write("A");
   run.settle();
@@ -107,6 +114,22 @@ function cardOf(id: string, world: NodeWorld) {
     const text = entry === undefined ? (snapshot.state[at] ?? "gap") : (entry.value ?? "skip");
     return { index: at + 1, text, tone: entry?.ballot ?? 0, state: at < snapshot.applied ? "final" : "open" };
   });
-  const lines = [{ text: promised > 0 ? `promised ${promised}` : "" }];
-  return { tone: promised, value: `applied: ${snapshot.state.join(" ") || "–"}`, lines, log };
+  return { tone: promised, value: `applied: ${snapshot.state.join(" ") || "–"}`, log, ...roleOf(id, promised, world) };
+}
+
+/** The owner of a ballot counts its promises, and then the answers for its latest slot. */
+function roleOf(id: string, ballot: number, world: NodeWorld): Pick<Machine, "look" | "role" | "lines"> {
+  const is = (type: string) => (body: Body) => body.type === type && body["ballot"] === ballot;
+  if (!messagesOf(world, is("prepare")).some(({ by }) => by === id))
+    return { role: { text: ballot > 0 ? `promised ${ballot}` : "" }, lines: [{ text: "" }, { text: "" }] };
+  const count = (matches: (body: Body) => boolean) => tallyOf(arrivalsAt(id, world, matches), majority);
+  const promises = count(is("promise"));
+  const { slot } = messagesOf(world, is("accept")).at(-1)?.message.body ?? {};
+  const accepts = count((body) => is("accepted")(body) && body["slot"] === slot);
+  const lines = [
+    { text: "promises", tally: promises },
+    slot === undefined ? { text: "" } : { text: `accepts, slot ${slot}`, tally: accepts },
+  ];
+  if (promises.count < majority.needed) return { role: { text: `prepares ballot ${ballot}` }, lines };
+  return { look: "strong", role: { text: `leader of ballot ${ballot}`, look: "strong" }, lines };
 }

@@ -2,6 +2,7 @@
 
 import { counterNode, growOnlyCounter } from "../../../../device/algorithms/crdt/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
+import { variantOfNumber } from "../../table/model.ts";
 import { type NodeStep, step } from "./node-story.ts";
 import { RegisterScript } from "./register-script.ts";
 import { Script } from "./script.ts";
@@ -62,12 +63,13 @@ function* counter(): Iterable<NodeStep> {
     ids,
     program: counterNode(growOnlyCounter),
     clients: { "client 1": ["n1"], "client 2": ["n3"] },
-    cardOf: (id, world) => ({ value: `likes = ${likesAt(id, world)}` }),
+    cardOf: (id, world) => ({ value: `likes = ${likesAt(id, world)}`, variant: variantOfNumber(likesAt(id, world)) }),
     labelOf({ type, delta, value }) {
       if (type === "merge") return "my copy";
       if (type === "add") return `add ${delta}`;
       if (type === "read") return "read likes";
-      return type === "add_ok" ? "confirmed" : `likes = ${value}`;
+      if (type === "add_ok") return "confirmed";
+      return { label: `likes = ${value}`, variant: variantOfNumber(value), isReply: true };
     },
   });
   const shown = (): string => ids.map((id) => likesAt(id, script.world)).join();

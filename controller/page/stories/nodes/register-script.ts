@@ -3,6 +3,7 @@
 import type { Copy } from "../../../../device/algorithms/register/copies.ts";
 import { asNode, type QuorumSizes, quorumRegister } from "../../../../device/algorithms/register/index.ts";
 import type { Body } from "../../../../device/node/index.ts";
+import type { Variant } from "../../table/model.ts";
 import { Script } from "./script.ts";
 
 /** The client `reader` is at n1, and `writer` at the last node. All nodes begin with x = old. */
@@ -20,8 +21,7 @@ export class RegisterScript extends Script {
         const saved = world.savedBy(id);
         if (!Array.isArray(saved)) return {};
         const { number, value }: Copy = saved[0][1];
-        const look = value === "new" ? "strong" : "plain";
-        return { value: `x = ${value}`, tone: number, look, lines: [{ text: `version ${number}` }] };
+        return { value: `x = ${value}`, variant: variantOf(value), lines: [{ text: `version ${number}` }] };
       },
     });
     this.#last = last;
@@ -48,9 +48,13 @@ export class RegisterScript extends Script {
 
 function labelOf({ type, question, answer, value }: Body) {
   if (question?.copy === null) return "your copy?";
-  if (question) return { label: `store ${question.copy.value}`, tone: question.copy.number };
-  if (answer) return { label: `has ${answer.value}`, tone: answer.number, isReply: true };
-  if (type === "write") return `write x = ${value}`;
+  if (question) return { label: `store ${question.copy.value}`, variant: variantOf(question.copy.value) };
+  if (answer) return { label: `has ${answer.value}`, variant: variantOf(answer.value), isReply: true };
+  if (type === "write") return { label: `write x = ${value}`, variant: variantOf(value) };
   if (type === "read") return "read x";
-  return type === "write_ok" ? "confirmed" : `x = ${value}`;
+  return type === "write_ok" ? "confirmed" : { label: `x = ${value}`, variant: variantOf(value), isReply: true };
+}
+
+function variantOf(value: unknown): Variant {
+  return value === "new" ? 3 : 2;
 }

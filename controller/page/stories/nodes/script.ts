@@ -4,7 +4,7 @@ import type { Body, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import { cableBetween, type Flight, NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { sidesOf, WorldRecording } from "../../../report/trace/world-recording.ts";
-import type { Machine } from "../../table/model.ts";
+import type { Line, Machine } from "../../table/model.ts";
 import { connections, type Wiring, wire } from "../../table/wiring.ts";
 import { required } from "../scene.ts";
 import type { Clip, Frame, ScriptedCall } from "./frames.ts";
@@ -279,8 +279,11 @@ export class Script {
 
   #clientCard(name: string): Machine {
     const call = this.#calls.findLast(({ client }) => client === name);
-    const [request, answer] = [call?.request, call?.answer].map((body) => body && lookOf(this.#settings, body).label);
-    const lines = [{ text: request ?? "" }, { text: answer ?? (call ? "waits" : ""), look: "strong" }] as const;
+    const [request, answer] = [call?.request, call?.answer].map((body) => body && lookOf(this.#settings, body));
+    const lines: readonly Line[] = [
+      { text: request?.label ?? "", variant: request?.variant ?? 0 },
+      { text: answer?.label ?? (call ? "waits" : ""), variant: answer?.variant ?? 0, look: "strong" },
+    ];
     return { name, kind: "client", lines };
   }
 }

@@ -4,6 +4,7 @@ import { asNode } from "../../../../device/algorithms/register/register.ts";
 import { savedValue } from "../../../../device/algorithms/register/single-copy.ts";
 import type { Body } from "../../../../device/node/index.ts";
 import { judgeOrder } from "../../../check/workloads/register-cases.ts";
+import type { Variant } from "../../table/model.ts";
 import type { Bar } from "../../table/timeline.ts";
 import { type Frame, type ScriptedCall, travelShare } from "./frames.ts";
 import type { NodeStep } from "./node-story.ts";
@@ -17,7 +18,10 @@ export class Shop extends Script {
       ids,
       program: asNode(algorithm),
       clients: { A: ["database"], B: ids },
-      cardOf: (id, world) => ({ value: `${key} ${savedValue({ saved: world.savedBy(id) }, key)}` }),
+      cardOf(id, world) {
+        const stock = savedValue({ saved: world.savedBy(id) }, key);
+        return { value: `${key} ${stock}`, variant: variantOf(stock) };
+      },
       labelOf,
     });
     this.write("setup", 0);
@@ -49,8 +53,15 @@ export class Shop extends Script {
   }
 }
 
-function labelOf({ type = "", value }: Body): string {
-  return { read: "read", write_ok: "ok", read_ok: `${key} ${value}` }[type] ?? `${type} ${value}`;
+function labelOf({ type = "", value }: Body) {
+  if (type === "read") return "read";
+  if (type === "write_ok") return "ok";
+  const isReply = type === "read_ok";
+  return { label: `${isReply ? key : type} ${value}`, variant: variantOf(value), isReply };
+}
+
+function variantOf(stock: unknown): Variant {
+  return stock === 0 ? 2 : 3;
 }
 
 /** Adds bars to the steps of one shop. A call's dot is the arrival of its request at the database. */

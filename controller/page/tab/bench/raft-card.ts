@@ -3,7 +3,7 @@
 import { endOfFetch } from "../../film/fetches.ts";
 import { type Film, outagesAt } from "../../film/film.ts";
 import { isFetch, isFromLeader, messagesBefore } from "../../film/film-message.ts";
-import type { Cell, Dial, Line, Machine } from "../../table/model.ts";
+import { type Cell, type Dial, type Line, type Machine, variantOfNumber } from "../../table/model.ts";
 import { type BoardLog, boardLogAt, type ShownEntry } from "../log-view/state.ts";
 import { sidesAt } from "../sandbox/split.ts";
 import { type BoardNow, boardAt } from "./board-state.ts";
@@ -58,8 +58,10 @@ export function raftCard(film: Film, name: string, nowUs: number, parts: readonl
       ...(has("fetches") ? [parkedLine(film, board, nowUs)] : []),
       ...(has("lastTerm") ? [{ text: `last entry: term ${log.entries.at(-1)?.term ?? 0}` }] : []),
     ],
-    ...(has("terms") ? { dial } : has("timers") && { dial: { ...dial, text: "" } }),
+    ...(has("terms") ? { dial } : dial.timer && { dial: { ...dial, text: "" } }),
     ...(has("values") && { value: latest?.join(" = ") ?? "" }),
+    // Once terms or entries are shown, colours stand for terms.
+    ...(has("values") && !has("terms") && !has("log") && { variant: variantOfNumber(Number(latest?.[1])) }),
     ...(has("log") && { log: cellsOf(log) }),
   };
 }

@@ -3,7 +3,7 @@
 import { seconds } from "../../../base/words.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import type { Line, Machine } from "../../table/model.ts";
+import { type Line, type Machine, type Tone, variantOfNumber } from "../../table/model.ts";
 import { isOfWorkload } from "./service-table.ts";
 
 /** A successful operation whose result is a number: a counter's value, or a record's offset. */
@@ -37,6 +37,11 @@ export function resultOf({ text }: FilmOperation): number {
   return Number(text.slice(text.lastIndexOf(" ")));
 }
 
+/** The colour of a workload's client, and of what it has written. */
+export function toneOfClient(client = ""): Tone {
+  return isOfWorkload(client) ? variantOfNumber(Number(client.slice(1))) : 0;
+}
+
 /** The workload's clients, each with its last answer to an operation named `op`, or its wait, and its answered writes that are lost. */
 export function clientCards(
   film: Film,
@@ -60,6 +65,6 @@ export function clientCards(
       last ? { text: open ? `waits ${wait}` : answer, look: "strong" } : { text: "a client" },
       lost > 0 ? { text: `${lost} lost in all`, look: "wrong" } : { text: last && !open ? `after ${wait}` : "" },
     ];
-    return { name, kind: "client", lines };
+    return { name, kind: "client", tone: toneOfClient(name), lines };
   });
 }

@@ -50,9 +50,10 @@ export function serviceWiring(table: ServiceTable, branch: Branch, nowUs: number
   const homes = new Map(cards.map(({ name, kind }) => [name, kind === "client" ? homeOf(branch, name) : null]));
   return {
     hidden: hidden.length,
-    machines: machines.map((each) =>
-      homes.get(each.name) ? { ...each, title: `${each.name} on ${homes.get(each.name)}` } : each,
-    ),
+    machines: machines.map((each) => {
+      const host = homes.get(each.name);
+      return host ? { ...each, host, title: `${each.name} on ${host}` } : each;
+    }),
     cables: [
       ...[...homes].flatMap(([name, home]) => (home === null ? [] : connections(name, [home]))),
       ...cables.filter(({ ends }) => !homes.get(ends[0])),

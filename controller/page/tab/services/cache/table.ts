@@ -7,7 +7,7 @@ import { boardAt } from "../../bench/board-state.ts";
 import { cutOffWords } from "../../bench/raft-card.ts";
 import { entriesAt } from "../../log-view/state.ts";
 import { type LoggedEntry, logAt } from "../../logs.ts";
-import { clientCards, resultOf } from "../answers.ts";
+import { clientCards, resultOf, toneOfClient } from "../answers.ts";
 import { copyFlights, exchangeFlights } from "../flights.ts";
 import { boardCard, type ServiceTable } from "../service-table.ts";
 import { cacheAt, type Increment } from "./state.ts";
@@ -55,7 +55,8 @@ export const cacheTable: ServiceTable<CacheEvent> = {
 
 function cellOf({ result: index, client, fate }: Increment): Cell {
   if (fate === "lost") return { index, text: "", state: fate };
-  return fate === "alone" ? { index, text: "no copy", state: "open" } : { index, text: client, state: "final" };
+  const cell = { index, tone: toneOfClient(client) };
+  return fate === "alone" ? { ...cell, text: "no copy", state: "open" } : { ...cell, text: client, state: "final" };
 }
 
 function countIn({ command }: LoggedEntry): number | undefined {

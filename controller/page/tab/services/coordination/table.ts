@@ -8,7 +8,7 @@ import {
   timeLeftAt,
 } from "../../../../services/coordination/state.ts";
 import type { Film } from "../../../film/film.ts";
-import type { Line, Machine } from "../../../table/model.ts";
+import { type Line, type Machine, variantOfNumber } from "../../../table/model.ts";
 import { spanAt } from "../../bench/board-state.ts";
 import { cutOffWords } from "../../bench/raft-card.ts";
 import { boardLogAt } from "../../log-view/state.ts";
@@ -88,7 +88,8 @@ function storeCard({ film, events }: LockSource, name: string, place: number, no
       ? "is out of date"
       : null;
   const leads = name === leaderAt(film, nowUs)?.name;
-  const role: Line = trouble === null ? { text: leads ? "leads" : "has a copy" } : { text: trouble, look: "wrong" };
+  const usual: Line = leads ? { text: "leads", look: "strong" } : { text: "has a copy" };
+  const role: Line = trouble === null ? usual : { text: trouble, look: "wrong" };
   const lock = events.find((event) => event.kind === "lock")?.lock;
   // A stored run of real boards has no values, but its leader has the last write that was accepted.
   const written = leads
@@ -101,6 +102,7 @@ function storeCard({ film, events }: LockSource, name: string, place: number, no
       look: isBehind ? "plain" : "strong",
     }),
     value: lock === undefined || number === undefined ? "" : `number: ${number}`,
+    variant: lock === undefined ? 0 : variantOfNumber(Number(number)),
   };
 }
 

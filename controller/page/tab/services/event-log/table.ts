@@ -7,7 +7,7 @@ import { showName } from "../../../../check/history/history.ts";
 import type { Film } from "../../../film/film.ts";
 import type { Cell, Line } from "../../../table/model.ts";
 import { type Flight, usualFlightUs } from "../../travel/flight.ts";
-import { type Answer, answersUntil, clientCards, recentUs, resultOf } from "../answers.ts";
+import { type Answer, answersUntil, clientCards, recentUs, resultOf, toneOfClient } from "../answers.ts";
 import { exchangeFlights } from "../flights.ts";
 import { boardCard, type ServiceTable } from "../service-table.ts";
 import { roleOf } from "./sentences.ts";
@@ -103,6 +103,7 @@ function cellsOf(partition: PartitionNow, log: ReplicaLogEvent, answers: readonl
     return {
       index,
       text: answer?.client ?? (isAcksAll(film) && index >= safeEnd && index >= log.highWatermark ? "no ack" : ""),
+      tone: toneOfClient(answer?.client),
       state: index < safeEnd ? "final" : "open",
     };
   });
