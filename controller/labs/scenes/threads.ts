@@ -33,6 +33,7 @@ export class Process {
     this.#learner = learner;
     this.processor = new Processor(() => (isShown() ? learner.lineOf() : null));
     this.recording = recordingOf(learner, threadNames);
+    for (const name of [...threadNames, "memory"]) this.recording?.set(name, { isSoftware: true });
     this.recording?.set("memory", lined("counter: 0"));
     this.recording?.tell("The counter is 0.");
   }

@@ -1,4 +1,4 @@
-/** The bodies of the machines: a circuit board, a laptop, a switch, and any other device. */
+/** The bodies of the machines: a circuit board, a laptop, a switch, any other device, and a box for software. */
 
 import { inTerm } from "../tab/theme.ts";
 import type { Port } from "./cabling.ts";
@@ -17,7 +17,8 @@ const pinStep = 7.5;
 
 /** A machine without its card, which lies on top of it. */
 export function Hardware({ machine, ports, isUpright, isMarked }: HardwareProps) {
-  const { kind, name, title = name, tone = 0, look = "plain", x, y } = machine;
+  const kind = machine.isSoftware ? "software" : machine.kind;
+  const { name, title = name, tone = 0, look = "plain", x, y } = machine;
   const socket = kind === "switch" ? { x: -8, y: -8, width: 8, height: 16 } : { x: -13, y: -11, width: 17, height: 22 };
   return (
     <g {...inTerm(tone, `hardware of-${kind} ${look}`)}>

@@ -29,6 +29,8 @@ export type Machine = {
   readonly name: string;
   /** Only a switch passes messages on. A device has no card, only its title. */
   readonly kind: "board" | "client" | "switch" | "device";
+  /** A part of a program, such as a thread, takes the place of its kind, but is drawn as a plain box. */
+  readonly isSoftware?: boolean;
   /** The board on which a client runs. Its connection to that board carries messages, but is no cable. */
   readonly host?: string;
   /** Default: its name. */

@@ -66,7 +66,8 @@ export function place(wiring: Wiring, size: Size): Places {
 }
 
 /** What the hardware adds to the size of a card. */
-export function frameOf({ kind }: Machine, isUpright: boolean): Size {
+export function frameOf({ kind, isSoftware }: Machine, isUpright: boolean): Size {
+  if (isSoftware) return { width: 6, height: 6 };
   return kind === "client" ? { width: 6, height: 9 } : turnedSize({ width: isUpright ? 8 : 12, height: 34 }, isUpright);
 }
 

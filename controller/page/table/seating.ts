@@ -32,7 +32,8 @@ export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
   const sides = new Map(machines.map((machine) => [machine, mean(placesAmong(switches, machine))]));
   const sideOf = (machine: Machine): number => sides.get(machine) ?? 0;
   const boards = sortedBy(ofKind("board"), sideOf);
-  // A client of a board sits beside it, towards the nearer end of the row. One of a switch sits at an end.
+  // A client of a board sits beside it, towards the nearer end of the row, or before it if it runs there.
+  // One of a switch sits at an end.
   const rankOf = (machine: Machine): number => {
     if (machine.kind === "board") return boards.indexOf(machine);
     if (placesAmong(switches, machine).length > 0)
@@ -40,8 +41,9 @@ export function seatingsOf({ machines, cables }: Wiring): readonly Seating[] {
     // A single board sits between its clients.
     if (boards.length === 1) return ofKind("client").indexOf(machine) % 2 === 0 ? -1 : 1;
     const hosts = placesAmong(boards, machine);
+    if (machine.isSoftware) return mean(hosts);
     const host = hosts.length === 1 ? mean(hosts) : boards.length;
-    return host + (2 * host < boards.length ? -0.4 : 0.4);
+    return host + (machine.host !== undefined || 2 * host < boards.length ? -0.4 : 0.4);
   };
   const others = sortedBy(ofKind("client", "device"), rankOf);
   const all = sortedBy([...boards, ...others], rankOf);

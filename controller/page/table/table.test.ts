@@ -84,6 +84,12 @@ test("a client stands above the board on which it runs", () => {
   const [client, board] = ["c1", "b3"].map((name) => places.machines.find((each) => each.name === name));
   expect(client.x).toBeCloseTo(board.x);
   expect(client.y).toBeLessThan(board.y - board.height / 2);
+  expect(placeLabels(places, [{ from: "c1", to: "b3", label: "record", progress: 1 }]).parcels[0].box).toBeDefined();
+});
+
+test("threads reach their memory without a switch", () => {
+  const machines = [...named("board", 2), ...named("client", 1)].map((each) => ({ ...each, isSoftware: true }));
+  expect(wire(machines)).toEqual({ machines, cables: connections("c1", ["b1", "b2"]) });
 });
 
 test("a client's own way to a board that is cut off avoids the switch and the empty socket", () => {

@@ -10,11 +10,15 @@ const splitCable = "between the sides";
 
 /**
  * Plugs each machine into a switch, by a cable of its own name. In a split, each side has a switch, and the cables between the
- * switches are cut. A side of one machine just loses its cable. Clients reach all sides.
+ * switches are cut. A side of one machine just loses its cable. Clients reach all sides. The parts of one program need no switch.
  *
  * @param sides Machines that are on no side join the largest.
  */
 export function wire(machines: readonly Machine[], sides: readonly (readonly string[])[] = []): Wiring {
+  if (machines.every(({ isSoftware }) => isSoftware)) {
+    const namesOf = (kind: Machine["kind"]) => machines.filter((each) => each.kind === kind).map(({ name }) => name);
+    return { machines, cables: namesOf("client").flatMap((name) => connections(name, namesOf("board"))) };
+  }
   // In the order of their machines, so that a split moves as few as possible.
   const firstOf = (side: readonly string[]): number => machines.findIndex(({ name }) => side.includes(name));
   const large = sides.filter((side) => side.length > 1).sort((one, other) => firstOf(one) - firstOf(other));

@@ -88,6 +88,7 @@ export type Print = {
 export type Card = {
   readonly name: string;
   readonly kind: "board" | "client";
+  readonly isSoftware?: boolean;
   readonly look?: "plain" | "strong" | "off" | "failed";
   readonly tone?: number;
   readonly role?: CardLine;

@@ -35,6 +35,8 @@ function* rivals(seat: Seat): Iterable<NodeStep> {
     claims: { "n3 proposes B": seat.shows("n3", "2 promises", "accepted B in 3") },
     focus: ["n3"],
   });
+  seat.hold({ from: "n3", to: "n2" });
+  yield step(seat, { title: "Two accepts", text: "Its “accept” is slow too. Two are now on their way to n2." });
   seat.deliver({ from: "n1", to: "n2" });
   const isAccepted = seat.shows("n2", "accepted A in 1");
   yield step(seat, {
@@ -72,6 +74,11 @@ function* retries(seat: Seat): Iterable<NodeStep> {
     claims: { "n1 proposes A": seat.shows("n1", "2 promises", "accepted A in 4") },
     focus: ["n1"],
   });
+  seat.hold({ from: "n1", to: "n2" });
+  yield step(seat, {
+    title: "Two accepts again",
+    text: "Its new “accept” sets out. That of n3 has still not arrived.",
+  });
   seat.deliver({ from: "n3", to: "n2" });
   yield step(seat, {
     title: "Too late",
@@ -83,6 +90,7 @@ function* retries(seat: Seat): Iterable<NodeStep> {
   seat.retry("n3", "n1");
   seat.ask("n3", "n2", "prepare");
   seat.ask("n1", "n2", "accept");
+  seat.hold({ from: "n3", to: "n2" });
   seat.takeClip();
   yield step(seat, {
     title: "And so on",

@@ -24,7 +24,7 @@ test.each(["paxos", "duel", "commit"])("each step of %s can be taken over just a
 });
 
 test("given a duel, when the reader lets it run, then the diagram grows up to one decision", () => {
-  const frame = [...nodeStories["duel"]()][4].clip.at(-1);
+  const frame = [...nodeStories["duel"]()][5].clip.at(-1);
   const { trace, clip } = tried(frame, { kind: "reconnect" }, { kind: "run" });
   const { arrows, marks } = clip.at(-1).past;
   expect(trace.problem).toBeUndefined();

@@ -17,6 +17,8 @@ export function Navigation(props: PageProps) {
   const [isUnfolded, setUnfolded] = useState(false);
   const { player, branch } = props;
   const isSimulated = player.live === null && branch.run.recordedOn !== "program";
+  // The way back takes the room of the links that lead elsewhere.
+  const hasLinks = storyAddress.value === null || !isSimulated;
   return (
     <nav aria-label="What is shown">
       <HomeLink player={player} />
@@ -24,9 +26,9 @@ export function Navigation(props: PageProps) {
         <a href={storyAddress.value}>back to the {storyAddress.value.startsWith("#try/") ? "task" : "story"}</a>
       )}
       <span class="shown">{isSimulated ? <RunChoice {...props} /> : describeRun(props)}</span>
-      {isSimulated && <a href={links.gallery}>experiments</a>}
+      {hasLinks && isSimulated && <a href={links.gallery}>experiments</a>}
       {isSimulated && <Opener player={player} dialog="rules" label="break a rule" />}
-      {isServed && <a href="labs.html">labs</a>}
+      {hasLinks && isServed && <a href="labs.html">labs</a>}
       {player.live === null && <CopyLink hashOf={() => exactHash(player, props.ready)} />}
       {isSimulated && (
         <button type="button" class="quiet fold" aria-expanded={isUnfolded} onClick={() => setUnfolded(!isUnfolded)}>
@@ -82,6 +84,8 @@ function RareChoices({ player, branch: { run }, onOpen }: PageProps) {
           beside {other.experiment.raft.replication}
         </button>
       )}
+      {storyAddress.value !== null && <a href={links.gallery}>experiments</a>}
+      {storyAddress.value !== null && isServed && <a href="labs.html">labs</a>}
     </div>
   );
 }

@@ -65,12 +65,14 @@ export function StepFrame({ step, children, heading = titleOf(step), besideTitle
               Leave this lab for later ({timeOf([step])}), and go to "{titleOf(instead)}"
             </a>
           )}
-          {isAtEnd && adjacent?.isOptional && (
-            <a class="optional-step" href={hrefOf(adjacent.address)}>
+        </p>
+        {isAtEnd && adjacent?.isOptional && (
+          <p class="optional-step">
+            <a href={hrefOf(adjacent.address)}>
               Optional · {titleOf(adjacent)} ({timeOf([adjacent])})
             </a>
-          )}
-        </p>
+          </p>
+        )}
         {next || (
           <a class={stateOf(step) === "passed" ? "next due" : "next"} href={following.href}>
             Next: {following.title}
