@@ -7,6 +7,7 @@ import type { Drawing } from "../report/labs/surprise-drawing.ts";
 import type { Play } from "../report/trace/play.ts";
 import type { Recording } from "../report/trace/recording.ts";
 import type { Trace } from "../report/trace/trace.ts";
+import type { Looks } from "../report/trace/world-recording.ts";
 import type { Learner } from "./learner.ts";
 import type { Rules } from "./play/rules.ts";
 
@@ -22,12 +23,16 @@ export type Check = {
   readonly trySeed?: (learner: Learner, seed: number) => Failure | null;
   /** Adds the lab's advice to the problem of a node that has stopped. */
   readonly adviseOn?: (problem: string) => string;
-  /** The run that the page shows once the check has passed. Default: none. */
+  /** Without `playing`: the case that the page shows while no failure is known, as `repeat` takes it. */
+  readonly usualCase?: Json;
+  /** Replaces `usualCase` if `repeat` would record another run than the one to show. */
   readonly tracePassed?: (learner: Learner) => Trace | undefined;
   /** Present if the learner's code runs on nodes, whose runs can be taken over. */
   readonly playing?: {
-    /** The nodes of an ordinary run. */
-    readonly usual: Pick<Play, "ids" | "given">;
+    /** An ordinary run. Default moves: the nodes run, and get the lab's first request. */
+    readonly usual: Pick<Play, "ids" | "given"> & Partial<Pick<Play, "moves">>;
+    /** How all runs of the check are shown, also those of its long cases. */
+    readonly looks?: Looks;
     rulesOf(learner: Learner, play: Play): Rules;
   };
 };
@@ -71,6 +76,8 @@ export type Failure = {
   readonly drawing?: Drawing;
   /** The run for the table. Present only if `traceOf` repeats it. */
   readonly recording?: Recording | undefined;
+  /** In place of `recording`: the moves that repeat the run under the rules for playing. */
+  readonly play?: Play | undefined;
   readonly story: readonly Sentence[];
   /** The messages and timers behind an error or a storm. They overlap the story in time. */
   readonly causes?: { readonly title: string; readonly steps: readonly Sentence[] };

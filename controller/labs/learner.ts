@@ -7,6 +7,7 @@ import * as nodeInterface from "../../device/node/index.ts";
 import { Misuse } from "../../device/node/turns.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import type { TracedTurn } from "../report/trace/trace.ts";
+import type { Looks } from "../report/trace/world-recording.ts";
 import { AbsentFields, type Reading } from "./diagnosis/absent-fields.ts";
 import { Journal, type Step } from "./diagnosis/journal.ts";
 import { Limits, loopGuard } from "./diagnosis/limits.ts";
@@ -57,6 +58,8 @@ export type Learner = {
   entropy: Random;
   /** Present only in a run that is traced for the page: the line that last sent each message. */
   readonly tracedLines?: Map<string, string | null>;
+  /** In such a run: how its check shows nodes and clients. */
+  readonly looks?: Looks | undefined;
 };
 
 export { LearnerMistake };

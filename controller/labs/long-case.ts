@@ -23,7 +23,7 @@ export type LongCase = {
 
 /** What went wrong in a long case. */
 export type Finding = Pick<Failure, "problem" | "story"> &
-  Partial<Pick<Failure, "picture" | "figures" | "recording" | "isStorm" | "place">>;
+  Partial<Pick<Failure, "picture" | "figures" | "recording" | "play" | "isStorm" | "place">>;
 
 /** The data needed to repeat a long case: its index and its size. */
 type Again = { readonly long: number; readonly size: number };

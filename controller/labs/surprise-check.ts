@@ -39,6 +39,7 @@ export type SurpriseSetting = {
   /** A node's card on the table. Default: what its clients see. */
   readonly cardOf?: WorldRecordingSettings["cardOf"];
   readonly client?: WorldRecordingSettings["client"];
+  readonly hidesAnswers?: boolean;
   /** The learner's line that caused a change in what clients see. Default: unknown. */
   readonly placeOfView?: (moment: Extract<Moment, { kind: "view" }>) => string | null;
 };
@@ -62,6 +63,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
   const looks = {
     cardOf: setting.cardOf ?? cardOfView(first.view),
     client,
+    hidesAnswers: setting.hidesAnswers,
     separatesClients: first.view === undefined,
   };
   const caseOf = ({ seed, small = 0 }: Omit<Again, "surprises">): SmallCase =>
@@ -114,7 +116,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
 
   function record(learner: Learner, run: SmallRun, again: Again) {
     const small = caseOf(again);
-    const witness = worldRecordingOf(learner, { ids: small.ids, ...looks });
+    const witness = worldRecordingOf(learner, { ids: small.ids });
     if (witness === undefined) return undefined;
     const onMoment = (moment: Moment): void => {
       for (const sentence of sentencesOf(run, moment)) {
@@ -168,6 +170,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     runAgain,
     playing: {
       usual: { ids: first.ids },
+      looks,
       rulesOf: (learner) => ({ ...looks, ...smallRules(programOf(learner, false), first, setting.byHand) }),
     },
     ...(draw !== undefined && { trySeed }),

@@ -58,7 +58,7 @@ describe.skipIf(lacksBrowser)("a lab as a debugger", () => {
     await button(page, "Undo").waitFor();
     const position = await page.locator(".step-slider").textContent();
     await replaceCode(page, elect);
-    await settled(page, "No safety check has failed");
+    await settled(page, "Your code still fails");
     await part(page, "sent").getByText("voteGranted: true").waitFor();
     expect(await page.locator(".step-slider").textContent()).toBe(position);
     await expectOneScreen(page);

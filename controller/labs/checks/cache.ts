@@ -65,14 +65,15 @@ export function cacheCheck(promise: keyof typeof judges): Check {
     const recording = recordingOf(learner, ["n1", "n2", "n3"]);
     const run = runOf(learner, shopCase);
     if ("stop" in run) return failureOfStop(recording, shopCase, run);
+    if (recording !== undefined) record(recording, shopCase, run);
     const problem = judges[promise](run);
     if (problem === null) return null;
     const story = plainStory(storyOf(shopCase, run));
-    if (recording !== undefined) record(recording, shopCase, run);
     return { problem, found: "the same case as before", ...tableOf(shopCase, run), story, recording, again };
   };
   return {
     repeat,
+    usualCase: usual,
     runAgain: (learner, again) => runRule(learner, again as ShopCase),
     search(learner) {
       const failed = firstFailure(cases, "case", (each) => repeat(learner, each));

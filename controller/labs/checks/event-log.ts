@@ -2,6 +2,7 @@
 
 import { type Pictured, pictured, picturedLogs } from "../../report/labs/figure.ts";
 import { lined, type Recording } from "../../report/trace/recording.ts";
+import type { Trace } from "../../report/trace/trace.ts";
 import { type Check, type Failure, plainStory } from "../check.ts";
 import { type Learner, LearnerMistake } from "../learner.ts";
 import { Caller, orStop, Stop } from "../scenes/caller.ts";
@@ -84,11 +85,22 @@ function cellsCheck(
   };
   return {
     repeat,
+    tracePassed,
     search(learner) {
       const failure = repeat(learner);
       return { summary: failure?.found ?? summary, failure };
     },
   };
+}
+
+/** Shows the learner's fault for one cell that can lose records. */
+function tracePassed(learner: Learner): Trace | undefined {
+  const cell: Cell = { acks: 1, minIsr: 1 };
+  const recording = recordingOf(learner, replicas);
+  const fault = faultOf(learner, cell);
+  if (recording === undefined || fault === null || fault.stop !== null) return undefined;
+  playFault(cell, fault.steps, { recording, places: fault.places });
+  return recording.end("The run for acks=1 and minIsr1 ends here.");
 }
 
 function cellsOf(acks: Cell["acks"]): readonly Cell[] {

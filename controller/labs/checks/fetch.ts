@@ -97,6 +97,7 @@ export function fetchCheck(isComplete: boolean): Check {
   }
   const small: Check = {
     repeat,
+    usualCase: 1,
     search(learner) {
       const failed = firstFailure(all, "scenario", (_, place) => repeat(learner, place));
       return failed ?? { summary: `holds in all ${count(all.length, "scenario")}, without an append`, failure: null };

@@ -45,6 +45,7 @@ export function leaseCheck(isLongest: boolean): Check {
   const repeat = (learner: Learner, again: Json) => failureOf(learner, again as LeaseCase, isLongest);
   return {
     repeat,
+    usualCase: { timeoutMs: 300, drift: 0.05, answerMs: 100 } satisfies LeaseCase,
     search(learner) {
       const failed = firstFailure(cases, "case", (each) => repeat(learner, each));
       return failed ?? { summary: `holds in all ${count(cases.length, "case")}`, failure: null };
@@ -83,18 +84,19 @@ function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Fail
   const endMs = (until - startedAt) / (1 - drift);
   const nextLeaderMs = timeoutMs / (1 + drift);
   const isWrong = isLongest ? endMs < nextLeaderMs * leastPart : endMs > nextLeaderMs + 0.001;
-  if (!isWrong) return null;
 
   const next = `${Number(nextLeaderMs.toFixed(1))} ms`;
   const end = endMs === Number.POSITIVE_INFINITY ? "never ends" : `ends after ${Number(endMs.toFixed(1))} ms`;
   const lease = `${answered} Its lease ${end}.`;
-  const outcome = isLongest
-    ? `Until ${next} have passed, no other node can lead.`
-    : `After ${next}, n2 is elected, and a client writes "new". Then a client reads at n1.`;
+  const outcome =
+    isLongest || !isWrong
+      ? `Until ${next} have passed, no other node can lead.`
+      : `After ${next}, n2 is elected, and a client writes "new". Then a client reads at n1.`;
   recording?.set("n1", lined('leads, has "old"', "has a lease that", end));
   recording?.tell(lease, answers);
-  if (isLongest) recording?.tell(outcome);
+  if (isLongest || !isWrong) recording?.tell(outcome);
   else if (recording !== undefined) recordStaleRead(recording, outcome);
+  if (!isWrong) return null;
   return {
     ...run,
     problem: isLongest

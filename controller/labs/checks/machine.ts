@@ -87,6 +87,7 @@ export function machineCheck(start: Start): Check {
         failure: null,
       };
     },
+    usualCase: { places: [0, 2, 3], before: start === "empty" ? 0 : 2 } satisfies Again,
     repeat: (learner, again) => failureOf(learner, start, again as Again, "the same case as before"),
   };
   return withLongCases(small, [manyAccounts(start), ...(start === "empty" ? [manyPayments] : [])]);

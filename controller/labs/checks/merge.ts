@@ -18,6 +18,7 @@ import {
   withUnusualTexts,
   yearMs,
 } from "../long-case.ts";
+import { mergeRules, usualMerge } from "../play/merge-rules.ts";
 import {
   type Action,
   createPair,
@@ -45,8 +46,10 @@ export function mergeCheck(name: TypeName): Check {
   const type = types[name];
 
   function failureOf(run: Run, again: Again, found: string): Failure | null {
-    const { problem, story, figure, recording } = run;
-    return problem === null ? null : { problem, found, ...pictured(figure), story, recording, again: again as Json };
+    const { problem, story, figure } = run;
+    return problem === null
+      ? null
+      : { problem, found, ...pictured(figure), story, play: run.play, again: again as Json };
   }
 
   function play(learner: Learner, nodes: number, steps: readonly Step[]): Run {
@@ -61,6 +64,7 @@ export function mergeCheck(name: TypeName): Check {
   }
 
   const small: Check = {
+    playing: { usual: usualMerge(name), rulesOf: (learner, played) => mergeRules(learner, name, played) },
     search(learner) {
       let runs = 0;
       let lists: (readonly Step[])[] = [[]];

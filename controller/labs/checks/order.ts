@@ -1,22 +1,14 @@
 /** Checks for logical clocks, and for causal delivery: a reply must not arrive before the message it answers. */
 
-import { isBefore, type Vector } from "../../../device/algorithms/clock/index.ts";
 import type { Json } from "../../../device/json.ts";
 import type { Body, Handlers, Node, Program } from "../../../device/node/index.ts";
-import { createRandom, type Random } from "../../../device/random.ts";
+import type { Random } from "../../../device/random.ts";
 import type { ClientRequest, Judge, SmallCase } from "../../../sim/nodes/surprises.ts";
 import { count, ordinal } from "../../base/words.ts";
 import { broadcastCase, broadcastJudge } from "../../check/workloads/broadcast-cases.ts";
-import {
-  type CausalEvent,
-  type ClockPromise,
-  checkClocks,
-  type StampedEvent,
-} from "../../check/workloads/clock-runs.ts";
+import type { StampedEvent } from "../../check/workloads/clock-runs.ts";
 import { broadcastNarrator } from "../../report/labs/broadcast-narrator.ts";
 import { type EventsFigure, type FigureEvent, pictured } from "../../report/labs/figure.ts";
-import { excerptOf, lined } from "../../report/trace/recording.ts";
-import type { TracedMessage } from "../../report/trace/trace.ts";
 import { type Check, type Failure, plainStory, type Sentence } from "../check.ts";
 import { Delivery, placeOfDelivery } from "../delivery.ts";
 import { beat } from "../judge/pulse.ts";
@@ -30,12 +22,13 @@ import {
   withRandomSteps,
   withUnusualTexts,
 } from "../long-case.ts";
+import { clockRules } from "../play/clock-rules.ts";
+import { askToSend, type Exchange, movesOf } from "../play/exchanges.ts";
 import { broadcastOffers } from "../play/small-rules.ts";
-import { Caller, type Instance, orStop, Stop } from "../scenes/caller.ts";
-import { type Reader, readJson, wrongResult } from "../scenes/results.ts";
+import { orStop, Stop } from "../scenes/caller.ts";
+import { type ClockName, Clocks, stampText } from "../scenes/clocks.ts";
 import { boardsOf } from "../scenes/scene.ts";
 import { ScriptedRun } from "../scenes/scripted-run.ts";
-import { recordingOf } from "../scenes/tracing.ts";
 import { surpriseCheck } from "../surprise-check.ts";
 import type { Letter } from "../types.ts";
 
@@ -48,57 +41,16 @@ const messagesMax = 4;
 /** A larger cluster, and those of its nodes that act: their names are easy to confuse. */
 const many = { ids: boardsOf(12), active: ["n1", "n2", "n11", "n12"] };
 
-/** The clock of n2 is 2 s slow. One second passes between two messages. */
-const slowMs = 2_000;
-const startMs = 10_000;
-
-/** A kind of clock: its guarantee, and how its timestamps are read and compared. */
-type ClockKind = {
-  readonly promise: ClockPromise;
-  readonly readStamp: Reader<Json>;
-  readonly isSmaller: (one: Json, other: Json) => boolean;
-};
-
-type ClockName = "lamport" | "vector";
-
-const clockKinds: Record<ClockName, ClockKind> = {
-  lamport: {
-    promise: "consistent",
-    readStamp(result, name) {
-      if (isNumeric(result)) return result;
-      throw wrongResult(name, result, "the timestamp, a number");
-    },
-    isSmaller: (one, other) => Number(one) < Number(other),
-  },
-  vector: {
-    promise: "exact",
-    readStamp(result, name) {
-      const isObject = typeof result === "object" && result !== null && !(result instanceof Map);
-      const counts = isObject ? Object.values(result) : null;
-      const isVector = counts !== null && counts.length <= countsMax && counts.every((each) => isNumeric(each ?? 0));
-      if (isVector) return readJson(result, name, "timestamp");
-      throw wrongResult(name, result, "the timestamp, with a number for each node, such as { n1: 2, n2: 1 }");
-    },
-    isSmaller: (one, other) => isBefore(one as Vector, other as Vector),
-  },
-};
-
-/** More than the events of any run, so a vector may even have a count for each event. */
-const countsMax = 1_000;
-
-function isNumeric(value: unknown): value is number | string {
-  return Number.isFinite(typeof value === "string" ? Number(value) : value);
-}
-
 /** Checks the clock that the learner exports as `name`, in all runs with up to four messages. */
 export function clockCheck(name: ClockName): Check {
   function repeat(learner: Learner, again: Json): Failure | null {
-    const { problem, figure, story, recording } = runEvents(learner, name, again as Sending[]);
+    const { problem, figure, story, play } = runEvents(learner, name, again as Sending[]);
     if (problem === null) return null;
-    return { problem, found: "the same case as before", story, recording, ...pictured(figure), again };
+    return { problem, found: "the same case as before", story, play, ...pictured(figure), again };
   }
   const small: Check = {
     repeat,
+    playing: { usual: { ids, given: ids.length }, rulesOf: (learner, play) => clockRules(learner, name, play) },
     search(learner) {
       let runs = 0;
       let lists: (readonly Sending[])[] = [[]];
@@ -122,16 +74,16 @@ export function clockCheck(name: ClockName): Check {
         node: `n${(at % 3) + 1}`,
         to: `n${((at + 1) % 3) + 1}`,
       }));
-      const { problem, story, recording, isStopped } = runEvents(learner, name, list);
+      const { problem, story, play, isStopped } = runEvents(learner, name, list);
       if (problem === null) return null;
       const text = `A message goes round from n1 to n2, n3 and n1, and is sent ${count(messages, "time")}.`;
-      return { problem, story: isStopped ? story : plainStory([text]), recording };
+      return { problem, story: isStopped ? story : plainStory([text]), play };
     },
   };
   const overtaking = withRandomSteps(20, drawSendings, (learner, list) => {
-    const { problem, story, recording } = runEvents(learner, name, list, many.ids);
+    const { problem, story, play } = runEvents(learner, name, list, many.ids);
     if (problem === null) return null;
-    return { problem, story: [...plainStory([`There are ${many.ids.length} nodes.`]), ...story], recording };
+    return { problem, story: [...plainStory([`There are ${many.ids.length} nodes.`]), ...story], play };
   });
   return withLongCases(small, [ring, overtaking]);
 }
@@ -143,96 +95,56 @@ function drawSendings(random: Random): readonly Sending[] {
   });
 }
 
-function startClock(
-  learner: Learner,
-  name: ClockName,
-  id: string,
-  nodes: readonly string[],
-  trueMs: () => number,
-): Instance {
-  const random = createRandom(id);
-  const node = {
-    id,
-    ids: nodes,
-    random: () => random.between(0, 2 ** 30) / 2 ** 30,
-    get nowMs() {
-      return trueMs() - (id === "n2" ? slowMs : 0);
-    },
-  };
-  return new Caller(learner, id).start(name, [node], ["tick", "receive"]);
-}
-
 /** Sends messages between new clocks. Returns what is wrong, a row for each node, and sentences. */
 function runEvents(learner: Learner, name: ClockName, list: readonly Sending[], nodes: readonly string[] = ids) {
   beat();
   learner.journal.clear();
-  const { promise, readStamp, isSmaller } = clockKinds[name];
-  let nowMs = startMs;
-  const clocks = new Map<string, Instance>();
-  const latest = new Map<string, CausalEvent>();
-  const stamped: StampedEvent[] = [];
+  const clocks = new Clocks(learner, name, nodes);
   const story: Sentence[] = [];
   const drawn: FigureEvent[] = [];
-  const recording = recordingOf(learner, nodes === ids ? ids : many.active);
-  recording?.tell("Each node starts with a new clock.");
+  const exchanges: Exchange[] = [];
 
-  /** Asks a node's clock for the timestamp of a sending, or of the arrival of `sent`. */
   function add(node: string, sent?: StampedEvent): StampedEvent {
-    const clock = clocks.get(node);
-    if (clock === undefined) throw new RangeError(`There is no node ${node}.`);
-    const stamp =
-      sent === undefined ? clock.call("tick", [], readStamp) : clock.call("receive", [sent.stamp], readStamp);
-    const causes = [latest.get(node), sent?.event].filter((event) => event !== undefined);
-    const event = { node, message: null, past: new Set(causes.flatMap((each) => [each, ...each.past])) };
-    latest.set(node, event);
-    stamped.push({ event, stamp });
-    drawn.push({ node, mark: sent === undefined ? "●" : "▶", text: textOf(stamp) });
-    recording?.set(node, lined("latest timestamp", textOf(stamp)));
-    return { event, stamp };
+    const stamped = clocks.stamp(node, sent);
+    drawn.push({ node, mark: sent === undefined ? "●" : "▶", text: stampText(stamped.stamp) });
+    return stamped;
   }
 
-  const arrived: TracedMessage[] = [];
   const arrivals = list.map((): (() => string)[] => []);
 
   function send({ node, to, delay = 0 }: Sending, at: number): void {
-    nowMs += 1_000;
+    const asking = askToSend(node, to);
+    exchanges.push(asking);
     const sent = add(node);
-    const sentText = textOf(sent.stamp);
-    const traced = { from: node, to, label: sentText, content: recording === undefined ? "" : excerptOf(sent.stamp) };
+    const sentText = stampText(sent.stamp);
     arrivals[Math.min(at + delay, list.length - 1)]?.unshift(() => {
-      arrived.push(traced);
+      exchanges.push({ arrivalOf: asking });
       const { stamp } = add(to, sent);
-      return `${to} receives ${delay === 0 ? "it" : `the message ${sentText} of ${node}`}: ${textOf(stamp)}.`;
+      return `${to} receives ${delay === 0 ? "it" : `the message ${sentText} of ${node}`}: ${stampText(stamp)}.`;
     });
     let text = `${node} sends a message: ${sentText}.`;
     try {
       for (const arrive of arrivals[at] ?? []) text += ` ${arrive()}`;
     } finally {
       story.push({ text, place: null });
-      const waiting = arrived.includes(traced) ? [] : [{ ...traced, isWaiting: true }];
-      recording?.tell(text, [...arrived.splice(0), ...waiting]);
     }
   }
 
   const stop = orStop(() => {
-    for (const id of nodes)
-      clocks.set(
-        id,
-        startClock(learner, name, id, nodes, () => nowMs),
-      );
+    for (const id of nodes) clocks.start(id);
     for (const [at, sending] of list.entries()) send(sending, at);
   });
   const isStopped = stop instanceof Stop;
-  const problem = isStopped ? stop.end({ story, recording }) : checkClocks(promise, stamped, isSmaller);
+  const problem = isStopped ? stop.end({ story }) : clocks.judge();
+  const active = nodes === ids ? ids : many.active;
+  const play = learner.tracedLines && {
+    ids: active,
+    given: nodes.length,
+    seed: 1,
+    moves: movesOf(active, "message", exchanges),
+  };
   const figure: EventsFigure = { kind: "events", nodes, events: drawn };
-  return { problem, isStopped, story, figure, recording };
-}
-
-function textOf(stamp: Json): string {
-  if (typeof stamp !== "object" || stamp === null) return String(stamp);
-  return `{${Object.entries(stamp)
-    .map(([id, number]) => `${id}: ${number}`)
-    .join(", ")}}`;
+  return { problem, isStopped, story, figure, play };
 }
 
 /** What the learner writes: `tellAll` is a broadcast of lab 14. No node dies and no message is lost. */

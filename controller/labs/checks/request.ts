@@ -37,6 +37,7 @@ export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = fal
     },
     narrator,
     client: "person",
+    hidesAnswers: true,
   });
   const restarts = surprises.includes("restarts");
   const ofPhone = mayRepeat || restarts ? [longCut(restarts), ordersInCut(restarts)] : [];

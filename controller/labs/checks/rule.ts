@@ -125,6 +125,7 @@ const smallCheck: Check = {
     });
     return failureOfScene(scene, problem, "the same scenario as before", again);
   },
+  usualCase: 0,
   trySeed: (learner, seed) => failureOfSeed(learner, (id) => rulesOf(learner, id), `${seed}`),
 };
 

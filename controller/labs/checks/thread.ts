@@ -115,6 +115,7 @@ export const allOrdersCheck = withLongCases(smallOrdersCheck, [contention]);
 
 /** If one thread stops at any step and never continues, the other one must still finish. */
 export const nonBlockingCheck: Check = {
+  usualCase: { stop: stepsMax, switches: [1] },
   search(learner) {
     for (let seed = 0; seed <= stoppedOrders; seed += 1) {
       const { switches, times } = seed === 0 ? { switches: [], times: 1 } : orderOf(seed);

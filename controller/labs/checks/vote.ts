@@ -41,6 +41,7 @@ export function voteCheck(elections: readonly Election[], isComplete: boolean): 
   }
   const small: Check = {
     repeat,
+    usualCase: 1,
     search(learner) {
       const failed = firstFailure(elections, "election", (_, place) => repeat(learner, place));
       return failed ?? { summary: `right in all ${count(elections.length, "election")}`, failure: null };

@@ -40,7 +40,7 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
       <To, Content>(send: (to: To, body: Content) => void) =>
       (to: To, body: Content) => {
         send(to, body);
-        origins.push(here(tracedLines !== undefined));
+        origins.push(here(tracedLines !== undefined && !journal.recording?.isLong));
       };
     const startTimer = node.after;
     const after: Node["after"] = (ms, then) => {

@@ -4,8 +4,13 @@ import type { Message } from "../../../device/node/index.ts";
 import { type Host, observer } from "../../../sim/nodes/node-host.ts";
 import type { Move } from "../../report/trace/play.ts";
 
+/** A message and a timer that are due together hold a clock back by this much. */
+const tieMs = 1;
+
 /** They run with the world's time, and jump ahead if a timer is fired early. */
 export class HandClock {
+  /** Whether a turn has seen them jump ahead, or stand still for a timer that is overdue. */
+  isSkewed = false;
   /** How far the monotonic clock is ahead of the world, and the wall clock ahead of that. */
   #aheadMs = 0;
   #wallAheadMs: number;
@@ -29,13 +34,15 @@ export class HandClock {
       turn: ({ atMs: worldMs, message }, done) => {
         if (message?.src === observer) return host.turn(inputOf(message), done);
         const clocks = recorded();
-        let atMs = clocks?.atMs ?? worldMs + this.#aheadMs;
+        const steadyMs = clocks?.atMs ?? worldMs + this.#aheadMs;
+        let atMs = steadyMs;
         if (message === null) atMs = Math.max(atMs, this.#wakeMs ?? 0);
         if (message === null || clocks !== undefined) this.#aheadMs = atMs - worldMs;
         // A timer that is overdue waits for a step of its own.
         else if (this.#wakeMs !== null) atMs = Math.min(atMs, this.#wakeMs - 1);
         if (clocks !== undefined) this.#wallAheadMs = clocks.clockMs - clocks.atMs;
         latestMs = Math.max(latestMs, atMs);
+        this.isSkewed ||= latestMs > steadyMs || latestMs < steadyMs - tieMs;
         host.turn(inputOf(message), (outcome) => {
           if ("error" in outcome) return done(outcome);
           this.#wakeMs = outcome.wakeMs;

@@ -77,6 +77,10 @@ export class Playground implements PlayedRun {
     return this.#pending.size === 0 && this.#nextEvent() === null;
   }
 
+  get skewed(): readonly string[] {
+    return this.ids.filter((id) => this.#clockOf(id).isSkewed);
+  }
+
   /** The actions that are possible now. */
   get choices(): Choices {
     const messages = [...this.#pending].filter(([, flight]) => !this.#passesAtOnce(flight));

@@ -4,6 +4,7 @@ import { groupBy } from "../../../device/lists.ts";
 import { type Body, errorCodes, type Program } from "../../../device/node/index.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
 import { stepOf } from "../../analysis/raft-story.ts";
+import { listed } from "../../base/words.ts";
 import { slackOf } from "../../check/raft/boots.ts";
 import { checkReports } from "../../check/raft/check-reports.ts";
 import { storeText } from "../../check/raft/commands.ts";
@@ -78,7 +79,7 @@ function labelOf(body: Body): string | undefined {
   return body.type === "read" ? requestLabel(body) : `${body.type} ${requestLabel(body)}`;
 }
 
-function review({ ids, world, calls: copies }: PlayedRun, stage: StageName): Violation | null {
+function review({ ids, world, calls: copies, skewed }: PlayedRun, stage: StageName): Violation | null {
   const calls = [...groupBy(copies, ({ client }) => client).values()].flatMap(callsOfClient);
   const checked = checkReports({
     nodes: ids,
@@ -89,7 +90,12 @@ function review({ ids, world, calls: copies }: PlayedRun, stage: StageName): Vio
     allowsCounting: stageNames.indexOf(stage) < stageNames.indexOf("figure-8"),
     hasRetries: isLaterStage(stage),
   });
-  return checked?.violation ? violationOf(checked.violation) : wrongAnswerIn(calls);
+  if (checked?.violation) return violationOf(checked.violation);
+  const wrong = wrongAnswerIn(calls);
+  if (wrong === null || skewed.length === 0) return wrong;
+  // The stages accept reads by lease, which are right only while the clocks are.
+  const caveat = `Your steps have skewed the clock of ${listed(skewed)}: a timer ran early or late. That excuses only a read by lease.`;
+  return { ...wrong, problem: `${caveat} ${wrong.problem}` };
 }
 
 /** However often a request is sent, it is one call. It has the last answer before the client's next request. */

@@ -38,6 +38,8 @@ export type PlayedRun = {
   readonly calls: readonly PlayedCall[];
   /** Whether no message is on its way, and no timer runs. */
   readonly isSettled: boolean;
+  /** The nodes whose clocks are wrong, because a timer was fired early or kept waiting. */
+  readonly skewed: readonly string[];
 };
 
 /** A request that has reached its node, and its first answer. */

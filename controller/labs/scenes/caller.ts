@@ -2,9 +2,10 @@
 
 import { capitalized, count } from "../../base/words.ts";
 import { lined, type Recording } from "../../report/trace/recording.ts";
+import type { TracedTurn } from "../../report/trace/trace.ts";
 import type { Sentence } from "../check.ts";
 import { sourceOf } from "../judge/border.ts";
-import { functionOf, type Learner, LearnerMistake, stopOf, withFunctions } from "../learner.ts";
+import { errorText, functionOf, type Learner, LearnerMistake, stopOf, withFunctions } from "../learner.ts";
 import { type Reader, valueText } from "./results.ts";
 
 type Callable = (...given: readonly unknown[]) => unknown;
@@ -81,15 +82,30 @@ export class Caller {
    * @param placeOf returns the line to show for an error that has none, such as that of a wrong result
    */
   step<Result>(describe: () => string, action: () => Result, placeOf = (): string | null => null): Result {
-    this.#learner.journal.begin(this.#node, describe);
-    this.#learner.journal.recording?.holdPrints();
+    const { journal } = this.#learner;
+    journal.begin(this.#node, describe);
+    journal.recording?.holdPrints();
     try {
-      return action();
+      const result = action();
+      if (journal.recording?.lacksLines) this.#noteCall(placeOf);
+      return result;
     } catch (error) {
       const { problem, sentence } = stopOf(this.#learner, error);
       const step = { text: capitalized(sentence.text), place: sentence.place ?? placeOf(), isStop: true };
+      this.#noteCall(placeOf, { error: { text: errorText(error), place: step.place } });
       throw new Stop(this.#node, capitalized(problem), step, error);
     }
+  }
+
+  /** In a trace with turns, each turn shows its first call, or the one that has failed. */
+  #noteCall(placeOf: () => string | null, outcome: Pick<TracedTurn, "error"> = {}): void {
+    const { recording, isMuted } = this.#learner.journal;
+    if (recording === undefined || isMuted) return;
+    const entered = this.#learner.takeEnteredLines();
+    // Only the place tells two functions with the same text apart.
+    const first = Number(placeOf()?.split(":").at(-1) ?? entered?.[0]);
+    const lines = entered && ([first, first + entered[1] - entered[0]] as const);
+    recording.noteCode({ ...outcome, ...(lines && { lines }) });
   }
 }
 

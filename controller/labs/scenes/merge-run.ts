@@ -2,18 +2,17 @@
 
 import { growOnlyCounter, observedRemoveSet } from "../../../device/algorithms/crdt/index.ts";
 import type { Json } from "../../../device/json.ts";
-import { type Node, startProgram, type Turns } from "../../../device/node/index.ts";
+import { type Body, type Node, startProgram, type Turns } from "../../../device/node/index.ts";
 import { shortened } from "../../base/words.ts";
 import type { EventsFigure, FigureEvent } from "../../report/labs/figure.ts";
-import { excerptOf, lined } from "../../report/trace/recording.ts";
 import type { Failure, Sentence } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { copyFromLearner, type Learner } from "../learner.ts";
+import { askToSend, type Exchange, movesOf } from "../play/exchanges.ts";
 import type { Counter, List, Mergeable } from "../types.ts";
 import { Caller, orStop, problemOfRun, Stop } from "./caller.ts";
 import { ignoreResult, numberReader, type Reader, readItems, readJson, wrongResult } from "./results.ts";
 import { boardsOf } from "./scene.ts";
-import { recordingOf } from "./tracing.ts";
 
 /** A person calls a method at a node, or `merge` with the name of the node whose copy arrives. */
 export type Step = readonly [node: string, method: string, ...given: (string | number)[]];
@@ -21,7 +20,8 @@ export type Step = readonly [node: string, method: string, ...given: (string | n
 /** A step without its node. */
 export type Action = readonly [method: string, ...given: (string | number)[]];
 
-type Value = number | string | readonly string[];
+/** What a copy shows. */
+export type Value = number | string | readonly string[];
 type Copy = Mergeable & { readonly value: () => Value };
 
 /** A data type that learners implement, with its reference model. */
@@ -44,7 +44,7 @@ type DataType = {
 export type TypeName = "counter" | "list" | "text";
 
 /** A different letter for each step of a run. Some are popular separators. */
-const alphabet = "abcdefghijkl 0:,|-AB.#mnopqrstuvwxyz";
+export const alphabet = "abcdefghijkl 0:,|-AB.#mnopqrstuvwxyz";
 export const letterOf = (number: number) => alphabet.charAt(number % alphabet.length);
 
 export const types: Record<TypeName, DataType> = {
@@ -148,7 +148,7 @@ export type Run = {
   readonly problem: string | null;
   readonly story: readonly Sentence[];
   readonly figure: EventsFigure;
-  readonly recording: Failure["recording"];
+  readonly play: Failure["play"];
   /** The steps that were possible after the last one. */
   readonly next: readonly Step[];
 };
@@ -161,7 +161,7 @@ type LearnersCopy = Copy & {
 };
 
 /** A node with the learner's copy and a correct one. */
-type Pair = { readonly node: Node; readonly copy: LearnersCopy; readonly model: Copy; value: Value };
+export type Pair = { readonly node: Node; readonly copy: LearnersCopy; readonly model: Copy; value: Value };
 
 /**
  * Takes the steps that `choose` returns, until it returns `undefined`. Then the cables are healed, and each node
@@ -183,9 +183,7 @@ export function runSteps(
   const pairs = new Map<string, Pair>();
   const events: FigureEvent[] = [];
   const story: Sentence[] = [];
-  const recording = recordingOf(learner, ids);
-  recording?.set("person");
-  recording?.tell("Each node starts with an empty copy.");
+  const taken: Exchange[] = [];
 
   const next = () => {
     const actions = [...pairs].flatMap(([id, { value }]) =>
@@ -194,7 +192,8 @@ export function runSteps(
     return story.length === 0 ? actions : [...actions, ...exchanges(ids)];
   };
 
-  const earlier: Sent[] = [];
+  /** The state after each edit. */
+  const earlier = new Map<Sent, Exchange>();
 
   function take(step: Step, late?: Sent): string | null {
     const [id, method, ...given] = step;
@@ -202,12 +201,14 @@ export function runSteps(
     if (pair === undefined) throw new RangeError(`There is no node ${id}.`);
     const before = pair.value;
     const other = method === "merge" ? pairs.get(String(given[0])) : undefined;
+    const asking = other ? askToSend(other.node.id, id) : { node: id, body: editRequest([method, ...given]) };
+    // An old copy has been on its way since its edit.
+    const edit = late && earlier.get(late);
+    taken.splice(edit ? taken.indexOf(edit) + 1 : taken.length, 0, asking);
+    if (other) taken.push({ arrivalOf: asking });
     const sender = late ?? (other && sentBy(other));
-    const { event, message } = sender === undefined ? editOf(type, step) : arrivalOf(id, sender, late !== undefined);
-    const note = (text: string) => {
-      story.push({ text, place: null });
-      recording?.tell(text, [{ ...message, ...(sender && { content: excerptOf(sender.state) }) }]);
-    };
+    const event = sender ? `${id} receives ${late ? "an old" : "the"} copy of ${sender.from}` : type.describe(step);
+    const note = (text: string) => story.push({ text, place: null });
     const stop = orStop(() => apply(pair, step, sender));
     if (stop instanceof Stop) {
       note(`${event}.`);
@@ -215,21 +216,19 @@ export function runSteps(
     }
     const shown = textOf(pair.value);
     events.push({ node: id, mark: sender === undefined ? "●" : "▶", text: shown });
-    recording?.set(id, { ...lined(`shows ${shown}`), state: stateTextOf(learner, pair) });
     note(`${event}. It shows ${shown}.`);
-    if (sender === undefined) earlier.push(sentBy(pair));
+    if (sender === undefined) earlier.set(sentBy(pair), asking);
     return problemOf(pair, before, sender, step);
   }
 
   let possible: readonly Step[] = [];
-  const problem = problemOfRun({ story, recording }, () => {
+  const problem = problemOfRun({ story }, () => {
     for (const id of ids) pairs.set(id, createPair(learner, name, id, all));
-    const filled = [...pairs.values()].find(({ value }) => sizeOf(value) !== 0);
-    if (filled !== undefined) {
-      const text = `${filled.node.id} starts. It shows ${textOf(filled.value)}.`;
-      story.push({ text, place: null });
-      recording?.tell(text);
-      return `${filled.node.id} shows ${textOf(filled.value)}, although a new copy has no ${type.unit}s.`;
+    for (const [id, pair] of pairs) {
+      const problem = problemOfNew(name, pair);
+      if (problem === null) continue;
+      story.push({ text: `${id} starts. It shows ${textOf(pair.value)}.`, place: null });
+      return problem;
     }
     for (let step = choose(next, 0); step !== undefined; step = choose(next, story.length)) {
       if (!isPossible(step, pairs.get(step[0])?.value ?? "")) return null;
@@ -238,7 +237,7 @@ export function runSteps(
     }
     possible = next();
     const current = story.length === 0 ? [] : exchanges(ids).map((step) => ({ step, late: undefined }));
-    const old = earlier.flatMap((late) =>
+    const old = [...earlier.keys()].flatMap((late) =>
       exchanges(ids)
         .filter(([, , from]) => from === late.from)
         .map((step) => ({ step, late })),
@@ -249,11 +248,12 @@ export function runSteps(
     }
     return null;
   });
-  return { problem, story, recording, figure: { kind: "events", nodes: ids, events }, next: possible };
+  const play = learner.tracedLines && { ids, given: nodes, seed: 1, moves: movesOf(ids, "copy", taken) };
+  return { problem, story, play, figure: { kind: "events", nodes: ids, events }, next: possible };
 }
 
 /** Takes a step on the learner's copy and on the correct one. */
-function apply(pair: Pair, [, method, ...given]: Step, sender: Sent | undefined): void {
+export function apply(pair: Pair, [, method, ...given]: Step, sender: Sent | undefined): void {
   const { copy, model } = pair;
   if (sender === undefined) {
     copy.edit(method, given);
@@ -265,25 +265,19 @@ function apply(pair: Pair, [, method, ...given]: Step, sender: Sent | undefined)
   pair.value = copy.value();
 }
 
-function editOf({ describe }: DataType, step: Step) {
-  const [to, ...action] = step;
-  return { event: describe(step), message: { from: "person", to, label: action.join(" ") } };
+/** An edit as a person's request to a node. */
+export function editRequest(action: Action): Body {
+  return { type: "edit", action };
 }
 
-function arrivalOf(to: string, { from }: Sent, isLate: boolean) {
-  return { event: `${to} receives ${isLate ? "an old" : "the"} copy of ${from}`, message: { from, to, label: "copy" } };
-}
-
-/** Only a traced run makes this call, so neither its prints nor its failure belong to the run. */
-function stateTextOf({ journal }: Learner, { copy }: Pair): string {
-  journal.isMuted = true;
-  const state = orStop(copy.state);
-  journal.isMuted = false;
-  return state instanceof Stop ? "cannot return its state" : `holds ${excerptOf(state)}`;
+/** What is wrong with a copy that has just started, or `null`. */
+export function problemOfNew(name: TypeName, { node, value }: Pair): string | null {
+  if (sizeOf(value) === 0) return null;
+  return `${node.id} shows ${textOf(value)}, although a new copy has no ${types[name].unit}s.`;
 }
 
 /** Whether a node that shows `value` has the position or item that a step needs, after other steps were left out. */
-function isPossible([, method, subject]: Step, value: Value): boolean {
+export function isPossible([, method, subject]: Step, value: Value): boolean {
   if (typeof subject === "number") return subject < sizeOf(value) + (method === "insert" ? 1 : 0);
   return method !== "remove" || (Array.isArray(value) && value.includes(subject));
 }
@@ -293,9 +287,10 @@ export function edited(text: string, [, method, position, letter = ""]: Step): s
 }
 
 /** What a node sends to the others, and what it shows at that time. */
-type Sent = { readonly from: string; readonly state: Json; readonly modelState: Json; readonly value: Value };
+export type Sent = { readonly from: string; readonly state: Json; readonly modelState: Json; readonly value: Value };
 
-function sentBy({ node, copy, model, value }: Pair): Sent {
+/** What a node would send now. */
+export function sentBy({ node, copy, model, value }: Pair): Sent {
   return { from: node.id, state: copy.state(), modelState: copyFromLearner(model.state(), "state"), value };
 }
 
@@ -344,7 +339,7 @@ function startNode(id: string, ids: readonly string[]): { readonly node: Node; r
 }
 
 /** What is wrong at a node after a step. `before` is its previous value; `sender` sent the copy that it merged. */
-function problemOf(
+export function problemOf(
   { node: { id }, model, value }: Pair,
   before: Value,
   sender: Sent | undefined,

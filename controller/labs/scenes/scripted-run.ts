@@ -8,7 +8,7 @@ import type { WorldRecording } from "../../report/trace/world-recording.ts";
 import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../learner.ts";
 import { type Finding, findingOf, yearMs } from "../long-case.ts";
-import { cardOfView, worldRecordingOf } from "./tracing.ts";
+import { worldRecordingOf } from "./tracing.ts";
 
 const yearUs = yearMs * 1_000;
 
@@ -20,6 +20,9 @@ const lateness = 1 / 1_000;
 
 /** Nodes that are not quiet after this many events never stop sending. */
 const eventsMax = 100_000;
+
+/** Each action of a user who takes over repeats all earlier moves. */
+const movesMax = 1_000;
 
 /** One run. */
 export class ScriptedRun {
@@ -43,7 +46,7 @@ export class ScriptedRun {
   constructor(learner: Learner, program: Program, ids: readonly string[], view: Body | null = null) {
     this.#ids = ids;
     this.#view = view;
-    this.#recording = worldRecordingOf(learner, { ids, cardOf: cardOfView(view) });
+    this.#recording = worldRecordingOf(learner, { ids, movesMax });
     this.world = new NodeWorld({
       ids,
       seed: 1,

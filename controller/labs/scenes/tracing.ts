@@ -18,6 +18,9 @@ import type { Rules } from "../play/rules.ts";
 const nodesMax = 13;
 const searchedMovesMax = 300;
 
+/** Ends the repetition of a run that cannot be shown, before it takes any time. */
+class TooManyNodes extends Error {}
+
 /** The trace of a failure, or without one of an ordinary run. That also stands in for a failure that cannot be shown. */
 export function traceOf(
   check: Check,
@@ -25,11 +28,13 @@ export function traceOf(
   failure: Pick<Failure, "problem" | "again" | "place" | "shownSteps"> | null,
 ): Trace | null {
   if (failure === null && check.playing !== undefined) return traceOfPlay(check, bundle, null);
-  const learner = tracedLearner(bundle);
+  const learner = tracedLearner(bundle, check.playing?.looks);
   const { journal } = learner;
-  if (failure === null) return journal.watch(() => check.tracePassed?.(learner)).result ?? null;
+  if (failure === null)
+    return journal.watch(() => check.tracePassed?.(learner) ?? traceOfUsualCase(check, learner)).result ?? null;
   const { problem, again, shownSteps: stepsMax } = failure;
-  const repeated = journal.watch(() => check.repeat(learner, again), { stepsMax }).result;
+  const repeated = journal.watch(() => repeatIfShown(check, learner, again), { stepsMax }).result;
+  if (repeated?.play !== undefined) return traceOfPlay(check, bundle, repeated.play);
   if (repeated?.recording === undefined) return traceOfPlay(check, bundle, null);
   const isSame =
     stepsMax !== undefined ||
@@ -41,6 +46,21 @@ export function traceOf(
   if (recording instanceof WorldRecording && recording.failure === null)
     recording.violation ??= firstViolation(check, bundle, recording.play, problem);
   return { ...recording.end(problem, failure.place), problem };
+}
+
+function repeatIfShown(check: Check, learner: Learner, again: Failure["again"]): Failure | null {
+  try {
+    return check.repeat(learner, again);
+  } catch (error) {
+    if (error instanceof TooManyNodes) return null;
+    throw error;
+  }
+}
+
+function traceOfUsualCase({ usualCase, repeat }: Check, learner: Learner): Trace | undefined {
+  if (usualCase === undefined) return undefined;
+  const failure = repeat(learner, usualCase);
+  return learner.journal.recording?.end(failure?.problem ?? "The run ends here.");
 }
 
 /** Many checks judge a run only at its end. The rules for playing find the turn at which the same problem arises. */
@@ -55,10 +75,10 @@ function firstViolation(check: Check, bundle: Bundle, play: Play, problem: strin
 export function traceOfPlay({ playing }: Check, bundle: Bundle, given: Play | null): Trace | null {
   if (playing === undefined) return null;
   const learner = tracedLearner(bundle);
-  const play = given ?? { ...playing.usual, seed: 1, moves: [{ kind: "run" }] };
+  const play = given ?? { seed: 1, moves: [{ kind: "run" }], ...playing.usual };
   return learner.journal.watch(() => {
     const playground = playgroundOf(learner, playing.rulesOf(learner, play), play);
-    if (given === null) sendFirstRequest(playground);
+    if (given === null && playing.usual.moves === undefined) sendFirstRequest(playground);
     return playground.end();
   }).result;
 }
@@ -83,8 +103,8 @@ function sendFirstRequest(playground: Playground): void {
   playground.take({ kind: "run" });
 }
 
-function tracedLearner(bundle: Bundle): Learner {
-  return Object.assign(loadLearner(bundle), { tracedLines: new Map() });
+function tracedLearner(bundle: Bundle, looks?: Looks): Learner {
+  return Object.assign(loadLearner(bundle), { tracedLines: new Map(), looks });
 }
 
 /** The recording that `create` returns, if the run is traced. It gets what the code prints from now on. */
@@ -101,8 +121,8 @@ export function recordingOf(learner: Learner, boards: readonly string[]): Record
 
 /** The same for a run of `sim/nodes`. */
 export function worldRecordingOf(learner: Learner, settings: WorldRecordingSettings): WorldRecording | undefined {
-  if (settings.ids.length > nodesMax) return undefined;
-  return ifTraced(learner, () => new WorldRecording({ ...linesOf(learner), ...settings }));
+  if (learner.tracedLines && settings.ids.length > nodesMax) throw new TooManyNodes();
+  return ifTraced(learner, () => new WorldRecording({ ...linesOf(learner), ...settings, ...learner.looks }));
 }
 
 /** Cards that show what the nodes answer to `request`. */

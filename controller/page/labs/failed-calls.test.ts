@@ -137,7 +137,7 @@ test("given a rule that fails only in a long case, then the story has the calls 
 test("given a clock that prints, then the replay shows each line in the step of its call", () => {
   const program = "export const lamport = () => ({ tick() { BODY }, receive: () => 0 });";
   const { steps } = failureOf("lamport", program, 'console.log("tick"); return 1;');
-  expect(steps.find(({ prints }) => prints !== undefined)?.text).toMatch(/^n1 sends a message/);
+  expect(steps.find(({ prints }) => prints !== undefined)?.text).toMatch(/^n1 receives "send to n2"/);
 });
 
 /** Also asserts that the failure has a case of its own, whose replay ends with the same problem. */
@@ -147,7 +147,9 @@ function failureOf(check: CheckName, program: string, body: string) {
   const result = grade(allChecks, bundle, [check], null);
   if ("problem" in result || result.failure === null) throw new Error(`No run fails: ${JSON.stringify(result)}`);
   const { failure } = result;
-  const { steps = [] } = traceOf(allChecks[check], bundle, failure) ?? {};
-  expect(steps.at(-1)?.text).toBe(failure.problem);
+  const { steps = [], problem } = traceOf(allChecks[check], bundle, failure) ?? {};
+  const { turn, text } = steps.at(-1) ?? {};
+  expect(turn === undefined ? text : problem).toBe(failure.problem);
+  if (turn?.error) expect(turn.error.place).toBe(failure.place);
   return { failure, steps };
 }

@@ -2,8 +2,12 @@ import { expect, test } from "vitest";
 import { allChecks, type CheckName } from "../../labs/checks.ts";
 import { grade } from "../../labs/grade.ts";
 import { answerTo } from "../../labs/judge/answer.ts";
+import { Playground } from "../../labs/play/playground.ts";
+import { raftRules } from "../../labs/play/raft-rules.ts";
+import { raftOf } from "../../programs/stages/raft.fixture.ts";
 import { Player } from "./player.ts";
 import { answerOf, bundleOf, labs, playAtRandom } from "./playing.fixture.ts";
+import { playedWords } from "./screen/played-words.ts";
 
 const playable = labs.flatMap(({ number, checks }) =>
   checks.slice(-1).flatMap(({ check }) => (allChecks[check].playing ? { number, check } : [])),
@@ -41,6 +45,8 @@ test.each(playable)("lab $number has an ordinary run, and no action accuses its 
 });
 
 test.each([
+  [15, "does-not-merge", "vector"],
+  [17, "removes-similar-items", "list"],
   [19, "votes-twice", "raft-elect"],
   [21, "keeps-its-own-value", "paxos-one-value"],
   [22, "guesses-abort", "transfer-network"],
@@ -70,6 +76,48 @@ test.each([
   expect(trace().problem).toMatch(problem);
   await edit(answerOf(lab));
   expect(trace().problem).toBeUndefined();
+});
+
+test("given a run that is stuck, then taking it over does not hide its failure", async () => {
+  const { player, trace } = await open("export default () => ({});", "raft-elect", { isGraded: true });
+  const { problem, steps } = trace();
+  await player.takeOver(steps.length - 1);
+  expect(trace().problem).toBeUndefined();
+  expect(playedWords(trace(), problem).text).toMatch(/still fails.*every node reports/);
+});
+
+test("given a Raft that reads by lease, then a stale read after early timers names the skewed clocks", () => {
+  const ids = ["n0", "n1", "n2"];
+  const rules = raftRules(raftOf({ hasNoOp: true, reads: "lease" }), ids, "split");
+  const playground = new Playground(rules, { ids, seed: 1, moves: [{ kind: "run" }, { kind: "run" }] });
+  const leaders = () => playground.recording.cards.filter(({ look }) => look === "strong").map(({ name }) => name);
+  const take = (action) => {
+    playground.take(action);
+    while (playground.choices.messages.length > 0) playground.take({ kind: "next" });
+  };
+  const ask = (node, at) => take(playground.choices.nodes[ids.indexOf(node)].requests[at].action);
+  const [old] = leaders();
+  expect(playground.skewed).toEqual([]);
+  take({ kind: "pull", node: old });
+  for (let at = 0; at < 200 && leaders().length < 2; at += 1)
+    take({ kind: "timer", node: ids.filter((id) => id !== old)[at % 2] });
+  const [successor] = leaders().filter((id) => id !== old);
+  ask(successor, 0);
+  ask(old, 1);
+  expect(playground.end().problem).toMatch(/skewed the clock.*lease.*linearizable/);
+});
+
+test("given two data types with the same method, then a turn has the lines of the one that ran", async () => {
+  const source = answerOf(17);
+  const { steps } = (await open(source, "text")).trace();
+  const first = source.split("\n").findIndex((line) => line.includes("function text"));
+  for (const { turn } of steps) expect(turn.lines[0]).toBeGreaterThan(first);
+});
+
+test("a long case of the first lab shows the person, and no answer to a tap", async () => {
+  const { steps } = (await open(answerOf(2, "wrong/never-acknowledges.patch"), "lost", { isGraded: true })).trace();
+  expect(steps[0].cards.map(({ name }) => name)).toEqual(["phone", "shop", "person"]);
+  expect(JSON.stringify(steps)).not.toContain("tap_ok");
 });
 
 test("given a check that judges only the end of a run, then the trace still ends at the violation", async () => {

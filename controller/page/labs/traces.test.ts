@@ -3,6 +3,7 @@ import { allChecks, type CheckName } from "../../labs/checks.ts";
 import { grade } from "../../labs/grade.ts";
 import { traceOf } from "../../labs/scenes/tracing.ts";
 import { readTabLabs } from "../lab-files.ts";
+import { bundleOf } from "./playing.fixture.ts";
 import { translate } from "./translate.ts";
 
 const labs = readTabLabs().filter(({ needsTerminal }) => !needsTerminal);
@@ -28,6 +29,12 @@ test.each(labs)("lab $number has a trace for its starting file and for its quest
       );
     }
   }
+});
+
+test.each(labs)("lab $number shows a run of its answer", ({ answer, checks }) => {
+  const trace = traceOf(allChecks[checks.at(-1).check], bundleOf(answer), null);
+  expect(trace.steps.length).toBeGreaterThan(3);
+  expect(trace.problem).toBeUndefined();
 });
 
 test("a schedule that passes has the logs after each line, and names the nodes that refuse a vote", () => {

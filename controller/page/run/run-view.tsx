@@ -92,6 +92,7 @@ export function RunPanes({ cursor, player, isStale = false, cover }: RunPanesPro
             type="button"
             class={trace.problem === undefined && !isTakenOver ? "run-button" : ""}
             aria-disabled={!isTakenOver && !canTakeOver}
+            title={isTakenOver || canTakeOver || isStale ? undefined : "This run is long. Choose an earlier step."}
             onClick={() => (isTakenOver ? player.leave() : canTakeOver && player.takeOver(at))}
           >
             {isTakenOver ? "Back to the check" : "Take over here"}

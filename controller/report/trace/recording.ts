@@ -34,6 +34,11 @@ export class Recording {
     return this.#cards;
   }
 
+  /** Whether the run has become too long to look up the line of each message, which is slow. */
+  get isLong(): boolean {
+    return false;
+  }
+
   /** Changes a card for the following steps. An unknown name is a client's. */
   set(name: string, change: Partial<Card> = {}): void {
     if (!this.#cards.some((card) => card.name === name)) this.#cards = [...this.#cards, { name, kind: "client" }];
@@ -52,9 +57,15 @@ export class Recording {
     if (step?.turn !== undefined && !this.hasStopped) step.turn = { ...step.turn, ...code };
   }
 
-  /** Keeps the following prints for the next step, which can be described only after the code has run. */
+  /** Whether the latest step is a turn that does not name the learner's function yet. */
+  get lacksLines(): boolean {
+    const turn = this.steps.at(-1)?.turn;
+    return turn !== undefined && turn.lines === undefined;
+  }
+
+  /** Keeps the following prints for the next step, which can be described only after the code has run. A turn has its step already. */
   holdPrints(): void {
-    this.#held ??= [];
+    if (this.steps.at(-1)?.turn === undefined) this.#held ??= [];
   }
 
   /** Adds a printed line to the latest step, unless prints are held. */

@@ -28,6 +28,8 @@ export type Looks = {
   readonly separatesClients?: boolean;
   /** The name of the shared card. Default: `client`. */
   readonly client?: string | undefined;
+  /** Whether to leave out the answers to clients, because they come from the lab and say nothing. Default: no. */
+  readonly hidesAnswers?: boolean | undefined;
 };
 
 /** The seed is that of the world. Default: 1. */
@@ -36,6 +38,8 @@ export type WorldRecordingSettings = Looks &
   Partial<Pick<Play, "seed">> & {
     /** Whether the nodes are processes in real time, which send outside of turns. */
     readonly isRealTime?: boolean;
+    /** After so many moves, the run cannot be taken over, and its messages have no lines. Default: what a tape holds. */
+    readonly movesMax?: number;
   };
 
 /** In real time, what a node sends within this time of a step counts as part of that step. */
@@ -88,6 +92,10 @@ export class WorldRecording extends Recording implements Witness {
   /** The cables that are cut in any direction. */
   get cuts(): readonly string[] {
     return [...this.#cuts.keys()];
+  }
+
+  override get isLong(): boolean {
+    return this.#position().moveCount === undefined;
   }
 
   /** Repeats the run so far. */
@@ -250,6 +258,7 @@ export class WorldRecording extends Recording implements Witness {
   #showSending(flight: Flight): void {
     const { by, message } = flight;
     if (!this.#isNode(by) || message.body.type === "init_ok") return;
+    if (this.#settings.hidesAnswers && this.#clients.has(message.dest) && "in_reply_to" in message.body) return;
     const isDuplicate = this.#descriptions.has(message);
     const step = isDuplicate ? undefined : this.#unsent.get(by)?.[0];
     const sent = this.describe(flight);
@@ -303,7 +312,7 @@ export class WorldRecording extends Recording implements Witness {
 
   #position(): Pick<TraceStep, "moveCount"> {
     const moveCount = this.followed?.moves.length ?? this.tape.length;
-    return moveCount < movesMax ? { moveCount } : {};
+    return moveCount < (this.#settings.movesMax ?? movesMax) ? { moveCount } : {};
   }
 
   /** Shows the result of a turn from its step on. Other turns may have begun before its state was durable. */

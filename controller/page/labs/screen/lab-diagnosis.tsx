@@ -7,9 +7,7 @@ import { Place } from "../../run/place.tsx";
 import type { Attempt } from "../attempt.ts";
 import { withCode } from "../markdown.tsx";
 import type { TabLab } from "../tab-lab.ts";
-
-/** The diagnosis of a run that is taken over, and has no problem. */
-export const inControl = "You are in control: click a cable or a node. No safety check has failed in this run.";
+import { playedWords } from "./played-words.ts";
 
 type LabDiagnosisProps = {
   readonly attempt: Attempt;
@@ -33,14 +31,11 @@ export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
   const { mistake } = attempt;
   if (mistake !== null) return <Diagnosis kind="stops">{explained(mistake)}</Diagnosis>;
   if (player.isTakenOver.value) {
-    const { problem, skipped } = trace ?? {};
-    const usual = problem
-      ? "Edit your code to try a fix on this very run, or press Undo to act before it fails."
-      : "An edit replays these steps with your new code. Playing never changes your grade.";
-    const advice = <p>{skipped ? `After step ${skipped.step + 1}: ${skipped.text}` : usual}</p>;
+    const isGraded = result !== null && "results" in result && !attempt.isChecking.value;
+    const { kind, text, advice } = playedWords(trace ?? {}, isGraded ? (result.failure?.problem ?? null) : undefined);
     return (
-      <Diagnosis kind={problem === undefined ? "plain" : "fails"} advice={advice}>
-        {withCode(problem ?? inControl)}
+      <Diagnosis kind={kind} advice={<p>{advice}</p>}>
+        {withCode(text)}
       </Diagnosis>
     );
   }
@@ -59,10 +54,10 @@ export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
       </Diagnosis>
     );
   }
-  const isOrdinary = trace?.play !== undefined && trace.problem === undefined && !player.isBusy.value;
+  const isOtherRun = trace?.play !== undefined && trace.problem !== failure.problem && !player.isBusy.value;
   const advice = (
     <>
-      {isOrdinary && <p>This failure cannot be drawn, so you see an ordinary run. The details tell its story.</p>}
+      {isOtherRun && <p>This failure cannot be drawn, so you see another run. The details tell its story.</p>}
       {failure.absentFields?.slice(0, 2).map(({ text, place }) => (
         <p key={text}>
           Always undefined: {withCode(text)} <Place place={place} />

@@ -8,7 +8,8 @@ import { RunPanes } from "../../run/run-view.tsx";
 import { withCode } from "../markdown.tsx";
 import { Divider } from "../screen/divider.tsx";
 import { FailureDetails } from "../screen/failure-details.tsx";
-import { guaranteeOf, inControl } from "../screen/lab-diagnosis.tsx";
+import { guaranteeOf } from "../screen/lab-diagnosis.tsx";
+import { playedWords } from "../screen/played-words.ts";
 import { useFiles } from "./files.tsx";
 import type { OpenedTerminalRun } from "./open-run.ts";
 
@@ -18,6 +19,7 @@ export function TerminalView({ lab, run, player, tools }: OpenedTerminalRun) {
   const trace = "trace" in run ? run.trace : player.trace.value;
   const cursor = useCursor(trace ?? noTrace);
   const files = useFiles(run.files, tools, cursor.trace.steps[cursor.at]);
+  const played = playedWords(trace ?? {}, failure.problem);
   const advice = <p>{failure.rule ? withCode(`Check this rule. ${failure.rule}`) : guaranteeOf(failure, lab)}</p>;
   return (
     <main class="lab workbench">
@@ -40,7 +42,7 @@ export function TerminalView({ lab, run, player, tools }: OpenedTerminalRun) {
         <div class="outcome">
           <GoToLine.Provider value={files.goTo}>
             {player.isTakenOver.value ? (
-              <Diagnosis kind={trace?.problem ? "fails" : "plain"}>{withCode(trace?.problem ?? inControl)}</Diagnosis>
+              <Diagnosis kind={played.kind}>{withCode(played.text)}</Diagnosis>
             ) : (
               <Diagnosis kind="fails" advice={advice}>
                 {withCode(failure.problem)} <Place place={failure.place} />
