@@ -1,6 +1,6 @@
 /** Lays the cables between placed machines, in a wide picture. */
 
-import { ahead, type Curve, distance, type Pose, reversed, startOf } from "./geometry.ts";
+import { ahead, type Curve, distance, distanceToLine, type Pose, pointsOn, reversed, startOf } from "./geometry.ts";
 import { type Cable, isOut } from "./model.ts";
 import { type PlacedMachine, sortedBy } from "./seating.ts";
 
@@ -26,6 +26,7 @@ const plugLength = 14;
 /** How far a plug comes out. */
 const pullLength = 38;
 const asideMin = 16;
+const targetWidth = { min: 10, max: 26 };
 
 /** @param lane The room before a row, in which the cables between its machines hang. */
 export function placeCables(all: readonly Cable[], machines: readonly PlacedMachine[], lane: number) {
@@ -73,6 +74,17 @@ export function pulledOut(curve: Curve, length = pullLength): Curve {
   const x = curve[0].x + (aside < -0.1 ? -1 : 1) * Math.max(asideMin, Math.abs(aside));
   const y = plug.y - (Math.abs(plug.y - curve[0].y) < 1 ? 14 : 0);
   return [{ x, y }, ...rest];
+}
+
+/** For each cable, the width that takes a click. It ends halfway to the next cable, or a click on that one would cut this one. */
+export function targetWidthsOf(cables: readonly PlacedCable[]): readonly number[] {
+  const lines = cables.map(({ curve }) => pointsOn(curve));
+  return cables.map(({ curve }, at) => {
+    // Cables to one switch are closest in their flat middle.
+    const middle = startOf(curve, 0.5)[3];
+    const gaps = lines.toSpliced(at, 1).map((line) => distanceToLine(middle, line));
+    return Math.max(targetWidth.min, Math.min(targetWidth.max, ...gaps));
+  });
 }
 
 function opposite({ cable, own, other }: End): End {

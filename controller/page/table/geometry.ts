@@ -52,6 +52,17 @@ export function distance(one: Point, other: Point): number {
   return Math.hypot(one.x - other.x, one.y - other.y);
 }
 
+/** The shortest distance from a point to a line through points. */
+export function distanceToLine(point: Point, line: readonly Point[]): number {
+  const distances = line.map((to, at) => {
+    const from = line[at - 1] ?? to;
+    const [dx, dy] = [to.x - from.x, to.y - from.y];
+    const part = ((point.x - from.x) * dx + (point.y - from.y) * dy) / Math.max(1, dx * dx + dy * dy);
+    return distance(point, along(from, to, Math.max(0, Math.min(1, part))));
+  });
+  return Math.min(...distances);
+}
+
 /** Stands at one point, and looks at another. */
 export function poseOf({ x, y }: Point, to: Point): Pose {
   return { x, y, degrees: (180 / Math.PI) * Math.atan2(to.y - y, to.x - x) };

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { distance, grown, isWithin, overlap } from "./geometry.ts";
+import { targetWidthsOf } from "./cabling.ts";
+import { distance, distanceToLine, grown, isWithin, overlap, pointsOn } from "./geometry.ts";
 import { placeLabels } from "./labels.ts";
 import { placeCells } from "./log-columns.ts";
 import { place } from "./places.ts";
@@ -39,6 +40,16 @@ test.each(sizes)(
     }
   },
 );
+
+test.each(sizes)("at $width × $height, a click on the middle of a cable cuts no other cable", (size) => {
+  const { cables } = place(wire(named("board", 7)), size);
+  const widths = targetWidthsOf(cables);
+  for (const { name, curve } of cables) {
+    const middle = pointsOn(curve)[12];
+    const hit = cables.filter((other, at) => distanceToLine(middle, pointsOn(other.curve)) < widths[at] / 2);
+    expect(hit.map((cable) => cable.name)).toEqual([name]);
+  }
+});
 
 describe("given a split of two against three", () => {
   const wiring = wire(

@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useSize } from "../tab/size.ts";
 import { inTerm } from "../tab/theme.ts";
 import { CableShape } from "./cable.tsx";
+import { targetWidthsOf } from "./cabling.ts";
 import { Card } from "./card.tsx";
 import { around, type Box, overlap, pathOf, rectOf } from "./geometry.ts";
 import { Hardware } from "./hardware.tsx";
@@ -56,6 +57,7 @@ function Placed({
   const { notes, parcels } = placeLabels(places, data.messages);
   const homes = homesOf(places);
   const drawn = cables.filter(({ ends }) => !homes.some(({ names }) => ends.every((end) => names.includes(end))));
+  const targetWidths = targetWidthsOf(drawn);
   const px = (units: number): string => `${(units * scale).toFixed(1)}px`;
   const hasCard = ({ kind }: Machine): boolean => kind === "board" || kind === "client";
   const styleOf = (box: Box) => {
@@ -68,12 +70,12 @@ function Placed({
         {[...regionsOf(places), ...homes].map((box) => (
           <rect class="region" {...rectOf(box)} rx={13} />
         ))}
-        {drawn.map((cable) => {
+        {drawn.map((cable, at) => {
           const action = cable.look === "thin" ? null : cableAction?.(cable);
           return (
             <g key={cable.name} class={`cable ${cable.look}`} data-cable={cable.name} {...buttonOf(action)}>
               {action?.label && <title>{action.label}</title>}
-              <path class="target" d={pathOf(cable.curve)} />
+              <path class="target" d={pathOf(cable.curve)} stroke-width={targetWidths[at]} />
               <CableShape {...cable} />
             </g>
           );

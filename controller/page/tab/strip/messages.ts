@@ -2,10 +2,10 @@
 
 import { type Label, writeLabels } from "../../diagram/labels.ts";
 import { drawArrow } from "../../diagram/shapes.ts";
-import { fillDisc, type Line } from "../../diagram/sheet.ts";
+import { fillDisc } from "../../diagram/sheet.ts";
 import { fates, type MessageKind, messageKinds } from "../../film/film.ts";
 import { type FilmMessage, isFetch, isVote } from "../../film/film-message.ts";
-import type { Point } from "../../table/geometry.ts";
+import { distanceToLine, type Point } from "../../table/geometry.ts";
 import { colourOf } from "../theme.ts";
 import type { Slit } from "./disconnections.ts";
 import type { Drawing, PlacedView } from "./drawing.ts";
@@ -81,7 +81,7 @@ export function messageNear(view: PlacedView, point: Point, distanceMax: number)
   let nearest: { readonly row: number; readonly distance: number } | null = null;
   for (const message of messagesOf(view, first, end)) {
     if (message.isReply && !isClose(view)) continue;
-    const distance = Math.min(...routeOf(view, message, isClose(view)).map((line) => distanceTo(point, line)));
+    const distance = Math.min(...routeOf(view, message, isClose(view)).map((line) => distanceToLine(point, line)));
     if (distance < (nearest?.distance ?? distanceMax)) nearest = { row: message.row, distance };
   }
   return nearest?.row ?? null;
@@ -130,13 +130,6 @@ function messagesOf({ film, boards, nowUs }: PlacedView, first: number, end: num
     });
   }
   return found;
-}
-
-function distanceTo({ x, y }: Point, [from, to]: Line): number {
-  const [dx, dy] = [to.x - from.x, to.y - from.y];
-  const part = ((x - from.x) * dx + (y - from.y) * dy) / Math.max(1, dx * dx + dy * dy);
-  const along = Math.max(0, Math.min(1, part));
-  return Math.hypot(x - from.x - along * dx, y - from.y - along * dy);
 }
 
 /** A fetch begins with a dot on its sender's row. A lost message ends before the slit, with a red dot. */
