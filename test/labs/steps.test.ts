@@ -7,6 +7,7 @@ import { allChecks } from "../../controller/labs/checks.ts";
 import { grade } from "../../controller/labs/grade.ts";
 import { readLabs } from "../../controller/labs/lab-folders.ts";
 import { readProgram } from "../../controller/labs/lab-programs.ts";
+import { failureIn } from "../../controller/labs/session.ts";
 import { readInstructions } from "../../controller/labs/steps/read-instructions.ts";
 import { readSteps } from "../../controller/labs/steps/read-steps.ts";
 import { bundleWork } from "./diagnosis.ts";
@@ -60,5 +61,6 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
     const code = await bundleWork(lab, step);
     const result = "problem" in code ? code : grade(allChecks, code, checks, null);
     expect("problem" in result ? result : result.failure?.check).toBe(step.fails);
+    expect(failureIn(result)?.problem).toMatch(new RegExp(step.fields.get("expect") ?? ""));
   });
 });

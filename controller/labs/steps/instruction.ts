@@ -11,6 +11,8 @@ export type Instruction = {
   readonly text: string;
   /** What the picture of a run shows once that is done. */
   readonly lookFor: string | undefined;
+  /** A regular expression for the problem that remains after this step, because a later one solves it. */
+  readonly expected: string | undefined;
   /** Comes before the hints of the check. */
   readonly hint: string | undefined;
   /** The model's program with the changes of this step. If it has none, the function that already does the work. */

@@ -19,6 +19,7 @@ export function readInstructions(lab: Lab): readonly Instruction[] {
       title: fields.get("title") ?? check.name,
       text,
       lookFor: fields.get("look"),
+      expected: fields.get("expect"),
       hint: fields.get("hint"),
       code: shown === undefined ? listChanges(linesOf(previous), linesOf(program)) : listFunction(program, shown),
     };

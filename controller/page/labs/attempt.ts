@@ -38,6 +38,8 @@ export class Attempt {
   readonly exampleTrace = signal<Trace | null>(null);
   readonly player = new Player();
   readonly isChecking = signal(false);
+  /** The name of the check that is running, if they run one at a time. */
+  readonly progress = signal<string | null>(null);
   /** How many larger random cases the current code has passed. */
   readonly seeds = signal(0);
   /** The internal error that prevented the latest check or example. Reset when the next one begins. */
@@ -168,12 +170,15 @@ export class Attempt {
     this.#isGrading = true;
     setTimeout(() => void this.#showUngraded(version), this.player.isTakenOver.value ? 0 : ordinaryRunAfterMs);
     const grading = this.#session.grade({
-      onProgress: () => undefined,
+      onProgress: (name) => {
+        this.progress.value = name;
+      },
       isCancelled: () => version !== this.#version,
       onEarlyFailure: (early) => this.#show(early),
     });
     const result = await grading.finally(() => {
       this.#isGrading = false;
+      this.progress.value = null;
     });
     if (version !== this.#version) return;
     this.#show(result);

@@ -7,10 +7,10 @@ anyLanguage: { library: ../../guide/own-node/adrift.py, protocol: protocol.md }
 
 question:
   text: |
-    The nodes of this lab count from n0, as in Maelstrom, the test tool whose protocol they speak.
+    In this lab you write Raft, one small step at a time. First, look at someone else's, on the nodes n0, n1 and n2.
 
-    A Raft has a single mistake. When a follower receives entries, it cuts its log after the entry before them, and appends them.
-    Figure 2 says to cut only at an entry that conflicts.
+    It has a single mistake. A follower that receives entries from index 5 on first deletes its own from index 5 on, and then appends
+    the new ones. A correct Raft deletes entries only if they conflict with the new ones.
 
     There is one leader, and no node crashes. Can a follower lose a committed entry?
   choices:
@@ -20,7 +20,7 @@ question:
   run: { program: wrong/cuts-on-late-append.patch, check: raft-replicate }
   answer: |
     Yes. Here a message was overtaken by the next one, so it had fewer entries than the follower had acknowledged. Clients would notice this only after a failover at
-    the wrong moment, so the bench checks your nodes' logs, and not only their answers. Each word of Figure 2 is there for such a reason.
+    the wrong moment, so the bench checks your nodes' logs, and not only their answers. Each rule of Raft is there for such a reason.
 
 checks:
   - check: raft-elect
@@ -29,7 +29,7 @@ checks:
     stage: { page: 1-elect.md, answer: steps/elect }
     hints:
       - Which event makes a follower act when no message arrives? And which events must put that off?
-      - "Follow one election: the timer ends, the term rises, the node votes for itself, asks the others, and counts their answers. Print each step to standard error. Which one is missing?"
+      - "Follow one election: the timer ends, the term rises, the node votes for itself, asks the others, and counts their answers. Print each step: with `console.log`, or in another language to standard error. Which one is missing?"
       - "Begin each handler in the same way: if the message has a higher term, take it over, forget the vote, and become a follower. After that, act only on messages of the current term."
   - check: raft-replicate
     name: replicate
@@ -163,6 +163,5 @@ mistakes:
     hint: The leader found an entry of an older term on a majority. Before it commits an index, it must look at that entry's term.
 
 end: |
-  You have written Raft. It keeps Figure 3's five properties under cuts, crashes and a bad network. To see it on real processes or
-  cables, start this lab with `--bench local`, or with your rack. Lab 23 continues your code with retries and snapshots. `device/raft`
-  also has changes of members, and reads without the log.
+  You have written Raft. It never has two leaders in a term, and loses no committed entry, despite cuts, crashes and a bad network.
+  In a terminal, this lab also runs it as real processes, with `--bench local`. Lab 23 continues your code with retries and snapshots.

@@ -13,8 +13,8 @@ beforeEach(() => unstored.clear());
 function openLab() {
   const work = { lab, result: signal<Result | null>(null), source: "// changed", earlyNote: undefined };
   const guide = new Guide(work);
-  const fail = (check: CheckName): void => {
-    const failure = { check, problem: "", found: "", picture: [], story: [], prints: [], again: null };
+  const fail = (check: CheckName, problem = ""): void => {
+    const failure = { check, problem, found: "", picture: [], story: [], prints: [], again: null };
     work.result.value = { results: [], failure };
     guide.follow(work.result.value);
   };
@@ -27,6 +27,25 @@ test("given a stage that passes, then the next one begins, without its hint and 
   guide.toggle("code");
   fail("raft-replicate");
   expect([guide.instruction.title, guide.hint.value, guide.panel.value]).toEqual(["append requests", null, null]);
+});
+
+test("given two stages that pass at once, then both are named until one fails again", () => {
+  const { guide, fail } = openLab();
+  guide.choose(11);
+  fail("raft-restart");
+  expect(guide.passed.value).toEqual(["replicate", "split"]);
+  fail("raft-split");
+  expect(guide.passed.value).toEqual([]);
+});
+
+test("given a failure, then it is expected only before the step that solves it", () => {
+  const { guide, fail } = openLab();
+  fail("raft-elect", "TypeError");
+  expect(guide.isFailureExpected).toBe(false);
+  fail("raft-elect", 'n0 has no handler for "request_vote".');
+  expect(guide.isFailureExpected).toBe(true);
+  guide.choose(1);
+  expect(guide.isFailureExpected).toBe(false);
 });
 
 test("given an edit that breaks an earlier stage for a while, then the instruction and its hint stay", () => {

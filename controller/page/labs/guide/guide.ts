@@ -29,6 +29,8 @@ export class Guide {
   readonly panel = signal<Panel | null>(null);
   /** The hint on display. It stays while the learner tries it out, until the instruction changes. */
   readonly hint = signal<string | null>(null);
+  /** The names of the checks whose passing has led to the current instruction. */
+  readonly passed = signal<readonly string[]>([]);
   /** The first instruction of the check that failed in the latest grade; past the last one if none did. */
   readonly #failing = signal(0);
 
@@ -47,6 +49,13 @@ export class Guide {
   /** Whether the check of the current instruction passes. */
   get isDone(): boolean {
     return this.at.value < this.#failing.value;
+  }
+
+  /** Whether the code fails as the model's does after the current instruction. That does not prove the step right. */
+  get isFailureExpected(): boolean {
+    const { expected } = this.instruction;
+    const failure = failureIn(this.work.result.value);
+    return expected !== undefined && failure !== null && new RegExp(expected).test(failure.problem);
   }
 
   /** The hints for the current instruction, including those for common mistakes that fit the failure. */
@@ -92,14 +101,23 @@ export class Guide {
     const { failure } = result;
     const failing = failure ? instructions.findIndex(({ check }) => check === failure.check) : instructions.length;
     const hasAdvanced = failing > this.#failing.value;
+    if (failing < this.#failing.value) this.passed.value = [];
     this.#failing.value = failing;
     if (failing === 0 && this.at.value > 0 && isStartOf(lab, source)) this.choose(0);
-    else if (hasAdvanced && this.isDone) this.#show(Math.min(failing, instructions.length - 1));
+    else if (hasAdvanced && this.isDone) this.#advance(failing);
+  }
+
+  #advance(failing: number): void {
+    const { checks, instructions } = this.work.lab;
+    const done = new Set(instructions.slice(this.at.value, failing).map(({ check }) => check));
+    this.#show(Math.min(failing, instructions.length - 1));
+    this.passed.value = checks.filter(({ check }) => done.has(check)).map(({ name }) => name);
   }
 
   #show(at: number): void {
     this.at.value = at;
     this.hint.value = null;
+    this.passed.value = [];
     // Each step's code needs its own request.
     if (this.panel.value === "code") this.panel.value = null;
   }

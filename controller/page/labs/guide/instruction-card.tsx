@@ -1,5 +1,6 @@
 /** The current instruction of a lab, with the buttons for more help. */
 
+import { listed } from "../../../base/words.ts";
 import { StuckNote } from "../earlier-steps.tsx";
 import { Markdown, withCode } from "../markdown.tsx";
 import type { Guide, Panel } from "./guide.ts";
@@ -17,6 +18,9 @@ export function InstructionCard({ guide }: Props) {
   );
   return (
     <section class="instruction" aria-label="Instruction">
+      <div aria-live="polite">
+        <Passed guide={guide} />
+      </div>
       <Heading guide={guide} />
       <p>{withCode(text)}</p>
       {lookFor !== undefined && (
@@ -38,6 +42,13 @@ export function InstructionCard({ guide }: Props) {
       </div>
     </section>
   );
+}
+
+/** Says why the instruction has changed by itself. */
+function Passed({ guide }: Props) {
+  const names = guide.passed.value.map((name) => `"${name}"`);
+  if (names.length === 0 || guide.isDone) return null;
+  return <p class="just-passed">✓ Your code passes {listed(names)}. Here is your next task.</p>;
 }
 
 /** In a lab with stages, the steps of each stage are counted from 1. */

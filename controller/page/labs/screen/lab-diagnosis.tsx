@@ -5,18 +5,23 @@ import type { LabFailure } from "../../../labs/grade.ts";
 import { Diagnosis } from "../../run/diagnosis.tsx";
 import { Place } from "../../run/place.tsx";
 import type { Attempt } from "../attempt.ts";
+import type { Guide } from "../guide/guide.ts";
 import { withCode } from "../markdown.tsx";
 import type { TabLab } from "../tab-lab.ts";
 import { playedWords } from "./played-words.ts";
 
+const whenToGoOn =
+  'A later step solves this. Once you have written this one and see its "Look for", press "Next step".';
+
 type LabDiagnosisProps = {
   readonly attempt: Attempt;
+  readonly guide: Guide;
   /** The button for the details of a grade. */
   readonly more: ComponentChildren;
 };
 
 /** Code that does not run comes first, then a run that is taken over, then the grade. */
-export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
+export function LabDiagnosis({ attempt, guide, more }: LabDiagnosisProps) {
   const { lab, player } = attempt;
   const [result, fault, trace] = [attempt.result.value, attempt.fault.value, player.trace.value];
   const explained = ({ problem, place }: Pick<LabFailure, "problem" | "place">) => (
@@ -41,7 +46,12 @@ export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
   }
   if (result === null || "problem" in result || attempt.isRunAhead) {
     const meanwhile = trace && (trace.problem ?? "Meanwhile, this is an ordinary run of your code.");
-    return <Diagnosis kind="waits">The checks are running. {meanwhile}</Diagnosis>;
+    const advice = attempt.progress.value !== null && <p>Now checking "{attempt.progress.value}".</p>;
+    return (
+      <Diagnosis kind="waits" advice={advice}>
+        The checks are running. {meanwhile}
+      </Diagnosis>
+    );
   }
   const { failure } = result;
   if (failure === null) {
@@ -55,6 +65,8 @@ export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
     );
   }
   const isOtherRun = trace?.play !== undefined && trace.problem !== failure.problem && !player.isBusy.value;
+  const { isFailureExpected } = guide;
+  const rule = failure.rule === undefined ? guaranteeOf(failure, lab) : withCode(`Check this rule. ${failure.rule}`);
   const advice = (
     <>
       {isOtherRun && <p>This failure cannot be drawn, so you see another run. The details tell its story.</p>}
@@ -64,12 +76,13 @@ export function LabDiagnosis({ attempt, more }: LabDiagnosisProps) {
         </p>
       ))}
       <p>
-        {failure.rule === undefined ? guaranteeOf(failure, lab) : withCode(`Check this rule. ${failure.rule}`)} {more}
+        {isFailureExpected ? whenToGoOn : rule} {more}
       </p>
     </>
   );
   return (
-    <Diagnosis kind="fails" advice={advice}>
+    <Diagnosis kind={isFailureExpected ? "plain" : "fails"} advice={advice}>
+      {isFailureExpected && "Expected at this step. "}
       {explained(failure)}
     </Diagnosis>
   );

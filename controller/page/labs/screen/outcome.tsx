@@ -6,6 +6,7 @@ import type { Grade } from "../../../labs/grade.ts";
 import { type Cursor, hasNodes, noTrace, useCursor } from "../../run/cursor.ts";
 import { RunPanes } from "../../run/run-view.tsx";
 import type { Attempt } from "../attempt.ts";
+import type { Guide } from "../guide/guide.ts";
 import { Figures } from "../figure-view.tsx";
 import { Markdown } from "../markdown.tsx";
 import type { LabEditor } from "../tools.ts";
@@ -16,10 +17,10 @@ import { guaranteeOf, LabDiagnosis } from "./lab-diagnosis.tsx";
 const aboutSurprises =
   "A surprise is a late or lost message, a crash or a restart. The check runs your code many times, with other surprises each time.";
 
-type OutcomeProps = { readonly attempt: Attempt; readonly editor: LabEditor | null };
+type OutcomeProps = { readonly attempt: Attempt; readonly guide: Guide; readonly editor: LabEditor | null };
 
 /** A run of nodes fills the column, and its details open in place of its pictures. Other runs have theirs below. */
-export function Outcome({ attempt, editor }: OutcomeProps) {
+export function Outcome({ attempt, guide, editor }: OutcomeProps) {
   const { player } = attempt;
   const isFaulty = attempt.fault.value !== null;
   const cursor = useCursor((!isFaulty && player.trace.value) || noTrace);
@@ -49,7 +50,7 @@ export function Outcome({ attempt, editor }: OutcomeProps) {
   );
   return (
     <>
-      <LabDiagnosis attempt={attempt} more={more} />
+      <LabDiagnosis attempt={attempt} guide={guide} more={more} />
       <RunPanes cursor={cursor} player={player} isStale={isStale} cover={isFull && isOpen && details} />
       {!isFull && details}
     </>

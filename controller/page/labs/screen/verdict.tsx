@@ -8,10 +8,11 @@ const signs = {
   holds: ["✓", "holds"],
   held: ["✓", "held before this change"],
   fails: ["✕", "fails"],
+  failed: ["✕", "failed before this change"],
   untried: ["·", "not tried yet"],
 } as const;
 
-/** The ticks stay while the code is checked or does not run, but lose their colour. */
+/** Ticks and crosses stay while the code is checked or does not run, but lose their colour. */
 export function Verdict({ attempt }: { readonly attempt: Attempt }) {
   const { checks } = attempt.lab;
   const [kind, words] = verdictOf(attempt);
@@ -43,7 +44,7 @@ export function Verdict({ attempt }: { readonly attempt: Attempt }) {
 /** The check that failed last time runs first. Those before it have no result yet, but held then. */
 function stateOf(result: Grade["results"][number] | undefined, isCurrent: boolean, isBeforeFailure: boolean) {
   if (result === undefined) return isBeforeFailure ? "held" : "untried";
-  if (!result.isPassed) return "fails";
+  if (!result.isPassed) return isCurrent ? "fails" : "failed";
   return isCurrent ? "holds" : "held";
 }
 

@@ -85,7 +85,7 @@ export function Workbench({ attempt }: { readonly attempt: Attempt }) {
         <HelpPanel guide={guide} />
         <div class={player.isBusy.value ? "outcome recording" : "outcome"} hidden={showsHelp}>
           <GoToLine.Provider value={goTo}>
-            <Outcome attempt={attempt} editor={editor} />
+            <Outcome attempt={attempt} guide={guide} editor={editor} />
           </GoToLine.Provider>
         </div>
       </section>
