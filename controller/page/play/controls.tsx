@@ -32,7 +32,7 @@ export function PlayControls({ choices, onAct, children }: ControlsProps) {
       <div class="play-messages">
         <b>Messages</b>
         {messages.length === 0 && (
-          <i>{choices ? "None is on its way." : "The run ends here. Go back to try something else."}</i>
+          <i>{choices ? "No message is on its way." : "The run ends here. Go back to try something else."}</i>
         )}
         {messages.map((message) => (
           <MessageActions key={message.id} message={message} allowsRepeats={allowsRepeats} onAct={onAct} />

@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals-core";
 import { beforeEach, expect, test } from "vitest";
 import type { CheckName } from "../../../labs/checks.ts";
-import type { Result } from "../../../labs/session.ts";
+import { gradeAfterTrials, type Result } from "../../../labs/session.ts";
 import { readTabLabs } from "../../lab-files.ts";
 import { unstored } from "../../tab/progress.ts";
 import { Guide } from "./guide.ts";
@@ -15,7 +15,7 @@ function openLab() {
   const guide = new Guide(work);
   const fail = (check: CheckName, problem = ""): void => {
     const failure = { check, problem, found: "", picture: [], story: [], prints: [], again: null };
-    work.result.value = { results: [], failure };
+    work.result.value = gradeAfterTrials(lab, failure);
     guide.follow(work.result.value);
   };
   return { work, guide, fail };

@@ -2,6 +2,7 @@
 
 import { signal } from "@preact/signals-core";
 import { useEffect, useMemo } from "preact/hooks";
+import type { Grade } from "../../../labs/grade.ts";
 import { hintsFor } from "../../../labs/hint.ts";
 import { failureIn, type Result } from "../../../labs/session.ts";
 import type { Instruction } from "../../../labs/steps/instruction.ts";
@@ -104,14 +105,16 @@ export class Guide {
     if (failing < this.#failing.value) this.passed.value = [];
     this.#failing.value = failing;
     if (failing === 0 && this.at.value > 0 && isStartOf(lab, source)) this.choose(0);
-    else if (hasAdvanced && this.isDone) this.#advance(failing);
+    else if (hasAdvanced && this.isDone) this.#advance(failing, result);
   }
 
-  #advance(failing: number): void {
+  #advance(failing: number, { results }: Grade): void {
     const { checks, instructions } = this.work.lab;
     const done = new Set(instructions.slice(this.at.value, failing).map(({ check }) => check));
     this.#show(Math.min(failing, instructions.length - 1));
-    this.passed.value = checks.filter(({ check }) => done.has(check)).map(({ name }) => name);
+    // An early failure comes without the results of the checks before it.
+    const graded = new Set(results.map(({ check }) => check));
+    this.passed.value = checks.filter(({ check }) => done.has(check) && graded.has(check)).map(({ name }) => name);
   }
 
   #show(at: number): void {

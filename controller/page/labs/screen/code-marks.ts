@@ -37,7 +37,10 @@ export function handlerOf({ turn, place }: TraceStep): RunMarks["handler"] {
 export function exceptionOf(step: TraceStep | undefined): RunMarks["exception"] {
   const { node, error } = step?.turn ?? {};
   const place = error?.place ?? step?.place;
-  return error && place ? { line: lineOf(place), text: `${node} threw here: ${error.text}` } : null;
+  if (!error || !place) return null;
+  // A missing handler has no line, so its place is where the message was sent.
+  const lead = error.text.startsWith(`${node} has no handler`) ? "Sent here, but" : `${node} threw here:`;
+  return { line: lineOf(place), text: `${lead} ${error.text}` };
 }
 
 /** The line of the comment that tells the learner where to begin in a long file; 0 if there is none. */
