@@ -77,6 +77,8 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
           origin.step.sent.push({ ...origin, message: sent });
           tracedLines?.set(excerptOf([sent.src, sent.dest, sent.body]), origin.place);
         }
+        if (!journal.isMuted)
+          journal.recording?.noteCode({ timerMs: turn.wakeMs === null ? null : turn.wakeMs - atMs });
         return turn;
       } catch (error) {
         if (!isOver) history.stop = { step, error, lastCall: learner.lineOfLastCall() };

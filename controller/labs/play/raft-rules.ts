@@ -52,7 +52,7 @@ export function raftRecording(failure: StageFailure, looks: Looks): WorldRecordi
 
 /** How the nodes and messages of one run are shown. */
 export function raftLooks(ids: readonly string[]): Looks {
-  return { cardOf: reportedCards(ids), labelOf };
+  return { cardOf: reportedCards(ids), labelOf, summarize: entrySummary };
 }
 
 /** Where the trace of a failing run ends; `null` if it ends with the run. */
@@ -77,6 +77,12 @@ function labelOf(body: Body): string | undefined {
   if (body.type === "error") return body["code"] === errorCodes.keyDoesNotExist ? "no value" : `error ${body["code"]}`;
   if (storeText({ body }) === null) return undefined;
   return body.type === "read" ? requestLabel(body) : `${body.type} ${requestLabel(body)}`;
+}
+
+function entrySummary(item: unknown): string | undefined {
+  const { term, command } = Object(item);
+  const isEntry = typeof term === "number" && typeof command?.body?.type === "string";
+  return isEntry && storeText(command) !== null ? `term ${term}, ${requestLabel(command.body)}` : undefined;
 }
 
 function review({ ids, world, calls: copies, skewed }: PlayedRun, stage: StageName): Violation | null {

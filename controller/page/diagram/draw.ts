@@ -92,9 +92,11 @@ function drawRows({ canvas, theme, rows, x, now, width, height }: Sheet): void {
 function drawMessage(sheet: Sheet, arrow: PlacedArrow): void {
   const { canvas, theme } = sheet;
   const { line, fate, isReply = false } = arrow;
-  const [, tip] = line;
+  const [start, tip] = line;
   const colour = colourOfArrow(sheet, arrow);
-  drawArrow(sheet, [line], { ...strokeOf(arrow), colour, isReply, hasHead: fate === "arrived" });
+  const rise: Line = [{ x: start.x, y: yOf(sheet, arrow.from) }, start];
+  const lines = arrow.from === arrow.to ? [rise, line] : [line];
+  drawArrow(sheet, lines, { ...strokeOf(arrow), colour, isReply, hasHead: fate === "arrived" });
   if (fate === "lost") drawCross(sheet, tip, arrow.emphasis === "faint" ? faintRadius : tipRadius, theme.cut);
   if (fate === "travels") {
     fillDisc(canvas, tip.x, tip.y, tipRadius - 1, theme.paper);

@@ -50,7 +50,9 @@ export function openEditor(parent: HTMLElement, { label, source, isPlain, onChan
     },
     goTo(line) {
       const { from, to } = nearestLine(view, line);
-      view.dispatch({ selection: { anchor: from, head: to }, scrollIntoView: true });
+      // What a line sends or reads is mostly computed just above it.
+      const effects = EditorView.scrollIntoView(from, { y: "center" });
+      view.dispatch({ selection: { anchor: from, head: to }, effects });
       view.focus();
     },
     close: () => view.destroy(),

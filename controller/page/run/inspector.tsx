@@ -6,6 +6,8 @@ import type { Field, Trace, TracedMessage, TracedTurn, TraceStep } from "../../r
 import type { Cursor } from "./cursor.ts";
 import { Place } from "./place.tsx";
 
+const unfoldedLettersMax = 40;
+
 /** Its size is the same for all steps, so that the controls stay under the pointer. */
 export function Inspector({ cursor: { trace, at, isPlaying } }: { readonly cursor: Cursor }) {
   const step = trace.steps[at];
@@ -26,11 +28,11 @@ export function Inspector({ cursor: { trace, at, isPlaying } }: { readonly curso
 
 type TurnProps = { readonly step: TraceStep; readonly turn: TracedTurn; readonly trace: Trace };
 
-function Turn({ step: { prints = [], messages }, turn: { node, input, sent, saved, error }, trace }: TurnProps) {
+function Turn({ step: { prints = [], messages }, turn, trace }: TurnProps) {
+  const { node, input, sent, saved, timerMs, error } = turn;
+  const hasTimers = trace.steps.some((step) => typeof step.turn?.timerMs === "number");
   const hasPrints = trace.steps.some((step) => step.prints !== undefined);
   const noPrints = trace.processes ? "nothing to standard error" : "nothing; try console.log";
-  const isLost = ({ id }: TracedMessage) => messages.some((each) => each.id === id && each.loss !== undefined);
-  const receiverOf = (message: TracedMessage) => (isLost(message) ? `${message.to} (lost)` : message.to);
   const broadcasts = [...groupBy(sent, ({ content, place }) => `${place} ${content}`).values()];
   const isChanged = saved.some(({ before }) => before !== undefined);
   return (
@@ -44,12 +46,17 @@ function Turn({ step: { prints = [], messages }, turn: { node, input, sent, save
         </Part>
       </div>
       {error === undefined ? (
-        <Part title={`${node} sent`}>
-          {sent.length > 0 &&
-            broadcasts.map(
-              (all) => all[0] && <Message message={all[0]} way={`to ${all.map(receiverOf).join(", ")}`} />,
-            )}
-        </Part>
+        <div>
+          <Part title={`${node} sent`}>
+            {sent.length > 0 &&
+              broadcasts.map((all) => all[0] && <Message message={all[0]} way={`to ${receiversOf(all, messages)}`} />)}
+          </Part>
+          {hasTimers && timerMs !== undefined && (
+            <Part title="Next timer" otherwise="not set">
+              {timerMs !== null && `in ${Math.ceil(timerMs)} ms`}
+            </Part>
+          )}
+        </div>
       ) : (
         <Part title={`${node} threw`}>
           <samp class="thrown">{error.text}</samp>
@@ -63,6 +70,13 @@ function Turn({ step: { prints = [], messages }, turn: { node, input, sent, save
       </Part>
     </div>
   );
+}
+
+/** Names the receivers of a broadcast, and the copies that are lost at once. */
+function receiversOf(copies: readonly TracedMessage[], messages: readonly TracedMessage[]): string {
+  const isLost = ({ id }: TracedMessage) => messages.some((each) => each.id === id && each.loss !== undefined);
+  if (copies.length > 1 && copies.every(isLost)) return `${copies.map(({ to }) => to).join(", ")} (all lost)`;
+  return copies.map((copy) => (isLost(copy) ? `${copy.to} (lost)` : copy.to)).join(", ");
 }
 
 type PartProps = { readonly title: string; readonly otherwise?: string; readonly children: ComponentChildren };
@@ -85,19 +99,14 @@ function Message({ message, way }: { readonly message: TracedMessage; readonly w
   );
 }
 
-/** The items of lists come last, since they are long, and the changed ones first among them. */
+/** The items of lists come last, since they are long. The newest come first among them, since lists change at their end. */
 function Fields({ fields }: { readonly fields: readonly Field[] }) {
   const isItem = ({ name }: Field) => name.endsWith("]");
-  const items = fields.filter(isItem).sort((one, other) => Number("before" in other) - Number("before" in one));
+  const ordered = [...fields.filter((field) => !isItem(field)), ...fields.filter(isItem).reverse()];
   return (
     <div class="fields">
-      {fields
-        .filter((field) => !isItem(field))
-        .map((field) => (
-          <span key={field.name}>{fieldText(field)}</span>
-        ))}
-      {items.map((field) => (
-        <span key={field.name} class="item">
+      {ordered.map((field) => (
+        <span key={field.name} class={isItem(field) || isBulky(field) ? "folded" : undefined}>
           {fieldText(field)}
         </span>
       ))}
@@ -105,11 +114,22 @@ function Fields({ fields }: { readonly fields: readonly Field[] }) {
   );
 }
 
-function fieldText({ name, text, before }: Field) {
+/** Whether an unchanged value would push others out of sight. */
+function isBulky({ text, before }: Field): boolean {
+  return before === undefined && text.length > unfoldedLettersMax;
+}
+
+function fieldText({ name, text, summary, before }: Field) {
+  const value = (
+    <>
+      {summary && <span class="summary">{summary}</span>}
+      <span>{withBareKeys(text)}</span>
+    </>
+  );
   return (
     <>
       <i>{name}:</i> {before && <del>{withBareKeys(before)}</del>}{" "}
-      {before === undefined ? withBareKeys(text) : <ins>{withBareKeys(text) || "removed"}</ins>}
+      {before === undefined ? value : <ins>{text === "" ? "removed" : value}</ins>}
     </>
   );
 }

@@ -14,6 +14,8 @@ const travelMs = 400;
 const waitingShare = 0.3;
 /** A shorter run is not stretched further, so that its scale stays while it grows. */
 const diagramUnitsMin = 4;
+/** About as many entries fit on a card. */
+const cellsOfCard = 3;
 
 type ClusterProps = Pick<TableProps, "cableAction" | "cardAction"> & { readonly cursor: Cursor };
 
@@ -34,8 +36,8 @@ export function RunCluster({ cursor: { trace, at }, ...actions }: ClusterProps) 
     progress: waitingShare + (message.isWaiting ? 0 : (1 - waitingShare) * progress),
   }));
   const marked = step.turn && !step.turn.error ? [step.turn.node] : [];
-  const disputed = step.isCause ? /\bentry\s(\d+)/.exec(trace.problem ?? "")?.[1] : undefined;
-  const machines = cards.map((card) => titled(disputed === undefined ? card : withLogUpTo(Number(disputed), card)));
+  const disputed = step.isCause ? disputedEntry(trace.problem ?? "") : undefined;
+  const machines = cards.map((card) => titled(disputed === undefined ? card : withLogUpTo(disputed, card)));
   return <Table data={{ ...wire(machines, step.sides), messages }} marked={marked} {...actions} />;
 }
 
@@ -45,6 +47,13 @@ export function RunDiagram({ cursor: { trace, at, folds, go } }: { readonly curs
   const data = useMemo(() => diagramOf(steps, folds, at), [steps, at]);
   const end = Math.max(diagramUnitsMin, steps.at(-1)?.end ?? 0);
   return <Diagram data={data} now={steps[at]?.end ?? 0} end={end} onChoose={(time) => go(stepNear(steps, time))} />;
+}
+
+/** The highest index that a problem names, and that fits on a card together with the first one that it names. */
+function disputedEntry(problem: string): number | undefined {
+  const named = Array.from(problem.matchAll(/\bentry\s(\d+)/g), ([, index]) => Number(index));
+  const [first] = named;
+  return first === undefined ? undefined : Math.max(...named.filter((index) => index < first + cellsOfCard));
 }
 
 /** A card shows the end of its log. To show an earlier entry, all that follow it share one cell. */

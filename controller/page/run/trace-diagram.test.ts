@@ -7,9 +7,10 @@ import { answerOf, bundleOf } from "../labs/playing.fixture.ts";
 import { foldAt, foldsOf, stepBeside } from "./folding.ts";
 import { diagramOf, stepNear, timeSteps } from "./trace-diagram.ts";
 
-/** The model's ordinary run, or the failing run of a wrong answer, at its last step. */
-function runOf(lab: number, check: CheckName, wrong?: string) {
-  const bundle = bundleOf(answerOf(lab, wrong));
+/** The model's ordinary run, or the failing run of a wrong answer (a file, or a replacement), at its last step. */
+function runOf(lab: number, check: CheckName, wrong?: string | readonly [RegExp | string, string]) {
+  const source = typeof wrong === "object" ? answerOf(lab).replace(...wrong) : answerOf(lab, wrong);
+  const bundle = bundleOf(source);
   const failure = wrong === undefined ? null : grade(allChecks, bundle, [check], null).failure;
   const { trace } = answerTo({ kind: "trace", bundle, check, failure }, allChecks).answer;
   const folds = foldsOf(trace.steps, "news");
@@ -37,4 +38,33 @@ test("given a proposer that adopts the wrong value, then both of its promises st
   expect(words).toEqual(promises);
   expect(overlapsIn(texts)).toEqual([]);
   expect(data.marks.at(-1)).toMatchObject({ row: "n1", look: "error", label: 'decides "A"' });
+});
+
+test("given a coordinator that tells nobody its decision, then the turn that saves it is a cause", () => {
+  const { data } = runOf(22, "transfer-votes", [/waiting = new Set\(shards\);\s+send/, "send"]);
+  expect(data.marks.slice(-3)).toMatchObject([
+    { row: "n3", label: "locks its account" },
+    { row: "n1", label: "saves, sends nothing", emphasis: "strong" },
+    { row: "n1", label: "no timer left" },
+  ]);
+});
+
+test("given retries that end too early, then the last timer is a cause", () => {
+  const { steps, data } = runOf(22, "transfer-network", ["waiting.size > 0", "waiting.size > 1"]);
+  expect(steps[0].turn.timerMs).toBe(100);
+  expect(data.marks.at(-1)).toMatchObject({ look: "timer", label: "no timer left", emphasis: "strong" });
+});
+
+test("given a leader that skips an entry, then the entry that it sends instead can be read", () => {
+  const { steps } = runOf(19, "raft-replicate", ["log.slice(prevLogIndex)", "log.slice(nextIndex)"]);
+  const { input, saved } = steps.at(-1).turn;
+  const entry = expect.objectContaining({ summary: "term 1, k1=1" });
+  expect(input.fields).toContainEqual(entry);
+  expect(saved).toContainEqual(entry);
+});
+
+test("given nodes that restart at the same time, then each is down until its own step", () => {
+  const { steps, data } = runOf(19, "raft-restart", [/(votedFor = candidate;)\s+save\(\);/, "$1"]);
+  expect(steps.at(-1).cards.map(({ look }) => look)).toEqual(["off", "off", "plain"]);
+  expect(data.marks.at(-1)).toMatchObject({ look: "error", label: "restarts" });
 });

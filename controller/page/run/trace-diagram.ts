@@ -112,17 +112,30 @@ function labelOf({ label, fields = [] }: TracedMessage): string {
 }
 
 function marksOf(step: TraceStep, isViolation: boolean, isShown: boolean): readonly Pick<Mark, "look" | "label">[] {
-  const { turn, notes = [], prints = [] } = step;
+  const { turn, prints = [] } = step;
   const printed = prints.slice(-1).map(({ text }) => ({ look: "print", label: text }) as const);
-  const subject = `${turn?.node} `;
-  const note = notes.findLast((each) => each.startsWith(subject) && (isShown || step.isCause));
-  const labelled = note === undefined ? {} : { label: note.slice(subject.length).replace(/ \(.*|\.$/, "") };
+  const label = isShown || step.isCause ? deedOf(step) : undefined;
+  const labelled = label === undefined ? {} : { label };
   if (turn?.error !== undefined) return [...printed, { look: "error", label: "threw" }];
   // If a run ends with its start, something is missing, and the node that started last is not to blame.
   if (turn?.input === "start" && step.atUs === 0) return [...printed, { label: "starts" }];
   if (isViolation) return [...printed, { look: "error", ...labelled }];
-  if (turn?.input === "timer") return [...printed, { look: "timer", ...(isShown && labelled) }];
-  return isShown || note !== undefined ? [...printed, labelled] : printed;
+  if (turn?.input === "timer")
+    return [...printed, { look: "timer", ...((isShown || turn.timerMs === null) && labelled) }];
+  return isShown || label !== undefined ? [...printed, labelled] : printed;
+}
+
+/** What a turn did and no arrow shows, in a few words. */
+function deedOf({ turn, place, notes = [] }: TraceStep): string | undefined {
+  if (turn === undefined) return undefined;
+  // Unless a line has done something, the notes of a start only list the state that was loaded.
+  if (turn.input === "start" && place === null) return "restarts";
+  const subject = `${turn.node} `;
+  const note = notes.findLast((each) => each.startsWith(subject));
+  if (note !== undefined) return note.slice(subject.length).replace(/ (\(|when ).*|\.$/, "");
+  if (turn.input === "timer" && turn.timerMs === null) return "no timer left";
+  const hasSaved = turn.saved.some(({ before }) => before !== undefined);
+  return hasSaved && turn.sent.length === 0 ? "saves, sends nothing" : undefined;
 }
 
 type State = Pick<Band, "look" | "label" | "tone"> | null;

@@ -27,7 +27,10 @@ export function upToViolation(steps: readonly TraceStep[], { atUs, evidence }: V
   return last < 0 ? marked : marked.slice(0, last + 1);
 }
 
-/** Marks the faults, the last step, those that are `told` in the story, and the turns whose messages led to a cause. */
+/**
+ * Marks the faults, the last step, those that are `told` in the story, the turns whose messages led to a cause, and
+ * those that saved the state on which a cause ran.
+ */
 export function withCauses(steps: readonly TraceStep[], told: WeakSet<TraceStep>): readonly TraceStep[] {
   const senders = new Map(steps.flatMap((step) => (step.turn?.sent ?? []).map(({ id }) => [id, step] as const)));
   const causes = new Set(steps.filter(({ isMoment, turn }) => isMoment && turn === undefined));
@@ -35,9 +38,23 @@ export function withCauses(steps: readonly TraceStep[], told: WeakSet<TraceStep>
   for (let hops = 0; hops <= hopsMax; hops += 1) {
     latest = [...new Set(latest.flatMap((step) => quorumOf(step, steps)))];
     for (const step of latest) causes.add(step);
-    latest = latest.flatMap(({ turn }) => (typeof turn?.input === "object" ? (senders.get(turn.input.id) ?? []) : []));
+    latest = latest.flatMap((step) => senders.get(triggerOf(step)?.id) ?? []);
+  }
+  const lastSaves = new Map<string, TraceStep>();
+  for (const step of steps) {
+    if (step.turn === undefined) continue;
+    const { node, saved } = step.turn;
+    if (saved.some(({ before }) => before !== undefined)) lastSaves.set(node, step);
+    const lastSave = lastSaves.get(node);
+    if (lastSave !== undefined && causes.has(step)) causes.add(lastSave);
   }
   return steps.map((step) => (causes.has(step) ? { ...step, isCause: true } : step));
+}
+
+/** The message whose arrival or loss is the step. */
+function triggerOf({ turn, messages }: TraceStep): TracedMessage | undefined {
+  if (turn === undefined) return messages[0];
+  return typeof turn.input === "object" ? turn.input : undefined;
 }
 
 /** A node acts on the last reply of a quorum. Adds each other sender's latest message of that type and term or ballot. */

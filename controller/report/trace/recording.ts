@@ -52,7 +52,7 @@ export class Recording {
   }
 
   /** Adds what the learner's code did to the turn of the latest step, if it has one. */
-  noteCode(code: Pick<TracedTurn, "lines" | "error">): void {
+  noteCode(code: Pick<TracedTurn, "lines" | "timerMs" | "error">): void {
     const step = this.steps.at(-1);
     if (step?.turn !== undefined && !this.hasStopped) step.turn = { ...step.turn, ...code };
   }

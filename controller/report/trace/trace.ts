@@ -61,6 +61,8 @@ export type TracedTurn = {
   readonly saved: readonly Field[];
   /** The first and the last line of the learner's function that ran, and its file if the program has several. */
   readonly lines?: readonly [first: number, last: number, file?: string];
+  /** The time until the node's next timer fires; `null` if none is set. Absent if that is unknown. */
+  readonly timerMs?: number | null;
   /** What it threw. Nothing of such a turn is sent or saved. */
   readonly error?: { readonly text: string; readonly place: string | null };
 };
@@ -70,6 +72,8 @@ export type Field = {
   readonly name: string;
   /** Empty if the turn has removed the field. */
   readonly text: string;
+  /** Stands for a long text, such as `term 2, k1=7` for an entry of a log. */
+  readonly summary?: string;
   /** Present if the turn has changed the field. Empty if it is new. */
   readonly before?: string;
 };

@@ -7,7 +7,7 @@ import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import { cableBetween, type Flight, type NodeEvent, type NodeWorld, type Witness } from "../../../sim/nodes/nodes.ts";
 import { stepOf as sentenceOfReport } from "../../analysis/raft-story.ts";
 import { listed, shortened } from "../../base/words.ts";
-import { fieldsOf } from "./fields.ts";
+import { fieldsOf, type Summarize } from "./fields.ts";
 import { upToViolation, type Violation, withCauses, withRoutine, withWaiting } from "./marks.ts";
 import type { Play } from "./play.ts";
 import { type Draft, excerptOf, lengthMax, lined, Recording, sidesWithout } from "./recording.ts";
@@ -22,6 +22,8 @@ export type Looks = {
   readonly savedOf?: (saved: Json) => Json;
   /** Replaces the usual label of a message. */
   readonly labelOf?: (body: Body) => string | undefined;
+  /** Shortens the items of lists in messages and saved states. */
+  readonly summarize?: Summarize;
   /** What a message says, and the line that has just sent it. Default: its body, and no line. */
   readonly sendingOf?: (message: Message) => { readonly body: Body; readonly place: string | null };
   /** Whether c1, c2 and so on each get a card. Default: they share one. */
@@ -123,18 +125,19 @@ export class WorldRecording extends Recording implements Witness {
       this.#clients.add(flight.by);
       this.set(received.from, lined(received.label));
     }
+    if (isFirst) this.set(node, { look: "plain" });
     const input = received ?? (isFirst ? "start" : "timer");
     const step = this.#begin(turnText(node, input, world.nowUs), world.nowUs, isFirst || isRequest, received);
-    step.turn = { node, input, sent: [], saved: fieldsOf(this.#saved.get(node) ?? null) };
+    step.turn = { node, input, sent: [], saved: fieldsOf(this.#saved.get(node) ?? null, this.#settings.summarize) };
     this.#unsent.get(node)?.push(step);
   }
 
   onSaved(world: NodeWorld, id: string): void {
     const step = this.catchUp(world) ? this.#unsent.get(id)?.shift() : undefined;
     if (step?.turn === undefined) return;
-    const { savedOf = (all: Json) => all, cardOf } = this.#settings;
+    const { savedOf = (all: Json) => all, cardOf, summarize } = this.#settings;
     const saved = savedOf(world.savedBy(id));
-    step.turn = { ...step.turn, saved: fieldsOf(saved, this.#saved.get(id) ?? null) };
+    step.turn = { ...step.turn, saved: fieldsOf(saved, summarize, this.#saved.get(id) ?? null) };
     step.isMoment ||= step.turn.saved.some(({ before }) => before !== undefined);
     this.#saved.set(id, saved);
     this.#current = step;
@@ -203,7 +206,7 @@ export class WorldRecording extends Recording implements Witness {
       to: this.#nameOf(String(message.dest)),
       label: shortened(this.#settings.labelOf?.(body) ?? labelOf(body), lengthMax.label),
       content: excerptOf(body),
-      fields: fieldsOf(fields),
+      fields: fieldsOf(fields, this.#settings.summarize),
       place,
       ...(Number.isSafeInteger(tone) && { tone: Math.abs(Number(tone)) }),
     };
@@ -221,10 +224,8 @@ export class WorldRecording extends Recording implements Witness {
     if (event.kind === "message") this.#showSending(event);
     else if (event.kind === "report" && step !== undefined) addNote(step, sentenceOfReport(event).text);
     else if (event.kind === "cut" || event.kind === "heal") this.#showCables(event);
-    else if (event.kind === "starts") {
-      this.set(event.node, { look: "plain" });
-      this.#unsent.set(event.node, []);
-    } else if (event.kind === "dies") {
+    else if (event.kind === "starts") this.#unsent.set(event.node, []);
+    else if (event.kind === "dies") {
       this.set(event.node, { look: "off" });
       this.#showFault(`${event.node} crashes.`, event.atUs);
     } else if (event.kind === "fails") {
