@@ -5,10 +5,13 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
+import { findLab } from "../../controller/labs/lab-folders.ts";
+import { readProgram } from "../../controller/labs/lab-programs.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
 import { root } from "../../site/documents.ts";
 import { button, launchBrowser, visit } from "../browser.fixture.ts";
+import { replaceCode } from "./editing.ts";
 
 const pictures = `${root}docs/pictures`;
 const frameMs = 80;
@@ -25,12 +28,8 @@ try {
   await button(election, "Plug in cable pi-1").waitFor();
   await election.screenshot({ path: `${pictures}/election.png` });
 
-  const lab = await visit(browser, `${address}labs.html#14`, [], { reducedMotion: "reduce" });
-  await button(lab, "neither").click();
-  await button(lab, "Change the code").click();
-  await lab.locator(".cm-content").waitFor();
-  await lab.locator(".tabletop .card").first().waitFor();
-  await lab.screenshot({ path: `${pictures}/lab.png` });
+  const viewport = { width: 1_280, height: 720 };
+  await photographLab(await visit(browser, `${address}labs.html#19`, [], { viewport, reducedMotion: "reduce" }));
 } finally {
   await browser.close();
   await server.close();
@@ -63,4 +62,15 @@ async function filmFirstScreen(page: Page): Promise<void> {
   const filter = "split[a][b];[a]palettegen=128[palette];[b][palette]paletteuse=dither=none";
   const input = ["-framerate", `${1_000 / frameMs}`, "-i", join(folder, "%d.png")];
   execFileSync("ffmpeg", ["-y", "-v", "error", ...input, "-lavfi", filter, `${pictures}/first-screen.gif`]);
+}
+
+/** Shows a Raft whose follower compares the previous entry before it has one. */
+async function photographLab(page: Page): Promise<void> {
+  const raft = readProgram(findLab("19"), "answer/raft.ts");
+  await page.locator("fieldset button").first().click();
+  await button(page, "Change the code").click();
+  await replaceCode(page, raft.replace("termAt(prevLogIndex) !==", "log[prevLogIndex - 1].term !=="));
+  await page.locator(".right[aria-busy=false] .problem", { hasText: "TypeError" }).getByRole("button").click();
+  await page.locator(".exception").waitFor();
+  await page.screenshot({ path: `${pictures}/lab.png` });
 }

@@ -119,7 +119,8 @@ function marksOf(step: TraceStep, isViolation: boolean, isShown: boolean): reado
   if (turn?.error !== undefined) return [...printed, { look: "error", label: "threw" }];
   // If a run ends with its start, something is missing, and the node that started last is not to blame.
   if (turn?.input === "start" && step.atUs === 0) return [...printed, { label: "starts" }];
-  if (isViolation) return [...printed, { look: "error", ...labelled }];
+  // A run that makes no progress ends at an arbitrary turn, which a bare mark would blame.
+  if (isViolation) return [...printed, { look: "error", label: label ?? "the run ends" }];
   if (turn?.input === "timer")
     return [...printed, { look: "timer", ...((isShown || turn.timerMs === null) && labelled) }];
   return isShown || label !== undefined ? [...printed, labelled] : printed;
