@@ -20,6 +20,6 @@ export type ScreenName = "start" | "gallery" | "story";
 export const startFile = "start.html";
 
 /** The address of a story's step. Steps count from 1. */
-export function storyLink(id: string, step = 1): string {
+export function storyLink(id: string, step: number | "end" = 1): string {
   return `#story/${id}/${step}`;
 }

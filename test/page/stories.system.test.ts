@@ -124,6 +124,17 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
     await reach(page, "election/4", "act");
   });
 
+  test("Back leads to the start of a skipped story, and to the end of a finished one", async () => {
+    const page = await open("#try/lost-cable", { reducedMotion: "reduce" });
+    const back = page.getByRole("link", { name: "Back", exact: true });
+    await back.click();
+    await page.getByText("step 1 of").click();
+    await page.getByRole("link", { name: "The whole election" }).click();
+    await button(page, "Next: A leader loses its cable").click();
+    await back.click();
+    await reach(page, "election/11");
+  });
+
   test("the last step counts as progress and leads on, and a wrong address to the nearest place", async () => {
     const page = await open(storyLink("copies", 99), { reducedMotion: "reduce" });
     await button(page, "Next: An election").click();

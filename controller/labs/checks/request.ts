@@ -162,7 +162,8 @@ function endOfRetries(restarts: boolean, lostAnswers: 0 | 1): LongCase {
       const loss = run.finding(judgeLoss, sentences);
       if (loss !== null || !containsOrder(learner, lastSent)) return loss;
       // The learner sees a shorter run, without what the new shop has printed.
-      const problem = "The phone never stops sending an order that the shop already has.";
+      const cause = lostAnswers === 0 ? "" : "The shop's first answer is lost. ";
+      const problem = `${cause}The phone never stops sending an order that the shop already has.`;
       return play(learner, orders, 5 * orders).finding(
         () => problem,
         [...sentences, "A year later, phone is still sending."],

@@ -186,7 +186,7 @@ export const election: Story = {
     {
       title: "The whole election",
       text: (run) =>
-        `That is an election: silence, a timer, a new term, a majority of votes. ${Math.round((electedUs(run) - cutUs) / 1_000)} ms after the cut there was a new leader. In this timeline, each board is a row, and time runs to the right. Stripes mean “thinks it leads”.`,
+        `That is an election: silence, a timer, a new term, a majority of votes. ${Math.round((electedUs(run) - cutUs) / 1_000)} ms after the cut there was a new leader. In this timeline, each board is a row. Red marks the cut. Stripes show how long the old leader thinks it leads.`,
       show: ["rows", "terms"],
       spanUs: ({ nowUs }) => nowUs - cutUs + 400_000,
     },

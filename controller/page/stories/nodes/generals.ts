@@ -109,7 +109,7 @@ function* retrying(): Iterable<NodeStep> {
   numbered.deliver({ label: "ack" });
   yield step(numbered, {
     title: "Idempotence",
-    text: "The bank acknowledges the duplicate too, so the shop stops. Doing it twice has the same effect as once: the request is idempotent. Next you build this, in your first lab.",
+    text: "The bank acknowledges the duplicate too, so the shop stops. Twice has the same effect as once: the request is idempotent. You build this in lab 2. (Lab 1 is optional, for later.)",
   });
 }
 

@@ -105,6 +105,6 @@ function* withReplica(): Iterable<NodeStep> {
   });
   yield step(shop, {
     title: "Serializable",
-    text: "Databases group operations into transactions. Those are serializable if some order, one at a time, explains all answers. Here “B, then A” does. Linearizability also demands that the order fits the bars.",
+    text: "You may know “serializable” from SQL transactions. It only asks that some order explains all answers, as “B, then A” does here. Linearizable also asks that the order fits the bars, and A ended before B began.",
   });
 }

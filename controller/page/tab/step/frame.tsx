@@ -11,7 +11,7 @@ import {
   timeOf,
   titleOf,
 } from "../../../labs/course/course.ts";
-import { links } from "../../links.ts";
+import { links, storyLink } from "../../links.ts";
 import { course, coursePath, hrefOf, manualHref } from "../page-course.ts";
 import { stateOf } from "../progress.ts";
 
@@ -106,10 +106,13 @@ function ChapterMenu({ step }: { readonly step: CourseStep }) {
   );
 }
 
-/** The step before or after this one. Both ends lead to the list of chapters. */
+/** The step before or after this one. Both ends lead to the list of chapters, and Back to the end of a finished story. */
 export function wayFrom(step: CourseStep, direction: -1 | 1): { readonly href: string; readonly title: string } {
   const other = stepBeside(coursePath, step, direction);
-  return { href: hrefOf(other?.address ?? links.start), title: other ? titleOf(other) : "The whole course" };
+  if (!other) return { href: hrefOf(links.start), title: "The whole course" };
+  // Showing the end of a skipped story would mark it as finished.
+  const finishedStory = direction === -1 && stateOf(other) === "passed" ? other.story : undefined;
+  return { href: hrefOf(finishedStory ? storyLink(finishedStory, "end") : other.address), title: titleOf(other) };
 }
 
 /** Links that unfold over the step. */

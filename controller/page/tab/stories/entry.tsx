@@ -42,7 +42,10 @@ function Stories(props: StoriesProps) {
   if (readings.value[id] === undefined) void open(id, story, props);
   const reading = readings.value[id];
   if (typeof reading === "string") return <Notice text={`“${title}” cannot be told. ${reading}`} />;
-  if (reading != null) return <StoryView {...props} listed={listed} reading={reading} number={Number(step)} />;
+  if (reading != null) {
+    const number = step === "end" ? reading.steps.length : Number(step);
+    return <StoryView {...props} listed={listed} reading={reading} number={number} />;
+  }
   const failure = props.player.failure.value;
   if (failure !== null) return <Notice text={`The simulator stopped: ${failure}. Reload the page to start again.`} />;
   return (

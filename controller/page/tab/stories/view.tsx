@@ -1,6 +1,6 @@
 /** A step of a story: its words, its picture, and the ways on. */
 
-import { useEffect, useRef } from "preact/hooks";
+import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
 import type { CourseStep } from "../../../labs/course/course.ts";
 import { storyLink } from "../../links.ts";
 import { formatAddress } from "../address.ts";
@@ -32,7 +32,8 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
   const next = useRef<HTMLButtonElement>(null);
   const following = wayFrom(listed, 1);
   const isAtEnd = place === steps.length - 1 && !reading.isOutcomeHidden;
-  useEffect(() => {
+  // A quick click on Next would leave before an ordinary effect has run.
+  useLayoutEffect(() => {
     if (isAtEnd) finishStep(listed.id);
   }, [isAtEnd, listed.id]);
   useFrames(reading);
