@@ -56,6 +56,7 @@ const gate: readonly Group[] = [
       "test/redis/encrypted",
       "test/zookeeper/encrypted",
       "test/page/start",
+      "test/page/debugger",
       "test/real-servers/power-cut",
     ),
   },

@@ -87,7 +87,7 @@ export function hintText({ text }: Hint, number: number, { paint, columns }: Pag
 export function stepCodeText({ title, text, code }: Instruction, { paint, columns }: Page): string {
   const painted = (line: string) => (isChanged(line) ? paint(line.startsWith("+") ? "green" : "red", line) : line);
   const excerpts = excerptsOf(code).map((lines) => lines.map(painted).join("\n"));
-  return `\n${paint("yellow", `The model's code: ${title}`)}\n${paragraphs(text, columns)}\n${excerpts.join("\n …\n")}\n`;
+  return `\n${paint("yellow", `Model answer: ${title}`)}\n${paragraphs(text, columns)}\n${excerpts.join("\n …\n")}\n`;
 }
 
 /** How to attach a debugger to a run that stops at `places`, such as `tell.ts:12`. */

@@ -78,6 +78,6 @@ test("given the last hint, then the code of this step is shown on request, and t
   await expect.poll(text).toContain("h: a hint");
   for (const key of "ahhhaq") press(key);
   await loop;
-  expect(text()).toMatch(/Hint 2.*The model's code: best effort.*\n\+ +node\.send\(/s);
+  expect(text()).toMatch(/Hint 2.*Model answer: best effort.*\n\+ +node\.send\(/s);
   expect(workspace.source).toBe(workspace.start);
 });

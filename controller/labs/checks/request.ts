@@ -142,7 +142,7 @@ function endOfRetries(restarts: boolean, lostAnswers: 0 | 1): LongCase {
   function play(learner: Learner, orders: number, messagesMax: number): ScriptedRun {
     const run = new ScriptedRun(learner, programOf(learner), ids, view);
     let answers = 0;
-    run.isLate = ({ src, dest }) => src === "shop" && dest === "phone" && ++answers <= lostAnswers;
+    run.isLost = ({ src, dest }) => src === "shop" && dest === "phone" && ++answers <= lostAnswers;
     for (let number = 1; number <= orders; number += 1) run.request("phone", { type: "tap", number });
     if (restarts) for (const id of ids) run.restart(id);
     waitForTotal(run, orders);

@@ -30,6 +30,8 @@ export class ScriptedRun {
   readonly calls: Call[] = [];
   /** Which messages to nodes wait for `release`, from now on. */
   isLate: (message: Message) => boolean = () => false;
+  /** Which messages to nodes are lost, from now on. */
+  isLost: (message: Message) => boolean = () => false;
   readonly #ids: readonly string[];
   readonly #view: Body | null;
   readonly #recording: WorldRecording | undefined;
@@ -56,7 +58,8 @@ export class ScriptedRun {
       onDeparture: (_by, flights) => {
         this.#sent += flights.length;
         for (const flight of flights) {
-          if (this.isLate(flight.message)) this.#late.push(flight);
+          if (this.isLost(flight.message)) flight.lost = "noise";
+          else if (this.isLate(flight.message)) this.#late.push(flight);
           else this.world.travel(flight);
         }
       },

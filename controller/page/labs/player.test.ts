@@ -167,3 +167,9 @@ test("most heartbeats are routine, and no step that saves is", async () => {
   expect(routine.length).toBeGreaterThan(steps.length / 2);
   expect(routine.flatMap(({ turn }) => turn.saved).filter((field) => "before" in field)).toEqual([]);
 });
+
+test("given a shop that acknowledges only once, then the run shows that acknowledgement as lost", async () => {
+  const { trace } = await open(answerOf(2, "wrong/acknowledges-once.patch"), "lost", { isGraded: true });
+  const lost = trace().steps.flatMap(({ messages }) => messages.filter(({ loss }) => loss !== undefined));
+  expect(lost).toMatchObject([{ from: "shop", to: "phone" }]);
+});

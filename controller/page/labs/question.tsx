@@ -3,7 +3,7 @@
 import type { LabFailure } from "../../labs/grade.ts";
 import type { Trace } from "../../report/trace/trace.ts";
 import { noTrace, useCursor } from "../run/cursor.ts";
-import { RunPanes } from "../run/run-view.tsx";
+import { RunPanes } from "../run/run-panes.tsx";
 import type { Attempt } from "./attempt.ts";
 import { EarlyNote } from "./earlier-steps.tsx";
 import { Markdown } from "./markdown.tsx";

@@ -5,7 +5,7 @@ import { excerptsOf, isChanged, type Listing } from "../../../labs/steps/listing
 import { Markdown } from "../markdown.tsx";
 import type { Guide, Panel } from "./guide.ts";
 
-const titles: Record<Panel, string> = { task: "Whole task", protocol: "Protocol", code: "The model's code" };
+const titles: Record<Panel, string> = { task: "Whole task", protocol: "Protocol", code: "Model answer" };
 
 /** Stands beside the learner's code while a panel is open, and takes the focus for that time. */
 export function HelpPanel({ guide }: { readonly guide: Guide }) {
@@ -53,7 +53,7 @@ function StepCode({ code }: { readonly code: Listing }) {
           </button>
         </p>
       ) : (
-        <p class="small">The model needs no change in this step. Compare this function with yours.</p>
+        <p class="small">The model answer needs no change in this step. Compare this function with yours.</p>
       )}
       {(isWhole ? [code] : excerptsOf(code)).map((excerpt, at) => (
         <pre class="listing" key={at}>

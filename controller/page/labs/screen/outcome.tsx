@@ -4,7 +4,7 @@ import { useErrorBoundary, useState } from "preact/hooks";
 import { count } from "../../../base/words.ts";
 import type { Grade } from "../../../labs/grade.ts";
 import { type Cursor, hasNodes, noTrace, useCursor } from "../../run/cursor.ts";
-import { RunPanes } from "../../run/run-view.tsx";
+import { RunPanes } from "../../run/run-panes.tsx";
 import type { Attempt } from "../attempt.ts";
 import { Figures } from "../figure-view.tsx";
 import type { Guide } from "../guide/guide.ts";

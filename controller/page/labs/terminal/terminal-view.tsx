@@ -4,7 +4,7 @@ import type { TerminalRun } from "../../../labs/terminal-run.ts";
 import { hasNodes, noTrace, useCursor } from "../../run/cursor.ts";
 import { Diagnosis } from "../../run/diagnosis.tsx";
 import { GoToLine, Place } from "../../run/place.tsx";
-import { RunPanes } from "../../run/run-view.tsx";
+import { RunPanes } from "../../run/run-panes.tsx";
 import { withCode } from "../markdown.tsx";
 import { Divider } from "../screen/divider.tsx";
 import { FailureDetails } from "../screen/failure-details.tsx";

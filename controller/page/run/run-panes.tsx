@@ -1,12 +1,10 @@
-/** A run, step by step: its diagnosis, the cluster, the space-time diagram, the inspector and the controls. */
+/** A run, step by step: the cluster, the space-time diagram, the inspector and the controls. */
 
 import type { ComponentChildren } from "preact";
 import { useRef } from "preact/hooks";
 import type { Action } from "../../report/trace/play.ts";
-import type { Trace } from "../../report/trace/trace.ts";
 import { PlayControls, tableActions } from "../play/controls.tsx";
-import { type Cursor, hasNodes, useCursor } from "./cursor.ts";
-import { Diagnosis } from "./diagnosis.tsx";
+import { type Cursor, hasNodes } from "./cursor.ts";
 import { Inspector } from "./inspector.tsx";
 import { RunCluster, RunDiagram } from "./pictures.tsx";
 import { StepControls, useStepKeys } from "./step-controls.tsx";
@@ -19,22 +17,6 @@ export type Takeover = {
   leave(): unknown;
 };
 
-type RunViewProps = {
-  readonly trace: Trace;
-  /** Default: the trace's problem. */
-  readonly diagnosis?: ComponentChildren;
-};
-
-/** A recorded run. It fills a column. */
-export function RunView({ trace, diagnosis }: RunViewProps) {
-  return (
-    <>
-      {diagnosis ?? (trace.problem && <Diagnosis kind="fails">{trace.problem}</Diagnosis>)}
-      <RunPanes cursor={useCursor(trace)} />
-    </>
-  );
-}
-
 type RunPanesProps = {
   readonly cursor: Cursor;
   readonly player?: Takeover;
@@ -44,7 +26,7 @@ type RunPanesProps = {
   readonly cover?: ComponentChildren;
 };
 
-/** All below the diagnosis, for a caller that also follows or moves the cursor. */
+/** Fills the column below the diagnosis. The caller owns the cursor, since the editor follows it too. */
 export function RunPanes({ cursor, player, isStale = false, cover }: RunPanesProps) {
   const { trace, at, targets } = cursor;
   const view = useRef<HTMLDivElement>(null);
