@@ -9,6 +9,7 @@ import { engines, type Tab } from "./engines.fixture.ts";
 /** A Raft that passes the first stage of lab 19. */
 const elect = readProgram(findLab("19"), "steps/elect/raft.ts");
 const inHandler = "votes.add(voter);";
+const voteResult = 'node.send(src, {\n      type: "vote_result"';
 const atTopLevel = "type AppendResult = { term: number };";
 
 /** The name of a slip, the right code, the wrong code, and the diagnosis. */
@@ -17,7 +18,7 @@ type Slip = readonly [name: string, right: string, wrong: string, problem: RegEx
 const slipsInRuns: readonly Slip[] = [
   ["an exception", inHandler, "log[0].term;", /n\d stopped.*TypeError/],
   ["a misspelt method", inHandler, "others.each((id) => votes.add(id));", /others.each is not a function +line/],
-  ["a missing handler", 'type: "vote_result"', 'type: "vote_reply"', /handler.*"vote_reply"/],
+  ["a missing handler", voteResult, voteResult.replace("result", "reply"), /handler.*"vote_reply"/],
   ["a wrong argument", "after(heartbeatMs, replicate)", "after(replicate, heartbeatMs)", /n\d stopped.*after/],
   ["a wrong argument in a tail call", inHandler, "return node.send(voter);", /n\d stopped/],
   ["a malformed report", "for: candidate", "candidate", /raft_vote/],
