@@ -102,7 +102,7 @@ export class Caller {
     const { recording, isMuted } = this.#learner.journal;
     if (recording === undefined || isMuted) return;
     const entered = this.#learner.takeEnteredLines();
-    // Only the place tells two functions with the same text apart.
+    // Only the place distinguishes two functions with the same text.
     const first = Number(placeOf()?.split(":").at(-1) ?? entered?.[0]);
     const lines = entered && ([first, first + entered[1] - entered[0]] as const);
     recording.noteCode({ ...outcome, ...(lines && { lines }) });

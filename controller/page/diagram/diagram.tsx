@@ -51,7 +51,7 @@ export function Diagram({ data, now, end = now, onChoose }: DiagramProps) {
       class={onChoose ? "space-time choosable" : "space-time"}
       style={{ "--height": `${heightFor(data.rows.length)}px` }}
       aria-label="Space-time diagram"
-      // biome-ignore lint/a11y/noNoninteractiveTabindex: it scrolls.
+      // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
       tabIndex={0}
       ref={element}
       onScroll={({ currentTarget }) => setScrolled(currentTarget.scrollLeft)}

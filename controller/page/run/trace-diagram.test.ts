@@ -40,7 +40,7 @@ test("given a proposer that adopts the wrong value, then both of its promises st
   expect(data.marks.at(-1)).toMatchObject({ row: "n1", look: "error", label: 'decides "A"' });
 });
 
-test("given a coordinator that tells nobody its decision, then the turn that saves it is a cause", () => {
+test("given a coordinator that never sends its decision, then the turn that saves it is a cause", () => {
   const { data } = runOf(22, "transfer-votes", [/waiting = new Set\(shards\);\s+send/, "send"]);
   expect(data.marks.slice(-3)).toMatchObject([
     { row: "n3", label: "locks its account" },

@@ -143,7 +143,7 @@ export const election: Story = {
     {
       title: "And the old leader?",
       predict: {
-        question: `${old} has missed all this, and nobody answers its heartbeats. What will it do next?`,
+        question: `${old} has missed all this, and no board answers its heartbeats. What will it do next?`,
         choices: [
           {
             text: "It goes on leading",

@@ -43,7 +43,7 @@ export function exceptionOf(step: TraceStep | undefined): RunMarks["exception"] 
   return { line: lineOf(place), text: `${lead} ${error.text}` };
 }
 
-/** The line of the comment that tells the learner where to begin in a long file; 0 if there is none. */
+/** The line of the comment that marks where to begin in a long file; 0 if there is none. */
 function beginningIn(source: string): number {
   return source.split("\n").findIndex((line) => line.includes("Stage 1 begins here")) + 1;
 }

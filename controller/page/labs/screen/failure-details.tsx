@@ -1,4 +1,4 @@
-/** A failure as the check tells it: its story, clues, figures and printed lines. */
+/** A failure as the check reports it: its story, clues, figures and printed lines. */
 
 import { count } from "../../../base/words.ts";
 import { cluesOf } from "../../../labs/check.ts";
@@ -33,7 +33,7 @@ export function FailureDetails({ failure, cursor: { trace, at, go } }: FailureDe
   const sentences = shortenStory(story).map((row) => {
     if ("leftOut" in row) return <li>… {count(row.leftOut, "more step")}</li>;
     const repetition = story.slice(0, row.number - 1).filter(({ text }) => text === row.text).length;
-    const step = steps.filter((each) => tells(each, row.text))[repetition];
+    const step = steps.filter((each) => shows(each, row.text))[repetition];
     return (
       <li value={row.number} aria-current={step !== undefined && step === steps[at] && "step"}>
         {withCode(row.text)} {buttonOf(step)} <Place place={row.place} />
@@ -71,7 +71,7 @@ export function FailureDetails({ failure, cursor: { trace, at, go } }: FailureDe
 }
 
 /** Whether a step has a sentence of the story, which may begin with its time in hundredths of a second. */
-function tells({ text, notes = [], atUs = 0 }: TraceStep, sentence: string): boolean {
+function shows({ text, notes = [], atUs = 0 }: TraceStep, sentence: string): boolean {
   const [, seconds, rest = sentence] = /^([\d.]+)\ss: (.*)/.exec(sentence) ?? [];
   const own = [text, ...notes];
   return own.includes(sentence) || (own.includes(rest) && Math.abs(atUs - 1e6 * Number(seconds)) <= 10_000);

@@ -10,7 +10,7 @@ import { Reading } from "./reading.ts";
 
 export class NodeReading extends Reading<NodeStep> {
   readonly playedMs = signal(0);
-  /** The frame at which the reader has taken over; `undefined` while the story is told. Each step resets it. */
+  /** The frame at which the reader has taken over; `undefined` while the story plays. Each step resets it. */
   readonly tried = signal<Frame | undefined>(undefined);
 
   /** Where "try it from here" begins: after the step, unless that would give its outcome away. */
