@@ -43,6 +43,8 @@ export function registerCheck(promise: RegisterPromise): Check {
 
 const write = (node: string, value: string): ClientRequest => ({ node, body: { type: "write", value } });
 const read = (node: string, pauseMs = 0): ClientRequest => ({ node, body: { type: "read" }, pauseMs });
+const clientAt = (node: string): string => node.replace("n", "c");
+const ask = (run: ScriptedRun, node: string, body: Body): Call => run.request(node, body, clientAt(node));
 const isCopy = ({ body }: Message): boolean => Boolean(body["question"]?.copy);
 
 /** A late answer has the same effect as a late question. */
@@ -88,7 +90,7 @@ const slowCopies: LongCase = {
   run(learner) {
     const run = new ScriptedRun(learner, programOf(learner, false), registerCase.ids);
     run.isLate = (message) => isOfWrite(message) || (message.src === "n2" && isCopy(message));
-    const calls = [run.request("n1", { type: "write", value: "new" }), run.request("n2", { type: "read" })];
+    const calls = [ask(run, "n1", { type: "write", value: "new" }), ask(run, "n2", { type: "read" })];
     run.passYear(3_000);
     return readAtN3(run, [
       'A client writes "new" at n1, and another one reads at n2.',
@@ -106,7 +108,7 @@ const contestedRead: LongCase = {
     const run = new ScriptedRun(learner, programOf(learner, false), registerCase.ids);
     const isOfRead = ({ src, body }: Message) => src === "n2" && body.type === "question";
     run.isLate = (message) => isOfWrite(message) || isOfRead(message);
-    const reading = run.request("n2", { type: "read" });
+    const reading = ask(run, "n2", { type: "read" });
     let writing: Call | null = null;
     let writes = 0;
     while (reading.answer === null && writes < writesMax) {
@@ -114,7 +116,7 @@ const contestedRead: LongCase = {
       // A node gets its next write only when it has answered the last one.
       if (writing?.answer === null) break;
       writes += 1;
-      writing = run.request("n1", { type: "write", value: `${writes}` });
+      writing = ask(run, "n1", { type: "write", value: `${writes}` });
       run.release((late) => late.filter(({ message }) => isOfRead(message) && message.dest !== "n3"));
     }
     return readAtN3(run, [
@@ -198,7 +200,7 @@ function playSteps(learner: Learner, steps: readonly Step[], promise: RegisterPr
       message.src === node && (isCopy(message) ? stores : asks).includes(message.dest);
     run.isLate = (message) => message.body.type === "question" && !arrives(message);
     if (body === null) run.release((late) => oldestRound(late, node).filter(({ message }) => arrives(message)));
-    else open.push(run.request(node, body));
+    else open.push(ask(run, node, body));
     const deed = body?.type === "write" ? `writes "${body["value"]}"` : "reads";
     const event = body === null ? `A request that waits at ${node} goes on` : `A client ${deed} at ${node}`;
     const reach = `\`newest\` can reach ${listed(asks)}, and \`store\` ${listed(stores)}`;
@@ -226,7 +228,7 @@ function endDelays(run: ScriptedRun): void {
 /** Ends a long case with a read that cannot reach n1. Then all late messages arrive. */
 function readAtN3(run: ScriptedRun, story: readonly string[]): Finding | null {
   run.isLate = ({ src, dest }) => src === "n3" && dest === "n1";
-  const reading = run.request("n3", { type: "read" });
+  const reading = ask(run, "n3", { type: "read" });
   endDelays(run);
   const ending = ["A client reads at n3. The request from n3 to n1 is late.", ...answerText(reading)];
   return run.finding((ended) => judge(ended, "atomic"), [...story, ...ending]);
@@ -271,7 +273,7 @@ function judgeAnswers(run: SmallRun, promise: RegisterPromise): string | null {
 /** Each node has one client, which waits for its answer. */
 function requestsAt(node: string, run: PlayedRun): readonly Offer[] {
   if (run.calls.some((call) => call.node === node && call.answer === null)) return [];
-  const [client, value, msg_id] = [node.replace("n", "c"), unusedText(run, "value"), run.calls.length + 1];
+  const [client, value, msg_id] = [clientAt(node), unusedText(run, "value"), run.calls.length + 1];
   return [
     { label: `write ${value}`, client, body: { type: "write", value, msg_id } },
     { label: "read", client, body: { type: "read", msg_id } },
