@@ -37,6 +37,8 @@ export class Attempt {
   /** The runs of the example and of the learner's code. */
   readonly exampleTrace = signal<Trace | null>(null);
   readonly player = new Player();
+  /** The check whose ordinary run is shown while none fails: the last one, until the learner chooses. */
+  readonly chosenCheck = signal<CheckName | undefined>(undefined);
   readonly isChecking = signal(false);
   /** The name of the check that is running, if they run one at a time. */
   readonly progress = signal<string | null>(null);
@@ -62,6 +64,7 @@ export class Attempt {
   constructor(lab: TabLab, tools: LabTools) {
     this.lab = lab;
     this.tools = tools;
+    this.chosenCheck.value = lab.checks.at(-1)?.check;
     this.#desk = new TabDesk(lab, tools);
     this.#session = new LabSession(lab, this.#desk, this.#judge);
     this.prediction.value = this.#desk.prediction;
@@ -132,6 +135,13 @@ export class Attempt {
   replace(source: string, reason: Reason): void {
     this.#desk.replace(source, reason);
     this.#showReplaced();
+  }
+
+  /** Shows an ordinary run of this check, also in place of a run that is taken over. Call this only while all pass. */
+  async choose(check: CheckName): Promise<void> {
+    this.chosenCheck.value = check;
+    await this.#showRun(null);
+    if (this.player.isTakenOver.value) await this.player.leave();
   }
 
   /** Shows an internal error in place of the result. */
@@ -214,11 +224,11 @@ export class Attempt {
     if (this.isChecking.value && this.player.trace.value !== before) this.#isRunAhead.value = true;
   }
 
-  /** Shows the run of a failure, or else an ordinary run under the lab's last check. */
+  /** Shows the run of a failure, or else an ordinary run under the chosen check. */
   async #showRun(failure: LabFailure | null): Promise<void> {
     const version = this.#version;
     const bundle = await this.#desk.bundle();
-    const check = failure?.check ?? this.lab.checks.at(-1)?.check;
+    const check = failure?.check ?? this.chosenCheck.value;
     if (version === this.#version && "code" in bundle && check !== undefined)
       await this.player.show({ bundle, check, failure });
   }

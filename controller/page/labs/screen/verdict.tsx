@@ -18,6 +18,8 @@ export function Verdict({ attempt }: { readonly attempt: Attempt }) {
   const [kind, words] = verdictOf(attempt);
   const grade = attempt.grade.value;
   const isCurrent = grade === attempt.result.value && !attempt.isChecking.value;
+  const hasChoice =
+    isCurrent && attempt.isPassed && checks.length > 1 && attempt.player.trace.value?.play !== undefined;
   const failedAt = checks.findIndex(({ check }) => check === grade?.failure?.check);
   return (
     <div class={`lab-verdict ${kind}`}>
@@ -32,7 +34,17 @@ export function Verdict({ attempt }: { readonly attempt: Attempt }) {
               <span role="img" aria-label={label}>
                 {sign}
               </span>{" "}
-              {name}
+              {hasChoice ? (
+                <button
+                  type="button"
+                  aria-pressed={check === attempt.chosenCheck.value}
+                  onClick={() => void attempt.choose(check)}
+                >
+                  {name}
+                </button>
+              ) : (
+                name
+              )}
             </li>
           );
         })}
