@@ -44,7 +44,13 @@ test.each(playable)("lab $number has an ordinary run, and no action accuses its 
     expect(playAtRandom(allChecks[check], bundle, seed, 120).problem, `seed ${seed}`).toBeUndefined();
 });
 
+test.each(playable)("lab $number has an ordinary run for each earlier check too", async ({ number }) => {
+  for (const { check } of labs.find((lab) => lab.number === number).checks.slice(0, -1))
+    expect((await open(answerOf(number), check)).trace().choices, check).toBeDefined();
+});
+
 test.each([
+  [7, "reads-later", "late-snapshot"],
   [15, "does-not-merge", "vector"],
   [17, "removes-similar-items", "list"],
   [19, "votes-twice", "raft-elect"],
