@@ -11,8 +11,9 @@ export function copyOf(value: unknown, name: string): Json {
   const tag = Object.prototype.toString.call(value);
   if (typeof value === "object" && tag === "[object Object]") return copyOfFields(value);
   const kind = tag.slice("[object ".length, -1);
-  const advice = kind === "Set" || kind === "Map" ? ` Write [...${name}].` : "";
-  throw new TypeError(`"${name}" is a ${kind}, which JSON cannot contain.${advice}`);
+  const advice =
+    kind === "Set" || kind === "Map" ? ` Convert it with Array.from(…), and back with new ${kind}(…).` : "";
+  throw new TypeError(`"${name}" holds a ${kind}, which JSON cannot contain.${advice}`);
 }
 
 /** Copies the fields of an object, except those that are `undefined`. */

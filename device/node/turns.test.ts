@@ -149,7 +149,7 @@ describe("a mistake in a program", () => {
   });
 
   test.each<[string, (node: Node) => void, string]>([
-    ["a set in a message", ({ send }) => send("n2", { type: "all", all: new Set([1]) }), "Write [...all]"],
+    ["a set in a message", ({ send }) => send("n2", { type: "all", all: new Set([1]) }), '"all" holds a Set'],
     ["a message without a type", ({ send }) => send("n2", { all: 1 }), "without a type"],
     ["a timer without a time", ({ after }) => after(Number.NaN, () => {}), "time in ms"],
     ["a loop that sends without end", ({ send }) => forever(() => send("n2", { type: "again" })), "endless loop"],
