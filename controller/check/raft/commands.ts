@@ -7,6 +7,17 @@ import type { Call } from "../workloads/calls.ts";
 
 type Command = ReportedEntry["command"];
 
+/** Short enough for the label of a message. */
+const errorMeanings = new Map<unknown, string>([
+  [errorCodes.timeout, "timeout"],
+  [errorCodes.notSupported, "unsupported"],
+  [errorCodes.temporarilyUnavailable, "refused"],
+  [errorCodes.malformedRequest, "malformed"],
+  [errorCodes.crash, "crashed"],
+  [errorCodes.abort, "aborted"],
+  [errorCodes.preconditionFailed, "cas failed"],
+]);
+
 /** What a command asks for. Its sender and its number may change when nodes forward or retry it. */
 export function operationOf(command: Command): unknown {
   if (command === null) return null;
@@ -40,5 +51,11 @@ export function answerText({ request, answer }: Call): string {
   if (answer === null) return "no answer";
   if (answer.type !== "error") return request.type === "read" ? excerpt(valueText(answer["value"])) : "ok";
   const code: unknown = answer["code"];
-  return code === errorCodes.keyDoesNotExist ? '"no such key"' : `error ${valueText(code ?? errorCodes.timeout)}`;
+  return code === errorCodes.keyDoesNotExist ? '"no such key"' : errorCodeText(code ?? errorCodes.timeout);
+}
+
+/** An error code with its meaning, such as `error 11 (refused)`. A program's own code has none. */
+export function errorCodeText(code: unknown): string {
+  const meaning = errorMeanings.get(code);
+  return meaning === undefined ? `error ${valueText(code)}` : `error ${code} (${meaning})`;
 }

@@ -1,6 +1,9 @@
 /** The rules of Figure 2 of the Raft paper, as advice for a learner who has probably broken one. */
 
-/** Each begins with the part of the paper in which the rule stands. */
+/**
+ * Each begins with the part of the paper in which the rule stands. Reports do not show whether the sender or the receiver
+ * of a message was wrong, so a rule about an exchange names both.
+ */
 export const rules = {
   oneVote:
     "RequestVote, rule 2: grant a vote only if votedFor is empty or this candidate. A candidate votes for itself, and votedFor is emptied only when the term rises.",
@@ -11,15 +14,15 @@ export const rules = {
   laterTerm:
     "All servers: take over the term of a message only if it is higher, and become a follower then. Reject requests of a lower term. Report raft_role whenever the role or the term changes.",
   consistency:
-    "AppendEntries, rules 1 to 4: reject a lower term. Reject unless your log has prevLogTerm at prevLogIndex. Put each entry at the index that the leader gave it, also if the message arrives twice. Report each change of the log, on leaders too.",
+    "AppendEntries, on either side. The leader sends the entries right after prevLogIndex. The follower rejects a lower term or another prevLogTerm, and puts each entry at its index, also if it arrives twice. Report each change of the log, on leaders too.",
   conflict:
     "AppendEntries, rules 1 and 3: reject a lower term, and delete entries only from the first one that conflicts with a new one. A late or repeated message must not shorten the log.",
   appendOnly:
     "All servers: a leader that sees a higher term becomes a follower before it accepts entries, and it rejects those of a lower term.",
   followerCommit:
-    "AppendEntries, rules 2 and 5: reject unless your log has prevLogTerm at prevLogIndex. Only then set commitIndex to leaderCommit or to the index of the last new entry, whichever is less. Entries behind that may be left from an old leader. Report each change of the log, on leaders too.",
+    "AppendEntries, on either side. The leader sends its commitIndex as leaderCommit. The follower rejects unless it has prevLogTerm at prevLogIndex. Only then does it commit up to leaderCommit or the last new entry, whichever is less: later entries may be stale. Report each change of the log, on leaders too.",
   leaderCommit:
-    "Leaders: commit an index only if matchIndex has reached it on a majority. Set matchIndex to 0 after each election, and raise it only to what a successful request of this term contained. Report each change of the log, on followers too.",
+    "AppendEntries, on either side. The follower confirms only entries that it has stored. The leader commits by a majority of matchIndex, which starts at 0 in each term and rises only to what was confirmed in it. Report each change of the log, on followers too.",
   ownTerm:
     "Leaders: commit an index by counting only if its entry has the current term. Older entries are committed with it. Figure 8 shows how they are lost otherwise.",
   persist:

@@ -42,7 +42,7 @@ test("given code that does not skip an entry without a command, then its error n
 
 test("given a leader that refuses its clients when it steps down, then a short schedule shows the commit", async () => {
   const text = await textOf("refuses-what-may-commit", "raft-hostile");
-  expect(text).toMatch(/^✗ hostile: all invariants hold.*with error 11, .* But it was committed/s);
+  expect(text).toMatch(/^✗ hostile: all invariants hold.*with error 11 \(refused\), .* But it was committed/s);
   expect(/the schedule (\S+),/.exec(text)?.[1]?.split(",").length).toBeLessThan(8);
 });
 

@@ -131,7 +131,7 @@ test("a client of the stage hostile still waits when its deposed leader answers,
     return { ...handlers, write };
   };
   const failure = tryCase(program, { stage: "hostile", seed: 1, nodeCount: 3, schedule });
-  expect(failure?.problem).toMatch(/with error 11, .* But it was committed/);
+  expect(failure?.problem).toMatch(/with error 11 \(refused\), .* But it was committed/);
 });
 
 test("a Raft that saves nothing fails at restart, with the smallest schedule and its story", () => {
