@@ -49,6 +49,8 @@ export type Witness = {
   /** Called before the receiver gets the message. */
   onArrival(world: NodeWorld, flight: Flight): void;
   onTurn?(world: NodeWorld, turn: BegunTurn): void;
+  /** Called with each report in the log, and the message that carried it. */
+  onReport?(event: ReportEvent, message: Message): void;
   /** Called after each turn, when its state is durable and its messages are in the log. */
   onSaved(world: NodeWorld, node: string): void;
 };
@@ -222,6 +224,7 @@ export class NodeWorld {
       if (report === null) return;
       const event = { kind: "report", atUs, node, report } as const;
       this.log.push(event);
+      this.#settings.witness?.onReport?.(event, message);
       this.#settings.onReport?.(event);
     } catch (error) {
       if (!(error instanceof MalformedReport)) throw error;

@@ -11,6 +11,7 @@ import {
 import { observer } from "../../../sim/nodes/node-host.ts";
 import { excerptOf } from "../../report/trace/recording.ts";
 import { errorText, type Learner } from "../learner.ts";
+import { blameCallerOf } from "../places.ts";
 import type { NodeStep, Origin } from "./journal.ts";
 import { receivingText } from "./message-text.ts";
 import { Overrun } from "./mistakes.ts";
@@ -30,9 +31,9 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
   let step = begin(() => "starts");
   /** The origins of the messages of this turn, in order. Answers that handlers return follow them. */
   let origins: Origin[] = [];
-  const here = (isTraced = false): Origin => ({
+  const here = (isTraced = false, isReport = false): Origin => ({
     step,
-    place: isTraced || history.lined?.has(step.number) ? learner.lineOf() : null,
+    place: isTraced || history.lined?.has(step.number) ? learner.lineOf(isReport ? callOfReport() : undefined) : null,
   });
 
   function watched(node: Node): Node {
@@ -40,7 +41,7 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
       <To, Content>(send: (to: To, body: Content) => void) =>
       (to: To, body: Content) => {
         send(to, body);
-        origins.push(here(tracedLines !== undefined && !journal.recording?.isLong));
+        origins.push(here(tracedLines !== undefined && !journal.recording?.isLong, to === "bench"));
       };
     const startTimer = node.after;
     const after: Node["after"] = (ms, then) => {
@@ -91,4 +92,9 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
       }
     },
   };
+}
+
+/** In the starting file of Raft, all reports go through one function. Its caller has changed the state. */
+function callOfReport(): Error {
+  return blameCallerOf("report", new Error("here"));
 }

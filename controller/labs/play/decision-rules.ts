@@ -66,7 +66,7 @@ export function decisionRules(learner: Learner): Rules {
       return { ...host, turn };
     },
     cardOf: (world, id) => ({ role: roles.get(id) ?? { text: "undecided" }, ...savedLines(world.savedBy(id)) }),
-    labelOf: ({ type, ...fields }: Body) => `${type} ${valuesOf(fields)}`.trim(),
+    labelOf,
     requestsAt: () =>
       ["A", "B"].map((value) => ({ label: `propose ${value}`, client: "client", body: { type: "propose", value } })),
     judge: () => problem,
@@ -75,12 +75,23 @@ export function decisionRules(learner: Learner): Rules {
   };
 }
 
-function savedLines(saved: Json): Partial<Card> {
+/** The part of a card that shows the first fields of a saved state. */
+export function savedLines(saved: Json): Partial<Card> {
   const fields = Object.entries(typeof saved === "object" && !Array.isArray(saved) ? (saved ?? {}) : { saved });
   return lined(...fields.slice(0, 3).map(([name, value]) => `${name}: ${valuesOf(value)}`));
 }
 
-/** Leaves out the names of fields, as in `3 "A"`. */
-function valuesOf(value: unknown): string {
-  return typeof value === "object" && value !== null ? Object.values(value).map(valuesOf).join(" ") : excerptOf(value);
+/** The notation of the course's story on Paxos: `promise 5: "A" in 3` reports that "A" was accepted in ballot 3. */
+function labelOf({ type, ballot, ...fields }: Body): string {
+  const content = valuesOf(fields);
+  if (ballot === undefined) return `${type} ${content}`.trim();
+  return `${type} ${valuesOf(ballot)}${content && `: ${content}`}`;
+}
+
+/** Leaves out the names of fields. A proposal reads `"A" in 3`. */
+function valuesOf(given: unknown): string {
+  if (typeof given !== "object" || given === null) return excerptOf(given);
+  const parts = Object.values(given).map(valuesOf);
+  const isProposal = "ballot" in given && "value" in given && parts.length === 2;
+  return isProposal ? `${valuesOf(given.value)} in ${valuesOf(given.ballot)}` : parts.join(" ");
 }

@@ -7,7 +7,7 @@ import { stepOf } from "../../analysis/raft-story.ts";
 import { listed } from "../../base/words.ts";
 import { slackOf } from "../../check/raft/boots.ts";
 import { checkReports } from "../../check/raft/check-reports.ts";
-import { storeText } from "../../check/raft/commands.ts";
+import { errorCodeText, storeText } from "../../check/raft/commands.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { readAnswer } from "../../programs/clients.ts";
@@ -17,7 +17,7 @@ import type { Violation } from "../../report/trace/marks.ts";
 import { type Looks, WorldRecording } from "../../report/trace/world-recording.ts";
 import { judgeRegisters, linearizableStore } from "../../workload/registers.ts";
 import { isLaterStage, type StageName, stageNames } from "../../workload/stages/names.ts";
-import { reportedCards, requestLabel } from "../scenes/raft-recordings.ts";
+import { reportedLooks, requestLabel } from "../scenes/raft-recordings.ts";
 import type { Offer, PlayedCall, PlayedRun, Rules } from "./rules.ts";
 
 const key = 1;
@@ -52,7 +52,7 @@ export function raftRecording(failure: StageFailure, looks: Looks): WorldRecordi
 
 /** How the nodes and messages of one run are shown. */
 export function raftLooks(ids: readonly string[]): Looks {
-  return { cardOf: reportedCards(ids), labelOf, summarize: entrySummary };
+  return { ...reportedLooks(ids), labelOf, summarize: entrySummary };
 }
 
 /** Where the trace of a failing run ends; `null` if it ends with the run. */
@@ -74,7 +74,8 @@ function offersAfter(calls: readonly PlayedCall[], hasRetries: boolean): readonl
 }
 
 function labelOf(body: Body): string | undefined {
-  if (body.type === "error") return body["code"] === errorCodes.keyDoesNotExist ? "no value" : `error ${body["code"]}`;
+  if (body.type === "error")
+    return body["code"] === errorCodes.keyDoesNotExist ? "no value" : errorCodeText(body["code"]);
   if (storeText({ body }) === null) return undefined;
   return body.type === "read" ? requestLabel(body) : `${body.type} ${requestLabel(body)}`;
 }

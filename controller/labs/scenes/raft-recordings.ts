@@ -10,6 +10,8 @@ import { shortened } from "../../base/words.ts";
 import { valueText } from "../../check/raft/commands.ts";
 import { excerptOf, lined, Recording, sidesWithout } from "../../report/trace/recording.ts";
 import type { Card, TracedMessage } from "../../report/trace/trace.ts";
+import type { Looks } from "../../report/trace/world-recording.ts";
+import { savedMismatch } from "../diagnosis/saved-mismatch.ts";
 
 type RaftState = { role: string; term: number; votedFor: string | null; commitIndex: number };
 
@@ -95,15 +97,17 @@ export function requestLabel({ type, key, value, from, to }: Body): string {
 }
 
 /** A learner's node since its last start. `reply` is its first message to the candidate after its latest vote. */
-type Reported = Omit<RaftState, "commitIndex"> & { readonly log: ReportedLog; reply?: Flight | undefined };
+type Reported = Omit<RaftState, "commitIndex"> & {
+  readonly log: ReportedLog;
+  hasSnapshot?: boolean;
+  reply?: Flight | undefined;
+};
 
-/** The cards of one run of a learner's Raft, from its reports. */
-export function reportedCards(
-  ids: readonly string[],
-): (world: NodeWorld, id: string, events?: number) => Partial<Card> {
+/** The cards and hints of one run of a learner's Raft, from its reports. */
+export function reportedLooks(ids: readonly string[]): Looks {
   const nodes = new Map<string, Reported>();
   let read = 0;
-  return (world, id, events = world.log.length) => {
+  const reportedCard = (world: NodeWorld, id: string, events = world.log.length): Partial<Card> => {
     for (const event of world.log.slice(read, events)) follow(nodes, event);
     read = events;
     const node = nodes.get(id);
@@ -121,6 +125,13 @@ export function reportedCards(
     const tally = { count: names.length, of: ids.length, needed: Math.floor(ids.length / 2) + 1, names };
     return { ...card, lines: [{ text: "votes", tally }] };
   };
+  return {
+    cardOf: reportedCard,
+    mismatchOf(id, saved) {
+      const node = nodes.get(id);
+      return node && savedMismatch(saved, { ...node, terms: node.log.terms });
+    },
+  };
 }
 
 function follow(nodes: Map<string, Reported>, event: NodeEvent): void {
@@ -135,6 +146,7 @@ function follow(nodes: Map<string, Reported>, event: NodeEvent): void {
   const { report } = event;
   node.log.add(event);
   if ("term" in report && report.term !== node.term) Object.assign(node, { term: report.term, votedFor: null });
+  if (report.type === "raft_log" && report.snapshot !== undefined) node.hasSnapshot = true;
   if (report.type === "raft_role") node.role = report.role;
   if (report.type === "raft_vote") Object.assign(node, { votedFor: report.for, reply: undefined });
 }

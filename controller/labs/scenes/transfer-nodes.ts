@@ -8,6 +8,7 @@ import { lined } from "../../report/trace/recording.ts";
 import type { Looks } from "../../report/trace/world-recording.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake } from "../learner.ts";
 import { handlersFrom, learnersProgram, withHidden } from "../learners-program.ts";
+import { savedLines } from "../play/decision-rules.ts";
 import type { Rules } from "../play/rules.ts";
 import type { Account } from "../types.ts";
 
@@ -84,8 +85,9 @@ export function transferProgram(
 export const transferLooks: Looks = {
   savedOf: (saved) => Object(saved).own ?? null,
   cardOf(world, id) {
-    const { account = "untouched" }: Saved = Object(world.savedBy(id));
-    return id === coordinatorId ? { role: { text: "coordinator" } } : { role: { text: "shard" }, ...lined(account) };
+    const { account = "untouched", own = null }: Saved = Object(world.savedBy(id));
+    if (id === coordinatorId) return { role: { text: "coordinator" }, ...savedLines(own) };
+    return { role: { text: "shard" }, ...lined(account) };
   },
 };
 

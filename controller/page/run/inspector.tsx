@@ -3,6 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { groupBy } from "../../../device/lists.ts";
 import type { Field, Trace, TracedMessage, TracedTurn, TraceStep } from "../../report/trace/trace.ts";
+import { clockText } from "./clock-text.ts";
 import type { Cursor } from "./cursor.ts";
 import { Place } from "./place.tsx";
 
@@ -12,14 +13,19 @@ const unfoldedLettersMax = 40;
 export function Inspector({ cursor: { trace, at, isPlaying } }: { readonly cursor: Cursor }) {
   const step = trace.steps[at];
   if (step === undefined) return null;
-  const { text, notes = [], atUs, turn, place, isCause } = step;
+  const { text, notes = [], notePlaces, atUs, turn, place, isCause } = step;
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
     <section class="inspector" aria-label="This step" tabIndex={0}>
       <p class="step-sentence" aria-live={isPlaying ? "off" : "polite"}>
-        {atUs !== undefined && <small>{(atUs / 1e6).toFixed(3)} s</small>}{" "}
-        {isCause && <small class="cause">cause</small>} <b>{text}</b> <Place place={turn?.lines?.[0]} />{" "}
-        {notes.join(" ")} {!turn?.error && <Place place={place} />}
+        {atUs !== undefined && <small>{clockText(atUs)}</small>} {isCause && <small class="cause">cause</small>}{" "}
+        <b>{text}</b> <Place place={turn?.lines?.[0]} />{" "}
+        {notes.map((note) => (
+          <>
+            <Place place={notePlaces?.[note]}>{note}</Place>{" "}
+          </>
+        ))}
+        {!turn?.error && <Place place={place} />}
       </p>
       {turn === undefined ? <Contents step={step} /> : <Turn step={step} turn={turn} trace={trace} />}
     </section>
@@ -29,7 +35,7 @@ export function Inspector({ cursor: { trace, at, isPlaying } }: { readonly curso
 type TurnProps = { readonly step: TraceStep; readonly turn: TracedTurn; readonly trace: Trace };
 
 function Turn({ step: { prints = [], messages }, turn, trace }: TurnProps) {
-  const { node, input, sent, saved, timerMs, error } = turn;
+  const { node, input, sent, saved, mismatch, timerMs, error } = turn;
   const hasTimers = trace.steps.some((step) => typeof step.turn?.timerMs === "number");
   const hasPrints = trace.steps.some((step) => step.prints !== undefined);
   const noPrints = trace.processes ? "nothing to standard error" : "nothing; try console.log";
@@ -66,7 +72,12 @@ function Turn({ step: { prints = [], messages }, turn, trace }: TurnProps) {
         title={`${node} ${isChanged ? "saved" : "had saved"}`}
         otherwise={trace.processes === "real time" ? "not recorded" : "nothing"}
       >
-        {saved.length > 0 && <Fields fields={saved} />}
+        {saved.length > 0 && (
+          <>
+            {mismatch && <div class="mismatch">{mismatch}</div>}
+            <Fields fields={saved} />
+          </>
+        )}
       </Part>
     </div>
   );

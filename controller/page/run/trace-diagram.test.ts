@@ -2,8 +2,10 @@ import { expect, test } from "vitest";
 import { allChecks, type CheckName } from "../../labs/checks.ts";
 import { grade } from "../../labs/grade.ts";
 import { answerTo } from "../../labs/judge/answer.ts";
+import { raftLooks } from "../../labs/play/raft-rules.ts";
 import { overlapsIn, sketchDiagram } from "../diagram/canvas.fixture.ts";
 import { answerOf, bundleOf } from "../labs/playing.fixture.ts";
+import { clockText } from "./clock-text.ts";
 import { foldAt, foldsOf, stepBeside } from "./folding.ts";
 import { diagramOf, stepNear, timeSteps } from "./trace-diagram.ts";
 
@@ -15,7 +17,7 @@ function runOf(lab: number, check: CheckName, wrong?: string | readonly [RegExp 
   const { trace } = answerTo({ kind: "trace", bundle, check, failure }, allChecks).answer;
   const folds = foldsOf(trace.steps, "news");
   const steps = timeSteps(trace.steps, folds);
-  return { steps, folds, data: diagramOf(steps, folds, steps.length - 1) };
+  return { source, failure, steps, folds, data: diagramOf(steps, folds, steps.length - 1) };
 }
 
 test("Raft's heartbeats fold, stepping skips them, and a click finds each step or fold", () => {
@@ -33,7 +35,7 @@ test("given a proposer that adopts the wrong value, then both of its promises st
   const { steps, data } = runOf(21, "paxos-one-value", "wrong/adopts-the-last.patch");
   const { end } = steps.at(-1);
   const { words, texts } = sketchDiagram({ data, now: end, end }, { width: 686, height: 188 });
-  const promises = expect.arrayContaining(['promise 6 3 "A"', 'promise 6 4 "B"']);
+  const promises = expect.arrayContaining(['promise 6: "A" in 3', 'promise 6: "B" in 4']);
   expect(data.arrows.flatMap(({ label, emphasis }) => (emphasis === "strong" ? label : []))).toEqual(promises);
   expect(words).toEqual(promises);
   expect(overlapsIn(texts)).toEqual([]);
@@ -41,7 +43,8 @@ test("given a proposer that adopts the wrong value, then both of its promises st
 });
 
 test("given a coordinator that never sends its decision, then the turn that saves it is a cause", () => {
-  const { data } = runOf(22, "transfer-votes", [/waiting = new Set\(shards\);\s+send/, "send"]);
+  const { steps, data } = runOf(22, "transfer-votes", [/waiting = new Set\(shards\);\s+send/, "send"]);
+  expect(steps.at(-1).cards[0].lines).toEqual([{ text: 'saved: "commit"' }]);
   expect(data.marks.slice(-3)).toMatchObject([
     { row: "n3", label: "locks its account" },
     { row: "n1", label: "saves, sends nothing", emphasis: "strong" },
@@ -56,7 +59,8 @@ test("given retries that end too early, then the last timer is a cause", () => {
 });
 
 test("given a leader that skips an entry, then the entry that it sends instead can be read", () => {
-  const { steps } = runOf(19, "raft-replicate", ["log.slice(prevLogIndex)", "log.slice(nextIndex)"]);
+  const { steps, failure } = runOf(19, "raft-replicate", ["log.slice(prevLogIndex)", "log.slice(nextIndex)"]);
+  expect(failure.rule).toMatch(/either side. The leader sends the entries right after prevLogIndex/);
   const { input, saved } = steps.at(-1).turn;
   const entry = expect.objectContaining({ summary: "term 1, k1=1" });
   expect(input.fields).toContainEqual(entry);
@@ -67,4 +71,25 @@ test("given nodes that restart at the same time, then each is down until its own
   const { steps, data } = runOf(19, "raft-restart", [/(votedFor = candidate;)\s+save\(\);/, "$1"]);
   expect(steps.at(-1).cards.map(({ look }) => look)).toEqual(["off", "off", "plain"]);
   expect(data.marks.at(-1)).toMatchObject({ look: "error", label: "restarts" });
+});
+
+test("given a follower that keeps a replaced entry, then that turn has a hint, and its note links to the helper", () => {
+  const bug = ["from - snapshot.index - 1)", "from - snapshot.index)"] as const;
+  const { source, failure, steps, data } = runOf(23, "raft-retry", bug);
+  expect(failure.rule).toMatch(/either side. The follower confirms only/);
+  const { turn, time, notes, notePlaces } = steps.find((step) => step.turn?.mismatch);
+  expect(turn.mismatch).toBe("Saved 3 entries, but reported 2.");
+  expect(data.marks).toContainEqual(expect.objectContaining({ at: time, label: "saved differs from reported" }));
+  const line = source.split("\n").findIndex((text) => text.includes('"raft_log", from, entries')) + 1;
+  expect(notePlaces[notes.find((note) => note.includes("stores"))]).toBe(`own.ts:${line}`);
+});
+
+test("an error's label has its meaning", () => {
+  expect(raftLooks([]).labelOf({ type: "error", code: 11 })).toBe("error 11 (refused)");
+  expect(raftLooks([]).labelOf({ type: "error", code: 1000 })).toBe("error 1000");
+});
+
+test("the clock counts a long wait in larger units", () => {
+  const texts = [1_896_000, 7_199_999_900, 31_536_000_002_000].map(clockText);
+  expect(texts).toEqual(["1.896 s", "2 hours + 0.000 s", "1 year + 0.002 s"]);
 });

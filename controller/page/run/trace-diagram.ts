@@ -49,10 +49,12 @@ export function diagramOf(steps: readonly TimedStep[], folds: readonly Span[], a
     if (step === steps[at] || step.isCause) return "strong";
     return step.isRoutine || step.isFolded ? "faint" : "plain";
   };
+  const firstMismatches = rows.map((row) => steps.find(({ turn }) => turn?.node === row && turn.mismatch));
   const marks = steps.flatMap((step, index) => {
     const [row, emphasis] = [step.turn?.node, emphasisOf(step)];
     if (row === undefined || step.isFolded) return [];
-    const own = marksOf(step, step.isCause === true && index === steps.length - 1, index === at);
+    const isViolation = step.isCause === true && index === steps.length - 1;
+    const own = marksOf(step, isViolation, index === at, !isViolation && firstMismatches.includes(step));
     return own.map((mark) => ({ ...mark, row, at: step.time, emphasis }));
   });
   return {
@@ -111,10 +113,16 @@ function labelOf({ label, fields = [] }: TracedMessage): string {
   return outcome === "false" ? `${label}: no` : label;
 }
 
-function marksOf(step: TraceStep, isViolation: boolean, isShown: boolean): readonly Pick<Mark, "look" | "label">[] {
+function marksOf(
+  step: TraceStep,
+  isViolation: boolean,
+  isShown: boolean,
+  isFirstMismatch: boolean,
+): readonly Pick<Mark, "look" | "label">[] {
   const { turn, prints = [] } = step;
   const printed = prints.slice(-1).map(({ text }) => ({ look: "print", label: text }) as const);
-  const label = isShown || step.isCause ? deedOf(step) : undefined;
+  const deed = isShown || step.isCause ? deedOf(step) : undefined;
+  const label = isFirstMismatch ? "saved differs from reported" : deed;
   const labelled = label === undefined ? {} : { label };
   if (turn?.error !== undefined) return [...printed, { look: "error", label: "threw" }];
   // If a run ends with its start, something is missing, and the node that started last is not to blame.
@@ -122,7 +130,7 @@ function marksOf(step: TraceStep, isViolation: boolean, isShown: boolean): reado
   // A run that makes no progress ends at an arbitrary turn, which a bare mark would blame.
   if (isViolation) return [...printed, { look: "error", label: label ?? "the run ends" }];
   if (turn?.input === "timer")
-    return [...printed, { look: "timer", ...((isShown || turn.timerMs === null) && labelled) }];
+    return [...printed, { look: "timer", ...((isShown || isFirstMismatch || turn.timerMs === null) && labelled) }];
   return isShown || label !== undefined ? [...printed, labelled] : printed;
 }
 

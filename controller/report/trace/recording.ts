@@ -8,7 +8,7 @@ import type { Card, Print, Trace, TracedMessage, TracedTurn, TraceStep } from ".
 const kept = { first: 200, last: 1_000, printsOfStep: 50 };
 const gap = "Many steps of this long run are left out here.";
 /** The most characters of a text. */
-export const lengthMax = { label: 20, line: 100, content: 600 };
+export const lengthMax = { label: 22, line: 100, content: 600 };
 
 /** A step that can still change. */
 export type Draft = { -readonly [Key in keyof TraceStep]: TraceStep[Key] };

@@ -41,6 +41,8 @@ export type TraceStep = {
   readonly turn?: TracedTurn;
   /** Sentences on what followed, such as `n1 leads term 2.` */
   readonly notes?: readonly string[];
+  /** By note: the learner's line that reported it. */
+  readonly notePlaces?: Readonly<Record<string, string>>;
   /** The cables between two nodes that are cut, such as `n1-n2`. */
   readonly cuts?: readonly string[];
   /** Whether it repeats an earlier step and changes nothing, as most heartbeats do. */
@@ -59,6 +61,8 @@ export type TracedTurn = {
   readonly sent: readonly TracedMessage[];
   /** The saved state after the turn, with its changes. */
   readonly saved: readonly Field[];
+  /** How the saved state differs from what the node has reported. It is a hint, and no part of the verdict. */
+  readonly mismatch?: string;
   /** The first and the last line of the learner's function that ran, and its file if the program has several. */
   readonly lines?: readonly [first: number, last: number, file?: string];
   /** The time until the node's next timer fires; `null` if none is set. Absent if that is unknown. */

@@ -4,7 +4,14 @@ import { messageOf } from "../../../device/errors.ts";
 import type { Json } from "../../../device/json.ts";
 import type { Body, Message } from "../../../device/node/index.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
-import { cableBetween, type Flight, type NodeEvent, type NodeWorld, type Witness } from "../../../sim/nodes/nodes.ts";
+import {
+  cableBetween,
+  type Flight,
+  type NodeEvent,
+  type NodeWorld,
+  type ReportEvent,
+  type Witness,
+} from "../../../sim/nodes/nodes.ts";
 import { stepOf as sentenceOfReport } from "../../analysis/raft-story.ts";
 import { listed, shortened } from "../../base/words.ts";
 import { fieldsOf, type Summarize } from "./fields.ts";
@@ -18,6 +25,8 @@ import type { Card, Trace, TracedMessage, TracedTurn, TraceStep } from "./trace.
 export type Looks = {
   /** What a running node's card shows after a turn or, in real time, after this many events of the log. */
   readonly cardOf?: (world: NodeWorld, id: string, events?: number) => Partial<Card>;
+  /** A turn's `mismatch`. Called after `cardOf`. */
+  readonly mismatchOf?: (id: string, saved: Json) => string | undefined;
   /** The part of a saved state that is shown. Default: all. */
   readonly savedOf?: (saved: Json) => Json;
   /** Replaces the usual label of a message. */
@@ -135,13 +144,24 @@ export class WorldRecording extends Recording implements Witness {
   onSaved(world: NodeWorld, id: string): void {
     const step = this.catchUp(world) ? this.#unsent.get(id)?.shift() : undefined;
     if (step?.turn === undefined) return;
-    const { savedOf = (all: Json) => all, cardOf, summarize } = this.#settings;
+    const { savedOf = (all: Json) => all, cardOf, mismatchOf, summarize } = this.#settings;
     const saved = savedOf(world.savedBy(id));
     step.turn = { ...step.turn, saved: fieldsOf(saved, summarize, this.#saved.get(id) ?? null) };
     step.isMoment ||= step.turn.saved.some(({ before }) => before !== undefined);
     this.#saved.set(id, saved);
     this.#current = step;
-    if (cardOf !== undefined && world.isAlive(id)) this.#changeFrom(step, id, cardOf(world, id));
+    if (cardOf === undefined || !world.isAlive(id)) return;
+    this.#changeFrom(step, id, cardOf(world, id));
+    const mismatch = mismatchOf?.(id, saved);
+    if (mismatch !== undefined) step.turn = { ...step.turn, mismatch: shortened(mismatch, lengthMax.line) };
+  }
+
+  onReport(event: ReportEvent, message: Message): void {
+    const step = this.#unsent.get(event.node)?.[0];
+    const place = step && this.#settings.sendingOf?.(message).place;
+    if (step === undefined || place == null) return;
+    const places = [...Object.entries(step.notePlaces ?? {}), [sentenceOfReport(event).text, place]];
+    step.notePlaces = Object.fromEntries(places.slice(-perStepMax.notes));
   }
 
   /** Adds a sentence to the current step, and marks it as a moment. */
