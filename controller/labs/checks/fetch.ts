@@ -4,23 +4,26 @@ import type { Json } from "../../../device/json.ts";
 import { rules } from "../../../device/raft/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import { count } from "../../base/words.ts";
+import type { Play } from "../../report/trace/play.ts";
 import { type Check, type Failure, firstFailure } from "../check.ts";
 import type { Learner } from "../learner.ts";
 import { type Finding, findingOf, withLongCases } from "../long-case.ts";
+import type { Rules as PlayRules } from "../play/rules.ts";
+import { replayOf, sceneRules, withResultsShown } from "../play/scene-rules.ts";
 import { Caller } from "../scenes/caller.ts";
 import { type CommitRules, PullScene } from "../scenes/pull-scene.ts";
 import { numberReader, readBoolean } from "../scenes/results.ts";
-import { failureOfScene, play } from "../scenes/scene.ts";
+import { boardsOf, failureOfScene, type Logs, play } from "../scenes/scene.ts";
 
 type Scenario = {
-  readonly logs: readonly (readonly number[])[];
+  readonly logs: Logs;
   readonly play: (pulling: PullScene) => void;
 };
 
 const pair = ["n1", "n2"];
 
 /** n1 leads and n3 is cut off, so n1 needs both its own copy and that of n2. */
-function withTwoBoards(logs: Scenario["logs"], then: Scenario["play"] = () => undefined): Scenario {
+function withTwoBoards(logs: Logs, then: Scenario["play"] = () => undefined): Scenario {
   return {
     logs,
     play(pulling) {
@@ -40,7 +43,7 @@ const scenarios: readonly Scenario[] = [
   withTwoBoards([[], [], []]),
   withTwoBoards([[], [], []], (pulling) => {
     const { scene } = pulling;
-    scene.cluster.board("n1").isSlow = true;
+    scene.setDisk("n1", true);
     scene.write("n1", "A");
     scene.note("n1 begins to write it to its disk, which is slow.");
     pulling.exchange(pair);
@@ -82,6 +85,7 @@ const figure8: Scenario = {
  */
 export function fetchCheck(isComplete: boolean): Check {
   const all = isComplete ? [...scenarios, figure8] : scenarios;
+  const byHand = (learner: Learner, played: Play) => playRules(learner, played, isComplete);
   function repeat(learner: Learner, again: Json): Failure | null {
     const isRandom = typeof again === "string";
     const scenario = isRandom ? randomRun(again) : all[Number(again)];
@@ -92,12 +96,12 @@ export function fetchCheck(isComplete: boolean): Check {
       return pulling.problem;
     });
     const found = isRandom ? `a random run, seed ${again}` : "the same scenario as before";
-    const { story, recording } = pulling.scene;
-    return failureOfScene({ story, recording, logs: pulling.logs }, problem, found, again);
+    const failure = failureOfScene({ ...pulling.scene, logs: pulling.logs }, problem, found, again);
+    return failure && { ...failure, recording: replayOf(learner, pulling.scene, byHand) };
   }
   const small: Check = {
     repeat,
-    usualCase: 1,
+    playing: { usual: { ids: boardsOf(3), given: [[], [], []] }, rulesOf: byHand },
     search(learner) {
       const failed = firstFailure(all, "scenario", (_, place) => repeat(learner, place));
       return failed ?? { summary: `holds in all ${count(all.length, "scenario")}, without an append`, failure: null };
@@ -107,6 +111,19 @@ export function fetchCheck(isComplete: boolean): Check {
   const run = (learner: Learner, size: number) =>
     (isComplete ? wrongCommit : wrongCount)(rulesOf(learner, "n1", isComplete), size);
   return withLongCases(small, [{ sizes: [3, 12, 120], run }]);
+}
+
+function playRules(learner: Learner, { given, seed }: Play, isComplete: boolean): PlayRules {
+  const shownRules = (id: string) => withResultsShown(learner, rulesOf(learner, id, isComplete));
+  const pulling = new PullScene(shownRules, given as Logs, String(seed));
+  return sceneRules(learner, pulling.scene, {
+    hasSlowDisks: true,
+    deliver: () => pulling.deliverAt(0),
+    judge() {
+      pulling.check();
+      return pulling.problem;
+    },
+  });
 }
 
 /** Asks for the counts in a log of this length, in which each even term has two entries. */
@@ -181,7 +198,7 @@ function disturb(pulling: PullScene, random: Random, id: string): void {
   else if (dice < 72) cluster.propose(id, `${dice}`);
   else if (dice < 82) cluster.heartbeat(id);
   else if (dice < 89) cluster.timeout(id);
-  else if (dice < 94) board.isSlow = !board.isSlow && dice < 92;
+  else if (dice < 94) pulling.scene.setDisk(id, !board.isSlow && dice < 92);
   else if (dice < 96) cluster.isolate(id);
   else if (dice < 98) cluster.heal();
   else cluster.crash(id);

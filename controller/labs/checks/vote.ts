@@ -1,20 +1,21 @@
 /** Checks for three voting rules, which replace Raft's own in small elections and in random runs. */
 
 import type { Json } from "../../../device/json.ts";
-import { type Rules, rules, simpleConfiguration } from "../../../device/raft/index.ts";
-import { Cluster } from "../../../device/raft/scripted/cluster.ts";
-import { diskOf } from "../../../device/raft/scripted/memory-disk.ts";
+import { type Rules, rules } from "../../../device/raft/index.ts";
+import type { Cluster } from "../../../device/raft/scripted/cluster.ts";
 import { count, grouped, listed } from "../../base/words.ts";
 import { picturedLogs } from "../../report/labs/figure.ts";
+import type { Play } from "../../report/trace/play.ts";
 import { type Check, type Failure, firstFailure, plainStory } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../learner.ts";
 import { findingOf, type LongCase, withLongCases } from "../long-case.ts";
+import type { Rules as PlayRules } from "../play/rules.ts";
+import { requestTo } from "../play/scene-moves.ts";
+import { replayOf, sceneRules, withResultsShown } from "../play/scene-rules.ts";
 import { Caller, orStop, Stop } from "../scenes/caller.ts";
-import { ClusterRecording } from "../scenes/raft-recordings.ts";
 import { numberReader, readBoolean } from "../scenes/results.ts";
-import { boardsOf, endWithStop, failureOfSeed, startElection } from "../scenes/scene.ts";
-import { ifTraced } from "../scenes/tracing.ts";
+import { boardsOf, endWithStop, failureOfSeed, type Logs, Scene, startElection, termsOf } from "../scenes/scene.ts";
 
 /** An election in which some boards become candidates in the same term. */
 export type Election = {
@@ -34,21 +35,52 @@ export type Election = {
  */
 export function voteCheck(elections: readonly Election[], isComplete: boolean): Check {
   const rulesFor = (learner: Learner) => (id: string) => rulesOf(learner, id, isComplete);
+  const byHand = (learner: Learner, play: Play) => playRules(learner, play, isComplete);
   function repeat(learner: Learner, again: Json): Failure | null {
-    if (typeof again === "string") return failureOfSeed(learner, rulesFor(learner), again);
+    const recordingOf = (scene: Scene) => replayOf(learner, scene, byHand);
+    if (typeof again === "string") return failureOfSeed(learner, rulesFor(learner), again, recordingOf);
     const election = elections[Number(again)];
-    return election === undefined ? null : failureOf(learner, rulesFor(learner), election, again);
+    if (election === undefined) return null;
+    const logs = election.logs.map((log) => log ?? []);
+    const scene = new Scene(rulesFor(learner), logs);
+    const failure = failureOf(learner, scene, election, again);
+    return failure && { ...failure, recording: recordingOf(scene) };
   }
   const small: Check = {
     repeat,
-    usualCase: 1,
+    playing: { usual: usualElection, rulesOf: byHand },
     search(learner) {
       const failed = firstFailure(elections, "election", (_, place) => repeat(learner, place));
       return failed ?? { summary: `right in all ${count(elections.length, "election")}`, failure: null };
     },
-    ...(isComplete && { trySeed: (learner, seed) => failureOfSeed(learner, rulesFor(learner), `${seed}`) }),
+    ...(isComplete && { trySeed: (learner, seed) => repeat(learner, `${seed}`) }),
   };
   return withLongCases(small, [manyBoards, ...(isComplete ? [longLogs] : [])]);
+}
+
+/** Two candidates compete for the vote of a node that lacks an entry. */
+const usualElection: Omit<Play, "seed"> = {
+  ids: boardsOf(3),
+  given: [[1, 1], [1, 1], [1]],
+  moves: [...boardsOf(2).map((id) => requestTo(id, { type: "campaign" })), { kind: "run" }],
+};
+
+/** The entries that a majority has at the start count as committed. */
+function playRules(learner: Learner, { ids, given, seed }: Play, isComplete: boolean): PlayRules {
+  const logs = given as Logs;
+  const scene = new Scene((id) => withResultsShown(learner, rulesOf(learner, id, isComplete)), logs, String(seed));
+  const { cluster } = scene;
+  const isShared = (term: number, at: number) => 2 * logs.filter((log) => log[at] === term).length > logs.length;
+  const committedAt = (id: string) => termsOf(cluster.raft(id)).filter(isShared).length;
+  const committed = Math.max(...ids.map(committedAt));
+  return sceneRules(learner, scene, {
+    committedAt,
+    deliver: () => cluster.deliverAt(0),
+    judge() {
+      const lacking = ids.find((id) => cluster.raft(id).role === "leader" && committedAt(id) < committed);
+      return lacking === undefined ? scene.problem : lackText(lacking);
+    },
+  });
 }
 
 /** Numbers that a rule confuses if it compares them as texts, truncates them, or packs two into one. */
@@ -157,42 +189,26 @@ function subsetsOf(ids: readonly string[]): readonly (readonly string[])[] {
   });
 }
 
-function failureOf(
-  learner: Learner,
-  testedRules: (id: string) => Rules,
-  election: Election,
-  again: Json,
-): Failure | null {
+function failureOf(learner: Learner, { cluster, ids }: Scene, election: Election, again: Json): Failure | null {
   beat();
   learner.journal.clear();
   const { logs, winner } = election;
-  const ids = boardsOf(logs.length);
   const alive = ids.filter((_, place) => logs[place] !== null);
   const lastTerm = Math.max(0, ...logs.flatMap((log) => log ?? []));
-  const cluster: Cluster = new Cluster({
-    initial: simpleConfiguration(ids),
-    boards: alive,
-    disks: Object.fromEntries(ids.map((id, place) => [id, diskOf(logs[place] ?? [], lastTerm)])),
-    rules: testedRules,
-    recorded: false,
-    onMessage: (message, isLost) => recording?.onMessage(message, isLost),
-  });
-  const isShared = (term: number, at: number) => 2 * logs.filter((log) => log?.[at] === term).length > logs.length;
-  const committed = (id: string) => logs[ids.indexOf(id)]?.filter(isShared).length ?? 0;
-  const recording = ifTraced(learner, () => new ClusterRecording(cluster, ids, committed));
+  for (const id of ids) if (!alive.includes(id)) cluster.crash(id);
   const dead = listed(ids.filter((id) => !alive.includes(id)));
   const sentences = dead === "" ? [] : [`${dead} ${dead.includes(" ") ? "are" : "is"} dead.`];
-  const stop = orStop(() => elect(cluster, election, lastTerm, sentences, recording));
+  const stop = orStop(() => elect(cluster, election, lastTerm, sentences));
   const leaders = alive.filter((id) => cluster.raft(id).role === "leader");
   const story = [...plainStory([...sentences, ...leaders.map((id) => `${id} becomes leader.`)])];
   const problem =
-    stop instanceof Stop ? endWithStop({ cluster, story, recording }, stop) : problemOf(leaders, winner, lastTerm + 1);
+    stop instanceof Stop ? endWithStop({ cluster, story }, stop) : problemOf(leaders, winner, lastTerm + 1);
   if (problem === null) return null;
   const rows = ids.map((name, place) => {
     const remark = leaders.includes(name) ? "leads" : alive.includes(name) ? "" : "dead";
     return { name, entries: logs[place] ?? null, remark };
   });
-  return { problem, found: "the same election as before", ...picturedLogs(rows), story, recording, again };
+  return { problem, found: "the same election as before", ...picturedLogs(rows), story, again };
 }
 
 /** Holds the election of the term after `lastTerm`, and adds its steps to `sentences`. */
@@ -201,14 +217,11 @@ function elect(
   { logs, candidates, reversed = [], winner }: Election,
   lastTerm: number,
   sentences: string[],
-  recording: ClusterRecording | undefined,
 ): void {
   for (const id of candidates) {
     const formerLeader = boardsOf(logs.length).findLast((other) => other !== id) ?? id;
     const stop = startElection(cluster, id, formerLeader, lastTerm);
-    const candidacy = `${id} asks all nodes for their votes in term ${lastTerm + 1}.`;
-    sentences.push(candidacy);
-    recording?.tell(candidacy);
+    sentences.push(`${id} asks all nodes for their votes in term ${lastTerm + 1}.`);
     if (stop !== null) throw stop;
   }
   try {
@@ -225,16 +238,17 @@ function elect(
       else if (to === winner) sentences.push(`${from} refuses to vote for ${to}.`);
     }
   }
-  recording?.showLosses();
   cluster.settle({ type: "voteReply" });
+}
+
+function lackText(leader: string): string {
+  return `${leader} leads, but it lacks an entry that may be committed. The entry will be overwritten.`;
 }
 
 function problemOf(leaders: readonly string[], winner: string | null | undefined, term: number): string | null {
   if (leaders.length > 1) return `${listed(leaders)} both lead term ${term}.`;
   const [leader] = leaders;
-  if (winner === null && leader !== undefined) {
-    return `${leader} leads, but it lacks an entry that may be committed. The entry will be overwritten.`;
-  }
+  if (winner === null && leader !== undefined) return lackText(leader);
   if (typeof winner !== "string" || leader === winner) return null;
   return `${winner} does not become leader, although a majority is alive, and no log is more up to date than its own.`;
 }

@@ -170,6 +170,6 @@ function lineOfMethod(learner: Learner, create: unknown, name: string, method: u
 }
 
 /** Example: `isVoteFree(null, "n1")`. */
-function callText(name: string, given: readonly unknown[]): string {
+export function callText(name: string, given: readonly unknown[]): string {
   return `${name}(${given.map(valueText).join(", ")})`;
 }

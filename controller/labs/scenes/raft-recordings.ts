@@ -1,8 +1,11 @@
 /** Records Raft for the table: Adrift's own with a learner's rules, or a learner's from its reports. */
 
+import type { Json } from "../../../device/json.ts";
 import type { Body } from "../../../device/node/index.ts";
 import { describeMessage } from "../../../device/raft/describe.ts";
+import type { Raft } from "../../../device/raft/index.ts";
 import type { Cluster } from "../../../device/raft/scripted/cluster.ts";
+import type { MemoryDisk } from "../../../device/raft/scripted/memory-disk.ts";
 import type { Message } from "../../../device/raft/types.ts";
 import type { Flight, NodeEvent, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { ReportedLog } from "../../analysis/reported-log.ts";
@@ -36,12 +39,31 @@ function cardOf(state: RaftState, terms: readonly number[], textAt: (index: numb
   };
 }
 
+/** The card of a node that runs Adrift's Raft. */
+export function cardOfRaft(raft: Raft, commitIndex = raft.commitIndex): Partial<Card> {
+  const terms = Array.from({ length: raft.lastIndex }, (_, at) => raft.termAt(at + 1) ?? 0);
+  return cardOf({ role: raft.role, term: raft.term, votedFor: raft.votedFor, commitIndex }, terms, (index) => {
+    const entry = raft.entryAt(index);
+    // The entries with which a scene begins have only a placeholder.
+    return entry?.kind === "command" && !/^\d+of\d+$/.test(entry.data) ? `"${entry.data}"` : "";
+  });
+}
+
+/** What such a node has saved. */
+export function savedOn({ hardState, log }: MemoryDisk): Json {
+  return { ...hardState, termsOfLog: log.entries.map(({ term }) => term) };
+}
+
+/** The name of one of its messages. */
+export function raftLabel({ type = "", granted }: Body): string {
+  if (type === "voteReply") return `vote ${granted ? "granted" : "refused"}`;
+  return type === "vote" ? "vote for me" : type;
+}
+
 /** A message of Adrift's Raft, as learners see it. */
 export function tracedOf(message: Message): TracedMessage {
-  const { from, to, type } = message;
-  const label =
-    type === "voteReply" ? `vote ${message.granted ? "granted" : "refused"}` : type === "vote" ? "vote for me" : type;
-  return { from, to, label, content: describeMessage(message).replace(/^\S+ /, "") };
+  const { from, to } = message;
+  return { from, to, label: raftLabel(message), content: describeMessage(message).replace(/^\S+ /, "") };
 }
 
 /** Pass the messages of the cluster to `onMessage`. */
@@ -49,14 +71,10 @@ export class ClusterRecording extends Recording {
   readonly #cluster: Cluster;
   /** Messages are lost while their sender acts, and are shown after the step in which it does. */
   readonly #lost: TracedMessage[] = [];
-  /** By board: how many entries to show as committed. Default: as many as the board believes. */
-  readonly #committed: ((id: string) => number) | undefined;
 
-  constructor(cluster: Cluster, ids: readonly string[], committed?: (id: string) => number) {
+  constructor(cluster: Cluster, ids: readonly string[]) {
     super(ids);
     this.#cluster = cluster;
-    this.#committed = committed;
-    for (const id of ids) this.set(id, { look: "off", ...lined("dead") });
     this.tell("The nodes start. A log's entries are dashed until they are committed.");
   }
 
@@ -75,16 +93,11 @@ export class ClusterRecording extends Recording {
   protected override stepOf(text: string, given: readonly TracedMessage[], isMoment: boolean, place: string | null) {
     this.sides = sidesWithout(this.#cluster.isolated);
     for (const { id, raft, disk, running } of this.#cluster.boards.values()) {
-      const terms = Array.from({ length: raft.lastIndex }, (_, at) => raft.termAt(at + 1) ?? 0);
-      const commitIndex = this.#committed?.(id) ?? raft.commitIndex;
-      const textAt = (index: number) => {
-        const entry = raft.entryAt(index);
-        // The entries with which a scene begins have only a placeholder.
-        return entry?.kind === "command" && !/^\d+of\d+$/.test(entry.data) ? `"${entry.data}"` : "";
-      };
-      const card = cardOf({ role: raft.role, term: raft.term, votedFor: raft.votedFor, commitIndex }, terms, textAt);
-      const saved = { ...disk.hardState, termsOfLog: disk.log.entries.map(({ term }) => term) };
-      this.set(id, { ...card, state: `has saved ${excerptOf(saved)}`, ...(!running && { look: "off" }) });
+      this.set(id, {
+        ...cardOfRaft(raft),
+        state: `has saved ${excerptOf(savedOn(disk))}`,
+        ...(!running && { look: "off" }),
+      });
     }
     return super.stepOf(text, given, isMoment, place);
   }

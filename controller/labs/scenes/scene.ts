@@ -10,6 +10,7 @@ import {
   simpleConfiguration,
 } from "../../../device/raft/index.ts";
 import { Cluster } from "../../../device/raft/scripted/cluster.ts";
+import type { ClusterAction } from "../../../device/raft/scripted/cluster-settings.ts";
 import { diskOf } from "../../../device/raft/scripted/memory-disk.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import { type LogRow, picturedLogs } from "../../report/labs/figure.ts";
@@ -21,10 +22,17 @@ import { orStop, Stop } from "./caller.ts";
 import { ClusterRecording, tracedOf } from "./raft-recordings.ts";
 import { ifTraced } from "./tracing.ts";
 
+/** By board: the terms of its entries. */
+export type Logs = readonly (readonly number[])[];
+
 /** Some boards, and the story of what happened to them. */
 export class Scene {
   readonly cluster: Cluster;
   readonly ids: readonly string[];
+  readonly firstLogs: Logs;
+  readonly seed: string;
+  /** All that has happened to the cluster. */
+  readonly actions: (ClusterAction | { readonly kind: "disk"; readonly node: string; readonly isSlow: boolean })[] = [];
   readonly story: Sentence[] = [];
   /** Set by `play` if the run is traced. */
   recording: ClusterRecording | undefined;
@@ -35,13 +43,10 @@ export class Scene {
   readonly #leaders = new Map<number, string>();
 
   /** @param logs the terms of the entries that each board has at the beginning */
-  constructor(
-    rulesOfRun: (id: string) => Rules,
-    logs: readonly (readonly number[])[],
-    seed = "",
-    replication: ReplicationKind = "push",
-  ) {
+  constructor(rulesOfRun: (id: string) => Rules, logs: Logs, seed = "", replication: ReplicationKind = "push") {
     this.ids = boardsOf(logs.length);
+    this.firstLogs = logs;
+    this.seed = seed;
     const lastTerm = Math.max(0, ...logs.flat());
     this.cluster = new Cluster({
       initial: simpleConfiguration(this.ids),
@@ -49,6 +54,7 @@ export class Scene {
       rules: rulesOfRun,
       recorded: false,
       onMessage: (message, isLost) => this.recording?.onMessage(message, isLost),
+      onAction: (action) => this.actions.push(action),
       options: { appendEntriesMax: 1, replication },
       random: (id) => createRandom(`${seed}/${id}`),
     });
@@ -84,6 +90,13 @@ export class Scene {
     this.cluster.propose(id, value);
     this.recording?.set("client");
     this.note(`A client writes "${value}" to ${id}.`, [{ from: "client", to: id, label: `write "${value}"` }]);
+  }
+
+  /** A slow disk completes a save only by the cluster's `saved`. */
+  setDisk(node: string, isSlow: boolean): void {
+    const board = this.cluster.board(node);
+    if (board.isSlow !== isSlow) this.actions.push({ kind: "disk", node, isSlow });
+    board.isSlow = isSlow;
   }
 
   cut(id: string): void {
@@ -158,13 +171,17 @@ export function play(learner: Learner, scene: Scene, action: () => string | null
   } catch (error) {
     // Raft's errors pass through a learner's schedule.
     const cause = error instanceof Stop ? error.cause : error;
-    if (cause instanceof InvariantViolation) {
-      return scene.problem ?? `A node stops, because "${cause.invariant}" does not hold.`;
-    }
-    if (!(error instanceof Stop)) return scene.problem ?? `A node stops: ${messageOf(error)}`;
+    if (cause instanceof InvariantViolation || !(error instanceof Stop)) return problemOfError(scene, cause);
     scene.isStopped = true;
     return endWithStop(scene, error);
   }
+}
+
+/** The problem of a scene in which Raft itself has thrown. */
+export function problemOfError({ problem }: Scene, error: unknown): string {
+  if (error instanceof InvariantViolation)
+    return problem ?? `A node stops, because "${error.invariant}" does not hold.`;
+  return problem ?? `A node stops: ${messageOf(error)}`;
 }
 
 /** Makes a board a candidate at once, as a leader's request to take over does. Returns the stop if its rules fail. */
@@ -173,7 +190,10 @@ export function startElection(cluster: Cluster, id: string, leader: string, term
 }
 
 /** Adds a stop to a run, after the message that has led to it. Returns the problem. */
-export function endWithStop(run: Pick<Scene, "cluster" | "story" | "recording">, stop: Stop): string {
+export function endWithStop(
+  run: Pick<Scene, "cluster" | "story"> & Partial<Pick<Scene, "recording">>,
+  stop: Stop,
+): string {
   const { cluster, story, recording } = run;
   if (cluster.arriving !== null) {
     const message = tracedOf(cluster.arriving);
@@ -198,7 +218,12 @@ export function failureOfScene(
 const stepsOfRun = 300;
 
 /** Runs five boards with random crashes, message loss and delays. */
-export function failureOfSeed(learner: Learner, testedRules: (id: string) => Rules, seed: string): Failure | null {
+export function failureOfSeed(
+  learner: Learner,
+  testedRules: (id: string) => Rules,
+  seed: string,
+  recordingOf = (scene: Scene): Failure["recording"] => scene.recording,
+): Failure | null {
   const random = createRandom(seed);
   const scene = new Scene(testedRules, [[], [], [], [], []], seed);
   const problem = play(learner, scene, () => {
@@ -208,7 +233,8 @@ export function failureOfSeed(learner: Learner, testedRules: (id: string) => Rul
     }
     return null;
   });
-  return failureOfScene(scene, problem, `a random run, seed ${seed}`, seed);
+  const failure = failureOfScene(scene, problem, `a random run, seed ${seed}`, seed);
+  return failure && { ...failure, recording: recordingOf(scene) };
 }
 
 /** Performs one random step, usually the delivery of messages. */

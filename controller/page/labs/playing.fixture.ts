@@ -31,8 +31,15 @@ export function bundleOf(source: string): Bundle {
   return bundle;
 }
 
-/** Takes random choices after `from`. Default: from the start of an ordinary run. */
-export function playAtRandom({ playing }: Check, bundle: Bundle, seed: number, actions: number, from?: Play): Trace {
+/** Takes random choices after `from`. Default: from the start of an ordinary run. A quiet step has up to `eventsMax` events. */
+export function playAtRandom(
+  { playing }: Check,
+  bundle: Bundle,
+  seed: number,
+  actions: number,
+  from?: Play,
+  eventsMax = 1,
+): Trace {
   if (playing === undefined) throw new RangeError("This check has no nodes.");
   const random = createRandom(seed);
   const play = from ?? { ...playing.usual, seed, moves: [] };
@@ -41,7 +48,8 @@ export function playAtRandom({ playing }: Check, bundle: Bundle, seed: number, a
   const quietShare = random.between(3, 9);
   for (let left = actions; left > 0; left -= 1) {
     const kinds = actionsByKind(playground.choices).filter(({ length }) => length > 0);
-    playground.take(random.chance(quietShare, 10) ? { kind: "next" } : random.pick(random.pick(kinds)));
+    if (!random.chance(quietShare, 10)) playground.take(random.pick(random.pick(kinds)));
+    else for (let event = 0; event <= left % eventsMax; event += 1) playground.take({ kind: "next" });
   }
   return playground.end();
 }

@@ -108,6 +108,7 @@ function arrowOf(message: TracedMessage, emphasis: Emphasis): Omit<Arrow, "start
 
 /** A reply that grants or refuses something says so. */
 function labelOf({ label, fields = [] }: TracedMessage): string {
+  if (/ (granted|refused)$/.test(label)) return label;
   const outcome = fields.find(({ name }) => /granted|success|^yes$|^ok$/i.test(name))?.text;
   if (outcome === "true") return `${label}: yes`;
   return outcome === "false" ? `${label}: no` : label;

@@ -173,6 +173,12 @@ export class WorldRecording extends Recording implements Witness {
     this.#told.add(this.#current);
   }
 
+  /** Adds a sentence to the current step, unless it has that one. The step may still be routine. */
+  note(text: string): void {
+    if (this.catchUp() && this.#current !== undefined && !this.#current.notes?.includes(text))
+      addNote(this.#current, text);
+  }
+
   /** Ends the trace in place of the turn that has just begun. */
   override stop(text: string): void {
     if (this.hasStopped) return;

@@ -25,7 +25,17 @@ export type ClusterSettings = {
   readonly recorded?: boolean;
   /** Called when a board has handled a message, or when one is sent across a cut or reaches a board that is down. */
   readonly onMessage?: (message: Message, isLost: boolean) => void;
+  /** Called before an action has its effects. */
+  readonly onAction?: (action: ClusterAction) => void;
 };
+
+/** What is needed to repeat a run that has no reads, snapshots, transfers or membership changes. */
+export type ClusterAction =
+  | { readonly kind: "send" | "deliver" | "drop" | "inject"; readonly message: Message }
+  | { readonly kind: "isolate" | "crash" | "restart" | "flush"; readonly node: MemberId }
+  | { readonly kind: "write"; readonly node: MemberId; readonly value: string }
+  | { readonly kind: "wait"; readonly node: MemberId; readonly us: number }
+  | { readonly kind: "heal" };
 
 /** Gives each board a constant election timeout, longer for boards later in the alphabet. */
 export function steadyTimeouts(id: MemberId): Random {

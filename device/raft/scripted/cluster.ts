@@ -186,16 +186,18 @@ export class Cluster {
 
   /** Drops the queued messages. */
   drop(filter: MessageFilter = {}): void {
-    for (const { number, message } of this.#take(filter)) this.#input(`lost: #${number} ${nameMessage(message)}`);
+    for (const { number, message } of this.#lose(this.#take(filter)))
+      this.#input(`lost: #${number} ${nameMessage(message)}`);
   }
 
   /** Drops the message at this position of the queue. */
   dropAt(place: number): void {
-    this.queue.splice(place, 1);
+    this.#lose(this.queue.splice(place, 1));
   }
 
   /** Delivers a message written by the test: a late or repeated one, or one from a board that does not exist. */
   inject(message: Message): void {
+    this.#settings.onAction?.({ kind: "inject", message });
     this.#input(`arrives: ${describeMessage(message)}`);
     this.#act(message.to, (raft) => raft.step(message));
     this.#settings.onMessage?.(message, false);
@@ -205,13 +207,14 @@ export class Cluster {
   isolate(id: MemberId): void {
     this.#input(`${id} is cut off`);
     this.#isolated.add(id);
-    this.#take({ from: id });
-    this.#take({ to: id });
+    this.#settings.onAction?.({ kind: "isolate", node: id });
+    this.#lose(this.#takeWhere(({ from, to }) => from === id || to === id));
   }
 
   /** Heals all cables. */
   heal(): void {
     this.#input("all cables are healed");
+    this.#settings.onAction?.({ kind: "heal" });
     this.#isolated.clear();
   }
 
@@ -222,6 +225,7 @@ export class Cluster {
     const board = this.board(id);
     const next = board.disk.pending[0];
     if (next === undefined) return;
+    this.#settings.onAction?.({ kind: "flush", node: id });
     this.#input(`save ${next.id} of ${id} is durable`);
     this.#complete(board);
   }
@@ -230,6 +234,7 @@ export class Cluster {
   crash(id: MemberId): void {
     const board = this.board(id);
     this.#input(`${id} crashes`);
+    this.#settings.onAction?.({ kind: "crash", node: id });
     board.running = false;
     board.disk.pending = [];
   }
@@ -237,6 +242,7 @@ export class Cluster {
   /** Restarts a board from its durable state. */
   restart(id: MemberId): void {
     const board = this.board(id);
+    this.#settings.onAction?.({ kind: "restart", node: id });
     board.raft = this.#createRaft(id, board.disk, board.now);
     board.state = board.disk.state;
     board.running = true;
@@ -250,6 +256,7 @@ export class Cluster {
   // Requests
 
   propose(id: MemberId, data: string): Proposed {
+    this.#settings.onAction?.({ kind: "write", node: id, value: data });
     return this.#request(id, `propose "${data}" to ${id}`, (raft) => raft.propose(data));
   }
 
@@ -334,6 +341,7 @@ export class Cluster {
   }
 
   #tickAt(board: Board, now: number): void {
+    this.#settings.onAction?.({ kind: "wait", node: board.id, us: now - board.now });
     board.now = now;
     this.#act(board.id, (raft) => raft.tick(now));
   }
@@ -421,6 +429,7 @@ export class Cluster {
   }
 
   #send(message: Message): void {
+    this.#settings.onAction?.({ kind: "send", message });
     this.#sent += 1;
     const isLost = this.#isolated.has(message.from) || this.#isolated.has(message.to);
     this.#effect(message.from, `sends #${this.#sent} ${describeMessage(message)}${isLost ? " (lost)" : ""}`);
@@ -429,6 +438,7 @@ export class Cluster {
   }
 
   #deliver({ number, message }: Sent): void {
+    this.#settings.onAction?.({ kind: "deliver", message });
     this.#input(`deliver #${number} ${nameMessage(message)}`);
     const board = this.boards.get(message.to);
     if (board === undefined || !board.running) {
@@ -443,6 +453,11 @@ export class Cluster {
     this.#settings.onMessage?.(message, false);
     const isQuestion = message.type === "vote" || message.type === "preVote";
     if (isQuestion && this.#lines.length === lines) this.#effect(message.to, "ignores it: it has a leader");
+  }
+
+  #lose(lost: readonly Sent[]): readonly Sent[] {
+    for (const { message } of lost) this.#settings.onAction?.({ kind: "drop", message });
+    return lost;
   }
 
   #take(filter: MessageFilter): readonly Sent[] {
