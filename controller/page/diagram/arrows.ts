@@ -1,6 +1,6 @@
 /** Where the arrows of a diagram lie at the present, and where their labels may stand. */
 
-import { along } from "../table/geometry.ts";
+import { along, type Point } from "../table/geometry.ts";
 import type { Spot } from "./labels.ts";
 import type { Arrow } from "./model.ts";
 import { type Line, type Sheet, yOf } from "./sheet.ts";
@@ -9,6 +9,8 @@ import { type Line, type Sheet, yOf } from "./sheet.ts";
 const progresses = { waiting: 0.5, lost: 0.7 } as const;
 /** The width of a line in pixels. */
 const steepBelow = 100;
+/** The height of the arc that a row sends to itself, in pixels. */
+const arcHeight = 12;
 
 /** What is known of a message at a moment. */
 export function fateAt({ end, progress, isLost }: Arrow, now: number): "travels" | "lost" | "arrived" {
@@ -22,17 +24,27 @@ export function progressOf({ end, progress, isLost }: Arrow): number {
   return progress ?? (isLost ? progresses.lost : 1);
 }
 
-/** The part of an arrow that lies before the present. A message of a row to itself comes down onto that row. */
+/** The part of an arrow that lies before the present. Of an arc, it is the tangent from its control point to its tip. */
 export function lineOf(sheet: Sheet, arrow: Arrow): Line {
   const { x, now, rows } = sheet;
   const [start, end, progress] = [arrow.start, arrow.end ?? now, progressOf(arrow)];
   const rowHeight = rows[0]?.height ?? 0;
   const toY = yOf(sheet, arrow.to);
-  const fromY = arrow.from === arrow.to ? toY - rowHeight / 3 : yOf(sheet, arrow.from);
+  const fromY = yOf(sheet, arrow.from);
   const waitingY = toY - (Math.sign(toY - fromY) * Math.min(rowHeight, Math.abs(toY - fromY))) / 2;
   const y = waitingY + Math.abs(2 * progress - 1) * ((progress < progresses.waiting ? fromY : toY) - waitingY);
   const from = { x: x(start), y: fromY };
-  return [from, along(from, { x: x(end), y }, end > now ? (now - start) / (end - start) : 1)];
+  const elapsed = end > now ? (now - start) / (end - start) : 1;
+  const tip = along(from, { x: x(end), y }, elapsed);
+  if (arrow.from !== arrow.to) return [from, tip];
+  const part = progress * elapsed;
+  const control = { x: (from.x + tip.x) / 2, y: y - 2 * arcHeight * part };
+  return [control, { x: tip.x, y: y - 4 * arcHeight * part * (1 - part) }];
+}
+
+/** Where a message of a row to itself begins its arc; `undefined` for other messages. */
+export function arcStartOf(sheet: Sheet, { from, to, start }: Arrow): Point | undefined {
+  return from === to ? { x: sheet.x(start), y: yOf(sheet, from) } : undefined;
 }
 
 /** Spots between the rows: on a line, where it is clear what a label belongs to, or else beside it. */

@@ -49,7 +49,7 @@ export function Diagram({ data, now, end = now, onChoose }: DiagramProps) {
     // biome-ignore lint/a11y/useKeyWithClickEvents: the caller has keys that go from step to step.
     <figure
       class={onChoose ? "space-time choosable" : "space-time"}
-      style={{ "--height": `${heightFor(data.rows.length)}px` }}
+      style={{ "--height": `${heightFor(data.rows.length)}px`, "--rows": data.rows.length }}
       aria-label="Space-time diagram"
       // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
       tabIndex={0}

@@ -2,7 +2,7 @@
 
 import { colourOf } from "../tab/theme.ts";
 import { along, type Box } from "../table/geometry.ts";
-import { fateAt, lineOf, spotsAlong } from "./arrows.ts";
+import { arcStartOf, fateAt, lineOf, spotsAlong } from "./arrows.ts";
 import { type Label, type Spot, writeLabels } from "./labels.ts";
 import type { Arrow, Band, DiagramData, Emphasis, Fold, Mark } from "./model.ts";
 import { drawArrow, drawBand, drawCross, drawMark, extentOf, markRadii, shadeHalf } from "./shapes.ts";
@@ -73,7 +73,8 @@ function drawFuture(sheet: Sheet, { arrows, folds = [] }: DiagramData): void {
   for (const arrow of arrows) {
     if (arrow.end === null || arrow.end <= now || x(arrow.start) > width) continue;
     const line = lineOf({ ...sheet, now: arrow.end }, arrow);
-    drawArrow(sheet, [line], { colour: theme["ink-3"], width: 1, alpha: 0.4, hasHead: !arrow.isLost });
+    const arcStart = arcStartOf(sheet, arrow);
+    drawArrow(sheet, [line], { colour: theme["ink-3"], width: 1, alpha: 0.4, arcStart, hasHead: !arrow.isLost });
   }
 }
 
@@ -92,14 +93,14 @@ function drawRows({ canvas, theme, rows, x, now, width, height }: Sheet): void {
 function drawMessage(sheet: Sheet, arrow: PlacedArrow): void {
   const { canvas, theme } = sheet;
   const { line, fate, isReply = false } = arrow;
-  const [start, tip] = line;
+  const [, tip] = line;
   const colour = colourOfArrow(sheet, arrow);
-  const rise: Line = [{ x: start.x, y: yOf(sheet, arrow.from) }, start];
-  const lines = arrow.from === arrow.to ? [rise, line] : [line];
-  drawArrow(sheet, lines, { ...strokeOf(arrow), colour, isReply, hasHead: fate === "arrived" });
-  if (fate === "lost") drawCross(sheet, tip, arrow.emphasis === "faint" ? faintRadius : tipRadius, theme.cut);
+  const arcStart = arcStartOf(sheet, arrow);
+  drawArrow(sheet, [line], { ...strokeOf(arrow), colour, isReply, arcStart, hasHead: fate === "arrived" });
+  const radius = arrow.emphasis === "faint" ? faintRadius : tipRadius;
+  if (fate === "lost") drawCross(sheet, tip, radius, theme.cut);
   if (fate === "travels") {
-    fillDisc(canvas, tip.x, tip.y, tipRadius - 1, theme.paper);
+    fillDisc(canvas, tip.x, tip.y, radius - 1, theme.paper);
     canvas.stroke();
   }
 }
@@ -174,7 +175,7 @@ function foldLabel(sheet: Sheet, fold: Fold): RankedLabel {
 /** Equal messages that leave and end together have one label. */
 function arrowLabels(sheet: Sheet, arrows: readonly PlacedArrow[]): readonly RankedLabel[] {
   const labels = new Map<string, RankedLabel>();
-  for (const arrow of arrows) {
+  for (const arrow of arrows.filter(({ isCopy }) => !isCopy)) {
     const { from, start, end, label, line, fate } = arrow;
     const key = JSON.stringify([from, start, end, label]);
     const [, { x, y }] = line;
@@ -182,13 +183,8 @@ function arrowLabels(sheet: Sheet, arrows: readonly PlacedArrow[]): readonly Ran
     const cost = fate === "lost" ? 2 : 0;
     const shifts = fate === "arrived" ? [] : [0, -1, 1];
     const atTip = shifts.map((shift): Spot => ({ x: tipX, y: y + shift * (sheet.fontSize + 3), side: 1, cost }));
-    const middle = along(...line, 0.5).x;
-    const besideOwn = from === arrow.to ? besideRow(sheet, from, shadeHalf) : [];
-    const spots = [
-      ...atTip,
-      ...spotsAlong(sheet, line),
-      ...besideOwn.map((at): Spot => ({ x: middle, y: at, side: 0 })),
-    ];
+    const besideArc = besideRow(sheet, from, shadeHalf).map((at): Spot => ({ x: line[0].x, y: at, side: 0 }));
+    const spots = [...atTip, ...(from === arrow.to ? besideArc : spotsAlong(sheet, line))];
     const shared = labels.get(key) ?? labelOf(sheet, arrow, []);
     labels.set(key, { ...shared, tint: colourOfArrow(sheet, arrow), spots: [...shared.spots, ...spots] });
   }

@@ -30,6 +30,8 @@ export type Arrow = Labelled & {
   readonly progress?: number;
   readonly isLost?: boolean;
   readonly isReply?: boolean;
+  /** Whether an arrow beside it has the same label, so that its own is not drawn. */
+  readonly isCopy?: boolean;
 };
 
 /** A state of a row that lasts. */

@@ -3,7 +3,7 @@
 import { colourOf, textColourOn } from "../tab/theme.ts";
 import type { Point } from "../table/geometry.ts";
 import type { Band, Mark } from "./model.ts";
-import { fillDisc, fillHead, font, type Line, type Sheet, strokeLine, yOf } from "./sheet.ts";
+import { fillDisc, fillHead, font, type Line, type Sheet, strokeCurve, strokeLine, yOf } from "./sheet.ts";
 
 const lineWidth = 4;
 /** Half the height of a band that shades its row. */
@@ -143,6 +143,8 @@ type Stroke = {
   readonly alpha: number;
   readonly isReply?: boolean;
   readonly hasHead?: boolean;
+  /** Makes it a curve from this point, with the start of its line as the control point. */
+  readonly arcStart?: Point | undefined;
 };
 
 /** Draws an arrow along its lines: there are several if something interrupts it. */
@@ -151,7 +153,10 @@ export function drawArrow({ canvas }: Sheet, lines: readonly Line[], stroke: Str
   canvas.lineWidth = stroke.width;
   canvas.globalAlpha = stroke.alpha;
   if (stroke.isReply) canvas.setLineDash([5, 3]);
-  for (const line of lines) strokeLine(canvas, ...line);
+  for (const line of lines) {
+    if (stroke.arcStart === undefined) strokeLine(canvas, ...line);
+    else strokeCurve(canvas, stroke.arcStart, ...line);
+  }
   if (stroke.isReply) canvas.setLineDash([]);
   const last = lines.at(-1);
   if (stroke.hasHead && last !== undefined) {

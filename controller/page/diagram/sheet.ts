@@ -37,6 +37,14 @@ export function strokeLine(canvas: CanvasRenderingContext2D, from: Point, ...poi
   canvas.stroke();
 }
 
+/** Strokes a quadratic Bézier curve. */
+export function strokeCurve(canvas: CanvasRenderingContext2D, from: Point, control: Point, to: Point): void {
+  canvas.beginPath();
+  canvas.moveTo(from.x, from.y);
+  canvas.quadraticCurveTo(control.x, control.y, to.x, to.y);
+  canvas.stroke();
+}
+
 const headLength = 10;
 const headAngle = 0.42;
 

@@ -42,6 +42,15 @@ test("given a proposer that adopts the wrong value, then both of its promises st
   expect(data.marks.at(-1)).toMatchObject({ row: "n1", look: "error", label: 'decides "A"' });
 });
 
+test("given a crowd of messages, then arrows fade, but never the one that the shown step receives", () => {
+  const sent = Array.from({ length: 20 }, (_, at) => ({ id: `m${at}`, from: "a", to: "b", label: "append" }));
+  const step = { atUs: 1, cards: [{ name: "a" }, { name: "b" }], sides: [], messages: [] };
+  const arrivals = sent.map((message) => ({ ...step, messages: [message] }));
+  const steps = timeSteps([{ ...step, turn: { node: "a", sent } }, ...arrivals], []);
+  const emphases = diagramOf(steps, [], 2).arrows.map(({ emphasis }) => emphasis);
+  expect([...emphases.slice(0, 3), emphases.at(-1)]).toEqual(["faint", "strong", "faint", "plain"]);
+});
+
 test("given a coordinator that never sends its decision, then the turn that saves it is a cause", () => {
   const { steps, data } = runOf(22, "transfer-votes", [/waiting = new Set\(shards\);\s+send/, "send"]);
   expect(steps.at(-1).cards[0].lines).toEqual([{ text: 'saved: "commit"' }]);

@@ -9,6 +9,10 @@ export type TimedStep = TraceStep & { readonly time: number; readonly end: numbe
 
 /** In the diagram's units: the least room between steps, between turns of one node, for a message and for a letter of its label. */
 const room = { step: 0.15, turn: 0.4, message: 1.1, letter: 0.115, departure: 0.3, fold: 0.6 };
+/** In the same units: the arrows of a broadcast that end further apart need their own labels. */
+const broadcastWidth = 1.5;
+/** Among more arrows than these, an arrow fades: first those that are not among a problem's causes, then all. */
+const crowds = { besideCauses: 6, any: 12 };
 
 /** Gives each step the earliest time that leaves room for its arrow. */
 export function timeSteps(steps: readonly TraceStep[], folds: readonly Span[]): readonly TimedStep[] {
@@ -59,7 +63,7 @@ export function diagramOf(steps: readonly TimedStep[], folds: readonly Span[], a
   });
   return {
     rows,
-    arrows: arrowsOf(steps, emphasisOf).filter(({ from, to }) => rows.includes(from) && rows.includes(to)),
+    arrows: arrowsOf(steps, at, emphasisOf).filter(({ from, to }) => rows.includes(from) && rows.includes(to)),
     bands: rows.flatMap((row) => [...bandsOf(steps, row, cutOf), ...bandsOf(steps, row, roleOf)]),
     marks,
     folds: folds.map(({ first, last }) => {
@@ -74,10 +78,20 @@ function endingIn({ messages }: TraceStep): readonly TracedMessage[] {
   return messages.filter(({ isWaiting }) => !isWaiting);
 }
 
-function arrowsOf(steps: readonly TimedStep[], emphasisOf: (step: TimedStep) => Emphasis): readonly Arrow[] {
+function arrowsOf(
+  steps: readonly TimedStep[],
+  at: number,
+  emphasisOf: (step: TimedStep) => Emphasis,
+): readonly Arrow[] {
   const senders = new Map<string | undefined, TimedStep>();
   const travelling = new Map<string | undefined, Arrow>();
   const arrows: Arrow[] = [];
+  const chain = chainThrough(steps, at);
+  const ending = new Set(steps.flatMap(endingIn).map(({ id }) => id));
+  const hasCauses = steps.some(({ isCause }) => isCause);
+  const isCrowded = ({ isCause }: TimedStep): boolean =>
+    [...travelling.keys()].filter((id) => ending.has(id)).length >
+    (hasCauses && !isCause ? crowds.besideCauses : crowds.any);
   for (const step of steps) {
     // A step without a time stands for those that the recording has left out.
     if (step.atUs === undefined) travelling.clear();
@@ -93,11 +107,34 @@ function arrowsOf(steps: readonly TimedStep[], emphasisOf: (step: TimedStep) => 
       if (step.isFolded && (sender?.isFolded ?? true)) continue;
       const start = sender?.time ?? step.time - room.departure;
       const isSentIntoCut = message.loss === "cut" && sender === step && Boolean(step.cuts?.length);
-      const emphasis = isSentIntoCut ? "faint" : emphasisOf(step);
+      const isInCrowd = sender !== undefined && !chain.has(message.id) && isCrowded(step);
+      const emphasis = isSentIntoCut || isInCrowd ? "faint" : emphasisOf(step);
       arrows.push({ ...arrowOf(message, emphasis), start, end: sender === step ? step.end : step.time });
     }
   }
-  return [...arrows, ...travelling.values()];
+  return [...labelledOnce(arrows), ...travelling.values()];
+}
+
+/** The ids of a step's messages, of the message that their sender was handling, and so on. They stand out in a crowd. */
+function chainThrough(steps: readonly TimedStep[], at: number): ReadonlySet<string | undefined> {
+  const chain = new Set(steps[at]?.turn?.sent.map(({ id }) => id));
+  for (const step of steps.slice(0, at + 1).toReversed()) {
+    const isLink = step === steps[at] || step.turn?.sent.some(({ id }) => chain.has(id));
+    if (isLink) for (const { id } of endingIn(step)) chain.add(id);
+  }
+  return chain;
+}
+
+/** Of the arrows of a broadcast that end close together, one keeps its label: a strong one, if there is any. */
+function labelledOnce(arrows: readonly Arrow[]): readonly Arrow[] {
+  const keyOf = ({ from, start, label, isLost }: Arrow): string => JSON.stringify([from, start, label, isLost]);
+  const strongLast = [...arrows, ...arrows.filter(({ emphasis }) => emphasis === "strong")];
+  const labelled = new Map(strongLast.map((arrow) => [keyOf(arrow), arrow]));
+  return arrows.map((arrow) => {
+    const { to, end } = labelled.get(keyOf(arrow)) ?? arrow;
+    const isCopy = to !== arrow.to && Math.abs((end ?? 0) - (arrow.end ?? 0)) < broadcastWidth;
+    return isCopy ? { ...arrow, isCopy } : arrow;
+  });
 }
 
 /** Faint arrows have no labels, which would hide the others. */
@@ -142,7 +179,7 @@ function deedOf({ turn, place, notes = [] }: TraceStep): string | undefined {
   if (turn.input === "start" && place === null) return "restarts";
   const subject = `${turn.node} `;
   const note = notes.findLast((each) => each.startsWith(subject));
-  if (note !== undefined) return note.slice(subject.length).replace(/ (\(|when ).*|\.$/, "");
+  if (note !== undefined) return note.slice(subject.length).replace(/ (\(|when ).*| its log(?= up to)|\.$/g, "");
   if (turn.input === "timer" && turn.timerMs === null) return "no timer left";
   const hasSaved = turn.saved.some(({ before }) => before !== undefined);
   return hasSaved && turn.sent.length === 0 ? "saves, sends nothing" : undefined;

@@ -19,6 +19,8 @@ const stopBefore = 14;
 /** Where a way without a cable leaves a machine, from its centre, and by how many degrees it leans outwards. */
 const cornerShare = 0.38;
 const freeWayTilt = 25;
+/** Where a message of a machine to itself leaves, so that its way is a loop. */
+const loopShare = 0.2;
 
 /** The whole way, however far the message has come. */
 export function wayOf(places: Places, { from, to, via, loss }: Message): Way {
@@ -62,12 +64,14 @@ function blockedWay(before: readonly Leg[], last: Leg): readonly Point[] {
 /** A curve between two machines that needs no cable. It joins their outer corners, to keep clear of sockets and switches. */
 function freeWay({ isUpright }: Places, ends: readonly PlacedMachine[]): readonly Point[] {
   const side = sum(ends.map(({ x, y }) => (isUpright ? y : x))) > 1 ? 1 : -1;
-  const [from, to] = ends.map(({ x, y, width, height, facing }): Pose => {
+  const [from, to] = ends.map(({ x, y, width, height, facing }, at): Pose => {
+    const isLoopStart = at === 0 && ends[0] === ends[1];
+    const shift = side * (isLoopStart ? loopShare : cornerShare);
     const front = facing > 0 ? 1 : -1;
-    const degrees = front * (90 - side * freeWayTilt);
+    const degrees = front * (90 - (isLoopStart ? -side : side) * freeWayTilt);
     return isUpright
-      ? { x: x + (front * width) / 2, y: y + side * cornerShare * height, degrees: 90 - degrees }
-      : { x: x + side * cornerShare * width, y: y + (front * height) / 2, degrees };
+      ? { x: x + (front * width) / 2, y: y + shift * height, degrees: 90 - degrees }
+      : { x: x + shift * width, y: y + (front * height) / 2, degrees };
   });
   return from && to ? pointsOn([from, ahead(from, 70), ahead(to, 70), to]) : [];
 }
