@@ -29,12 +29,13 @@ describe.skipIf(lacksBrowser)("the course", () => {
       const following = main[main.indexOf(step) + 1];
       await reachStep(page, step);
       await page.getByText(`${chapter.title}, ${at + 1} of ${steps.length}`).waitFor();
-      while (!(await next.innerText()).startsWith("Next: ")) {
+      const leaving = step.kind === "try" ? /^(?:Next|Skip to): (.*)/ : /^Next: (.*)/;
+      while (!leaving.test(await next.innerText())) {
         const { step: part, phase } = await page.locator("main").evaluate(({ dataset }) => ({ ...dataset }));
         await next.press("Enter");
         await page.locator(`main:not([data-step="${part}"][data-phase="${phase}"])`).waitFor();
       }
-      expect(await next.innerText()).toBe(`Next: ${following ? titleOf(following) : "The whole course"}`);
+      expect(leaving.exec(await next.innerText())?.[1]).toBe(following ? titleOf(following) : "The whole course");
       await next.click();
       await (following ? reachStep(page, following) : page.locator(".chapters").waitFor());
     }
@@ -86,6 +87,7 @@ describe.skipIf(lacksBrowser)("the course", () => {
 
   test("a try explains and undoes a wrong cut, and connects the learner to the board that they ask", async () => {
     const page = await open("#try/lost-cable", calm);
+    await page.getByRole("link", { name: "Skip to: Two generals" }).waitFor();
     await button(page, "Cut cable pi-2").press("Enter");
     await page.getByText("went on without pi-2. Time is turned back.").waitFor();
     await button(page, "Cut cable pi-1").press("Enter");

@@ -33,6 +33,8 @@ export function StepFrame({ step, children, heading = titleOf(step), besideTitle
   const instead = stateOf(step) === "passed" ? undefined : stepInstead(coursePath, step, stateOf);
   const adjacent = coursePath[coursePath.indexOf(step) + 1];
   const isAtEnd = !next || stateOf(step) === "passed";
+  // In a story, the button at this place does what the text asks for. In an exercise, it leaves.
+  const isOpenExercise = step.kind === "try" && stateOf(step) !== "passed";
   useEffect(() => {
     const before = document.title;
     document.title = `${heading}: Adrift`;
@@ -75,7 +77,7 @@ export function StepFrame({ step, children, heading = titleOf(step), besideTitle
         )}
         {next || (
           <a class={stateOf(step) === "passed" ? "next due" : "next"} href={following.href}>
-            Next: {following.title}
+            {isOpenExercise ? "Skip to" : "Next"}: {following.title}
           </a>
         )}
       </nav>
