@@ -95,7 +95,7 @@ describe.skipIf(lacksBrowser)("a lab as a debugger", () => {
     await settled(page, "all that this lab asks for");
   });
 
-  test("72 columns fit, the divider follows pointer and keys, and a phone does not scroll sideways", async () => {
+  test("72 columns fit, the divider follows pointer and keys and survives a reload, and a phone does not scroll sideways", async () => {
     const page = await openLab(14, `${"/".repeat(72)}\n${tell.replace("deliver(message);", "")}`, "never delivered");
     const excess = (selector: string) => page.locator(selector).evaluate((each) => each.scrollWidth - each.clientWidth);
     const codeWidth = async () => (await page.locator(".code").boundingBox())?.width;
@@ -107,6 +107,10 @@ describe.skipIf(lacksBrowser)("a lab as a debugger", () => {
     expect(await codeWidth()).toBe(400);
     await page.getByRole("separator").press("ArrowRight");
     expect(await codeWidth()).toBeGreaterThan(400);
+    const chosen = await codeWidth();
+    await page.reload();
+    await settled(page, "never delivered");
+    expect(await codeWidth()).toBe(chosen);
     await page.setViewportSize({ width: 390, height: 844 });
     await expect.poll(() => excess("main")).toBe(0);
   });

@@ -7,6 +7,9 @@ import type { TableProps } from "../table/table.tsx";
 
 type OnAct = (action: Action) => void;
 
+/** As many nodes and requests fit into one row, beside the other actions. */
+const choicesInRowMax = 5;
+
 type ControlsProps = {
   /** `undefined` once the run has a problem. */
   readonly choices: Choices | undefined;
@@ -48,6 +51,7 @@ export function PlayControls({ choices, onAct, children }: ControlsProps) {
           ))}
         </fieldset>
         {shown && <NodeActions choices={shown} onAct={onAct} />}
+        {shown && <Requests choices={shown} room={choicesInRowMax - nodes.length} onAct={onAct} />}
       </div>
       <div>
         <b>Time</b>
@@ -93,8 +97,10 @@ export function tableActions(
 
 const verbs = { crash: "Crash", restart: "Restart", pull: "Pull cable", plug: "Plug in" } as const;
 
-function NodeActions({ choices, onAct }: { readonly choices: NodeChoices; readonly onAct: OnAct }) {
-  const { node, cable, power, timerMs, requests } = choices;
+type NodeProps = { readonly choices: NodeChoices; readonly onAct: OnAct };
+
+function NodeActions({ choices, onAct }: NodeProps) {
+  const { node, cable, power, timerMs } = choices;
   return (
     <>
       {[cable, power].map(
@@ -113,12 +119,34 @@ function NodeActions({ choices, onAct }: { readonly choices: NodeChoices; readon
       >
         Fire timer
       </button>
-      {requests.length > 0 && <i>Request:</i>}
-      {requests.map(({ label, action }) => (
-        <button type="button" onClick={() => onAct(action)}>
-          {label}
-        </button>
-      ))}
+    </>
+  );
+}
+
+/** If there are more than `room` requests, a button opens them above the row. */
+function Requests({ choices: { requests }, room, onAct }: NodeProps & { readonly room: number }) {
+  const [isOpen, setOpen] = useState(false);
+  const send = (action: Action): void => {
+    setOpen(false);
+    onAct(action);
+  };
+  const buttons = requests.map(({ label, action }) => (
+    <button type="button" onClick={() => send(action)}>
+      {label}
+    </button>
+  ));
+  if (requests.length === 0) return null;
+  return requests.length <= room ? (
+    <>
+      <i>Request:</i>
+      {buttons}
+    </>
+  ) : (
+    <>
+      <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
+        Send a request…
+      </button>
+      {isOpen && <div class="play-requests">{buttons}</div>}
     </>
   );
 }

@@ -4,18 +4,23 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
 /** In percent of the window's width. */
 const shares = { min: 20, max: 70, step: 2 };
+const storageKey = "adrift code width";
 
-/** Its position lasts from lab to lab. A double click or Enter restores it. */
+/** Its position lasts until the tab is closed. A double click or Enter restores it. */
 export function Divider() {
   const element = useRef<HTMLDivElement>(null);
   const [share, setShare] = useState(shares.min);
   const measure = (): number => (100 * (element.current?.getBoundingClientRect().left ?? 0)) / innerWidth;
-  useLayoutEffect(() => setShare(measure()), []);
   const move = (to: number | null): void => {
     const width = to === null ? null : `${Math.max(shares.min, Math.min(shares.max, to))}%`;
     document.body.style.setProperty("--code-width", width);
     setShare(measure());
+    withSession((storage) => storage.setItem(storageKey, width ?? ""));
   };
+  useLayoutEffect(() => {
+    withSession((storage) => document.body.style.setProperty("--code-width", storage.getItem(storageKey)));
+    setShare(measure());
+  }, []);
   const onKeyDown = (event: KeyboardEvent): void => {
     const { min, max, step } = shares;
     const to = { ArrowLeft: measure() - step, ArrowRight: measure() + step, Home: min, End: max, Enter: null }[
@@ -44,4 +49,12 @@ export function Divider() {
       }
     />
   );
+}
+
+function withSession(use: (storage: Storage) => void): void {
+  try {
+    use(sessionStorage);
+  } catch {
+    // The browser blocks storage, so a reload resets the position.
+  }
 }

@@ -52,6 +52,9 @@ export function Outcome({ attempt, guide, editor }: OutcomeProps) {
     <>
       <LabDiagnosis attempt={attempt} guide={guide} more={more} />
       <RunPanes cursor={cursor} player={player} isStale={isStale} cover={isFull && isOpen && details} />
+      {!isFaulty && player.trace.value === undefined && (
+        <p class="no-run">{isStale ? "The run appears here once this error is fixed." : "Running your code…"}</p>
+      )}
       {!isFull && details}
     </>
   );
