@@ -2,13 +2,17 @@
 
 import { type Rules, rules } from "../../../device/raft/index.ts";
 import { count, grouped, listed } from "../../base/words.ts";
+import type { Play } from "../../report/trace/play.ts";
 import { type Check, firstFailure } from "../check.ts";
 import type { Learner } from "../learner.ts";
 import { findingOf, type LongCase, withLongCases } from "../long-case.ts";
+import type { Rules as PlayRules } from "../play/rules.ts";
+import { requestTo } from "../play/scene-moves.ts";
+import { replayOf, withResultsShown } from "../play/scene-rules.ts";
 import { Caller } from "../scenes/caller.ts";
 import { readBoolean } from "../scenes/results.ts";
-import { failureOfScene, failureOfSeed, play, Scene } from "../scenes/scene.ts";
-import { completeLogElections, readMajority, singleLeaderElections, voteCheck, wideNumbers } from "./vote.ts";
+import { boardsOf, failureOfScene, failureOfSeed, play, Scene } from "../scenes/scene.ts";
+import { completeLogElections, playRules, readMajority, singleLeaderElections, voteCheck, wideNumbers } from "./vote.ts";
 
 /** The rules that compare two terms. */
 const termRules = ["isLaterTerm", "isEarlierTerm", "isConflict", "isConsistent", "mayCommitByCounting"] as const;
@@ -101,6 +105,13 @@ const scenarios: readonly Scenario[] = [
 const elections = [...singleLeaderElections, ...completeLogElections];
 const electionCheck = voteCheck(elections, true);
 
+/** A new leader repairs a log that has a conflicting entry. */
+const usualRun: Omit<Play, "seed"> = {
+  ids: boardsOf(3),
+  given: [[1, 3], [1], [1, 2]],
+  moves: [requestTo("n1", { type: "campaign" }), { kind: "run" }],
+};
+
 const smallCheck: Check = {
   search(learner) {
     const failed = firstFailure(scenarios, "scenario", (_, place) => smallCheck.repeat(learner, place));
@@ -111,7 +122,8 @@ const smallCheck: Check = {
     return { summary: `holds in all ${tried}`, failure: null };
   },
   repeat(learner, again) {
-    if (typeof again === "string") return failureOfSeed(learner, (id) => rulesOf(learner, id), again);
+    const recordingOf = (scene: Scene) => replayOf(learner, scene, byHand);
+    if (typeof again === "string") return failureOfSeed(learner, (id) => rulesOf(learner, id), again, recordingOf);
     if (typeof again === "object") {
       const failure = electionCheck.repeat(completed(learner), Object(again).election);
       return failure && { ...failure, again };
@@ -123,9 +135,10 @@ const smallCheck: Check = {
       const own = scenario.play(scene);
       return scene.problem ?? own;
     });
-    return failureOfScene(scene, problem, "the same scenario as before", again);
+    const failure = failureOfScene(scene, problem, "the same scenario as before", again);
+    return failure && { ...failure, recording: recordingOf(scene) };
   },
-  usualCase: 0,
+  playing: { usual: usualRun, rulesOf: byHand },
   trySeed: (learner, seed) => failureOfSeed(learner, (id) => rulesOf(learner, id), `${seed}`),
 };
 
@@ -150,6 +163,16 @@ const manyTerms: LongCase = {
 
 /** The check that no scenario, no election and no random run breaks a promise of Raft. */
 export const campaignCheck = withLongCases(smallCheck, [manyTerms]);
+
+/** A trace shows the results of those rules that the learner's file has. */
+function byHand(learner: Learner, played: Play): PlayRules {
+  const exported = learner.instantiate();
+  return playRules(learner, played, (id) => {
+    const all = rulesOf(learner, id);
+    const own = names.filter((name) => name in exported).map((name) => [name, all[name]]);
+    return { ...all, ...withResultsShown(learner, Object.fromEntries(own)) };
+  });
+}
 
 /** The learner's code, with Raft's own rules for those that a file may lack. */
 function completed(learner: Learner): Learner {

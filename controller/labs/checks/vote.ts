@@ -35,7 +35,8 @@ export type Election = {
  */
 export function voteCheck(elections: readonly Election[], isComplete: boolean): Check {
   const rulesFor = (learner: Learner) => (id: string) => rulesOf(learner, id, isComplete);
-  const byHand = (learner: Learner, play: Play) => playRules(learner, play, isComplete);
+  const byHand = (learner: Learner, play: Play) =>
+    playRules(learner, play, (id) => withResultsShown(learner, rulesOf(learner, id, isComplete)));
   function repeat(learner: Learner, again: Json): Failure | null {
     const recordingOf = (scene: Scene) => replayOf(learner, scene, byHand);
     if (typeof again === "string") return failureOfSeed(learner, rulesFor(learner), again, recordingOf);
@@ -65,10 +66,10 @@ const usualElection: Omit<Play, "seed"> = {
   moves: [...boardsOf(2).map((id) => requestTo(id, { type: "campaign" })), { kind: "run" }],
 };
 
-/** The entries that a majority has at the start count as committed. */
-function playRules(learner: Learner, { ids, given, seed }: Play, isComplete: boolean): PlayRules {
+/** The rules for playing by hand. The entries that a majority has at the start count as committed. */
+export function playRules(learner: Learner, { ids, given, seed }: Play, tested: (id: string) => Rules): PlayRules {
   const logs = given as Logs;
-  const scene = new Scene((id) => withResultsShown(learner, rulesOf(learner, id, isComplete)), logs, String(seed));
+  const scene = new Scene(tested, logs, String(seed));
   const { cluster } = scene;
   const isShared = (term: number, at: number) => 2 * logs.filter((log) => log[at] === term).length > logs.length;
   const committedAt = (id: string) => termsOf(cluster.raft(id)).filter(isShared).length;

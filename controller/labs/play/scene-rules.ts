@@ -1,4 +1,4 @@
-/** Labs 5 and 13: the nodes are those of a scene, which run Adrift's Raft with the learner's rules. */
+/** Labs 4, 5 and 13: the nodes are those of a scene, which run Adrift's Raft with the learner's rules. */
 
 import type { Body, Message } from "../../../device/node/index.ts";
 import { rules as raftsOwn } from "../../../device/raft/index.ts";

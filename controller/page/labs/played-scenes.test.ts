@@ -4,11 +4,12 @@ import { loadLearner } from "../../labs/learner.ts";
 import { traceOf, traceOfPlay } from "../../labs/scenes/tracing.ts";
 import { answerOf, bundleOf, playAtRandom } from "./playing.fixture.ts";
 
-const checks = { 5: allChecks["complete-log"], 13: allChecks["old-terms"] };
+const checks = { 4: allChecks.campaign, 5: allChecks["complete-log"], 13: allChecks["old-terms"] };
 /** Enough for an election and a commit between two faults. */
 const eventsMax = 8;
 
 test.each([
+  [4, "counts-old-terms.ts", 4, /different entries/],
   [5, "votes-twice.patch", 1, /both lead/],
   [5, "prefers-the-longer-log.ts", 3, /lacks an entry/],
   [13, "counts-its-unflushed-log.ts", 1, /only on the disk of n2/],
