@@ -12,7 +12,14 @@ import { replayOf, withResultsShown } from "../play/scene-rules.ts";
 import { Caller } from "../scenes/caller.ts";
 import { readBoolean } from "../scenes/results.ts";
 import { boardsOf, failureOfScene, failureOfSeed, play, Scene } from "../scenes/scene.ts";
-import { completeLogElections, playRules, readMajority, singleLeaderElections, voteCheck, wideNumbers } from "./vote.ts";
+import {
+  completeLogElections,
+  playRules,
+  readMajority,
+  singleLeaderElections,
+  voteCheck,
+  wideNumbers,
+} from "./vote.ts";
 
 /** The rules that compare two terms. */
 const termRules = ["isLaterTerm", "isEarlierTerm", "isConflict", "isConsistent", "mayCommitByCounting"] as const;
