@@ -26,6 +26,10 @@ const plugLength = 14;
 /** How far a plug comes out. */
 const pullLength = 38;
 const asideMin = 16;
+/** Where a connection without a socket meets a machine, from its centre. */
+const cornerShare = 0.36;
+/** By how many degrees a connection leans outwards to pass the switch. */
+const bypassTilt = 70;
 const targetWidth = { min: 10, max: 26 };
 
 /** @param lane The room before a row, in which the cables between its machines hang. */
@@ -104,6 +108,12 @@ function hasSocket({ cable, own }: End): boolean {
   return own.kind === "switch" || (own.kind !== "client" && cable.look !== "thin");
 }
 
+/** Whether this connects a client below its switch directly to a board above. */
+function isBypass({ own, other }: End, ends: readonly End[]): boolean {
+  const isAcross = own.kind === "client" && own.facing < 0 && other.facing > 0;
+  return isAcross && ends.some((each) => each.own === own && each.other.kind === "switch");
+}
+
 function directionOf({ own, other }: End): number {
   return 90 * (own.facing || -other.facing) || (other.x > own.x ? 0 : 180);
 }
@@ -113,8 +123,14 @@ function portOf(end: End, ends: readonly End[]): Port {
   const degrees = isBehind(other, own) ? -90 : directionOf(end);
   const isSideways = degrees % 180 === 0;
   const centre = { ...ahead({ ...own, degrees }, (isSideways ? own.width : own.height) / 2), machine: own.name };
+  if (isBypass(end, ends) || isBypass(opposite(end), ends)) {
+    const [client, board] = own.kind === "client" ? [own, other] : [other, own];
+    const side = board.x < client.x - 1 ? -1 : 1;
+    const tilt = own === client ? side * bypassTilt : 0;
+    return { ...centre, x: centre.x + side * cornerShare * own.width, degrees: degrees + tilt };
+  }
   if (own.kind === "client" || isBehind(other, own)) return centre;
-  if (!hasSocket(end)) return { ...centre, x: centre.x + (other.x < own.x - 1 ? -0.36 : 0.36) * own.width };
+  if (!hasSocket(end)) return { ...centre, x: centre.x + (other.x < own.x - 1 ? -1 : 1) * cornerShare * own.width };
   const siblings = ends.filter((each) => each.own === own && hasSocket(each) && directionOf(each) === degrees);
   const place = sortedBy(siblings, orderOf).findIndex(({ cable }) => cable === end.cable) - (siblings.length - 1) / 2;
   if (isSideways) return { ...centre, y: centre.y + (place * own.height) / siblings.length };
