@@ -1,10 +1,11 @@
 import { describe, expect, test } from "vitest";
 import type { Body } from "../../device/node/message.ts";
 import type { Call } from "../check/workloads/calls.ts";
+import type { MachineStall } from "../experiment/run-result.ts";
 import { noFaults } from "../programs/trial.fixture.ts";
 import { workloads } from "../workload/index.ts";
 import type { WorkloadName } from "../workload/names.ts";
-import type { MachineStall, TrialResult } from "../workload/trial-result.ts";
+import type { TrialResult } from "../workload/trial-result.ts";
 import { judgeTrial } from "./trial.ts";
 
 const second = 1_000_000;

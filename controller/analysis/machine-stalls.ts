@@ -2,8 +2,9 @@
 
 import { seconds } from "../base/words.ts";
 import type { Call, Judged } from "../check/workloads/calls.ts";
-import type { TrialResult } from "../workload/trial-result.ts";
+import type { MachineStall } from "../experiment/run-result.ts";
 
+type StalledRun = { readonly stalls?: readonly MachineStall[] | undefined; readonly beganAtUs: number | null };
 type Period = { readonly fromUs: number; toUs: number; lostUs: number };
 
 /** After a stall, the nodes' own timeouts expire, and they elect leaders and repeat messages. */
@@ -20,7 +21,7 @@ export class MachineStalls {
   /** The periods that stalls have disturbed, in order and without overlaps. */
   readonly #periods: readonly Period[];
 
-  constructor({ stalls = [], beganAtUs }: Pick<TrialResult, "stalls" | "beganAtUs">) {
+  constructor({ stalls = [], beganAtUs }: StalledRun) {
     const periods: Period[] = [];
     for (const { fromUs, toUs, lostUs } of stalls) {
       if (toUs < (beganAtUs ?? 0)) continue;

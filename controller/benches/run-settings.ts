@@ -1,8 +1,7 @@
 /** What a run in real time takes from its caller, and reports to it. */
 
 import type { HistoryEvent } from "../../sim/cluster/history.ts";
-import type { LinkEvent, RunEvent, StepEvent, TargetEvent } from "../experiment/run-result.ts";
-import type { MachineStall } from "../workload/trial-result.ts";
+import type { LinkEvent, MachineStall, RunEvent, StepEvent, TargetEvent } from "../experiment/run-result.ts";
 import type { Time } from "./time.ts";
 
 /** The settings of a run in real time. */

@@ -6,13 +6,13 @@ import { defaultWorkload } from "../../sim/cluster/workload.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
 import { isRoleName } from "../services/services.ts";
 import { type WorkloadName, workloadNames } from "../workload/names.ts";
-import type { ServerSettings } from "../workload/trial-result.ts";
 import { checkSize, resolveHead } from "./experiment.ts";
 import { faultKinds, unknownRoles } from "./fault-kinds.ts";
 import { resolveFaults } from "./file/faults.ts";
 import { type ExperimentFile, experimentFile } from "./file/schema.ts";
 import { formatTarget } from "./file/target.ts";
 import type { Experiment, ScheduledFault, Target } from "./model.ts";
+import type { ServerSettings } from "./server-settings.ts";
 
 /** An experiment with a learner's own nodes. */
 export type ProgramExperiment = Pick<Experiment, "name" | "description" | "bench" | "durationUs" | "seed" | "faults"> &

@@ -10,7 +10,6 @@ import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { Death, RealKind } from "../base/bench.ts";
 import type { BenchAction } from "../base/bench-action.ts";
 import type { ServiceEvent } from "../services/services.ts";
-import type { MachineStall } from "../workload/trial-result.ts";
 import type { Pair } from "./fault-injector.ts";
 import type { Fault, FaultKind } from "./model.ts";
 import type { Step } from "./schedule.ts";
@@ -232,3 +231,6 @@ export type RunSource =
 
 /** The versions used. Others may produce another run from the same seed. */
 export type Versions = { readonly adrift: string; readonly node: string };
+
+/** A period in which the machine stood still or was overloaded. It may be short, since a trial's clock may skip lost time. */
+export type MachineStall = { readonly fromUs: number; readonly toUs: number; readonly lostUs: number };

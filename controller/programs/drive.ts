@@ -3,7 +3,7 @@
 import { getHeapStatistics } from "node:v8";
 import type { Host, HostStart } from "../../sim/nodes/node-host.ts";
 import { grouped, seconds } from "../base/words.ts";
-import type { MachineStall } from "../workload/trial-result.ts";
+import type { MachineStall } from "../experiment/run-result.ts";
 import { type Guard, Interrupted } from "./guarded.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
 import { Trial } from "./trial.ts";

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import type { MachineStall } from "../workload/trial-result.ts";
+import type { MachineStall } from "../experiment/run-result.ts";
 import { ProcessMeter, type Usage } from "./process-meter.ts";
 
 /** What is measured. Each function returns microseconds. */

@@ -2,6 +2,7 @@
 
 import type { NodeEvent } from "../../sim/nodes/nodes.ts";
 import type { Call } from "../check/workloads/calls.ts";
+import type { MachineStall } from "../experiment/run-result.ts";
 import type { AdapterKind } from "./adapter-kinds.ts";
 import type { StageRecord } from "./stages/schedule.ts";
 import type { RequestScript } from "./workload.ts";
@@ -44,12 +45,6 @@ export type DrawnEntry = Partial<Pick<NodeFault, "kind" | "text">> & {
   readonly fields: object;
 };
 
-/** The limits of a node that starts a server. Missing: the default. */
-export type NetworkLimits = { readonly memoryMib?: number | undefined; readonly startSeconds?: number | undefined };
-
-/** The settings of a trial with real servers. */
-export type ServerSettings = NetworkLimits & { readonly allowsLostWrites?: boolean | undefined };
-
 /** How the nodes answered after the last fault. */
 export type Recovery = {
   /** `every key` is read from at least one node, `every node` must show its state, and a `probe` reads no data. */
@@ -66,9 +61,6 @@ export type Recovery = {
 
 /** A line that a node wrote to standard error. */
 export type LogLine = { readonly node: string; readonly atUs: number; readonly line: string };
-
-/** A period in which the machine stood still or was overloaded. It may be short, since a trial's clock may skip lost time. */
-export type MachineStall = { readonly fromUs: number; readonly toUs: number; readonly lostUs: number };
 
 /** An error of a learner's program, which ended the trial: what happened, where, and what to try. */
 export type ProgramFailure = {

@@ -6,9 +6,9 @@ import type { Bench, Board } from "../../../hardware/model.ts";
 import { BenchFailure, type RealKind } from "../../base/bench.ts";
 import { addressOf, planNetwork } from "../../benches/netns/plan-network.ts";
 import type { Planner } from "../../experiment/separation.ts";
+import type { NetworkLimits } from "../../experiment/server-settings.ts";
 import { faultActions, pairwise } from "../../planner/fault-actions.ts";
 import { brokerCutter } from "../../planner/means.ts";
-import type { NetworkLimits } from "../../workload/trial-result.ts";
 import { nodeBench } from "../node-bench.ts";
 import type { NetworkSetup } from "./protocol.ts";
 

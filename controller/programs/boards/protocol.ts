@@ -7,7 +7,8 @@ import type { Body, Message } from "../../../device/node/message.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { BenchAction } from "../../base/bench-action.ts";
 import type { CommonSetup, Greeting } from "../../benches/agents/payloads.ts";
-import type { NetworkLimits, ProgramFailure } from "../../workload/trial-result.ts";
+import type { NetworkLimits } from "../../experiment/server-settings.ts";
+import type { ProgramFailure } from "../../workload/trial-result.ts";
 
 /** A program as it is sent to boards. Paths are relative, with `/`. */
 export type Shipment = {
