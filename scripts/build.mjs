@@ -37,7 +37,7 @@ if (folder !== resolve(root)) {
 /** Keeps the declarations that the compiler reads for the entry points, and for the `tsconfig.json` of a learner's labs. */
 function removeUnusedDeclarations() {
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  const entries = [...Object.values(exports).flatMap(({ types }) => types ?? []), "dist/controller/labs/types.d.ts"];
+  const entries = [...Object.values(exports).flatMap(({ types }) => types ?? []), "dist/controller/course/types.d.ts"];
   const args = [compiler, "--ignoreConfig", "--listFilesOnly", "--module", "nodenext", ...entries];
   const listed = execFileSync(process.execPath, args, { cwd: folder, encoding: "utf8" }).trim().split(/\r?\n/);
   const used = new Set(listed.map((path) => realpathSync(path)));

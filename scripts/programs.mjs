@@ -52,9 +52,9 @@ export async function bundleLua(folder) {
 export async function bundleClients(dist) {
   const externals = {
     // johnny-five loads these only to open a port itself.
-    "controller/panel/johnny-five": ["serialport", "browser-serialport", "firmata"],
-    "controller/speed/load/etcd-client": [],
-    "controller/speed/load/zookeeper-client": [],
+    "controller/bench/panel/johnny-five": ["serialport", "browser-serialport", "firmata"],
+    "controller/benchmark/load/etcd-client": [],
+    "controller/benchmark/load/zookeeper-client": [],
   };
   for (const [module, external] of Object.entries(externals))
     await bundle(`${module}.ts`, join(dist, `${module}.js`), { external });

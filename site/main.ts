@@ -2,7 +2,7 @@
 
 import { posix } from "node:path";
 import { Command } from "commander";
-import { portsFrom } from "../controller/benches/local/ports.ts";
+import { portsFrom } from "../controller/bench/local/ports.ts";
 import { openBrowser } from "../controller/cli/browser.ts";
 import { buildSite } from "./build.ts";
 import { root } from "./documents.ts";

@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { posix } from "node:path";
 import type { MarkdownEnv, MarkdownOptions, MarkdownRenderer } from "vitepress";
-import { readCourse } from "../controller/labs/course/read-course.ts";
+import { readCourse } from "../controller/course/syllabus/read-course.ts";
 import { links } from "../controller/page/links.ts";
 import { addressOf, root } from "./documents.ts";
 import { entryPoints, libraryPage } from "./entry-points.ts";

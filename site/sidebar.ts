@@ -2,8 +2,8 @@
 
 import { posix } from "node:path";
 import type { DefaultTheme } from "vitepress";
-import { labsOf } from "../controller/labs/course/course.ts";
-import { readCourse } from "../controller/labs/course/read-course.ts";
+import { labsOf } from "../controller/course/syllabus/course.ts";
+import { readCourse } from "../controller/course/syllabus/read-course.ts";
 import { addressOf, documentsIn, read } from "./documents.ts";
 import { entryPoints, libraryPage } from "./entry-points.ts";
 

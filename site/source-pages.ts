@@ -4,7 +4,7 @@ import { readdirSync, statSync } from "node:fs";
 import { tsxLanguage, typescriptLanguage } from "@codemirror/lang-javascript";
 import { yamlLanguage } from "@codemirror/lang-yaml";
 import { classHighlighter, highlightCode } from "@lezer/highlight";
-import { escaped } from "../controller/report/markup.ts";
+import { escaped } from "../controller/experiment/report/markup.ts";
 import { addressOf, read, root } from "./documents.ts";
 
 /** The pages by their addresses. A folder's page brings those of its files, except tests. */

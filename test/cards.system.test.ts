@@ -7,8 +7,8 @@ import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vi
 import { parse } from "yaml";
 import { startAdrift } from "../controller/base/adrift-process.fixture.ts";
 import { endOf } from "../controller/base/command.fixture.ts";
-import { reservePort } from "../controller/benches/local/ports.ts";
-import { findPrograms } from "../controller/benches/local/programs.ts";
+import { reservePort } from "../controller/bench/local/ports.ts";
+import { findPrograms } from "../controller/bench/local/programs.ts";
 import { readUpFile } from "../controller/cli/local/up-file.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";
 import { lacks } from "./parts.fixture.ts";

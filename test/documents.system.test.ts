@@ -5,7 +5,7 @@ import { afterAll, describe, expect, test, vi } from "vitest";
 import { builtCommand } from "../controller/base/command.fixture.ts";
 import { readyBench } from "../controller/base/ready.ts";
 import { checkHistory, parseEvent } from "../controller/check/index.ts";
-import { hasProgram, parseProgramExperiment } from "../controller/experiment/program-experiment.ts";
+import { hasProgram, parseProgramExperiment } from "../controller/experiment/programs/program-experiment.ts";
 import { prepare } from "../controller/runs/prepare.ts";
 import { parseBench } from "../hardware/bench.ts";
 import {

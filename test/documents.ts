@@ -7,9 +7,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Stream } from "../controller/base/shell.ts";
 import { createCommandLine } from "../controller/cli/command-line.ts";
+import { labsOf } from "../controller/course/syllabus/course.ts";
+import { readCourse } from "../controller/course/syllabus/read-course.ts";
 import { damageOf } from "../controller/experiment/damage.ts";
-import { labsOf } from "../controller/labs/course/course.ts";
-import { readCourse } from "../controller/labs/course/read-course.ts";
 import { allMutants } from "../sim/mutants.ts";
 
 export const root = fileURLToPath(new URL("..", import.meta.url));

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { commandText } from "../controller/base/command-text.ts";
-import { commandOverSsh } from "../controller/cutters/hosts/ssh.ts";
+import { commandOverSsh } from "../controller/bench/cutters/hosts/ssh.ts";
 import { lacks } from "./parts.fixture.ts";
 
 let folder: string;

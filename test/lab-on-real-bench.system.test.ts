@@ -2,7 +2,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runAdriftSync } from "../controller/base/adrift-process.fixture.ts";
-import { type JudgedRun, validRun } from "../controller/benches/stalls.fixture.ts";
+import { type JudgedRun, validRun } from "../controller/bench/stalls.fixture.ts";
 import { blocksOf, commandsOf, readDocument, root } from "./documents.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";
 

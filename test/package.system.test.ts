@@ -9,9 +9,9 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { rooms } from "../controller/base/compile.mjs";
-import { simavrParts } from "../controller/cutters/relay/avr-board.fixture.ts";
-import { fetchFirmata } from "../controller/cutters/relay/firmata.fixture.ts";
-import { plugInPanel } from "../controller/panel/panel.fixture.ts";
+import { simavrParts } from "../controller/bench/cutters/relay/avr-board.fixture.ts";
+import { fetchFirmata } from "../controller/bench/cutters/relay/firmata.fixture.ts";
+import { plugInPanel } from "../controller/bench/panel/panel.fixture.ts";
 import { cutCableAt, lacksBrowser } from "./browser.fixture.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";
 import { install, pack, runIn, userEnv } from "./npm.fixture.ts";
@@ -22,7 +22,7 @@ const top = useTemporaryFolder();
 /** The project that has installed the tarball. */
 const folder = join(top, "tarball");
 const installed = join(folder, "node_modules/adrift-raft");
-const typesOfLabs = "dist/controller/labs/types.d.ts";
+const typesOfLabs = "dist/controller/course/types.d.ts";
 const globalPrefix = join(top, "prefix");
 
 const env = { ...userEnv, PATH: [join(globalPrefix, "bin"), userEnv.PATH].join(delimiter) };
@@ -149,7 +149,7 @@ describe("given the package, packed and installed in an empty folder", () => {
 
   test.skipIf(lacks(...simavrParts))("then the panel lights the leader's LED, with a bundled johnny-five", async () => {
     expect(readdirSync(join(folder, "node_modules"))).not.toContain("johnny-five");
-    const licences = readFileSync(join(installed, "dist/controller/panel/johnny-five.js"), "utf8");
+    const licences = readFileSync(join(installed, "dist/controller/bench/panel/johnny-five.js"), "utf8");
     expect(licences).toMatch(/^== johnny-five .*\n\nCopyright/m);
     const uno = await plugInPanel(fetchFirmata() ?? "");
     const args = [join(installed, "bin/adrift.mjs"), "panel", uno.chip.path];

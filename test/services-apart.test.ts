@@ -12,7 +12,10 @@ const services = [
     own: /(?:^|[/-])(?:redis|cache)[/.-]/,
     folders: /\/(?:redis|cache)\//,
     // Lab 20 runs the real one.
-    namesakes: ["controller/labs/real-servers.ts", "controller/labs/checks/real-servers.ts"],
+    namesakes: [
+      "controller/course/labs/20-the-real-thing/real-servers.ts",
+      "controller/course/labs/20-the-real-thing/checks.ts",
+    ],
   },
   {
     system: "Kafka",
@@ -20,26 +23,26 @@ const services = [
     folders: /\/(?:kafka|event-log)\/|^device\/(?:partitions|machine\/topics|machine\/groups)\//,
     // Maelstrom has a workload of this name. Pull replication and its mutants credit Kafka's Raft.
     namesakes: [
-      "controller/workload/",
+      "controller/tester/workload/",
       "controller/cli/trial/",
       "device/raft/",
       "sim/pull-mutants.ts",
       "controller/page/stories/pull.ts",
-      "controller/labs/course/chapters.ts",
+      "controller/course/syllabus/chapters.ts",
     ],
   },
 ];
 
 const listsAndSchemas = [
   "controller/base/packages.ts",
-  "controller/labs/course/papers.ts",
-  "controller/speed/choices.ts",
-  "controller/speed/peers.ts",
+  "controller/course/syllabus/papers.ts",
+  "controller/benchmark/choices.ts",
+  "controller/benchmark/peers.ts",
   "controller/cli/local/protocol-options.ts",
   "controller/cli/services/commands.ts",
   "controller/page/stories/all.ts",
   "controller/page/tab/services/panels.ts",
-  "controller/services/services.ts",
+  "controller/experiment/services/services.ts",
   "device/board/configuration/configuration-schema.ts",
   "device/gateway/protocols.ts",
   "device/machine/machines.ts",

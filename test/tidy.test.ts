@@ -34,26 +34,26 @@ const directWriters = [
   "controller/base/terminal.ts",
   "device/board/main.ts",
   // They write only fixed text, or share the terminal with another process of Adrift.
-  "controller/benches/netns/enter.ts",
-  "controller/benches/netns/relays.ts",
+  "controller/bench/netns/enter.ts",
+  "controller/bench/netns/relays.ts",
   "controller/cli/campaign/watch.ts",
-  "controller/cutters/leases/cut-healer.ts",
-  "controller/cutters/leases/cut-healer-duty.ts",
+  "controller/bench/cutters/leases/cut-healer.ts",
+  "controller/bench/cutters/leases/cut-healer-duty.ts",
   "device/board/broker-main.ts",
   // The user's own command keeps the terminal, and a node's output is its protocol.
   "controller/cli/client/hold.ts",
   "device/program/serve.ts",
-  "controller/benches/agents/agent-process.ts",
+  "controller/bench/agents/agent-process.ts",
   "controller/cli/lab/grader-process.ts",
   // It names standard error only in the text of a learner's bundle.
-  "controller/programs/served-bundle.ts",
+  "controller/tester/served-bundle.ts",
 ];
 
 const usersOfMathRandom = [
   // They have it in the text of a program under test.
   "controller/cli/trial/test.system.test.ts",
-  "controller/labs/judge/judge.system.test.ts",
-  "controller/programs/boards/boards.system.test.ts",
+  "controller/course/judge/judge.system.test.ts",
+  "controller/tester/boards/boards.system.test.ts",
   "test/lint/purity.test.ts",
   // It chooses when to kill a real process, which no seed can repeat.
   "device/board/disk/kill.system.test.ts",
@@ -101,7 +101,7 @@ describe("house rules", () => {
 
   test("signals that may be combined come from abortedAfter, whose timer survives a garbage collection", () => {
     const combining = code.filter(
-      ({ path, text }) => path.startsWith("controller/cutters/") || text.includes("AbortSignal.any("),
+      ({ path, text }) => path.startsWith("controller/bench/cutters/") || text.includes("AbortSignal.any("),
     );
     expect(linesMatching(combining, /AbortSignal\.timeout\(/)).toEqual([]);
   });

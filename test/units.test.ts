@@ -7,7 +7,7 @@ import { createTestShell } from "../controller/base/shell.fixture.ts";
 import { wholeNumber } from "../controller/cli/options.ts";
 import { availabilityOption } from "../controller/cli/trial/options.ts";
 import { parseExperiment } from "../controller/experiment/experiment.ts";
-import { parseProgramExperiment } from "../controller/experiment/program-experiment.ts";
+import { parseProgramExperiment } from "../controller/experiment/programs/program-experiment.ts";
 import { readBoardConfiguration } from "../device/board/configuration/read-configuration.ts";
 import { parseBench } from "../hardware/bench.ts";
 

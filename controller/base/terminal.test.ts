@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { painter } from "../report/paint.ts";
+import { painter } from "./paint.ts";
 import { asData, createOutputFilter, terminal } from "./terminal.ts";
 
 const filter = createOutputFilter([]);

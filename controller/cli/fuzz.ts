@@ -3,9 +3,9 @@
 import { plainWord } from "../../device/spelling/words.ts";
 import type { Replication } from "../../hardware/model.ts";
 import { mutantsFor } from "../../sim/mutants.ts";
+import { painter } from "../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../base/shell.ts";
-import { withFormerLosses } from "../report/former-fields.ts";
-import { painter } from "../report/paint.ts";
+import { withFormerLosses } from "../experiment/report/former-fields.ts";
 import { type CampaignListener, runCampaign } from "./campaign/campaign.ts";
 import { codeHash, mergeShards, partOf, shardField } from "./campaign/shards.ts";
 import { testMutants } from "./campaign/test-mutants.ts";

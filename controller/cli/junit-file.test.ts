@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { createTestShell } from "../base/shell.fixture.ts";
-import { junitXml } from "../report/junit.ts";
+import { junitXml } from "../experiment/report/junit.ts";
 
 const { folder, adrift, remove } = createTestShell();
 afterAll(remove);

@@ -5,7 +5,7 @@ import { dirname, resolve } from "node:path";
 import { messageOf } from "../../device/errors.ts";
 import { orElse, readBytes } from "../base/file-system.ts";
 import { UserError } from "../base/shell.ts";
-import { type JunitSuite, junitXml } from "../report/junit.ts";
+import { type JunitSuite, junitXml } from "../experiment/report/junit.ts";
 
 const unfinished = "The command ended without a verdict. Its output has the reason.";
 

@@ -6,10 +6,10 @@ import { unknownName } from "../../hardware/suggestion.ts";
 import { appliesTo, type Mutant } from "../../sim/laws.ts";
 import { allMutants, mutantNamed } from "../../sim/mutants.ts";
 import { type Shell, UserError } from "../base/shell.ts";
+import { hasWrongAnswer } from "../experiment/services/check-history.ts";
+import { services } from "../experiment/services/services.ts";
 import type { Prepared } from "../runs/prepare.ts";
 import { simulateWithProgress } from "../runs/simulated.ts";
-import { hasWrongAnswer } from "../services/check-history.ts";
-import { services } from "../services/services.ts";
 
 /** @throws {UserError} for an unknown name, with suggestions; `others` are further values that the option accepts. */
 export function findMutant(name: string, others: readonly string[] = []): Mutant {

@@ -6,11 +6,11 @@ import { lacksBrowser, launchBrowser, visit } from "../../test/browser.fixture.t
 import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { lacks } from "../../test/parts.fixture.ts";
 import { startAdrift } from "../base/adrift-process.fixture.ts";
-import { startLocalBench } from "../benches/local/local-bench.ts";
-import { simavrParts } from "../cutters/relay/avr-board.fixture.ts";
-import { fetchFirmata } from "../cutters/relay/firmata.fixture.ts";
-import { relayHex } from "../cutters/relay/relay-firmware.fixture.ts";
-import { plugInPanel } from "../panel/panel.fixture.ts";
+import { simavrParts } from "../bench/cutters/relay/avr-board.fixture.ts";
+import { fetchFirmata } from "../bench/cutters/relay/firmata.fixture.ts";
+import { relayHex } from "../bench/cutters/relay/relay-firmware.fixture.ts";
+import { startLocalBench } from "../bench/local/local-bench.ts";
+import { plugInPanel } from "../bench/panel/panel.fixture.ts";
 
 const firmata = fetchFirmata();
 const hex = firmata ?? "";

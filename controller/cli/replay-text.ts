@@ -1,7 +1,7 @@
 /** The words that all kinds of replay share. */
 
+import { painter } from "../base/paint.ts";
 import type { Stream } from "../base/shell.ts";
-import { painter } from "../report/paint.ts";
 import type { Difference } from "../runs/comparison.ts";
 
 /** Whether a repetition is the same as the stored run, as the first words of the output. */

@@ -2,8 +2,8 @@
 
 import type { Bench } from "../../hardware/bench.ts";
 import type { BenchAction, DiskCondition, Manner } from "../base/bench-action.ts";
-import type { PlanAction } from "../planner/fault-actions.ts";
 import type { Fault } from "./model.ts";
+import type { PlanAction } from "./planner/fault-actions.ts";
 import { resolveBoards, resolveCables, resolveThings, type Surroundings } from "./resolve.ts";
 import { type Planner, type Separation, separationActions } from "./separation.ts";
 

@@ -5,9 +5,9 @@ import { createRandom } from "../../device/random.ts";
 import { type Bench, cablesToSplit, parseBench, reachability } from "../../hardware/bench.ts";
 import type { ClusterView } from "../base/bench.ts";
 import type { BenchAction } from "../base/bench-action.ts";
-import { faultActions } from "../planner/fault-actions.ts";
 import { parseExperiment } from "./experiment.ts";
 import { createFaultInjector } from "./fault-injector.ts";
+import { faultActions } from "./planner/fault-actions.ts";
 import { resolveBoards } from "./resolve.ts";
 import { planExperiment } from "./schedule.ts";
 

@@ -1,8 +1,8 @@
 /** Every kind of fault: its words, what it needs, and what it does to a board. The manual's tables are generated from it. */
 
 import type { BenchKind } from "../base/bench.ts";
-import { adapterFaultName } from "../workload/adapter-kinds.ts";
 import type { FaultKind } from "./model.ts";
+import { adapterFaultName } from "./programs/adapter-kinds.ts";
 
 /** How a user's own nodes run. */
 export type NodeSetup = {

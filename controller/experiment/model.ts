@@ -3,8 +3,8 @@
 import type { Replication } from "../../hardware/model.ts";
 import type { ExperimentWorkload } from "../base/bench.ts";
 import type { BrokerLoss, Manner, NoiseSettings } from "../base/bench-action.ts";
-import type { RoleName } from "../services/services.ts";
 import type { Expectation } from "./file/expectations.ts";
+import type { RoleName } from "./services/services.ts";
 
 /** A workload, faults and expectations. It runs unchanged on every kind of bench. */
 export type Experiment = {

@@ -4,10 +4,10 @@
  */
 
 import { type ListedService, simServices } from "../../sim/services/services.ts";
-import { faultActions } from "../planner/fault-actions.ts";
-import type { Service } from "../services/service.ts";
-import { services } from "../services/services.ts";
+import { faultActions } from "./planner/fault-actions.ts";
 import type { Planner } from "./separation.ts";
+import type { Service } from "./services/service.ts";
+import { services } from "./services/services.ts";
 import { SlowHardware } from "./slow-hardware.ts";
 
 export type Parts = {

@@ -1,8 +1,8 @@
 /** Follows which boards have the roles of a service, such as `holder`, in the events of a run. */
 
 import type { BenchAction } from "../base/bench-action.ts";
-import type { AnyEvent } from "../services/findings.ts";
-import type { FaultTarget, Service } from "../services/service.ts";
+import type { AnyEvent } from "./services/findings.ts";
+import type { FaultTarget, Service } from "./services/service.ts";
 
 /** The roles of one run. */
 export class Roles {

@@ -9,10 +9,10 @@ import type { WorldEvent } from "../../sim/cluster/world-settings.ts";
 import type { NetworkCounters } from "../../sim/network/network-types.ts";
 import type { Death, RealKind } from "../base/bench.ts";
 import type { BenchAction } from "../base/bench-action.ts";
-import type { ServiceEvent } from "../services/services.ts";
 import type { Pair } from "./fault-injector.ts";
 import type { Fault, FaultKind } from "./model.ts";
 import type { Step } from "./schedule.ts";
+import type { ServiceEvent } from "./services/services.ts";
 import type { Lack } from "./targets.ts";
 
 /** An event of a run, as in `events.jsonl`, in the order of time. */

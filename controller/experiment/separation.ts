@@ -1,8 +1,8 @@
 /** Separates boards on a bench: by the planner or, with only virtual cables, by cutting those between them. */
 
 import { type Bench, cablesToSplit } from "../../hardware/bench.ts";
-import type { Wish } from "../planner/demand.ts";
-import type { OneWayCables, PlanAction } from "../planner/fault-actions.ts";
+import type { Wish } from "./planner/demand.ts";
+import type { OneWayCables, PlanAction } from "./planner/fault-actions.ts";
 
 /** The separations that experiments can ask for. */
 export type Separation = Extract<Wish, { readonly kind: "split" | "isolate" }> | OneWayCables;

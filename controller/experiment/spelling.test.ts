@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { parseExperiment } from "./experiment.ts";
 import { preferNames } from "./file/target.ts";
-import { hasProgram } from "./program-experiment.ts";
+import { hasProgram } from "./programs/program-experiment.ts";
 
 const plain = `duration: 10s
 workload:

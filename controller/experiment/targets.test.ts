@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
-import { simulateAndConclude } from "../analysis/whole-run.ts";
-import { storyOf } from "../report/story.ts";
+import { simulateAndConclude } from "./analysis/whole-run.ts";
 import { parseExperiment } from "./experiment.ts";
 import { limitations } from "./feasibility/problems.ts";
+import { storyOf } from "./report/story.ts";
 
 function run(text, boards = 3) {
   const experiment = parseExperiment(text, "tried.yaml");

@@ -1,11 +1,11 @@
 /** The labs, for the page. */
 
 import { posix } from "node:path";
-import { haveLargerCases } from "../labs/checks.ts";
-import { isExperiment } from "../labs/experiment-bundle.ts";
-import { readLabs } from "../labs/lab-folders.ts";
-import { readProgram } from "../labs/lab-programs.ts";
-import { readInstructions } from "../labs/steps/read-instructions.ts";
+import { isExperiment } from "../course/experiment-bundle.ts";
+import { readLabs } from "../course/lab-folders.ts";
+import { readProgram } from "../course/lab-programs.ts";
+import { haveLargerCases } from "../course/labs/checks.ts";
+import { readInstructions } from "../course/steps/read-instructions.ts";
 import type { TabLab } from "./labs/tab-lab.ts";
 
 /** Reads all labs with the texts of their files. */

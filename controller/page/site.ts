@@ -13,9 +13,9 @@ import {
   readyExperimentNames,
   simulatedExperimentNames,
 } from "../base/ready.ts";
+import { readCourse } from "../course/syllabus/read-course.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { Experiment } from "../experiment/model.ts";
-import { readCourse } from "../labs/course/read-course.ts";
 import type { OpenedRun } from "./film/opened.ts";
 import { toPlainJson } from "./json.ts";
 import { startFile } from "./links.ts";

@@ -11,7 +11,7 @@ export async function withTypeService(site: Site): Promise<Site> {
   const folder = await findBundle({
     script: "scripts/type-service.mjs",
     files: [typeServiceFile],
-    sources: ["controller/labs", "controller/page/editor/types", "device"],
+    sources: ["controller/course", "controller/page/editor/types", "device"],
     folder: "page",
   });
   const content = await readFile(join(folder, typeServiceFile));

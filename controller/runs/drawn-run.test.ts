@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { simServices } from "../../sim/services/services.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { formatExperiment } from "../experiment/file/format.ts";
+import { drawScenario } from "../experiment/fuzz/scenario.ts";
 import type { Experiment } from "../experiment/model.ts";
-import { drawScenario } from "../fuzz/scenario.ts";
-import { isRoleName } from "../services/services.ts";
+import { isRoleName } from "../experiment/services/services.ts";
 import { writtenExperiment } from "./drawn-run.ts";
 
 function rolesIn({ faults }: Experiment): readonly string[] {

@@ -2,10 +2,10 @@
 
 import { asWritable, formatExperiment } from "../experiment/file/format.ts";
 import { defaultExpectations } from "../experiment/file/workload.ts";
+import { keptScenario } from "../experiment/fuzz/kept-run.ts";
+import type { Scenario } from "../experiment/fuzz/scenario.ts";
 import type { Experiment } from "../experiment/model.ts";
 import type { SimulatedRecord } from "../experiment/run-result.ts";
-import { keptScenario } from "../fuzz/kept-run.ts";
-import type { Scenario } from "../fuzz/scenario.ts";
 import type { StoredExperiment } from "./stored-run.ts";
 
 /** The experiment for a scenario's file. With the workload of its service, the faults keep that service's targets. */

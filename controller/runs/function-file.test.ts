@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { useTemporaryFolder } from "../../test/folders.fixture.ts";
-import { tryProgram } from "../programs/trial.fixture.ts";
+import { tryProgram } from "../tester/trial.fixture.ts";
 import { tryInProcess } from "./function-file.ts";
 
 const folder = useTemporaryFolder();

@@ -10,11 +10,11 @@ import { type EventLoop, isPromiseLike, type NodeStart, startProgram, type Turns
 import type { Hosting } from "../../sim/nodes/node-host.ts";
 import { removePath } from "../base/file-system.ts";
 import { UserError } from "../base/shell.ts";
-import type { CleanupProcess } from "../benches/local/cleanup-process.ts";
-import { AsyncWatch } from "../programs/async-watch.ts";
-import type { ProgramCommand } from "../programs/program-process.ts";
-import { servedBundle } from "../programs/served-bundle.ts";
-import { OutsideWorld } from "../programs/trial-types.ts";
+import type { CleanupProcess } from "../bench/local/cleanup-process.ts";
+import { AsyncWatch } from "../tester/async-watch.ts";
+import type { ProgramCommand } from "../tester/program-process.ts";
+import { servedBundle } from "../tester/served-bundle.ts";
+import { OutsideWorld } from "../tester/trial-types.ts";
 import { forNode, loadProgram, problemIn, resolvePackages } from "./load-program.ts";
 
 /** `name` is for messages, and `folder` is the working directory of its processes. */

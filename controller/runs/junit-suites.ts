@@ -1,11 +1,11 @@
 /** A run as a suite of JUnit. Its class is the command line, which has all that distinguishes the runs of a job. */
 
-import type { ConcludedRun } from "../analysis/conclude.ts";
-import type { JunitCase, JunitSuite } from "../report/junit.ts";
-import { painter } from "../report/paint.ts";
-import { runText } from "../report/run-text.ts";
-import type { ReportedTrial } from "../report/trial/trial-figures.ts";
-import { trialText } from "../report/trial/trial-text.ts";
+import { painter } from "../base/paint.ts";
+import type { ConcludedRun } from "../experiment/analysis/conclude.ts";
+import type { JunitCase, JunitSuite } from "../experiment/report/junit.ts";
+import { runText } from "../experiment/report/run-text.ts";
+import type { ReportedTrial } from "../tester/report/trial-figures.ts";
+import { trialText } from "../tester/report/trial-text.ts";
 
 type Suite = Omit<JunitSuite, "seconds">;
 

@@ -3,7 +3,7 @@
 import type { Schedule } from "../../sim/hostile/steps.ts";
 import type { Transcript } from "../../sim/hostile/transcript.ts";
 import type { Shell } from "../base/shell.ts";
-import { renderScheduleReport } from "../report/schedule-html.ts";
+import { renderScheduleReport } from "../experiment/report/schedule-html.ts";
 import { finishFolder, openFolder, originOf } from "./keep.ts";
 import { jsonText, runFiles } from "./run-folder.ts";
 

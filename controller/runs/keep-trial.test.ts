@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import type { Call } from "../check/workloads/calls.ts";
-import { registerHistory } from "../workload/registers.ts";
+import { registerHistory } from "../tester/workload/registers.ts";
 import { trialJournal } from "./keep-trial.ts";
 import { RunJournal } from "./run-folder.ts";
 

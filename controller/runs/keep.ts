@@ -3,16 +3,16 @@
 import { basename, join } from "node:path";
 import { messageOf } from "../../device/errors.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
 import type { TextFile } from "../base/ready.ts";
 import type { Shell } from "../base/shell.ts";
 import { version } from "../base/version.ts";
+import { Chronicler } from "../experiment/analysis/chronicler.ts";
+import { type ConcludedRun, concludeRun } from "../experiment/analysis/conclude.ts";
 import type { Experiment } from "../experiment/model.ts";
+import { renderReport } from "../experiment/report/html.ts";
+import { verdictDocument } from "../experiment/report/verdict-document.ts";
 import type { RealRun, RunRecord, RunResult, RunSource } from "../experiment/run-result.ts";
-import { renderReport } from "../report/html.ts";
-import { verdictDocument } from "../report/verdict-document.ts";
-import { services } from "../services/services.ts";
+import { services } from "../experiment/services/services.ts";
 import { type RunBeginning, type RunContent, RunFolder, type RunJournal } from "./run-folder.ts";
 import { noOutcome } from "./stored-run.ts";
 

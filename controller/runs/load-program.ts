@@ -11,8 +11,8 @@ import type { Program } from "../../device/node/index.ts";
 import * as nodeModule from "../../device/program/index.ts";
 import { removePath } from "../base/file-system.ts";
 import { UserError } from "../base/shell.ts";
-import type { AsyncWatch } from "../programs/async-watch.ts";
-import { Interrupted, withGuard } from "../programs/guarded.ts";
+import type { AsyncWatch } from "../tester/async-watch.ts";
+import { Interrupted, withGuard } from "../tester/guarded.ts";
 
 /** The name under which programs import Adrift. */
 export const ownPackage = "adrift-raft/node";

@@ -14,7 +14,7 @@ import type { FilmOperation } from "../page/film/operation-list.ts";
 import { filmOperations } from "../page/film/summary.ts";
 import { filmOfTrial } from "../page/film/trial-film.ts";
 import { readFreeExperiment } from "../page/site.ts";
-import { meshBench, nodeBench } from "../programs/node-bench.ts";
+import { meshBench, nodeBench } from "../tester/node-bench.ts";
 import { parseLines, type StoredTrial } from "./stored-run.ts";
 
 /** @throws {UserError} if the program did not start, so that there is nothing to see. */

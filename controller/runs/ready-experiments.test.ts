@@ -1,5 +1,4 @@
 import { describe, expect, inject, test } from "vitest";
-import { simulateAndConclude } from "../analysis/whole-run.ts";
 import {
   defaultBench,
   readyBench,
@@ -7,6 +6,7 @@ import {
   readyExperimentNames,
   simulatedExperimentNames,
 } from "../base/ready.ts";
+import { simulateAndConclude } from "../experiment/analysis/whole-run.ts";
 import { prepare } from "./prepare.ts";
 
 /** One with a service, and one with snapshots. */

@@ -3,32 +3,32 @@
 import { randomBytes } from "node:crypto";
 import { dirname, resolve } from "node:path";
 import type { ListeningPlace } from "../../device/broker/loopback-server.ts";
-import { concludeFromEvents } from "../analysis/whole-run.ts";
 import type { ExperimentBench, RealKind } from "../base/bench.ts";
 import { adrift } from "../base/invocation.ts";
 import { patient } from "../base/patience.ts";
 import { createProgressBar, type ProgressBar } from "../base/progress.ts";
 import { type Shell, UserError } from "../base/shell.ts";
 import { capitalized, count, listed, seconds } from "../base/words.ts";
-import type { BenchSettings } from "../benches/real-bench.ts";
-import { runInRealTime } from "../benches/run.ts";
-import type { AnnouncedEvent, Journal, Progress } from "../benches/run-settings.ts";
-import { realTime } from "../benches/time.ts";
-import type { Person } from "../cutters/cutter-context.ts";
-import { personMsMax } from "../cutters/hand.ts";
-import { personAt, personAtAny } from "../cutters/person.ts";
+import type { Person } from "../bench/cutters/cutter-context.ts";
+import { personMsMax } from "../bench/cutters/hand.ts";
+import { personAt, personAtAny } from "../bench/cutters/person.ts";
+import { ExperimentCuts } from "../bench/panel/experiment-cuts.ts";
+import { type Offer, offerBench } from "../bench/panel/offer.ts";
+import { createPanelBench } from "../bench/panel/panel-bench.ts";
+import type { BenchSettings } from "../bench/real-bench.ts";
+import { runInRealTime } from "../bench/run.ts";
+import type { AnnouncedEvent, Journal, Progress } from "../bench/run-settings.ts";
+import { realTime } from "../bench/time.ts";
+import { concludeFromEvents } from "../experiment/analysis/whole-run.ts";
 import { limitations } from "../experiment/feasibility/problems.ts";
 import { cablesToPull } from "../experiment/feasibility/rehearse.ts";
 import type { Experiment } from "../experiment/model.ts";
+import { faultSentence, healSentence, targetSentence } from "../experiment/report/fault-words.ts";
+import { awaitedWords } from "../experiment/report/hardware-story.ts";
 import type { LinkEvent, RealRun, StepEvent } from "../experiment/run-result.ts";
 import { PagePerson } from "../page/live/page-person.ts";
 import type { WatchedRun } from "../page/live/watched-run.ts";
-import { ExperimentCuts } from "../panel/experiment-cuts.ts";
-import { type Offer, offerBench } from "../panel/offer.ts";
-import { createPanelBench } from "../panel/panel-bench.ts";
-import { watchMachine } from "../programs/machine-watch.ts";
-import { faultSentence, healSentence, targetSentence } from "../report/fault-words.ts";
-import { awaitedWords } from "../report/hardware-story.ts";
+import { watchMachine } from "../tester/machine-watch.ts";
 import { type KeptRun, keepRun, openJournal, openRunFolder } from "./keep.ts";
 import type { Prepared } from "./prepare.ts";
 import type { RunFolder } from "./run-folder.ts";
@@ -201,14 +201,14 @@ function linkLine({ atUs, cable, up, byPanel }: LinkEvent): string {
 
 /** Loaded on demand, since each kind of bench needs other packages. */
 const kinds = {
-  local: () => import("../benches/local/open.ts"),
-  netns: () => import("../benches/netns/open.ts"),
+  local: () => import("../bench/local/open.ts"),
+  netns: () => import("../bench/netns/open.ts"),
   async qemu() {
-    const { openQemuBench } = await import("../benches/qemu/open.ts");
-    const { writeEmulatedCard: writeCard } = await import("../setup/cards/emulated-card.ts");
+    const { openQemuBench } = await import("../bench/qemu/open.ts");
+    const { writeEmulatedCard: writeCard } = await import("../bench/setup/cards/emulated-card.ts");
     return { openBench: (settings: BenchSettings) => openQemuBench({ ...settings, writeCard }) };
   },
-  rack: () => import("../benches/rack/open.ts"),
+  rack: () => import("../bench/rack/open.ts"),
 } satisfies { readonly [Kind in RealKind]: unknown };
 
 /** Starts a bench of any kind. @throws {BenchFailure} if it does not start. */

@@ -5,10 +5,10 @@ import { isReport } from "../../device/node/raft-reports.ts";
 import type { Death } from "../../sim/nodes/node-host.ts";
 import type { Flight, NodeEvent } from "../../sim/nodes/nodes.ts";
 import { keyOf } from "../check/workloads/calls.ts";
-import { messageIds } from "../programs/message-ids.ts";
-import { type HostTools, ProcessHost } from "../programs/process-host.ts";
-import type { ProgramCommand } from "../programs/program-process.ts";
-import { inVirtualTime } from "../programs/run-trial.ts";
+import { messageIds } from "../tester/message-ids.ts";
+import { type HostTools, ProcessHost } from "../tester/process-host.ts";
+import type { ProgramCommand } from "../tester/program-process.ts";
+import { inVirtualTime } from "../tester/run-trial.ts";
 
 /** What to repeat. */
 export type RecordedNode = {

@@ -7,7 +7,7 @@ import { defaultRaftOptions } from "../../device/raft/index.ts";
 import { trialNames } from "../../sim/hostile/steps.ts";
 import { consistencyModels } from "../check/isolation/levels.ts";
 import { broadcastPromiseNames } from "../check/workloads/orders.ts";
-import { workloadNames } from "../workload/names.ts";
+import { workloadNames } from "../experiment/programs/workload-names.ts";
 
 /** The [labels](../../docs/reference/formats.md) of runs. Formats 1 to 3 all have the label 1. */
 export const labels = [1, 4, 6, 7, 8] as const;

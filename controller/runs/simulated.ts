@@ -1,15 +1,15 @@
 /** Runs an experiment on a simulated bench, shows its progress, and stops on Ctrl-C. */
 
 import type { Mutant } from "../../sim/laws.ts";
-import { Chronicler } from "../analysis/chronicler.ts";
-import { type ConcludedRun, concludeRun } from "../analysis/conclude.ts";
-import { type Repeat, traceRule } from "../analysis/trace-rule.ts";
 import { createProgressBar } from "../base/progress.ts";
 import type { Shell } from "../base/shell.ts";
+import { Chronicler } from "../experiment/analysis/chronicler.ts";
+import { type ConcludedRun, concludeRun } from "../experiment/analysis/conclude.ts";
+import { type Repeat, traceRule } from "../experiment/analysis/trace-rule.ts";
 import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
+import { services } from "../experiment/services/services.ts";
 import type { SimulationSettings } from "../experiment/session.ts";
 import { simulateBySeconds } from "../experiment/simulate.ts";
-import { services } from "../services/services.ts";
 import { type KeptRun, keepRun, openRunFolder } from "./keep.ts";
 import type { Prepared } from "./prepare.ts";
 

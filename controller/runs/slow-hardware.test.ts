@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, inject, it } from "vitest";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
-import { simulateAndConclude } from "../analysis/whole-run.ts";
+import { painter } from "../base/paint.ts";
 import { readyExperiment, readyExperimentNames } from "../base/ready.ts";
+import { simulateAndConclude } from "../experiment/analysis/whole-run.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems, settingsProblem } from "../experiment/feasibility/problems.ts";
 import type { Experiment } from "../experiment/model.ts";
-import { renderReport } from "../report/html.ts";
-import { painter } from "../report/paint.ts";
-import { runText } from "../report/run-text.ts";
-import { verdictDocument } from "../report/verdict-document.ts";
+import { renderReport } from "../experiment/report/html.ts";
+import { runText } from "../experiment/report/run-text.ts";
+import { verdictDocument } from "../experiment/report/verdict-document.ts";
 
 function rack(name: string, delays = "realistic"): Bench {
   const text = readFileSync(new URL(`../../hardware/benches/${name}.yaml`, import.meta.url), "utf8");

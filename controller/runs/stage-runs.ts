@@ -3,18 +3,18 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Program } from "../../device/node/index.ts";
 import type { MessageLog, Witness } from "../../sim/nodes/nodes.ts";
-import { judgeTrial } from "../analysis/trial.ts";
-import { runGuarded } from "../programs/drive.ts";
-import { withGuard } from "../programs/guarded.ts";
-import { type NodeProgram, runTrial, type TrialTools } from "../programs/run-trial.ts";
-import { runInProcess, stageSettings } from "../programs/stages/in-process.ts";
-import { type SearchResult, type StageRun, search } from "../programs/stages/search.ts";
-import { Transcript } from "../programs/transcript.ts";
-import type { TrialSettings } from "../programs/trial-types.ts";
-import type { StageName } from "../workload/stages/names.ts";
-import { casesOfStage, drawnCase } from "../workload/stages/plots.ts";
-import type { StageCase } from "../workload/stages/schedule.ts";
-import type { TrialResult } from "../workload/trial-result.ts";
+import { judgeTrial } from "../tester/analysis/trial.ts";
+import { runGuarded } from "../tester/drive.ts";
+import { withGuard } from "../tester/guarded.ts";
+import { type NodeProgram, runTrial, type TrialTools } from "../tester/run-trial.ts";
+import { runInProcess, stageSettings } from "../tester/stages/in-process.ts";
+import { type SearchResult, type StageRun, search } from "../tester/stages/search.ts";
+import { Transcript } from "../tester/transcript.ts";
+import type { TrialSettings } from "../tester/trial-types.ts";
+import type { StageName } from "../tester/workload/stages/names.ts";
+import { casesOfStage, drawnCase } from "../tester/workload/stages/plots.ts";
+import type { StageCase } from "../tester/workload/stages/schedule.ts";
+import type { TrialResult } from "../tester/workload/trial-result.ts";
 import { logsIn } from "./run-folder.ts";
 
 /** A stage, and what the user has fixed of its cases. */

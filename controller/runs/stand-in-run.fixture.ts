@@ -2,9 +2,9 @@
 
 import { join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
-import { concludeFromEvents } from "../analysis/whole-run.ts";
-import { runInRealTime } from "../benches/run.ts";
-import { createStandIn } from "../benches/stand-in-bench.fixture.ts";
+import { runInRealTime } from "../bench/run.ts";
+import { createStandIn } from "../bench/stand-in-bench.fixture.ts";
+import { concludeFromEvents } from "../experiment/analysis/whole-run.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { keepRun, type RunInputs } from "./keep.ts";
 import { RunFolder } from "./run-folder.ts";

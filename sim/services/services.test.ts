@@ -169,7 +169,7 @@ test("the names of mutants are unique across all services", () => {
 });
 
 test("no shared file of the simulator or the campaign imports a service's folder, except for former names and types", () => {
-  const importers = ["../", "../../controller/fuzz/"].flatMap((path) => {
+  const importers = ["../", "../../controller/experiment/fuzz/"].flatMap((path) => {
     const folder = new URL(path, import.meta.url);
     return readdirSync(folder, { recursive: true, encoding: "utf8" })
       .map((file) => file.replaceAll("\\", "/"))

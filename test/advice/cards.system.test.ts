@@ -3,16 +3,16 @@
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { cardProblems } from "../../controller/cluster/cards.ts";
-import { rackHosts } from "../../controller/cutters/hosts/command-host.ts";
+import { cardProblems } from "../../controller/bench/cluster/cards.ts";
+import { rackHosts } from "../../controller/bench/cutters/hosts/command-host.ts";
 import {
   bootStartBytes,
   cloudInitFiles,
   imageBytes,
   makeStockImage,
-} from "../../controller/setup/cards/stock-card.fixture.ts";
-import { judgeExpiry } from "../../controller/setup/doctor/expiry.ts";
-import { checkKeys } from "../../controller/setup/doctor/keys.ts";
+} from "../../controller/bench/setup/cards/stock-card.fixture.ts";
+import { judgeExpiry } from "../../controller/bench/setup/doctor/expiry.ts";
+import { checkKeys } from "../../controller/bench/setup/doctor/keys.ts";
 import { expiryMsOf } from "../../device/mqtt/expiry.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { lacks } from "../parts.fixture.ts";
@@ -59,7 +59,7 @@ describe.skipIf(lacks("mcopy"))("given a card that was written as init advises",
     makeStockImage(user.path("stock.img"), cloudInitFiles);
     packNode("node.tar.gz", "echo v22.1.0");
     user.write("card", "");
-    // The fields of the real lsblk, which controller/setup/cards/drives.system.test.ts runs with the same parser.
+    // The fields of the real lsblk, which controller/bench/setup/cards/drives.system.test.ts runs with the same parser.
     const reader = { type: "disk", model: null, vendor: null, rm: true, hotplug: true, ro: false, tran: "usb" };
     const drive = { ...reader, path: user.path("card"), size: imageBytes, label: null, mountpoints: [] };
     user.standIn("lsblk", `echo '${JSON.stringify({ blockdevices: [drive] })}'`);

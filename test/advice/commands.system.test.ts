@@ -3,9 +3,9 @@
 import { chmodSync, renameSync } from "node:fs";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { noteCall } from "../../controller/base/advice.ts";
+import { cloudInitFiles, makeStockImage, skipsCards } from "../../controller/bench/setup/cards/stock-card.fixture.ts";
+import { checkKeys } from "../../controller/bench/setup/doctor/keys.ts";
 import { hopeless } from "../../controller/check/hard-history.fixture.ts";
-import { cloudInitFiles, makeStockImage, skipsCards } from "../../controller/setup/cards/stock-card.fixture.ts";
-import { checkKeys } from "../../controller/setup/doctor/keys.ts";
 import { parseBoardConfiguration } from "../../device/board/configuration/read-configuration.ts";
 import { messageOf } from "../../device/errors.ts";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";

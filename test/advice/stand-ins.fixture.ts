@@ -1,8 +1,8 @@
 /** Provokes messages through their real functions, where the whole situation is expensive to reach. */
 
 import type { ExperimentBench } from "../../controller/base/bench.ts";
-import { awaitFirstLeader } from "../../controller/benches/first-leader.ts";
-import type { BoardReport } from "../../controller/setup/doctor/boards.ts";
+import { awaitFirstLeader } from "../../controller/bench/first-leader.ts";
+import type { BoardReport } from "../../controller/bench/setup/doctor/boards.ts";
 import { electLeaders } from "../../device/gateway/kafka/requests/replicas.ts";
 import { TopicsMachine } from "../../device/machine/topics/topics.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";

@@ -5,8 +5,8 @@ import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:
 import { delimiter, dirname, resolve } from "node:path";
 import { expect, onTestFinished, vi } from "vitest";
 import { createTestShell, runInShell } from "../../controller/base/shell.fixture.ts";
+import { certify, validityFrom } from "../../controller/bench/keys/certificates.ts";
 import { createCommandLine } from "../../controller/cli/command-line.ts";
-import { certify, validityFrom } from "../../controller/keys/certificates.ts";
 import { messageOf } from "../../device/errors.ts";
 
 /** The commands in a text that begin with `start`, without the word `adrift`. None continues on the next line. */

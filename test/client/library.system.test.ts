@@ -1,6 +1,6 @@
 import { describe } from "vitest";
 import { readyBench } from "../../controller/base/ready.ts";
-import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
+import { type LocalBench, startLocalBench } from "../../controller/bench/local/local-bench.ts";
 import { connect } from "../../device/mqtt/client.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { lacks } from "../parts.fixture.ts";

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { findPrograms } from "../../controller/benches/local/programs.ts";
+import { findPrograms } from "../../controller/bench/local/programs.ts";
 import { formatBoardConfiguration } from "../../device/board/configuration/format-configuration.ts";
 import { provision } from "../../device/board/disk/data-folder.ts";
 import { mosquittoFiles } from "../../device/broker/mosquitto.ts";

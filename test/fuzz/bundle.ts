@@ -6,13 +6,13 @@ import { pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { root, type Source } from "./source.ts";
 
-/** Bundles a module of `controller/fuzz` with `replaced` sources, and deletes the bundle when `use` has finished. */
+/** Bundles a module of `controller/experiment/fuzz` with `replaced` sources, and deletes the bundle when `use` has finished. */
 export async function withBundle<Result>(
   module: string,
   replaced: readonly Source[],
   use: (bundle: URL) => Promise<Result>,
 ): Promise<Result> {
-  const entry = join(root, "controller/fuzz", module);
+  const entry = join(root, "controller/experiment/fuzz", module);
   const texts = new Map(replaced.map(({ path, text }) => [join(root, path), text]));
   // Packages are not bundled, so the bundle must be where Node finds them.
   const cache = join(root, "node_modules/.cache");

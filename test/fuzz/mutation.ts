@@ -2,8 +2,8 @@
 
 import { availableParallelism } from "node:os";
 import { Option, program } from "commander";
-import { WorkerPool } from "../../controller/fuzz/pool.ts";
-import { isHostileSeed, replicationOfSeed } from "../../controller/fuzz/seed.ts";
+import { WorkerPool } from "../../controller/experiment/fuzz/pool.ts";
+import { isHostileSeed, replicationOfSeed } from "../../controller/experiment/fuzz/seed.ts";
 import { messageOf } from "../../device/errors.ts";
 import { seedsReaching } from "./branches.ts";
 import { withBundle } from "./bundle.ts";

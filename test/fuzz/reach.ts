@@ -19,7 +19,7 @@ export type Reach = {
 /** Runs the seeds on this thread. Call it once in a process. Code that runs when a module loads counts for all seeds. */
 export async function measureReach(sources: readonly Source[], seeds: readonly number[]): Promise<Reach> {
   const instrumented = sources.map(instrument);
-  const { failureOfSeed }: typeof import("../../controller/fuzz/seed.ts") = await withBundle(
+  const { failureOfSeed }: typeof import("../../controller/experiment/fuzz/seed.ts") = await withBundle(
     "seed.ts",
     instrumented.map(({ counting }) => counting),
     (bundle) => import(bundle.href),

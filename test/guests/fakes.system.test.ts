@@ -3,9 +3,9 @@
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { endOf } from "../../controller/base/command.fixture.ts";
-import { RackMachines } from "../../controller/benches/rack/machines.ts";
-import { probeSystem } from "../../controller/setup/doctor/system-probe.ts";
-import { judgeSystem } from "../../controller/setup/doctor/systems.ts";
+import { RackMachines } from "../../controller/bench/rack/machines.ts";
+import { probeSystem } from "../../controller/bench/setup/doctor/system-probe.ts";
+import { judgeSystem } from "../../controller/bench/setup/doctor/systems.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { useTemporaryFolder } from "../folders.fixture.ts";
 import { lacks } from "../parts.fixture.ts";

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { type Ended, endOf } from "../../controller/base/command.fixture.ts";
-import { bootStartBytes } from "../../controller/setup/cards/stock-card.fixture.ts";
+import { bootStartBytes } from "../../controller/bench/setup/cards/stock-card.fixture.ts";
 
 /** The folder of the scripts that build and run guests. */
 export const guestScripts: string = join(import.meta.dirname, "system");

@@ -1,7 +1,7 @@
 /** Images of cards for guests. Only their boot partitions have content. */
 
 import { execFileSync } from "node:child_process";
-import { makeStockImage } from "../../controller/setup/cards/stock-card.fixture.ts";
+import { makeStockImage } from "../../controller/bench/setup/cards/stock-card.fixture.ts";
 
 /** The password of all accounts that people use. */
 export const password = "it's $ecret";

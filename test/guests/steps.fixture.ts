@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
-import { validRun } from "../../controller/benches/stalls.fixture.ts";
+import { validRun } from "../../controller/bench/stalls.fixture.ts";
 import { useTemporaryFolder } from "../folders.fixture.ts";
 import { Home } from "./home.fixture.ts";
 

@@ -1,8 +1,8 @@
 /** Stock clients on a bench with keys, and across its restart. */
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
-import { rosterOf } from "../../controller/keys/roster.ts";
+import { fillKeyFolder } from "../../controller/bench/keys/key-folder.ts";
+import { rosterOf } from "../../controller/bench/keys/roster.ts";
 import { keyFiles } from "../../device/mqtt/read-keys.ts";
 import { useTemporaryFolder } from "../folders.fixture.ts";
 import { linesOf } from "../zookeeper/programs.fixture.ts";

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { vi } from "vitest";
-import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
+import { type LocalBench, startLocalBench } from "../../controller/bench/local/local-bench.ts";
 import { decodeResponse, encodeRequest } from "../../device/gateway/kafka/codec/index.ts";
 import { kafka } from "../../device/gateway/kafka/protocol.ts";
 import { batchesIn, type Compression } from "../../device/partitions/batch/index.ts";

@@ -5,16 +5,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "@babel/parser";
 import { isLoop, type Node, traverseFast } from "@babel/types";
-import { bundle } from "../../controller/labs/bundle.ts";
-import type { CheckName } from "../../controller/labs/checks.ts";
-import { isExperiment, secondRunFile } from "../../controller/labs/experiment-bundle.ts";
-import type { LabFailure } from "../../controller/labs/grade.ts";
-import type { Judge } from "../../controller/labs/judge/judge.ts";
-import type { Lab } from "../../controller/labs/lab.ts";
-import { gradeText, mistakeText, type Page } from "../../controller/labs/lab-text.ts";
-import type { Bundle, Mistake } from "../../controller/labs/learner.ts";
-import { realRunsFile } from "../../controller/labs/real-servers.ts";
-import type { Step } from "../../controller/labs/steps/read-steps.ts";
+import { bundle } from "../../controller/course/bundle.ts";
+import { isExperiment, secondRunFile } from "../../controller/course/experiment-bundle.ts";
+import type { LabFailure } from "../../controller/course/grade.ts";
+import type { Judge } from "../../controller/course/judge/judge.ts";
+import type { Lab } from "../../controller/course/lab.ts";
+import { gradeText, mistakeText, type Page } from "../../controller/course/lab-text.ts";
+import { realRunsFile } from "../../controller/course/labs/20-the-real-thing/real-servers.ts";
+import type { CheckName } from "../../controller/course/labs/checks.ts";
+import type { Bundle, Mistake } from "../../controller/course/learner.ts";
+import type { Step } from "../../controller/course/steps/read-steps.ts";
 import { messageOf } from "../../device/errors.ts";
 
 /** What a learner gets after a save. */

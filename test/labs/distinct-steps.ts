@@ -1,6 +1,6 @@
 /** Selects the steps of a lab that are worth grading. */
 
-import type { Step } from "../../controller/labs/steps/read-steps.ts";
+import type { Step } from "../../controller/course/steps/read-steps.ts";
 
 /** Leaves out the steps that repeat the previous one, because their instruction needed no work. */
 export function distinctSteps(steps: readonly Step[]): readonly Step[] {

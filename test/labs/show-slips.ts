@@ -3,10 +3,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { program } from "commander";
-import { Judge } from "../../controller/labs/judge/judge.ts";
-import type { Lab } from "../../controller/labs/lab.ts";
-import { findLab, readLabs } from "../../controller/labs/lab-folders.ts";
-import type { Step } from "../../controller/labs/steps/read-steps.ts";
+import { Judge } from "../../controller/course/judge/judge.ts";
+import type { Lab } from "../../controller/course/lab.ts";
+import { findLab, readLabs } from "../../controller/course/lab-folders.ts";
+import type { Step } from "../../controller/course/steps/read-steps.ts";
 import { messageOf } from "../../device/errors.ts";
 import { applied } from "../fuzz/changes.ts";
 import { print, wholeNumber } from "../fuzz/options.ts";

@@ -1,9 +1,9 @@
 /** Unfinished work always gets a pass, a syntax error with its line, or a failure with a run. */
 
 import { afterAll, describe, expect, test } from "vitest";
-import { Judge } from "../../controller/labs/judge/judge.ts";
-import { readLabs } from "../../controller/labs/lab-folders.ts";
-import { readSteps } from "../../controller/labs/steps/read-steps.ts";
+import { Judge } from "../../controller/course/judge/judge.ts";
+import { readLabs } from "../../controller/course/lab-folders.ts";
+import { readSteps } from "../../controller/course/steps/read-steps.ts";
 import { applied } from "../fuzz/changes.ts";
 import { wholeNumber } from "../fuzz/options.ts";
 import { testSeed } from "../seed.ts";

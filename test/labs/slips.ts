@@ -2,9 +2,9 @@
 
 import { parse } from "@babel/parser";
 import { isFunction, isIdentifier, type Node, traverseFast } from "@babel/types";
-import { isExperiment } from "../../controller/labs/experiment-bundle.ts";
-import type { Lab } from "../../controller/labs/lab.ts";
-import { readSteps, type Step } from "../../controller/labs/steps/read-steps.ts";
+import { isExperiment } from "../../controller/course/experiment-bundle.ts";
+import type { Lab } from "../../controller/course/lab.ts";
+import { readSteps, type Step } from "../../controller/course/steps/read-steps.ts";
 import { type Change, type Edit, named, sampleOf } from "../fuzz/changes.ts";
 import { excerpt, placeOf, type Source, type Span } from "../fuzz/source.ts";
 import { droppedLines } from "./changes.ts";

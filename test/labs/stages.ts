@@ -3,15 +3,15 @@
 import { copyFileSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { judgeTrial } from "../../controller/analysis/trial.ts";
-import { CleanupProcess } from "../../controller/benches/local/cleanup-process.ts";
+import { CleanupProcess } from "../../controller/bench/local/cleanup-process.ts";
 import { findCommand } from "../../controller/cli/trial/find-program.ts";
-import { allChecks } from "../../controller/labs/checks.ts";
-import { loadLearner } from "../../controller/labs/learner.ts";
+import { allChecks } from "../../controller/course/labs/checks.ts";
+import { loadLearner } from "../../controller/course/learner.ts";
 import { translate } from "../../controller/page/labs/translate.ts";
-import { runTrial } from "../../controller/programs/run-trial.ts";
-import { stageSettings } from "../../controller/programs/stages/in-process.ts";
-import type { StageCase } from "../../controller/workload/stages/schedule.ts";
+import { judgeTrial } from "../../controller/tester/analysis/trial.ts";
+import { runTrial } from "../../controller/tester/run-trial.ts";
+import { stageSettings } from "../../controller/tester/stages/in-process.ts";
+import type { StageCase } from "../../controller/tester/workload/stages/schedule.ts";
 import { root, type Source } from "../fuzz/source.ts";
 
 /** The first case that a Raft in TypeScript or Python fails; `undefined` if it passes all. */

@@ -3,13 +3,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, test } from "vitest";
-import { allChecks } from "../../controller/labs/checks.ts";
-import { grade } from "../../controller/labs/grade.ts";
-import { readLabs } from "../../controller/labs/lab-folders.ts";
-import { readProgram } from "../../controller/labs/lab-programs.ts";
-import { failureIn } from "../../controller/labs/session.ts";
-import { readInstructions } from "../../controller/labs/steps/read-instructions.ts";
-import { readSteps } from "../../controller/labs/steps/read-steps.ts";
+import { grade } from "../../controller/course/grade.ts";
+import { readLabs } from "../../controller/course/lab-folders.ts";
+import { readProgram } from "../../controller/course/lab-programs.ts";
+import { allChecks } from "../../controller/course/labs/checks.ts";
+import { failureIn } from "../../controller/course/session.ts";
+import { readInstructions } from "../../controller/course/steps/read-instructions.ts";
+import { readSteps } from "../../controller/course/steps/read-steps.ts";
 import { bundleWork } from "./diagnosis.ts";
 import { distinctSteps } from "./distinct-steps.ts";
 

@@ -2,8 +2,8 @@
 
 import { readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { readLabs } from "../../controller/labs/lab-folders.ts";
-import { readProgram } from "../../controller/labs/lab-programs.ts";
+import { readLabs } from "../../controller/course/lab-folders.ts";
+import { readProgram } from "../../controller/course/lab-programs.ts";
 
 describe.each(readLabs())("lab $number, $title", (lab) => {
   const pages = readdirSync(lab.path).filter((name) => name.endsWith(".md"));

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { decisiveFolders } from "../../controller/cli/campaign/shards.ts";
-import { importProblem, sourceFolders } from "../../lint/rooms.ts";
+import { importProblem, sourceFolders } from "../../scripts/lint/modules.ts";
 import { temporaryFolder } from "../folders.fixture.ts";
 
 test.each([
@@ -13,7 +13,7 @@ test.each([
   ["device/storage/log.ts", "device/raft/types.ts"],
   ["device/raft/raft.test.ts", "device/board/board.ts"],
   ["sim/harness.ts", "sim/cluster/world.ts"],
-  ["controller/experiment/session.ts", "controller/services/services.ts"],
+  ["controller/experiment/session.ts", "controller/experiment/services/services.ts"],
   ["controller/check/check.ts", "controller/base/words.ts"],
   ["controller/check/check.test.ts", "controller/base/shell.fixture.ts"],
   ["controller/check/any.fixture.ts", "controller/cli/main.ts"],
@@ -28,11 +28,15 @@ test.each([
   ["device/board/board.test.ts", "sim/harness.ts", "device/board may import only"],
   ["hardware/bench.ts", "device/json.ts", "hardware may import only"],
   ["sim/any.test.ts", "device/board/board.ts", "sim may import only"],
-  ["controller/services/services.ts", "controller/experiment/session.ts", "controller/services may import only"],
+  [
+    "controller/experiment/services/services.ts",
+    "controller/experiment/session.ts",
+    "controller/experiment/services may import only",
+  ],
   ["controller/base/words.ts", "controller/check/check.ts", "controller/base may import only"],
   ["controller/cli/main.ts", "controller/base/shell.fixture.ts", "may not import tests"],
   ["sim/harness.ts", "test/names/tree.ts", "may not import tests"],
-  ["device/raft-two/raft.ts", "device/json.ts", "Add it to lint/rooms.ts"],
+  ["device/raft-two/raft.ts", "device/json.ts", "Add it to scripts/lint/modules.ts"],
 ])("%s may not import %s", (file, target, reason) => {
   expect(importProblem(file, target)).toContain(reason);
 });
@@ -68,8 +72,10 @@ test("the command fails if a test imports a file or a name that does not exist",
 
 test("the shards of a campaign compare the code of all rooms that a campaign may import", () => {
   const rooms = readdirSync("controller").map((name) => `controller/${name}`);
-  const imported = rooms.filter((room) => importProblem("controller/fuzz/hunt.ts", `${room}/any.ts`) === null);
-  expect(imported).toContain("controller/planner");
+  const imported = rooms.filter(
+    (room) => importProblem("controller/experiment/fuzz/hunt.ts", `${room}/any.ts`) === null,
+  );
+  expect(imported).toContain("controller/experiment/planner");
   expect(decisiveFolders).toEqual(expect.arrayContaining(imported));
 });
 
@@ -78,7 +84,7 @@ function lint(files: Record<string, string>) {
   const cwd = temporaryFolder();
   for (const folder of [...sourceFolders, "test"]) mkdirSync(join(cwd, folder));
   for (const [path, text] of Object.entries(files)) writeFileSync(join(cwd, path), text);
-  const command = fileURLToPath(new URL("../../lint/imports.ts", import.meta.url));
+  const command = fileURLToPath(new URL("../../scripts/lint/imports.ts", import.meta.url));
   const tsx = new URL("../../node_modules/tsx/dist/loader.mjs", import.meta.url).href;
   return spawnSync(process.execPath, ["--import", tsx, command], { cwd, encoding: "utf8" });
 }

@@ -1,7 +1,7 @@
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { mainSteps, optionalSteps, pathOf, timeOf, titleOf } from "../../controller/labs/course/course.ts";
-import { readCourse } from "../../controller/labs/course/read-course.ts";
+import { mainSteps, optionalSteps, pathOf, timeOf, titleOf } from "../../controller/course/syllabus/course.ts";
+import { readCourse } from "../../controller/course/syllabus/read-course.ts";
 import { solutions } from "../../controller/page/tab/tries/solutions.fixture.ts";
 import { button, lacksBrowser } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";

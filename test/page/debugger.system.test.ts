@@ -1,7 +1,7 @@
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { findLab } from "../../controller/labs/lab-folders.ts";
-import { readProgram } from "../../controller/labs/lab-programs.ts";
+import { findLab } from "../../controller/course/lab-folders.ts";
+import { readProgram } from "../../controller/course/lab-programs.ts";
 import { button, lacksBrowser } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
 import { replaceCode } from "./editing.ts";

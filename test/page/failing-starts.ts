@@ -8,14 +8,14 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { defaultBench } from "../../controller/base/ready.ts";
 import { damageOf } from "../../controller/experiment/damage.ts";
 import { expectsWrongAnswer } from "../../controller/experiment/file/expectations.ts";
+import { drawScenario, firstStartUs } from "../../controller/experiment/fuzz/scenario.ts";
+import { conditionsOf } from "../../controller/experiment/fuzz/seed-run.ts";
 import type { Experiment } from "../../controller/experiment/model.ts";
-import { drawScenario, firstStartUs } from "../../controller/fuzz/scenario.ts";
-import { conditionsOf } from "../../controller/fuzz/seed-run.ts";
+import { serviceOf } from "../../controller/experiment/services/service.ts";
+import { services } from "../../controller/experiment/services/services.ts";
 import { readOffered } from "../../controller/page/site.ts";
 import { type FailingStart, runOf } from "../../controller/page/tab/rules/failing-start.ts";
 import { failureKindOf } from "../../controller/page/worker/first-failure.ts";
-import { serviceOf } from "../../controller/services/service.ts";
-import { services } from "../../controller/services/services.ts";
 import type { Mutant } from "../../sim/laws.ts";
 import { mutants } from "../../sim/mutants.ts";
 

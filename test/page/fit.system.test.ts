@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { readCourse } from "../../controller/labs/course/read-course.ts";
+import { readCourse } from "../../controller/course/syllabus/read-course.ts";
 import { storyLink } from "../../controller/page/links.ts";
 import { storyList } from "../../controller/page/stories/stories.fixture.ts";
 import { raftRules } from "../../controller/page/tab/rules/raft-rules.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { applyPatch } from "../../controller/labs/patch.ts";
+import { applyPatch } from "../../controller/course/patch.ts";
 import { button, lacksBrowser } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
 import { replaceCode } from "./editing.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { fileOf, pathOf } from "../../controller/labs/course/course.ts";
-import { readCourse } from "../../controller/labs/course/read-course.ts";
+import { fileOf, pathOf } from "../../controller/course/syllabus/course.ts";
+import { readCourse } from "../../controller/course/syllabus/read-course.ts";
 import { readTabLabs } from "../../controller/page/lab-files.ts";
 import { renderManual } from "../../scripts/manual.mjs";
 

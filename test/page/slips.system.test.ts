@@ -1,6 +1,6 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { findLab } from "../../controller/labs/lab-folders.ts";
-import { readProgram } from "../../controller/labs/lab-programs.ts";
+import { findLab } from "../../controller/course/lab-folders.ts";
+import { readProgram } from "../../controller/course/lab-programs.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
 import type { LoopbackServer } from "../../device/broker/loopback-server.ts";

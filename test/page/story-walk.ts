@@ -1,7 +1,7 @@
 /** Goes through the steps of the course in a browser. */
 
 import type { Page } from "playwright-core";
-import type { CourseStep } from "../../controller/labs/course/course.ts";
+import type { CourseStep } from "../../controller/course/syllabus/course.ts";
 
 /** A moment at which the story waits for the reader: for a prediction, for an act, or at the end of a step. */
 export type Stop = { readonly step: number; readonly phase: string };

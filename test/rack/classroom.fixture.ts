@@ -12,7 +12,7 @@ import {
   cloudInitFiles,
   imageBytes,
   makeStockImage,
-} from "../../controller/setup/cards/stock-card.fixture.ts";
+} from "../../controller/bench/setup/cards/stock-card.fixture.ts";
 import { Machine, systemScripts } from "./machine.fixture.ts";
 
 export const classroomParts = [
@@ -132,7 +132,7 @@ export class Classroom {
     execFileSync("sh", ["-ec", `xz -0 raspios-lite.img; tar -cJf node-v24-linux-arm64.tar.xz ${node}`], {
       cwd: this.#folder,
     });
-    // The fields of the real lsblk, which controller/setup/cards/drives.system.test.ts runs with the same parser.
+    // The fields of the real lsblk, which controller/bench/setup/cards/drives.system.test.ts runs with the same parser.
     const reader = { path: "/dev/sdb", type: "disk", size: imageBytes, model: "Reader", vendor: null, label: null };
     const drives = { blockdevices: [{ ...reader, rm: true, hotplug: true, ro: false, tran: "usb", mountpoints: [] }] };
     writeFileSync(join(this.#folder, "lsblk"), `#!/bin/sh\necho '${JSON.stringify(drives)}'\n`);

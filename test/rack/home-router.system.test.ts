@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { validRun } from "../../controller/benches/stalls.fixture.ts";
+import { validRun } from "../../controller/bench/stalls.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { boardNames, Classroom, classroomParts } from "./classroom.fixture.ts";
 import { checkout } from "./machine.fixture.ts";

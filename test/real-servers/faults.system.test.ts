@@ -5,7 +5,7 @@ import { chmodSync, mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { netnsParts } from "../../controller/benches/netns/requirements.fixture.ts";
+import { netnsParts } from "../../controller/bench/netns/requirements.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { runWithServers } from "./servers.fixture.ts";
 

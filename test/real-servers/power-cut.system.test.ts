@@ -1,7 +1,7 @@
 /** A power cut takes what a server has not flushed, and nothing else. */
 
 import { expect, test } from "vitest";
-import { netnsParts } from "../../controller/benches/netns/requirements.fixture.ts";
+import { netnsParts } from "../../controller/bench/netns/requirements.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { runWithServers } from "./servers.fixture.ts";
 

@@ -2,7 +2,7 @@
 
 import { Redis, type RedisOptions } from "ioredis";
 import { onTestFinished, vi } from "vitest";
-import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
+import { type LocalBench, startLocalBench } from "../../controller/bench/local/local-bench.ts";
 import type { BoardAddress } from "../../device/gateway/gateway.ts";
 import { redis } from "../../device/gateway/redis/protocol.ts";
 import { type Bench, controllerNode, parseBench } from "../../hardware/bench.ts";

@@ -1,7 +1,7 @@
 import { createClient } from "redis";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
-import { rosterOf } from "../../controller/keys/roster.ts";
+import { fillKeyFolder } from "../../controller/bench/keys/key-folder.ts";
+import { rosterOf } from "../../controller/bench/keys/roster.ts";
 import { createTestAuthority } from "../../device/mqtt/certificates.fixture.ts";
 import type { Keys } from "../../device/mqtt/keys.ts";
 import { keyFiles, readKeys } from "../../device/mqtt/read-keys.ts";

@@ -3,9 +3,9 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { mkdtempSync } from "node:fs";
-import { Overlay } from "../../controller/programs/boards/agent/overlay.ts";
-import { Workspace } from "../../controller/programs/boards/agent/workspace.ts";
-import type { AgentSetup, NetworkSetup } from "../../controller/programs/boards/protocol.ts";
+import { Overlay } from "../../controller/tester/boards/agent/overlay.ts";
+import { Workspace } from "../../controller/tester/boards/agent/workspace.ts";
+import type { AgentSetup, NetworkSetup } from "../../controller/tester/boards/protocol.ts";
 import { createRandom } from "../../device/random.ts";
 
 const network: NetworkSetup = {

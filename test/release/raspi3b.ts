@@ -8,12 +8,12 @@
 import { join } from "node:path";
 import { BenchFailure } from "../../controller/base/bench.ts";
 import { UserError } from "../../controller/base/shell.ts";
-import type { EmulatedBoard } from "../../controller/benches/qemu/emulated-board.ts";
-import { type Model, machineFiles, virt } from "../../controller/benches/qemu/models.ts";
-import { openQemuBench, type QemuBench } from "../../controller/benches/qemu/open.ts";
-import { realTime, waitUntil } from "../../controller/benches/time.ts";
-import { isAgreed } from "../../controller/cluster/agreement.ts";
-import { writeEmulatedCard } from "../../controller/setup/cards/emulated-card.ts";
+import { isAgreed } from "../../controller/bench/cluster/agreement.ts";
+import type { EmulatedBoard } from "../../controller/bench/qemu/emulated-board.ts";
+import { type Model, machineFiles, virt } from "../../controller/bench/qemu/models.ts";
+import { openQemuBench, type QemuBench } from "../../controller/bench/qemu/open.ts";
+import { writeEmulatedCard } from "../../controller/bench/setup/cards/emulated-card.ts";
+import { realTime, waitUntil } from "../../controller/bench/time.ts";
 import { parseBench } from "../../hardware/bench.ts";
 
 const dropIns = "/run/systemd/system/adrift.service.d";

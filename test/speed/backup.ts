@@ -12,7 +12,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import kafkajs from "kafkajs";
 import { startAdrift } from "../../controller/base/adrift-process.fixture.ts";
-import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
+import { type LocalBench, startLocalBench } from "../../controller/bench/local/local-bench.ts";
 import { kafka } from "../../device/gateway/kafka/protocol.ts";
 import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import { controllerNode, parseBench } from "../../hardware/bench.ts";

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readyExperiment } from "../../controller/base/ready.ts";
-import { expectValidRun } from "../../controller/benches/local/run.fixture.ts";
+import { expectValidRun } from "../../controller/bench/local/run.fixture.ts";
 import { useTemporaryFolder } from "../folders.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { withSlowBoards } from "./slow-boards.fixture.ts";

@@ -6,9 +6,9 @@
  */
 
 import { parseArgs } from "node:util";
-import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
-import { until } from "../../controller/speed/contestant.ts";
-import { MemoryWatch } from "../../controller/speed/memory.ts";
+import { MemoryWatch } from "../../controller/base/child/memory.ts";
+import { type LocalBench, startLocalBench } from "../../controller/bench/local/local-bench.ts";
+import { until } from "../../controller/benchmark/contestant.ts";
 import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";

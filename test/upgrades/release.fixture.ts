@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { build } from "esbuild";
-import type { RackOrigin } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
+import type { RackOrigin } from "../../controller/bench/setup/deploy/rack-of-processes.fixture.ts";
 import type { BoardConfiguration } from "../../device/board/configuration/configuration.ts";
 import type { connect } from "../../device/mqtt/client.ts";
 import { isSince, type ReleaseName, releases } from "./stored.fixture.ts";

@@ -3,11 +3,11 @@
 import { appendFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createTestShell } from "../../controller/base/shell.fixture.ts";
-import { findPrograms } from "../../controller/benches/local/programs.ts";
+import { leaderOf } from "../../controller/bench/cluster/agreement.ts";
+import { findPrograms } from "../../controller/bench/local/programs.ts";
+import { WorkingClients } from "../../controller/bench/setup/deploy/history.fixture.ts";
+import { rackParts } from "../../controller/bench/setup/deploy/rack-of-processes.fixture.ts";
 import { checkHistory } from "../../controller/check/index.ts";
-import { leaderOf } from "../../controller/cluster/agreement.ts";
-import { WorkingClients } from "../../controller/setup/deploy/history.fixture.ts";
-import { rackParts } from "../../controller/setup/deploy/rack-of-processes.fixture.ts";
 import { callOver } from "../../device/board/gateways/kafka-socket.fixture.ts";
 import { type ConnectedClient, connect } from "../../device/mqtt/client.ts";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";

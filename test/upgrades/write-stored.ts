@@ -6,7 +6,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { leaderOf } from "../../controller/cluster/agreement.ts";
+import { leaderOf } from "../../controller/bench/cluster/agreement.ts";
 import { Connection } from "../../device/mqtt/connection.ts";
 import { isSignal } from "../../device/transport/lanes/signals.ts";
 import { Release } from "./release.fixture.ts";

@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
-import { rosterOf } from "../../controller/keys/roster.ts";
+import { fillKeyFolder } from "../../controller/bench/keys/key-folder.ts";
+import { rosterOf } from "../../controller/bench/keys/roster.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { useTemporaryFolder } from "../folders.fixture.ts";
 import { startBoards } from "./boards.fixture.ts";

@@ -1,12 +1,12 @@
 import { connect } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
 import type { ExperimentBench } from "../../controller/base/bench.ts";
-import { connectClients } from "../../controller/benches/clients/run-clients.ts";
-import { realTime } from "../../controller/benches/time.ts";
+import { connectClients } from "../../controller/bench/clients/run-clients.ts";
+import { fillKeyFolder } from "../../controller/bench/keys/key-folder.ts";
+import { rosterOf } from "../../controller/bench/keys/roster.ts";
+import { realTime } from "../../controller/bench/time.ts";
 import { checkHistory } from "../../controller/check/check-events.ts";
 import { parseExperiment } from "../../controller/experiment/experiment.ts";
-import { fillKeyFolder } from "../../controller/keys/key-folder.ts";
-import { rosterOf } from "../../controller/keys/roster.ts";
 import { secureContextOf } from "../../device/mqtt/connection.ts";
 import { readKeys } from "../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../hardware/bench.ts";

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { type LocalBench, startLocalBench } from "../../controller/benches/local/local-bench.ts";
+import { type LocalBench, startLocalBench } from "../../controller/bench/local/local-bench.ts";
 import { zookeeper } from "../../device/gateway/zookeeper/protocol.ts";
 import { controllerNode, parseBench } from "../../hardware/bench.ts";
 import { askWord, lacksKazoo } from "./programs.fixture.ts";

@@ -3,8 +3,8 @@
 import { spawn } from "node:child_process";
 import { lacks } from "../parts.fixture.ts";
 
-export { jars } from "../../controller/speed/zookeeper-cluster.ts";
-export { askWord } from "../../controller/speed/zookeeper-words.ts";
+export { jars } from "../../controller/benchmark/zookeeper-cluster.ts";
+export { askWord } from "../../controller/benchmark/zookeeper-words.ts";
 
 /** Whether the tests with kazoo are skipped. It belongs to Debian's own Python. */
 export function lacksKazoo(): boolean {

@@ -4,8 +4,8 @@ import type { Survey } from "../../../device/backup/index.ts";
 import { commandWith, rackCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
-import type { BoardStatuses } from "../../cluster/agreement.ts";
-import type { Site } from "../../setup/backup/site.ts";
+import type { BoardStatuses } from "../../bench/cluster/agreement.ts";
+import type { Site } from "../../bench/setup/backup/site.ts";
 import { confirms } from "../answer.ts";
 import { findSite, type RestoreOptions } from "./find-site.ts";
 

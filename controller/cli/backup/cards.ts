@@ -8,9 +8,9 @@ import { BenchFailure } from "../../base/bench.ts";
 import { namesIn } from "../../base/file-system.ts";
 import { type Stream, UserError } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
-import { dataFoldersIn, LocalFolder } from "../../setup/backup/folders.ts";
-import { idsIn } from "../../setup/backup/install.ts";
-import { readSettled } from "../../setup/backup/unfinished.ts";
+import { dataFoldersIn, LocalFolder } from "../../bench/setup/backup/folders.ts";
+import { idsIn } from "../../bench/setup/backup/install.ts";
+import { readSettled } from "../../bench/setup/backup/unfinished.ts";
 import { cardText } from "./plan-text.ts";
 
 /** Reads the cards in these data folders, or in the data folders directly inside them. */

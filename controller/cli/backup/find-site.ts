@@ -13,13 +13,13 @@ import { orElse, realPath, removePath } from "../../base/file-system.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
-import { type RackAccess, rackAccess } from "../../cluster/access.ts";
-import type { BoardStatuses } from "../../cluster/agreement.ts";
-import { askStatus } from "../../cluster/questions.ts";
-import { rackHosts } from "../../cutters/hosts/command-host.ts";
-import { dataFoldersIn, LocalFolder } from "../../setup/backup/folders.ts";
-import { openRackFolder } from "../../setup/backup/rack-folder.ts";
-import type { BoardFolder, Site } from "../../setup/backup/site.ts";
+import { type RackAccess, rackAccess } from "../../bench/cluster/access.ts";
+import type { BoardStatuses } from "../../bench/cluster/agreement.ts";
+import { askStatus } from "../../bench/cluster/questions.ts";
+import { rackHosts } from "../../bench/cutters/hosts/command-host.ts";
+import { dataFoldersIn, LocalFolder } from "../../bench/setup/backup/folders.ts";
+import { openRackFolder } from "../../bench/setup/backup/rack-folder.ts";
+import type { BoardFolder, Site } from "../../bench/setup/backup/site.ts";
 import { findBench, findBenchHere } from "../files.ts";
 
 /** The options of both commands. */

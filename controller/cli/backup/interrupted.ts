@@ -3,9 +3,9 @@
 import { commandWith } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { listed } from "../../base/words.ts";
-import { asidePrefix, discardStaged } from "../../setup/backup/install.ts";
-import { foldersOf, whileStopped } from "../../setup/backup/site.ts";
-import { findUnfinished, settle, type Unfinished } from "../../setup/backup/unfinished.ts";
+import { asidePrefix, discardStaged } from "../../bench/setup/backup/install.ts";
+import { foldersOf, whileStopped } from "../../bench/setup/backup/site.ts";
+import { findUnfinished, settle, type Unfinished } from "../../bench/setup/backup/unfinished.ts";
 import { type Call, mayProceed, nextStep } from "./call.ts";
 
 /** Prints and returns the interrupted commands. */

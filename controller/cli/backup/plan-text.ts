@@ -2,7 +2,7 @@
 
 import { type Backup, type Card, type Loss, partitionsOf } from "../../../device/backup/index.ts";
 import { grouped, listed, shortened } from "../../base/words.ts";
-import type { Site } from "../../setup/backup/site.ts";
+import type { Site } from "../../bench/setup/backup/site.ts";
 
 /** A card in one line. */
 export function cardText(card: Card): string {

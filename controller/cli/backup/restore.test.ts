@@ -10,10 +10,10 @@ import { parseBench } from "../../../hardware/bench.ts";
 import { readStored, unpack } from "../../../test/upgrades/stored.fixture.ts";
 import { namesIn } from "../../base/file-system.ts";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
-import { initCluster } from "../../benches/local/init-cluster.ts";
-import { readCard } from "../../cluster/stopped-cards.ts";
-import { emptyMachines, firstLines, lastLine } from "../../setup/backup/backup-file.ts";
-import { LocalFolder } from "../../setup/backup/folders.ts";
+import { readCard } from "../../bench/cluster/stopped-cards.ts";
+import { initCluster } from "../../bench/local/init-cluster.ts";
+import { emptyMachines, firstLines, lastLine } from "../../bench/setup/backup/backup-file.ts";
+import { LocalFolder } from "../../bench/setup/backup/folders.ts";
 import { recoverFrom } from "./recover.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];

@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { afterAll, describe, expect, it } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
 import type { Shell, Stream } from "../../base/shell.ts";
-import { drawScenario } from "../../fuzz/scenario.ts";
+import { drawScenario } from "../../experiment/fuzz/scenario.ts";
 import type { FromWorker } from "../../page/worker/protocol.ts";
 import { Runs } from "../../page/worker/runs.ts";
 import { wholeParts } from "../../page/worker/whole-parts.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import type { SeedSummary } from "../../fuzz/jobs.ts";
-import { cheapSeedsFirst } from "../../fuzz/seed.ts";
-import { Tally } from "../../fuzz/totals.ts";
-import { painter } from "../../report/paint.ts";
+import { painter } from "../../base/paint.ts";
+import type { SeedSummary } from "../../experiment/fuzz/jobs.ts";
+import { cheapSeedsFirst } from "../../experiment/fuzz/seed.ts";
+import { Tally } from "../../experiment/fuzz/totals.ts";
 import { type Campaign, campaignText } from "./text.ts";
 
 const summary = (seed: number): SeedSummary => ({

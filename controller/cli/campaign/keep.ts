@@ -4,23 +4,23 @@ import type { Replication } from "../../../hardware/model.ts";
 import { transcribe } from "../../../sim/hostile/transcript.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
-import { Chronicler } from "../../analysis/chronicler.ts";
-import { concludeRun } from "../../analysis/conclude.ts";
 import { adrift } from "../../base/invocation.ts";
 import { readyBench } from "../../base/ready.ts";
 import type { Shell } from "../../base/shell.ts";
+import { Chronicler } from "../../experiment/analysis/chronicler.ts";
+import { concludeRun } from "../../experiment/analysis/conclude.ts";
 import { formatExperiment } from "../../experiment/file/format.ts";
+import { failingSchedule } from "../../experiment/fuzz/hostile-seed.ts";
+import { keptScenario } from "../../experiment/fuzz/kept-run.ts";
+import { isHostileSeed } from "../../experiment/fuzz/seed.ts";
+import { runSeed, settingsOfSeed } from "../../experiment/fuzz/seed-run.ts";
 import type { RunSource } from "../../experiment/run-result.ts";
-import { failingSchedule } from "../../fuzz/hostile-seed.ts";
-import { keptScenario } from "../../fuzz/kept-run.ts";
-import { isHostileSeed } from "../../fuzz/seed.ts";
-import { runSeed, settingsOfSeed } from "../../fuzz/seed-run.ts";
+import { services } from "../../experiment/services/services.ts";
 import { writtenExperiment } from "../../runs/drawn-run.ts";
 import { keepRun, openRunFolder } from "../../runs/keep.ts";
 import { keepSchedule } from "../../runs/keep-schedule.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
 import { withBrokenRule } from "../../runs/simulated.ts";
-import { services } from "../../services/services.ts";
 
 /** Repeats the run of a seed and stores it. Returns the folder, or `null` if it cannot be stored. */
 export async function keepSeed(

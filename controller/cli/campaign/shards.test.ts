@@ -3,7 +3,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
-import { Tally } from "../../fuzz/totals.ts";
+import { Tally } from "../../experiment/fuzz/totals.ts";
 import { codeHash, partOf, shardField } from "./shards.ts";
 
 const shell = createTestShell();

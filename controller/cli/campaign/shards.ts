@@ -8,7 +8,7 @@ import { isObject } from "../../../device/json.ts";
 import { parseObject } from "../../../device/transport/fields.ts";
 import { UserError } from "../../base/shell.ts";
 import { listed, shortened } from "../../base/words.ts";
-import { addTotals } from "../../fuzz/totals.ts";
+import { addTotals } from "../../experiment/fuzz/totals.ts";
 import { unreadable } from "../files.ts";
 import type { Shard } from "../options.ts";
 import type { CampaignSettings } from "./campaign.ts";

@@ -4,12 +4,12 @@ import type { Replication } from "../../../hardware/model.ts";
 import { situations as allSituations } from "../../../sim/checks/situations.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
+import type { Paint } from "../../base/paint.ts";
 import { capitalized, count, grouped } from "../../base/words.ts";
-import { isHostileSeed } from "../../fuzz/seed.ts";
-import type { Failure } from "../../fuzz/seed-run.ts";
-import type { Totals } from "../../fuzz/totals.ts";
-import type { Paint } from "../../report/paint.ts";
-import { outcomesText, wrapped } from "../../report/text.ts";
+import { isHostileSeed } from "../../experiment/fuzz/seed.ts";
+import type { Failure } from "../../experiment/fuzz/seed-run.ts";
+import type { Totals } from "../../experiment/fuzz/totals.ts";
+import { outcomesText, wrapped } from "../../experiment/report/text.ts";
 import type { Strength } from "./strength.ts";
 
 /** What running the seeds has given, on one machine or on several. */

@@ -4,10 +4,10 @@ import { isIP } from "node:net";
 import { printable } from "../../../device/printable.ts";
 import { isOpenedByRelays } from "../../../hardware/bench.ts";
 import type { Shell } from "../../base/shell.ts";
-import { adminUser } from "../../keys/ssh-logins.ts";
-import { dataPath, type Machine } from "../../setup/adopt/machine.ts";
-import { nodeReleaseUrl } from "../../setup/adopt/node-download.ts";
-import type { Adoption, AdoptionPlan } from "../../setup/adopt/plan.ts";
+import { adminUser } from "../../bench/keys/ssh-logins.ts";
+import { dataPath, type Machine } from "../../bench/setup/adopt/machine.ts";
+import { nodeReleaseUrl } from "../../bench/setup/adopt/node-download.ts";
+import type { Adoption, AdoptionPlan } from "../../bench/setup/adopt/plan.ts";
 
 const installation = `On each machine:
   The service adrift is installed in /opt/adrift and /etc/adrift. It runs as the user adrift, and takes over the green LED.

@@ -1,7 +1,7 @@
 /** Asks before `adrift flash` destroys data: on a drive, in an existing file, or because other boards' cards become invalid. */
 
 import { type Shell, UserError } from "../../base/shell.ts";
-import { signsOfDisk } from "../../setup/cards/drive-checks.ts";
+import { signsOfDisk } from "../../bench/setup/cards/drive-checks.ts";
 import { readAnswer } from "../answer.ts";
 import { drivesOf, type FlashOptions, type FlashPlan } from "./flash-plan.ts";
 

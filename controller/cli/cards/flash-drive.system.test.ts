@@ -7,9 +7,9 @@ import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { createTestShell, runInShell, type TestShell } from "../../base/shell.fixture.ts";
-import { type Drive, listDrives } from "../../setup/cards/drives.ts";
-import { bootStartBytes, cloudInitFiles, makeStockImage, textOn } from "../../setup/cards/stock-card.fixture.ts";
-import { openDrive } from "../../setup/cards/target.ts";
+import { type Drive, listDrives } from "../../bench/setup/cards/drives.ts";
+import { bootStartBytes, cloudInitFiles, makeStockImage, textOn } from "../../bench/setup/cards/stock-card.fixture.ts";
+import { openDrive } from "../../bench/setup/cards/target.ts";
 import { type FlashMachine, flash } from "./flash.ts";
 import type { FlashOptions } from "./flash-plan.ts";
 

@@ -8,8 +8,8 @@ import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { type Ended, runInShell } from "../../base/shell.fixture.ts";
 import { exitStatus, UserError } from "../../base/shell.ts";
-import { SimavrBoard, simavrParts } from "../../cutters/relay/avr-board.fixture.ts";
-import { relayHex } from "../../cutters/relay/relay-firmware.fixture.ts";
+import { SimavrBoard, simavrParts } from "../../bench/cutters/relay/avr-board.fixture.ts";
+import { relayHex } from "../../bench/cutters/relay/relay-firmware.fixture.ts";
 import { type FlashRelayOptions, flashRelay } from "./flash-relay.ts";
 
 describe("adrift flash relay, with a fake avrdude", () => {

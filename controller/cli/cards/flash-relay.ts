@@ -8,7 +8,7 @@ import * as z from "zod";
 import { commandText } from "../../base/command-text.ts";
 import { installCommands } from "../../base/packages.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
-import { CutterFailure, type CutterIdentity } from "../../cutters/cutter.ts";
+import { CutterFailure, type CutterIdentity } from "../../bench/cutters/cutter.ts";
 import { readAnswer } from "../answer.ts";
 
 /** The JSON document. `identity` is `null` if nothing was written. */
@@ -60,7 +60,7 @@ export async function flashRelay(shell: Shell, options: FlashRelayOptions): Prom
     return exitStatus.failed;
   }
   await write(command, options.port);
-  const identity = await (await import("../../cutters/relay/relay.ts")).identifyRelayFirmware(options.port);
+  const identity = await (await import("../../bench/cutters/relay/relay.ts")).identifyRelayFirmware(options.port);
   const text = [`Identity: ${identity.device}.`, ...identity.remarks].join("\n");
   return print(shell, options, { ...report, isWritten: true, identity }, `${text}\n`);
 }

@@ -8,14 +8,14 @@ import { readBoardConfiguration } from "../../../device/board/configuration/read
 import { lacks } from "../../../test/parts.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
-import type { Drive } from "../../setup/cards/drives.ts";
+import type { Drive } from "../../bench/setup/cards/drives.ts";
 import {
   cloudInitFiles,
   makeStockImage,
   nodeArchive,
   skipsCards,
   textOn,
-} from "../../setup/cards/stock-card.fixture.ts";
+} from "../../bench/setup/cards/stock-card.fixture.ts";
 import { planFlash } from "./flash-plan.ts";
 
 const benchText = `name: lab

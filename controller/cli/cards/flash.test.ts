@@ -11,7 +11,7 @@ import {
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
-import { imageBytes, partitionTable } from "../../setup/cards/stock-card.fixture.ts";
+import { imageBytes, partitionTable } from "../../bench/setup/cards/stock-card.fixture.ts";
 
 const benchText = `name: lab
 boards:

@@ -6,14 +6,14 @@ import { controllerName } from "../../../device/transport/topics.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { createProgressBar } from "../../base/progress.ts";
 import { type ExitStatus, exitStatus, type Interruption, type Shell, UserError } from "../../base/shell.ts";
-import { findPrograms } from "../../benches/local/programs.ts";
-import { recordSshLogin, sshKeyOf } from "../../keys/ssh-logins.ts";
-import { boardFiles, type CardSettings } from "../../setup/cards/board-files.ts";
-import { type DriveList, gigabytes, listDrives } from "../../setup/cards/drives.ts";
-import { awaitAutomount, unmount } from "../../setup/cards/mounts.ts";
-import { userOf } from "../../setup/cards/system.ts";
-import { openDrive, openImageFile, type Target } from "../../setup/cards/target.ts";
-import { addFilesToCards, type Card, type CardResult, writeCards } from "../../setup/cards/write-card.ts";
+import { recordSshLogin, sshKeyOf } from "../../bench/keys/ssh-logins.ts";
+import { findPrograms } from "../../bench/local/programs.ts";
+import { boardFiles, type CardSettings } from "../../bench/setup/cards/board-files.ts";
+import { type DriveList, gigabytes, listDrives } from "../../bench/setup/cards/drives.ts";
+import { awaitAutomount, unmount } from "../../bench/setup/cards/mounts.ts";
+import { userOf } from "../../bench/setup/cards/system.ts";
+import { openDrive, openImageFile, type Target } from "../../bench/setup/cards/target.ts";
+import { addFilesToCards, type Card, type CardResult, writeCards } from "../../bench/setup/cards/write-card.ts";
 import { confirmsPlan } from "./confirm-plan.ts";
 import {
   type Destination,

@@ -2,12 +2,12 @@
 
 import { printable } from "../../../device/printable.ts";
 import type { Shell } from "../../base/shell.ts";
-import { copiesFolder } from "../../setup/cards/board-files.ts";
-import type { Founding } from "../../setup/cards/card-record.ts";
-import { signsOfDisk } from "../../setup/cards/drive-checks.ts";
-import { describeDrive } from "../../setup/cards/drives.ts";
-import { changeSystem } from "../../setup/cards/first-boot.ts";
-import { settingFiles, titles, userOf } from "../../setup/cards/system.ts";
+import { copiesFolder } from "../../bench/setup/cards/board-files.ts";
+import type { Founding } from "../../bench/setup/cards/card-record.ts";
+import { signsOfDisk } from "../../bench/setup/cards/drive-checks.ts";
+import { describeDrive } from "../../bench/setup/cards/drives.ts";
+import { changeSystem } from "../../bench/setup/cards/first-boot.ts";
+import { settingFiles, titles, userOf } from "../../bench/setup/cards/system.ts";
 import type { FlashPlan, PlannedCard } from "./flash-plan.ts";
 
 /** What `first-boot.sh` does to Raspberry Pi OS. The boot partition does not show which of it matters to the card's owner. */

@@ -1,8 +1,8 @@
 /** The boards of a running cluster as text: a table, or a sentence for each. */
 
+import type { Colour, Paint } from "../../base/paint.ts";
 import { grouped, megabytesOf, paddedCells } from "../../base/words.ts";
-import type { BoardRow } from "../../cluster/board-table.ts";
-import type { Colour, Paint } from "../../report/paint.ts";
+import type { BoardRow } from "../../bench/cluster/board-table.ts";
 
 type Cell = { readonly text: string; readonly colour?: Colour };
 

@@ -2,10 +2,10 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { printable } from "../../../device/printable.ts";
+import { painter } from "../../base/paint.ts";
 import type { Stream } from "../../base/shell.ts";
 import { terminal } from "../../base/terminal.ts";
-import type { BoardRow } from "../../cluster/board-table.ts";
-import { painter } from "../../report/paint.ts";
+import type { BoardRow } from "../../bench/cluster/board-table.ts";
 import { sentenceOf, tableOf } from "./board-text.ts";
 
 /** Writes the boards' status whenever it changes. */

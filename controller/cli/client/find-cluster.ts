@@ -16,7 +16,7 @@ import { initCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
-import { type RunningCluster, rackBrokers } from "../../cluster/access.ts";
+import { type RunningCluster, rackBrokers } from "../../bench/cluster/access.ts";
 import { findBench } from "../files.ts";
 import { defaultKeyName } from "../local/client-with-keys.ts";
 import { readUpFile } from "../local/up-file.ts";

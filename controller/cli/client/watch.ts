@@ -3,7 +3,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { ReadStream } from "node:tty";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
-import { BoardTable } from "../../cluster/board-table.ts";
+import { BoardTable } from "../../bench/cluster/board-table.ts";
 import { ChangeReporter } from "./change-reporter.ts";
 import { changesInWords, type Display, jsonLines, liveTable } from "./display.ts";
 import { findCluster, withClient } from "./find-cluster.ts";

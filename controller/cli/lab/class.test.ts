@@ -4,8 +4,8 @@ import { crc32 } from "node:zlib";
 import AdmZip from "adm-zip";
 import { afterAll, expect, test } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
-import { formatSavedWork } from "../../labs/course/saved-work.ts";
-import { readLabs } from "../../labs/lab-folders.ts";
+import { readLabs } from "../../course/lab-folders.ts";
+import { formatSavedWork } from "../../course/syllabus/saved-work.ts";
 import { csvOf } from "./grades.ts";
 import { findSubmissions } from "./submissions.ts";
 

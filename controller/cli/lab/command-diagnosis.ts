@@ -3,15 +3,15 @@
 import { sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { shortened } from "../../base/words.ts";
-import type { Failure } from "../../labs/check.ts";
-import { withNullCommandHint } from "../../labs/checks/raft.ts";
-import { chainTo, type Link, roundOf, sentenceOf } from "../../labs/diagnosis/causes.ts";
-import { causesMax, type Diagnosis, withoutAdvice } from "../../labs/diagnosis/diagnose.ts";
-import { printsMax } from "../../labs/diagnosis/journal.ts";
-import type { Mistake } from "../../labs/learner.ts";
-import type { Transcript } from "../../programs/transcript.ts";
-import type { StageCase } from "../../workload/stages/schedule.ts";
-import type { ProgramFailure, TrialResult } from "../../workload/trial-result.ts";
+import type { Failure } from "../../course/check.ts";
+import { chainTo, type Link, roundOf, sentenceOf } from "../../course/diagnosis/causes.ts";
+import { causesMax, type Diagnosis, withoutAdvice } from "../../course/diagnosis/diagnose.ts";
+import { printsMax } from "../../course/diagnosis/journal.ts";
+import { withNullCommandHint } from "../../course/labs/19-your-own-raft/checks.ts";
+import type { Mistake } from "../../course/learner.ts";
+import type { Transcript } from "../../tester/transcript.ts";
+import type { StageCase } from "../../tester/workload/stages/schedule.ts";
+import type { ProgramFailure, TrialResult } from "../../tester/workload/trial-result.ts";
 import { type CommandStep, historyOf } from "./command-steps.ts";
 import { readTraceback } from "./traceback.ts";
 

@@ -2,23 +2,30 @@
 
 import { z } from "zod";
 import { type Shell, UserError } from "../../base/shell.ts";
-import { stageOf, stageOutcome } from "../../labs/checks/raft.ts";
-import type { CheckName } from "../../labs/checks.ts";
-import type { LabFailure } from "../../labs/grade.ts";
-import { type Hint, hintsFor } from "../../labs/hint.ts";
-import type { Lab } from "../../labs/lab.ts";
-import type { Mistake } from "../../labs/learner.ts";
-import { violationIn } from "../../labs/play/raft-rules.ts";
-import { type Follower, failureIn, gradeStages, progressAfter, type Result, type Session } from "../../labs/session.ts";
-import type { RecordedRun } from "../../labs/terminal-run.ts";
-import type { Workspace } from "../../labs/workspace.ts";
-import type { ProgramCommand } from "../../programs/program-process.ts";
-import { failureOf, stageSettings } from "../../programs/stages/in-process.ts";
-import { Transcript } from "../../programs/transcript.ts";
-import type { ReportedTrial } from "../../report/trial/trial-figures.ts";
+import type { LabFailure } from "../../course/grade.ts";
+import { type Hint, hintsFor } from "../../course/hint.ts";
+import type { Lab } from "../../course/lab.ts";
+import { stageOf, stageOutcome } from "../../course/labs/19-your-own-raft/checks.ts";
+import { violationIn } from "../../course/labs/19-your-own-raft/raft-rules.ts";
+import type { CheckName } from "../../course/labs/checks.ts";
+import type { Mistake } from "../../course/learner.ts";
+import {
+  type Follower,
+  failureIn,
+  gradeStages,
+  progressAfter,
+  type Result,
+  type Session,
+} from "../../course/session.ts";
+import type { RecordedRun } from "../../course/terminal-run.ts";
+import type { Workspace } from "../../course/workspace.ts";
 import type { StagePlan } from "../../runs/stage-runs.ts";
 import { runTrials } from "../../runs/trials.ts";
-import { stageNames } from "../../workload/stages/names.ts";
+import type { ProgramCommand } from "../../tester/program-process.ts";
+import type { ReportedTrial } from "../../tester/report/trial-figures.ts";
+import { failureOf, stageSettings } from "../../tester/stages/in-process.ts";
+import { Transcript } from "../../tester/transcript.ts";
+import { stageNames } from "../../tester/workload/stages/names.ts";
 import { findCommand } from "../trial/find-program.ts";
 import { diagnoseRun, diagnoseStart, type LabPaths } from "./command-diagnosis.ts";
 import { CommandRecording, traceOfStart } from "./command-recording.ts";

@@ -3,16 +3,16 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { sourceEntry } from "../../base/child/child.ts";
 import { orElse, removePath } from "../../base/file-system.ts";
-import { entriesIn } from "../../benches/cards/files.ts";
-import type { CleanupProcess } from "../../benches/local/cleanup-process.ts";
-import type { Trials } from "../../labs/grade.ts";
-import { limits, type View } from "../../labs/judge/confinement.ts";
-import type { Lab } from "../../labs/lab.ts";
-import type { Result } from "../../labs/session.ts";
-import { memoryKibIn } from "../../programs/boards/agent/workspace.ts";
-import { ProgramProcess } from "../../programs/program-process.ts";
-import { checkEveryMs } from "../../programs/time-limit.ts";
-import { NodeFailure } from "../../programs/trial-types.ts";
+import { entriesIn } from "../../bench/cards/files.ts";
+import type { CleanupProcess } from "../../bench/local/cleanup-process.ts";
+import type { Trials } from "../../course/grade.ts";
+import { limits, type View } from "../../course/judge/confinement.ts";
+import type { Lab } from "../../course/lab.ts";
+import type { Result } from "../../course/session.ts";
+import { memoryKibIn } from "../../tester/boards/agent/workspace.ts";
+import { ProgramProcess } from "../../tester/program-process.ts";
+import { checkEveryMs } from "../../tester/time-limit.ts";
+import { NodeFailure } from "../../tester/trial-types.ts";
 import { fullDisk, isDiskFull, type NotGraded, notGradedAfter } from "./machine-faults.ts";
 
 /** The most larger random cases, per lab and learner. */

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { orElse } from "../../base/file-system.ts";
-import type { RealRun } from "../../labs/real-servers.ts";
+import type { RealRun } from "../../course/labs/20-the-real-thing/real-servers.ts";
 import { runFiles } from "../../runs/run-folder.ts";
 import { trialVerdictSchema } from "../../runs/schemas.ts";
 import { readJson, readRecord } from "../../runs/stored-run.ts";

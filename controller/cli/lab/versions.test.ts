@@ -2,9 +2,9 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
-import { pathOf } from "../../labs/course/course.ts";
-import { readCourse } from "../../labs/course/read-course.ts";
-import { findLab } from "../../labs/lab-folders.ts";
+import { findLab } from "../../course/lab-folders.ts";
+import { pathOf } from "../../course/syllabus/course.ts";
+import { readCourse } from "../../course/syllabus/read-course.ts";
 
 function createShell() {
   const shell = createTestShell();

@@ -2,8 +2,8 @@
 
 import { relative } from "node:path";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
-import type { CodeFile } from "../../labs/work/code-file.ts";
-import { describeVersion, onDisk } from "../../labs/work/versions.ts";
+import type { CodeFile } from "../../course/work/code-file.ts";
+import { describeVersion, onDisk } from "../../course/work/versions.ts";
 
 /** Lists the versions with their files, oldest first. */
 export function listVersions({ out, folder }: Shell, code: CodeFile): ExitStatus {

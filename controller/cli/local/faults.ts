@@ -4,9 +4,9 @@ import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import { adrift } from "../../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
-import type { BenchState, ControlResult } from "../../benches/local/control-protocol.ts";
-import { defaultLedgerFolder } from "../../cutters/leases/ledger.ts";
-import { personAt } from "../../cutters/person.ts";
+import { defaultLedgerFolder } from "../../bench/cutters/leases/ledger.ts";
+import { personAt } from "../../bench/cutters/person.ts";
+import type { BenchState, ControlResult } from "../../bench/local/control-protocol.ts";
 import { parseGroups } from "../../experiment/file/target.ts";
 import { askRunning, findRunning } from "./up-file.ts";
 
@@ -41,7 +41,7 @@ export async function cut(shell: Shell, names: readonly string[], options: CutOp
 export async function heal(shell: Shell, names: readonly string[], options: JsonOption): Promise<ExitStatus> {
   if (names.length > 0) return await healHere(shell, names, options);
   // Imported here, so that the other commands of this file start without the drivers of devices.
-  const { healLeftovers, leftoverCuts } = await import("../../cutters/leases/leftovers.ts");
+  const { healLeftovers, leftoverCuts } = await import("../../bench/cutters/leases/leftovers.ts");
   const folder = defaultLedgerFolder();
   const healed: string[] = [];
   // Devices are opened only if the ledger has cuts.

@@ -1,6 +1,6 @@
 /** The list of the options of `adrift up` that choose a setting of a protocol. It loads no gateway, so `--help` stays quick. */
 
-import type { NeededProtocols } from "../../benches/protocol-ports.ts";
+import type { NeededProtocols } from "../../bench/protocol-ports.ts";
 
 /** `--<name> <choice>` sets `setting` under `protocol`. */
 export const protocolOptions = [

@@ -6,11 +6,11 @@ import { boardOf } from "../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import { adrift } from "../../base/invocation.ts";
+import { type Colour, painter } from "../../base/paint.ts";
 import type { Stream } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
-import type { LocalBenchEvent } from "../../benches/local/local-bench.ts";
-import { partitionsText } from "../../cluster/redundancy.ts";
-import { type Colour, painter } from "../../report/paint.ts";
+import { partitionsText } from "../../bench/cluster/redundancy.ts";
+import type { LocalBenchEvent } from "../../bench/local/local-bench.ts";
 
 type Line = { readonly colour: Colour; readonly text: string; readonly details?: readonly string[] };
 

@@ -2,8 +2,8 @@
 
 import type { Move } from "../../../device/departure/index.ts";
 import { count, listed } from "../../base/words.ts";
-import type { BoardStatuses } from "../../cluster/agreement.ts";
-import { partitionsText } from "../../cluster/redundancy.ts";
+import type { BoardStatuses } from "../../bench/cluster/agreement.ts";
+import { partitionsText } from "../../bench/cluster/redundancy.ts";
 
 const lineEveryMs = 2_000;
 

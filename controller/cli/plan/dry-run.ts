@@ -2,16 +2,16 @@
 
 import type { Bench, Board } from "../../../hardware/bench.ts";
 import type { BenchKind } from "../../base/bench.ts";
+import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { capitalized, listed, seconds } from "../../base/words.ts";
 import { limitations, problems } from "../../experiment/feasibility/problems.ts";
 import { type RehearsedCase, type RehearsedFault, rehearse } from "../../experiment/feasibility/rehearse.ts";
 import { formatTarget } from "../../experiment/file/target.ts";
 import type { Fault } from "../../experiment/model.ts";
-import { painter } from "../../report/paint.ts";
-import { wrapped } from "../../report/text.ts";
+import { wrapped } from "../../experiment/report/text.ts";
+import { faultTargets, isRoleName } from "../../experiment/services/services.ts";
 import type { Prepared } from "../../runs/prepare.ts";
-import { faultTargets, isRoleName } from "../../services/services.ts";
 import { impossibleLines, stepLines, type TextOptions } from "./plan-text.ts";
 
 /** Prints what each fault would cut. Fails if a fault is impossible for any board that its target may select. */

@@ -1,10 +1,10 @@
 /** Formats a plan for the terminal. */
 
 import type { Bench } from "../../../hardware/bench.ts";
+import type { Paint } from "../../base/paint.ts";
 import { count, listed } from "../../base/words.ts";
-import type { Impossible, Plan, PlanStep, PossiblePlan, Wish } from "../../planner/plan.ts";
-import type { Paint } from "../../report/paint.ts";
-import { wrapped } from "../../report/text.ts";
+import type { Impossible, Plan, PlanStep, PossiblePlan, Wish } from "../../experiment/planner/plan.ts";
+import { wrapped } from "../../experiment/report/text.ts";
 
 /** The terminal's width, and the function that colours text. */
 export type TextOptions = { readonly columns: number; readonly paint: Paint };

@@ -6,7 +6,7 @@ import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { leaveToOwner, replaceFile } from "../../base/whole-file.ts";
-import { type Problem, problemReport, reportTitle } from "../../setup/doctor/problem-report.ts";
+import { type Problem, problemReport, reportTitle } from "../../bench/setup/doctor/problem-report.ts";
 import { readUpFile } from "../local/up-file.ts";
 
 /** Call it before the checks, which take time. @throws {UserError} if the report would replace anything but an older report */

@@ -5,7 +5,7 @@ import { platform } from "../../../device/board/platform.ts";
 import { temporaryFolder, useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { startAdrift } from "../../base/adrift-process.fixture.ts";
-import type { Row } from "../../speed/row.ts";
+import type { Row } from "../../benchmark/row.ts";
 
 const folder = useTemporaryFolder();
 

@@ -2,7 +2,7 @@
 
 import { type Command, Option } from "commander";
 import type { Shell } from "../../base/shell.ts";
-import { layouts, partNames, peerNames } from "../../speed/choices.ts";
+import { layouts, partNames, peerNames } from "../../benchmark/choices.ts";
 import { amountOf, countOption, invalidValue } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BenchOptions } from "./bench.ts";

@@ -3,10 +3,10 @@
 import { type Command, Option } from "commander";
 import type { Shell } from "../../base/shell.ts";
 import { broadcastPromiseNames } from "../../check/workloads/orders.ts";
-import { latencyDistributions, workloadNames, workloadPromises } from "../../workload/names.ts";
-import { stageNames } from "../../workload/stages/names.ts";
-import { topologyNames } from "../../workload/topology.ts";
-import { nodeFaultKinds } from "../../workload/trial-result.ts";
+import { topologyNames } from "../../experiment/programs/topology.ts";
+import { latencyDistributions, workloadNames, workloadPromises } from "../../experiment/programs/workload-names.ts";
+import { stageNames } from "../../tester/workload/stages/names.ts";
+import { nodeFaultKinds } from "../../tester/workload/trial-result.ts";
 import { countOption, junitOption, repeatedOption, seedOption, wholeNumber } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import { addJepsenOptions } from "./jepsen-options.ts";

@@ -5,7 +5,7 @@ import type { Bench } from "../../../hardware/model.ts";
 import type { RealKind } from "../../base/bench.ts";
 import type { TextFile } from "../../base/ready.ts";
 import { UserError } from "../../base/shell.ts";
-import { meshBench, nodeBench } from "../../programs/node-bench.ts";
+import { meshBench, nodeBench } from "../../tester/node-bench.ts";
 import { chooseBench, findBench } from "../files.ts";
 
 const nodeCountDefault = 5;

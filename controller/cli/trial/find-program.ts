@@ -9,9 +9,9 @@ import { readBytes } from "../../base/file-system.ts";
 import { adrift } from "../../base/invocation.ts";
 import { pythonNames, withPython3 } from "../../base/python-names.ts";
 import { UserError } from "../../base/shell.ts";
-import { codeBytesMax } from "../../labs/bundle.ts";
-import type { ProgramCommand } from "../../programs/program-process.ts";
-import { findPython, sitecustomize, withPythonSettings } from "../../programs/python.ts";
+import { codeBytesMax } from "../../course/bundle.ts";
+import type { ProgramCommand } from "../../tester/program-process.ts";
+import { findPython, sitecustomize, withPythonSettings } from "../../tester/python.ts";
 
 /** The interpreter command for each file extension. */
 const interpreters: { readonly [extension: string]: string } = {

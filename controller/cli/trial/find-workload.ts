@@ -7,11 +7,11 @@ import { closest } from "../../../hardware/suggestion.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { requireModel } from "../../check/own-model/guarded-model.ts";
 import { ModelError } from "../../check/own-model/model.ts";
+import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import { loadModelExports } from "../../runs/load-program.ts";
-import { workloads } from "../../workload/index.ts";
-import type { WorkloadName } from "../../workload/names.ts";
-import { type ModelFile, modelWorkload, type RunUserCode, rehearse } from "../../workload/own-model.ts";
-import type { Workload } from "../../workload/workload.ts";
+import { workloads } from "../../tester/workload/index.ts";
+import { type ModelFile, modelWorkload, type RunUserCode, rehearse } from "../../tester/workload/own-model.ts";
+import type { Workload } from "../../tester/workload/workload.ts";
 import { checkTimeoutMs, runModel } from "../model-file.ts";
 
 /** What the options or an experiment select. `model` is a path, and takes precedence. */

@@ -7,13 +7,13 @@ import { closest } from "../../../hardware/suggestion.ts";
 import { listed } from "../../base/words.ts";
 import { type ConsistencyModel, consistencyModels, isConsistencyModel } from "../../check/isolation/levels.ts";
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
-import type { LatencyDistribution } from "../../programs/trial-types.ts";
-import { adapterFaultName, adapterKind } from "../../workload/adapter-kinds.ts";
-import type { WorkloadName } from "../../workload/names.ts";
-import type { StageName } from "../../workload/stages/names.ts";
-import { parseSchedule } from "../../workload/stages/schedule.ts";
-import type { TopologyName } from "../../workload/topology.ts";
-import { type NodeFaultKind, nodeFaultKinds } from "../../workload/trial-result.ts";
+import { adapterFaultName, adapterKind } from "../../experiment/programs/adapter-kinds.ts";
+import type { TopologyName } from "../../experiment/programs/topology.ts";
+import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
+import type { LatencyDistribution } from "../../tester/trial-types.ts";
+import type { StageName } from "../../tester/workload/stages/names.ts";
+import { parseSchedule } from "../../tester/workload/stages/schedule.ts";
+import { type NodeFaultKind, nodeFaultKinds } from "../../tester/workload/trial-result.ts";
 import { amountOf, invalidValue } from "../options.ts";
 
 /** The options as commander parses them. */

@@ -4,8 +4,8 @@ import type { TextFile } from "../../base/ready.ts";
 import { UserError } from "../../base/shell.ts";
 import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
 import type { ExperimentFile } from "../../experiment/file/schema.ts";
-import type { Latency, TrialSettings } from "../../programs/trial-types.ts";
-import type { Workload, WorkloadSettings } from "../../workload/workload.ts";
+import type { Latency, TrialSettings } from "../../tester/trial-types.ts";
+import type { Workload, WorkloadSettings } from "../../tester/workload/workload.ts";
 import { benchOfNodes } from "./find-bench.ts";
 import type { TestOptions } from "./options.ts";
 

@@ -7,7 +7,7 @@ import { createTestShell } from "../../base/shell.fixture.ts";
 const { folder, adrift, remove } = createTestShell();
 afterAll(remove);
 
-const fixture = fileURLToPath(new URL("../../programs/stages/raft.fixture.ts", import.meta.url));
+const fixture = fileURLToPath(new URL("../../tester/stages/raft.fixture.ts", import.meta.url));
 const forgetful = `import { raftOf } from ${JSON.stringify(fixture)};
 export default (node) => raftOf({})(Object.create(node, { saved: { value: null } }));
 `;

@@ -4,9 +4,9 @@ import type { Bench } from "../../../hardware/model.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
-import { meshBench } from "../../programs/node-bench.ts";
 import type { StagePlan } from "../../runs/stage-runs.ts";
-import type { TrialResult } from "../../workload/trial-result.ts";
+import { meshBench } from "../../tester/node-bench.ts";
+import type { TrialResult } from "../../tester/workload/trial-result.ts";
 import type { TestOptions } from "./options.ts";
 
 /** `undefined` without `--stage`. @throws {UserError} for options that do not fit together */

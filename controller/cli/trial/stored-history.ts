@@ -2,7 +2,6 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { judgeWithLosses } from "../../analysis/trial-losses.ts";
 import { orElse } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
 import { seconds } from "../../base/words.ts";
@@ -15,14 +14,15 @@ import { countOutcomes } from "../../check/history/operations.ts";
 import { isConsistencyModel } from "../../check/isolation/levels.ts";
 import type { Call, Judged } from "../../check/workloads/calls.ts";
 import { modelCallOf } from "../../check/workloads/model-calls.ts";
-import { parseProgramExperiment } from "../../experiment/program-experiment.ts";
-import { bodyText } from "../../report/body-text.ts";
+import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
+import { type WorkloadName, workloadNames } from "../../experiment/programs/workload-names.ts";
 import { runFiles } from "../../runs/run-folder.ts";
 import { trialVerdictSchema } from "../../runs/schemas.ts";
 import { readFrom, readJson, readRecord } from "../../runs/stored-run.ts";
-import { workloads } from "../../workload/index.ts";
-import { type WorkloadName, workloadNames } from "../../workload/names.ts";
-import { answerProblem } from "../../workload/workload.ts";
+import { judgeWithLosses } from "../../tester/analysis/trial-losses.ts";
+import { bodyText } from "../../tester/report/body-text.ts";
+import { workloads } from "../../tester/workload/index.ts";
+import { answerProblem } from "../../tester/workload/workload.ts";
 import type { Job } from "../checker.ts";
 import { workloadSettingsOf } from "./settings.ts";
 

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
-import { missOfTrial, repeatAfterStall } from "../../benches/stalls.fixture.ts";
+import { missOfTrial, repeatAfterStall } from "../../bench/stalls.fixture.ts";
 
 /** Speaks the protocol. `handle` returns the fields of the answer. */
 const skeleton = (handle: string, atStart = "") => `

@@ -6,12 +6,12 @@ import { unknownName } from "../../../hardware/suggestion.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import type { BenchKind } from "../../base/bench.ts";
 import { listed } from "../../base/words.ts";
-import { isReplaced, meansOf, missingCutterMessage } from "../../planner/means.ts";
-import { type FaultTarget, serviceOf } from "../../services/service.ts";
-import { services } from "../../services/services.ts";
 import { faultKinds } from "../fault-kinds.ts";
 import { targetWords } from "../file/target.ts";
 import type { Experiment, Fault, FaultKind, Target } from "../model.ts";
+import { isReplaced, meansOf, missingCutterMessage } from "../planner/means.ts";
+import { type FaultTarget, serviceOf } from "../services/service.ts";
+import { services } from "../services/services.ts";
 import { casesOf } from "./rehearse.ts";
 
 /** Why a bench does not support a fault. */

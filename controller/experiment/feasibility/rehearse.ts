@@ -4,10 +4,10 @@ import { createRandom } from "../../../device/random.ts";
 import { type Bench, reachability } from "../../../hardware/bench.ts";
 import type { BenchKind } from "../../base/bench.ts";
 import { listed } from "../../base/words.ts";
-import { faultActions, type OneWayCables, type PlanAction } from "../../planner/fault-actions.ts";
-import { type Impossible, type PlanStep, planFault, stepOf, type Wish } from "../../planner/plan.ts";
 import { effectsOf } from "../actions.ts";
 import type { Experiment, Fault, ScheduledFault, Target } from "../model.ts";
+import { faultActions, type OneWayCables, type PlanAction } from "../planner/fault-actions.ts";
+import { type Impossible, type PlanStep, planFault, stepOf, type Wish } from "../planner/plan.ts";
 import { resolveCables } from "../resolve.ts";
 import { planExperiment } from "../schedule.ts";
 

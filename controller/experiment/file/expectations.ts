@@ -1,7 +1,7 @@
 /** What an experiment expects of its run. */
 
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
-import type { ServicePromise } from "../../services/services.ts";
+import type { ServicePromise } from "../services/services.ts";
 
 /** A promise that a run can keep or break. */
 export type Promised =

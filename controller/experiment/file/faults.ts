@@ -2,9 +2,9 @@
 
 import type { Path, Problems } from "../../../hardware/yaml-file.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
-import { faultTargets, isRoleName, workloadKinds } from "../../services/services.ts";
 import { faultKinds } from "../fault-kinds.ts";
 import type { Fault, Schedule, ScheduledFault, Target } from "../model.ts";
+import { faultTargets, isRoleName, workloadKinds } from "../services/services.ts";
 import type { ExperimentFile, FaultEntry } from "./schema.ts";
 import { formatTarget, parseGroups, parseTarget, targetWords } from "./target.ts";
 import { kindOf } from "./workload.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, inject, it } from "vitest";
 import { readyExperiment, readyExperimentNames } from "../../base/ready.ts";
-import { drawScenario } from "../../fuzz/scenario.ts";
 import { parseExperiment } from "../experiment.ts";
+import { drawScenario } from "../fuzz/scenario.ts";
 import type { Experiment } from "../model.ts";
 import { asWritable, formatExperiment } from "./format.ts";
 import { formatWorkload } from "./workload.ts";

@@ -2,8 +2,8 @@
 
 import { stringify } from "yaml";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
-import { isRoleName } from "../../services/services.ts";
 import type { Experiment, Fault, ScheduledFault, Target } from "../model.ts";
+import { isRoleName } from "../services/services.ts";
 import { formatPromise } from "./expectations.ts";
 import { nameList } from "./schema.ts";
 import { formatTarget } from "./target.ts";

@@ -2,7 +2,7 @@
 
 import { findWord, plainWord } from "../../../device/spelling/words.ts";
 import { isDuration, parseDurationUs } from "../../../sim/kernel/duration.ts";
-import { servicePromises } from "../../services/services.ts";
+import { servicePromises } from "../services/services.ts";
 import type { Promised } from "./expectations.ts";
 
 /** The promises of safety. */

@@ -12,12 +12,12 @@ import { manners } from "../../base/bench-action.ts";
 import { capitalized } from "../../base/words.ts";
 import { consistencyModels } from "../../check/isolation/levels.ts";
 import { broadcastPromiseNames } from "../../check/workloads/orders.ts";
-import type { Fields } from "../../services/service.ts";
-import { services, workloadKinds } from "../../services/services.ts";
-import { faultName } from "../../workload/adapter-kinds.ts";
-import { latencyDistributions, workloadNames } from "../../workload/names.ts";
-import { topologyNames } from "../../workload/topology.ts";
 import { faultKinds } from "../fault-kinds.ts";
+import { faultName } from "../programs/adapter-kinds.ts";
+import { topologyNames } from "../programs/topology.ts";
+import { latencyDistributions, workloadNames } from "../programs/workload-names.ts";
+import type { Fields } from "../services/service.ts";
+import { services, workloadKinds } from "../services/services.ts";
 import { isPromise, promisePattern, safetyWords } from "./promises.ts";
 import { targetWords } from "./target.ts";
 

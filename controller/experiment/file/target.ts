@@ -2,8 +2,8 @@
 
 import { plainWord } from "../../../device/spelling/words.ts";
 import type { Bench } from "../../../hardware/model.ts";
-import { faultTargets, isRoleName } from "../../services/services.ts";
 import type { Experiment, Fault, ScheduledFault, Target } from "../model.ts";
+import { faultTargets, isRoleName } from "../services/services.ts";
 
 const wordKinds = {
   leader: "leader",

@@ -6,11 +6,11 @@
  */
 
 import type { Bench } from "../../../hardware/model.ts";
-import type { JudgedExpectation } from "../../analysis/judge.ts";
-import type { Recovery } from "../../analysis/recovery.ts";
 import type { FailureExplanation } from "../../base/failure-explanation.ts";
 import type { StoryLine } from "../../base/story-line.ts";
-import type { AnyEvent, BoardRole, Figure, LaneSpan, Section } from "../../services/findings.ts";
+import type { JudgedExpectation } from "../../experiment/analysis/judge.ts";
+import type { Recovery } from "../../experiment/analysis/recovery.ts";
+import type { AnyEvent, BoardRole, Figure, LaneSpan, Section } from "../../experiment/services/findings.ts";
 import { Columns, type Rows } from "./columns.ts";
 import { type FilmOperation, keyOf, OperationList } from "./operation-list.ts";
 import { Texts, type TextsPart } from "./texts.ts";

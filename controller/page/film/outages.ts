@@ -2,8 +2,8 @@
 
 import { type Reachability, reachability } from "../../../hardware/graph.ts";
 import type { Bench } from "../../../hardware/model.ts";
-import type { Draft } from "../../analysis/draft.ts";
 import type { BenchAction } from "../../base/bench-action.ts";
+import type { Draft } from "../../experiment/analysis/draft.ts";
 import type { FilmOutage } from "./film.ts";
 
 /** Collects the outages of a run. */

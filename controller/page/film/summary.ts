@@ -1,14 +1,14 @@
 /** Converts a concluded run to the parts of a film that are replaced as a whole. */
 
-import type { BoardSpan, Chronicle } from "../../analysis/chronicle.ts";
-import type { ConcludedRun } from "../../analysis/conclude.ts";
-import { allFaults, type RunFailure } from "../../analysis/judge.ts";
 import { invariantInWords } from "../../base/failure-explanation-words.ts";
 import type { Verdict } from "../../check/check.ts";
 import { describeTogether } from "../../check/explain.ts";
 import type { Operation } from "../../check/history/operations.ts";
-import { storyOf } from "../../report/story.ts";
-import type { KnownLoss } from "../../services/findings.ts";
+import type { BoardSpan, Chronicle } from "../../experiment/analysis/chronicle.ts";
+import type { ConcludedRun } from "../../experiment/analysis/conclude.ts";
+import { allFaults, type RunFailure } from "../../experiment/analysis/judge.ts";
+import { storyOf } from "../../experiment/report/story.ts";
+import type { KnownLoss } from "../../experiment/services/findings.ts";
 import type { ClientEntries } from "./client-entries.ts";
 import type { FilmContradiction, FilmFailure, FilmOutage, FilmSpan, FilmSummary } from "./film.ts";
 import { type FilmOperation, keyOf } from "./operation-list.ts";

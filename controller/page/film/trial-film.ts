@@ -5,16 +5,16 @@
 
 import type { Bench } from "../../../hardware/model.ts";
 import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
-import { hasReports, nodeLanesOf, termOf } from "../../analysis/node-lanes.ts";
-import { lossReasons } from "../../analysis/trial.ts";
 import type { FailureExplanation } from "../../base/failure-explanation.ts";
 import type { StoryLine } from "../../base/story-line.ts";
 import { listed } from "../../base/words.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { Judged } from "../../check/workloads/calls.ts";
-import { bodyText } from "../../report/body-text.ts";
-import { faultLines, reportedStoryOf } from "../../report/trial/reported-story.ts";
-import type { trialDocument } from "../../report/trial/trial-document.ts";
+import { hasReports, nodeLanesOf, termOf } from "../../tester/analysis/node-lanes.ts";
+import { lossReasons } from "../../tester/analysis/trial.ts";
+import { bodyText } from "../../tester/report/body-text.ts";
+import { faultLines, reportedStoryOf } from "../../tester/report/reported-story.ts";
+import type { trialDocument } from "../../tester/report/trial-document.ts";
 import { Columns } from "./columns.ts";
 import {
   type FilmContradiction,

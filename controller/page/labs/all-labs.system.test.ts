@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { allChecks } from "../../labs/checks.ts";
-import { grade } from "../../labs/grade.ts";
+import { grade } from "../../course/grade.ts";
+import { allChecks } from "../../course/labs/checks.ts";
 import { readTabLabs } from "../lab-files.ts";
 import { translate } from "./translate.ts";
 

@@ -1,6 +1,6 @@
 /** The page of the labs: a list, or one lab. */
 
-import { type CourseStep, titleOf } from "../../labs/course/course.ts";
+import { type CourseStep, titleOf } from "../../course/syllabus/course.ts";
 import { hrefOf } from "../tab/page-course.ts";
 import { StepFrame } from "../tab/step/frame.tsx";
 import type { Attempt } from "./attempt.ts";

@@ -2,12 +2,12 @@
 
 import { signal } from "@preact/signals-core";
 import { messageOf } from "../../../device/errors.ts";
-import type { CheckName } from "../../labs/checks.ts";
-import type { Grade, LabFailure } from "../../labs/grade.ts";
-import type { Bundle, Mistake } from "../../labs/learner.ts";
-import { gradeAfterTrials, LabSession, type Result } from "../../labs/session.ts";
-import type { Reason } from "../../labs/work/versions.ts";
-import type { Trace } from "../../report/trace/trace.ts";
+import type { Grade, LabFailure } from "../../course/grade.ts";
+import type { CheckName } from "../../course/labs/checks.ts";
+import type { Bundle, Mistake } from "../../course/learner.ts";
+import { gradeAfterTrials, LabSession, type Result } from "../../course/session.ts";
+import type { Trace } from "../../course/trace/trace.ts";
+import type { Reason } from "../../course/work/versions.ts";
 import { revision, stateOfStep } from "../tab/progress.ts";
 import { Player } from "./player.ts";
 import { TabDesk } from "./tab-desk.ts";

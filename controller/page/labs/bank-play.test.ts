@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { allChecks } from "../../labs/checks.ts";
-import { loadLearner } from "../../labs/learner.ts";
-import { traceOf } from "../../labs/scenes/tracing.ts";
+import { allChecks } from "../../course/labs/checks.ts";
+import { loadLearner } from "../../course/learner.ts";
+import { traceOf } from "../../course/scenes/tracing.ts";
 import { answerOf, bundleOf, playAtRandom } from "./playing.fixture.ts";
 
 const seeds = (length: number) => Array.from({ length }, (_, at) => at + 1);

@@ -1,6 +1,6 @@
 /** Links from a lab back to the steps that prepare for it. */
 
-import { titleOf } from "../../labs/course/course.ts";
+import { titleOf } from "../../course/syllabus/course.ts";
 import { course, coursePath, hrefOf } from "../tab/page-course.ts";
 import type { Attempt } from "./attempt.ts";
 

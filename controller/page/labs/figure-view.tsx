@@ -1,8 +1,8 @@
 /** Draws the figures of the labs, with the marks and colours of the bench. */
 
 import type { ComponentChildren } from "preact";
-import type { EventsFigure, Figure, LanesFigure, TableFigure } from "../../report/labs/figure.ts";
-import type { TraceStep } from "../../report/trace/trace.ts";
+import type { TraceStep } from "../../course/trace/trace.ts";
+import type { EventsFigure, Figure, LanesFigure, TableFigure } from "../../experiment/report/figure.ts";
 import { Place } from "../run/place.tsx";
 import { inTerm } from "../tab/theme.ts";
 import { ticksOf } from "../tab/time.ts";

@@ -3,12 +3,12 @@
  * other script may use, and forbids the network. The page terminates the worker if the code hangs.
  */
 
-import { browserChecks } from "../../labs/browser-checks.ts";
-import { answerTo } from "../../labs/judge/answer.ts";
-import type { Job } from "../../labs/judge/jobs.ts";
-import { watchPulse } from "../../labs/judge/pulse.ts";
-import { useRealms } from "../../labs/learner.ts";
-import { stackFramesMax } from "../../labs/places.ts";
+import { answerTo } from "../../course/judge/answer.ts";
+import type { Job } from "../../course/judge/jobs.ts";
+import { watchPulse } from "../../course/judge/pulse.ts";
+import { browserChecks } from "../../course/labs/browser-checks.ts";
+import { useRealms } from "../../course/learner.ts";
+import { stackFramesMax } from "../../course/places.ts";
 import { canLoadBlobs, evaluateAsBlob } from "./blob-scripts.ts";
 import type { FromJudge } from "./tab-judge.ts";
 

@@ -1,7 +1,7 @@
 /** The list of labs, with the learner's progress. */
 
 import { useState } from "preact/hooks";
-import { type CourseStep, effortOf } from "../../labs/course/course.ts";
+import { type CourseStep, effortOf } from "../../course/syllabus/course.ts";
 import { links } from "../links.ts";
 import { course, hrefOf } from "../tab/page-course.ts";
 import { stateOf } from "../tab/progress.ts";

@@ -3,7 +3,7 @@
 import { effect, signal } from "@preact/signals-core";
 import { render } from "preact";
 import { messageOf } from "../../../device/errors.ts";
-import { type CourseStep, nextStep } from "../../labs/course/course.ts";
+import { type CourseStep, nextStep } from "../../course/syllabus/course.ts";
 import { loadScript } from "../tab/load-script.ts";
 import { coursePath } from "../tab/page-course.ts";
 import { finishStep, stateOf } from "../tab/progress.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { allChecks, type CheckName } from "../../labs/checks.ts";
-import { grade } from "../../labs/grade.ts";
-import { answerTo } from "../../labs/judge/answer.ts";
-import { Playground } from "../../labs/play/playground.ts";
-import { raftRules } from "../../labs/play/raft-rules.ts";
-import { raftOf } from "../../programs/stages/raft.fixture.ts";
+import { grade } from "../../course/grade.ts";
+import { answerTo } from "../../course/judge/answer.ts";
+import { raftRules } from "../../course/labs/19-your-own-raft/raft-rules.ts";
+import { allChecks, type CheckName } from "../../course/labs/checks.ts";
+import { Playground } from "../../course/play/playground.ts";
+import { raftOf } from "../../tester/stages/raft.fixture.ts";
 import { Player } from "./player.ts";
 import { answerOf, bundleOf, labs, playAtRandom } from "./playing.fixture.ts";
 import { playedWords } from "./screen/played-words.ts";

@@ -2,11 +2,11 @@
 
 import { signal } from "@preact/signals-core";
 import { messageOf } from "../../../device/errors.ts";
-import type { CheckName } from "../../labs/checks.ts";
-import type { LabFailure } from "../../labs/grade.ts";
-import type { Bundle, Mistake } from "../../labs/learner.ts";
-import { type Action, branchOf, type Play } from "../../report/trace/play.ts";
-import type { Trace } from "../../report/trace/trace.ts";
+import type { LabFailure } from "../../course/grade.ts";
+import type { CheckName } from "../../course/labs/checks.ts";
+import type { Bundle, Mistake } from "../../course/learner.ts";
+import { type Action, branchOf, type Play } from "../../course/trace/play.ts";
+import type { Trace } from "../../course/trace/trace.ts";
 import { TabJudge } from "./tab-judge.ts";
 
 /** The run of a failure, or without one an ordinary run. */

@@ -2,12 +2,12 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { createRandom } from "../../../device/random.ts";
-import type { Check } from "../../labs/check.ts";
-import { type Bundle, loadLearner } from "../../labs/learner.ts";
-import { applyPatch } from "../../labs/patch.ts";
-import { Playground } from "../../labs/play/playground.ts";
-import type { Action, Choices, Play } from "../../report/trace/play.ts";
-import type { Trace } from "../../report/trace/trace.ts";
+import type { Check } from "../../course/check.ts";
+import { type Bundle, loadLearner } from "../../course/learner.ts";
+import { applyPatch } from "../../course/patch.ts";
+import { Playground } from "../../course/play/playground.ts";
+import type { Action, Choices, Play } from "../../course/trace/play.ts";
+import type { Trace } from "../../course/trace/trace.ts";
 import { readTabLabs } from "../lab-files.ts";
 import { translate } from "./translate.ts";
 

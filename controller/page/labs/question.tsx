@@ -1,7 +1,7 @@
 /** The question of a lab. What happens is shown only after the learner has predicted it. */
 
-import type { LabFailure } from "../../labs/grade.ts";
-import type { Trace } from "../../report/trace/trace.ts";
+import type { LabFailure } from "../../course/grade.ts";
+import type { Trace } from "../../course/trace/trace.ts";
 import { noTrace, useCursor } from "../run/cursor.ts";
 import { RunPanes } from "../run/run-panes.tsx";
 import type { Attempt } from "./attempt.ts";

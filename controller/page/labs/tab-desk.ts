@@ -1,8 +1,8 @@
 /** A learner's desk in the tab. The browser keeps the code between two visits. */
 
-import type { Bundle, Mistake } from "../../labs/learner.ts";
-import type { Desk, Progress } from "../../labs/session.ts";
-import { onDisk, type Reason } from "../../labs/work/versions.ts";
+import type { Bundle, Mistake } from "../../course/learner.ts";
+import type { Desk, Progress } from "../../course/session.ts";
+import { onDisk, type Reason } from "../../course/work/versions.ts";
 import { keep, readKept, stateOfStep } from "../tab/progress.ts";
 import { changeCode, startOf } from "./store/code.ts";
 import type { TabLab } from "./tab-lab.ts";

@@ -1,8 +1,8 @@
 /** The page's side of the worker that runs learners' code. */
 
-import type { AnswerTo, Job, JudgeMessage } from "../../labs/judge/jobs.ts";
-import type { Mistake } from "../../labs/learner.ts";
-import { interrupted, type Judge } from "../../labs/session.ts";
+import type { AnswerTo, Job, JudgeMessage } from "../../course/judge/jobs.ts";
+import type { Mistake } from "../../course/learner.ts";
+import { interrupted, type Judge } from "../../course/session.ts";
 
 /** What the worker sends. It beats when it begins a job, and then between calls of the learner's code. */
 export type FromJudge = JudgeMessage | { readonly kind: "beat" };

@@ -1,7 +1,7 @@
 /** A lab as the page gets it: with the texts of its files. */
 
-import type { Lab } from "../../labs/lab.ts";
-import type { Instruction } from "../../labs/steps/instruction.ts";
+import type { Lab } from "../../course/lab.ts";
+import type { Instruction } from "../../course/steps/instruction.ts";
 
 export type TabLab = Omit<Lab, "path"> & {
   /** The task, as Markdown. */

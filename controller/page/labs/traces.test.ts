@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { allChecks, type CheckName } from "../../labs/checks.ts";
-import { grade } from "../../labs/grade.ts";
-import { traceOf } from "../../labs/scenes/tracing.ts";
+import { grade } from "../../course/grade.ts";
+import { allChecks, type CheckName } from "../../course/labs/checks.ts";
+import { traceOf } from "../../course/scenes/tracing.ts";
 import { readTabLabs } from "../lab-files.ts";
 import { bundleOf } from "./playing.fixture.ts";
 import { translate } from "./translate.ts";

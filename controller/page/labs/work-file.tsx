@@ -2,7 +2,12 @@
 
 import { useState } from "preact/hooks";
 import { count, listed } from "../../base/words.ts";
-import { formatSavedWork, parseSavedWork, type SavedWork, savedWorkBytesMax } from "../../labs/course/saved-work.ts";
+import {
+  formatSavedWork,
+  parseSavedWork,
+  type SavedWork,
+  savedWorkBytesMax,
+} from "../../course/syllabus/saved-work.ts";
 import { coursePath } from "../tab/page-course.ts";
 import { finishStep, keep, readKept, stateOf } from "../tab/progress.ts";
 import { changeCode, isStartOf, startOf } from "./store/code.ts";

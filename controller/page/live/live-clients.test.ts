@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { realTime } from "../../benches/time.ts";
+import { realTime } from "../../bench/time.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { LiveClients } from "./live-clients.ts";
 import type { PresentOperation } from "./live-recorder.ts";

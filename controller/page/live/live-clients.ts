@@ -3,8 +3,8 @@
 import type { KeyValueOperation } from "../../../device/client/key-value-call.ts";
 import { createRandom } from "../../../device/random.ts";
 import type { BenchClient, ExperimentBench } from "../../base/bench.ts";
-import { WorkingClient } from "../../benches/clients/working-client.ts";
-import type { Time } from "../../benches/time.ts";
+import { WorkingClient } from "../../bench/clients/working-client.ts";
+import type { Time } from "../../bench/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import type { LiveRecorder, PresentOperation } from "./live-recorder.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test, vi } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { createStandIn } from "../../benches/stand-in-bench.fixture.ts";
+import { createStandIn } from "../../bench/stand-in-bench.fixture.ts";
 import { readFreeExperiment } from "../site.ts";
 import { serveBenchPage } from "./live-page.ts";
 

@@ -2,8 +2,8 @@
 
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
 import type { ShownBench } from "../../base/bench.ts";
-import { realTime } from "../../benches/time.ts";
-import { createPanelBench, type PanelBench } from "../../panel/panel-bench.ts";
+import { createPanelBench, type PanelBench } from "../../bench/panel/panel-bench.ts";
+import { realTime } from "../../bench/time.ts";
 import type { OpenedBench } from "../film/opened.ts";
 import { servePage } from "../server.ts";
 import { readFreeExperiment, readSite } from "../site.ts";

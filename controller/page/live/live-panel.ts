@@ -1,8 +1,8 @@
 /** Lets a control panel act on a live run, as the page does. */
 
 import { type BenchClient, BenchFailure, type ShownBench } from "../../base/bench.ts";
+import type { PanelRun } from "../../bench/panel/panel-bench.ts";
 import type { Experiment } from "../../experiment/model.ts";
-import type { PanelRun } from "../../panel/panel-bench.ts";
 import type { LiveRun } from "./live-run.ts";
 
 /** The panel's access to a run. Call `close` before the bench ends. */

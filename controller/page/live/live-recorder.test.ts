@@ -3,7 +3,7 @@ import type { PeerMessage } from "../../../device/transport/protocol.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { BenchWatcher, ExperimentBench } from "../../base/bench.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { services } from "../../services/services.ts";
+import { services } from "../../experiment/services/services.ts";
 import { Film } from "../film/film.ts";
 import { hasAllMessages, messageAt } from "../film/film-message.ts";
 import { type FilmLimits, LiveRecorder } from "./live-recorder.ts";

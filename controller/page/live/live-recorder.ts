@@ -6,17 +6,17 @@
  */
 
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
-import { readHappening } from "../../analysis/flight-events.ts";
 import type { BenchWatcher, ShownBench } from "../../base/bench.ts";
 import type { BenchAction } from "../../base/bench-action.ts";
 import type { StoryLine } from "../../base/story-line.ts";
-import type { Time } from "../../benches/time.ts";
+import type { Time } from "../../bench/time.ts";
+import { readHappening } from "../../experiment/analysis/flight-events.ts";
 import type { Experiment } from "../../experiment/model.ts";
+import { explanationOf } from "../../experiment/report/explanation/explanation.ts";
 import type { RealRun, RunEvent } from "../../experiment/run-result.ts";
-import { explanationOf } from "../../report/explanation/explanation.ts";
-import { Poller } from "../../services/poller.ts";
-import { serviceOf } from "../../services/service.ts";
-import { services } from "../../services/services.ts";
+import { Poller } from "../../experiment/services/poller.ts";
+import { serviceOf } from "../../experiment/services/service.ts";
+import { services } from "../../experiment/services/services.ts";
 import { FilmBuilder } from "../film/builder.ts";
 import { Film, type FilmContradiction, type FilmSummary } from "../film/film.ts";
 import { BoardFollower } from "./board-follower.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
 import { readyBench } from "../../base/ready.ts";
-import { createStandIn } from "../../benches/stand-in-bench.fixture.ts";
+import { createStandIn } from "../../bench/stand-in-bench.fixture.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { logAt } from "../tab/logs.ts";
 import { LiveRun } from "./live-run.ts";

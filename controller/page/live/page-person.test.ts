@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { personAtAny } from "../../cutters/person.ts";
+import { personAtAny } from "../../bench/cutters/person.ts";
 import { PagePerson } from "./page-person.ts";
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,6 +1,6 @@
 /** The user of the page, who is asked to pull cables just like a user at the terminal. */
 
-import type { Person, PersonAnswer, PersonTask } from "../../cutters/cutter-context.ts";
+import type { Person, PersonAnswer, PersonTask } from "../../bench/cutters/cutter-context.ts";
 import type { PersonRequest } from "../film/opened.ts";
 
 /** Answers that the page offers. */

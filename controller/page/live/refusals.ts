@@ -2,7 +2,7 @@
 
 import type { Bench } from "../../../hardware/model.ts";
 import type { BenchKind } from "../../base/bench.ts";
-import { systemProblems } from "../../benches/system-limits.ts";
+import { systemProblems } from "../../bench/system-limits.ts";
 import { type ActName, effectOf } from "../../experiment/acts.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
 import type { Refusal } from "../film/opened.ts";

@@ -2,8 +2,8 @@
 
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
 import type { ExperimentBench } from "../../base/bench.ts";
-import type { Journal } from "../../benches/run-settings.ts";
-import { realTime } from "../../benches/time.ts";
+import type { Journal } from "../../bench/run-settings.ts";
+import { realTime } from "../../bench/time.ts";
 import type { Experiment } from "../../experiment/model.ts";
 import { type LivePage, serveLivePage } from "./live-page.ts";
 import { LiveRecorder } from "./live-recorder.ts";

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { Action, Choices, NodeChoices, PendingMessage } from "../../report/trace/play.ts";
+import type { Action, Choices, NodeChoices, PendingMessage } from "../../course/trace/play.ts";
 import type { TableProps } from "../table/table.tsx";
 
 type OnAct = (action: Action) => void;

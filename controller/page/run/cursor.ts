@@ -1,7 +1,7 @@
 /** The step of a run that is shown, and the ways to move from it. */
 
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { Trace } from "../../report/trace/trace.ts";
+import type { Trace } from "../../course/trace/trace.ts";
 import { reducedMotion } from "../tab/reduced-motion.ts";
 import { type Filter, foldAt, foldsOf, type Span, stepBeside } from "./folding.ts";
 

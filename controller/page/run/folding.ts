@@ -1,6 +1,6 @@
 /** Which steps of a long run are folded away. */
 
-import type { TraceStep } from "../../report/trace/trace.ts";
+import type { TraceStep } from "../../course/trace/trace.ts";
 
 /** The steps that stay: all, those that are no mere repeats, or those that led to the problem. */
 export type Filter = "all" | "news" | "causes";

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { groupBy } from "../../../device/lists.ts";
-import type { Field, Trace, TracedMessage, TracedTurn, TraceStep } from "../../report/trace/trace.ts";
+import type { Field, Trace, TracedMessage, TracedTurn, TraceStep } from "../../course/trace/trace.ts";
 import { clockText } from "./clock-text.ts";
 import type { Cursor } from "./cursor.ts";
 import { Place } from "./place.tsx";

@@ -1,7 +1,7 @@
 /** The two pictures of a run: the cluster at one step, and the diagram of its past. */
 
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Card } from "../../report/trace/trace.ts";
+import type { Card } from "../../course/trace/trace.ts";
 import { Diagram } from "../diagram/diagram.tsx";
 import { reducedMotion } from "../tab/reduced-motion.ts";
 import { Table, type TableProps } from "../table/table.tsx";

@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useRef } from "preact/hooks";
-import type { Action } from "../../report/trace/play.ts";
+import type { Action } from "../../course/trace/play.ts";
 import { PlayControls, tableActions } from "../play/controls.tsx";
 import { type Cursor, hasNodes } from "./cursor.ts";
 import { Inspector } from "./inspector.tsx";

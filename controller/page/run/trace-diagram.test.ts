@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { allChecks, type CheckName } from "../../labs/checks.ts";
-import { grade } from "../../labs/grade.ts";
-import { answerTo } from "../../labs/judge/answer.ts";
-import { raftLooks } from "../../labs/play/raft-rules.ts";
+import { grade } from "../../course/grade.ts";
+import { answerTo } from "../../course/judge/answer.ts";
+import { raftLooks } from "../../course/labs/19-your-own-raft/raft-rules.ts";
+import { allChecks, type CheckName } from "../../course/labs/checks.ts";
 import { overlapsIn, sketchDiagram } from "../diagram/canvas.fixture.ts";
 import { answerOf, bundleOf } from "../labs/playing.fixture.ts";
 import { clockText } from "./clock-text.ts";

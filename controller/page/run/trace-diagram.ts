@@ -1,6 +1,6 @@
 /** A run of nodes as a space-time diagram. Its axis keeps the order of the steps, but not their durations. */
 
-import type { Card, TracedMessage, TraceStep } from "../../report/trace/trace.ts";
+import type { Card, TracedMessage, TraceStep } from "../../course/trace/trace.ts";
 import type { Arrow, Band, DiagramData, Emphasis, Mark } from "../diagram/model.ts";
 import { foldAt, type Span } from "./folding.ts";
 

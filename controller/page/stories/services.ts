@@ -1,6 +1,6 @@
 /** What the stories of the services share. */
 
-import type { AnyEvent } from "../../services/findings.ts";
+import type { AnyEvent } from "../../experiment/services/findings.ts";
 import { type Answer, answersUntil } from "../tab/services/answers.ts";
 import { required, type Scene } from "./scene.ts";
 

@@ -1,8 +1,8 @@
 /** Runs a story in this thread. */
 
 import { mutants } from "../../../sim/mutants.ts";
-import { pathOf } from "../../labs/course/course.ts";
-import { readCourse } from "../../labs/course/read-course.ts";
+import { pathOf } from "../../course/syllabus/course.ts";
+import { readCourse } from "../../course/syllabus/read-course.ts";
 import { readOffered } from "../site.ts";
 import { filmed } from "../tab/rules/failing-runs.fixture.ts";
 import { stories } from "./all.ts";

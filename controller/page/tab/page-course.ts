@@ -1,6 +1,6 @@
 /** The course, as the page contains it. */
 
-import { type Chapter, type CourseStep, pathOf } from "../../labs/course/course.ts";
+import { type Chapter, type CourseStep, pathOf } from "../../course/syllabus/course.ts";
 
 export const course: readonly Chapter[] = JSON.parse(document.getElementById("course")?.textContent ?? "[]");
 

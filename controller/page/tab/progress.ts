@@ -1,9 +1,9 @@
 /** What the browser keeps of a learner's steps. `labs/store` adds versions, and shares it with `my-labs`. */
 
 import { type Signal, signal } from "@preact/signals-core";
-import type { CourseStep, StepState } from "../../labs/course/course.ts";
-import { finished, type StepWork } from "../../labs/work/step-work.ts";
-import type { Code, Version } from "../../labs/work/versions.ts";
+import type { CourseStep, StepState } from "../../course/syllabus/course.ts";
+import { finished, type StepWork } from "../../course/work/step-work.ts";
+import type { Code, Version } from "../../course/work/versions.ts";
 
 /** One record for each step, so that new code and the version of the old code are stored together or not at all. */
 export type Kept = StepWork &

@@ -1,12 +1,12 @@
 /** Explains the failures of the page's runs. */
 
 import { messageOf } from "../../../device/errors.ts";
-import { Chronicler } from "../../analysis/chronicler.ts";
-import { concludeRun } from "../../analysis/conclude.ts";
-import { play, traceRule } from "../../analysis/trace-rule.ts";
 import type { FailureExplanation } from "../../base/failure-explanation.ts";
+import { Chronicler } from "../../experiment/analysis/chronicler.ts";
+import { concludeRun } from "../../experiment/analysis/conclude.ts";
+import { play, traceRule } from "../../experiment/analysis/trace-rule.ts";
+import { explanationOf } from "../../experiment/report/explanation/explanation.ts";
 import { Session } from "../../experiment/session.ts";
-import { explanationOf } from "../../report/explanation/explanation.ts";
 import { lawsOf } from "./interactive-run.ts";
 import type { FromWorker, RunDescription, ToWorker } from "./protocol.ts";
 import { wholeParts } from "./whole-parts.ts";

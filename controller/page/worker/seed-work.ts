@@ -1,8 +1,8 @@
 /** Runs many seeds for the page: searches for a failing one, or measures each. */
 
 import { messageOf } from "../../../device/errors.ts";
-import { Availability } from "../../analysis/availability.ts";
 import { historyOf } from "../../check/history/operations.ts";
+import { Availability } from "../../experiment/analysis/availability.ts";
 import { simulate } from "../../experiment/simulate.ts";
 import { failureKindOf } from "./first-failure.ts";
 import { lawsOf } from "./interactive-run.ts";

@@ -2,7 +2,7 @@
 
 import { connect } from "node:net";
 import { expect, onTestFinished, vi } from "vitest";
-import { type LocalBench, startLocalBench } from "../../../controller/benches/local/local-bench.ts";
+import { type LocalBench, startLocalBench } from "../../../controller/bench/local/local-bench.ts";
 import type { BoardAddress } from "../../../device/gateway/gateway.ts";
 import { produceOf } from "../../../device/gateway/kafka/cluster.fixture.ts";
 import {

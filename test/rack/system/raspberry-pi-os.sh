@@ -16,7 +16,7 @@ rm -f /etc/systemd/system/ssh.service
 printf '[Service]\nExecStart=/usr/sbin/sshd -D -e\n' >/etc/systemd/system/ssh.service
 program udevadm true
 program findmnt 'echo ext4'
-# controller/setup/cards/stock-programs.system.test.ts checks that the real nmcli reads the same address from this file.
+# controller/bench/setup/cards/stock-programs.system.test.ts checks that the real nmcli reads the same address from this file.
 program nmcli 'sed -n "s/^address1=//p" /etc/NetworkManager/system-connections/* | xargs -r -I ADDRESS ip address replace ADDRESS dev eth0'
 
 # The sensor of the supply's voltage, beside the real network interfaces. Source: Linux 6.1, drivers/hwmon/raspberrypi-hwmon.c.
@@ -26,5 +26,5 @@ mkdir -p /sys/class/hwmon/hwmon1
 echo rpi_volt >/sys/class/hwmon/hwmon1/name
 echo 0 >/sys/class/hwmon/hwmon1/in0_lcrit_alarm
 program journalctl 'cat /run/journal'
-# An empty log. controller/setup/doctor/system-probe.system.test.ts runs the real dmesg.
+# An empty log. controller/bench/setup/doctor/system-probe.system.test.ts runs the real dmesg.
 program dmesg true

@@ -3,7 +3,7 @@
 import { Argument, type Command, InvalidArgumentError } from "commander";
 import { adrift } from "../../../base/invocation.ts";
 import type { Shell } from "../../../base/shell.ts";
-import { splitAddress } from "../../../cluster/access.ts";
+import { splitAddress } from "../../../bench/cluster/access.ts";
 import { addOptions } from "../../client/commands.ts";
 import { repeatedOption, wholeNumber } from "../../options.ts";
 import type { ExitWith } from "../../program.ts";

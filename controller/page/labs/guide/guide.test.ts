@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals-core";
 import { beforeEach, expect, test } from "vitest";
-import type { CheckName } from "../../../labs/checks.ts";
-import { gradeAfterTrials, type Result } from "../../../labs/session.ts";
+import type { CheckName } from "../../../course/labs/checks.ts";
+import { gradeAfterTrials, type Result } from "../../../course/session.ts";
 import { readTabLabs } from "../../lab-files.ts";
 import { unstored } from "../../tab/progress.ts";
 import { Guide } from "./guide.ts";

@@ -2,10 +2,10 @@
 
 import { signal } from "@preact/signals-core";
 import { useEffect, useMemo } from "preact/hooks";
-import type { Grade } from "../../../labs/grade.ts";
-import { hintsFor } from "../../../labs/hint.ts";
-import { failureIn, type Result } from "../../../labs/session.ts";
-import type { Instruction } from "../../../labs/steps/instruction.ts";
+import type { Grade } from "../../../course/grade.ts";
+import { hintsFor } from "../../../course/hint.ts";
+import { failureIn, type Result } from "../../../course/session.ts";
+import type { Instruction } from "../../../course/steps/instruction.ts";
 import { keep, readKept } from "../../tab/progress.ts";
 import type { Attempt } from "../attempt.ts";
 import { isStartOf } from "../store/code.ts";

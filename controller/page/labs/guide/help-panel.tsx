@@ -1,7 +1,7 @@
 /** The whole task, the protocol, or the model's code for the current step. */
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { excerptsOf, isChanged, type Listing } from "../../../labs/steps/listing.ts";
+import { excerptsOf, isChanged, type Listing } from "../../../course/steps/listing.ts";
 import { Markdown } from "../markdown.tsx";
 import type { Guide, Panel } from "./guide.ts";
 

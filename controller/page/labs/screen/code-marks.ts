@@ -1,8 +1,8 @@
 /** Makes the editor follow the step that is shown. */
 
 import { useEffect } from "preact/hooks";
-import { failureIn } from "../../../labs/session.ts";
-import type { TraceStep } from "../../../report/trace/trace.ts";
+import { failureIn } from "../../../course/session.ts";
+import type { TraceStep } from "../../../course/trace/trace.ts";
 import { type Cursor, hasNodes } from "../../run/cursor.ts";
 import { lineOf } from "../../run/place.tsx";
 import type { Attempt } from "../attempt.ts";

@@ -1,11 +1,11 @@
 /** A failure as the check reports it: its story, clues, figures and printed lines. */
 
 import { count } from "../../../base/words.ts";
-import { cluesOf } from "../../../labs/check.ts";
-import { shortenStory } from "../../../labs/diagnosis/shorten-story.ts";
-import type { LabFailure } from "../../../labs/grade.ts";
-import { drawingSvg } from "../../../report/labs/drawing-svg.ts";
-import type { Print, TraceStep } from "../../../report/trace/trace.ts";
+import { cluesOf } from "../../../course/check.ts";
+import { shortenStory } from "../../../course/diagnosis/shorten-story.ts";
+import type { LabFailure } from "../../../course/grade.ts";
+import { drawingSvg } from "../../../course/narration/drawing-svg.ts";
+import type { Print, TraceStep } from "../../../course/trace/trace.ts";
 import { type Cursor, hasNodes } from "../../run/cursor.ts";
 import { Place } from "../../run/place.tsx";
 import { AlignedLogs, Figures, Picture } from "../figure-view.tsx";

@@ -1,7 +1,7 @@
 /** What a lab says about the run that it shows. */
 
 import type { ComponentChildren } from "preact";
-import type { LabFailure } from "../../../labs/grade.ts";
+import type { LabFailure } from "../../../course/grade.ts";
 import { Diagnosis } from "../../run/diagnosis.tsx";
 import { Place } from "../../run/place.tsx";
 import type { Attempt } from "../attempt.ts";

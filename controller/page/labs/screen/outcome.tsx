@@ -2,7 +2,7 @@
 
 import { useErrorBoundary, useState } from "preact/hooks";
 import { count } from "../../../base/words.ts";
-import type { Grade } from "../../../labs/grade.ts";
+import type { Grade } from "../../../course/grade.ts";
 import { type Cursor, hasNodes, noTrace, useCursor } from "../../run/cursor.ts";
 import { RunPanes } from "../../run/run-panes.tsx";
 import type { Attempt } from "../attempt.ts";

@@ -1,6 +1,6 @@
 /** What a lab says about a run that is taken over. */
 
-import type { Trace } from "../../../report/trace/trace.ts";
+import type { Trace } from "../../../course/trace/trace.ts";
 
 /** The state of the grading: its problem, or `null` if the code has passed, or `undefined` while the checks run. */
 type Graded = string | null | undefined;

@@ -2,8 +2,8 @@
 
 import type { ComponentChildren } from "preact";
 import { count } from "../../../base/words.ts";
-import type { LabFailure } from "../../../labs/grade.ts";
-import type { Print } from "../../../report/trace/trace.ts";
+import type { LabFailure } from "../../../course/grade.ts";
+import type { Print } from "../../../course/trace/trace.ts";
 
 type PrintsViewProps = {
   readonly failure: LabFailure;

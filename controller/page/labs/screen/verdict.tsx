@@ -1,6 +1,6 @@
 /** The result in a few words, and the checks with their ticks. */
 
-import type { Grade } from "../../../labs/grade.ts";
+import type { Grade } from "../../../course/grade.ts";
 import type { Attempt } from "../attempt.ts";
 import { isStartOf } from "../store/code.ts";
 

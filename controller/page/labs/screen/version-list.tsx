@@ -1,8 +1,8 @@
 /** The earlier versions of a lab's code, to read and to go back to. */
 
 import { useEffect, useState } from "preact/hooks";
-import { isEarlierStart } from "../../../labs/work/starting-code.ts";
-import { describeVersion, type Version } from "../../../labs/work/versions.ts";
+import { isEarlierStart } from "../../../course/work/starting-code.ts";
+import { describeVersion, type Version } from "../../../course/work/versions.ts";
 import type { Attempt } from "../attempt.ts";
 import { readVersions } from "../store/folder-sync.ts";
 

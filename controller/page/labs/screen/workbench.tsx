@@ -1,7 +1,7 @@
 /** The screen of a lab: the instruction and the learner's code, beside a run of that code. */
 
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { Reason } from "../../../labs/work/versions.ts";
+import type { Reason } from "../../../course/work/versions.ts";
 import { GoToLine } from "../../run/place.tsx";
 import type { Attempt } from "../attempt.ts";
 import { EarlyNote } from "../earlier-steps.tsx";

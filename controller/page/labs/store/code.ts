@@ -1,7 +1,7 @@
 /** Changes a lab's code in the browser's storage. */
 
-import { isEarlierStart } from "../../../labs/work/starting-code.ts";
-import { type Reason, versionsAfter } from "../../../labs/work/versions.ts";
+import { isEarlierStart } from "../../../course/work/starting-code.ts";
+import { type Reason, versionsAfter } from "../../../course/work/versions.ts";
 import { keep, readKept } from "../../tab/progress.ts";
 import type { TabLab } from "../tab-lab.ts";
 

@@ -2,8 +2,8 @@
 
 import { signal } from "@preact/signals-core";
 import { messageOf } from "../../../../device/errors.ts";
-import { type FolderWork, isLab, type StepWork } from "../../../labs/work/step-work.ts";
-import { onDisk, type Version, versionsAfter, withVersion } from "../../../labs/work/versions.ts";
+import { type FolderWork, isLab, type StepWork } from "../../../course/work/step-work.ts";
+import { onDisk, type Version, versionsAfter, withVersion } from "../../../course/work/versions.ts";
 import { type Kept, keep, keptIds, readKept, revision } from "../../tab/progress.ts";
 
 const sendAfterMs = 200;

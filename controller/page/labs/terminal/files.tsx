@@ -1,8 +1,8 @@
 /** The read-only files of a program, which follow the step that is shown. */
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { TerminalRun } from "../../../labs/terminal-run.ts";
-import type { TraceStep } from "../../../report/trace/trace.ts";
+import type { TerminalRun } from "../../../course/terminal-run.ts";
+import type { TraceStep } from "../../../course/trace/trace.ts";
 import { fileOf } from "../../run/place.tsx";
 import { exceptionOf, handlerOf } from "../screen/code-marks.ts";
 import type { LabEditor, LabTools } from "../tools.ts";

@@ -1,6 +1,6 @@
 /** A step that is done by reading, or in a terminal. */
 
-import { type CourseStep, fileOf, timeOf } from "../../../labs/course/course.ts";
+import { type CourseStep, fileOf, timeOf } from "../../../course/syllabus/course.ts";
 import { CopyButton } from "../../tab/copy-button.tsx";
 import { finishStep, stateOf } from "../../tab/progress.ts";
 import { StepFrame } from "../../tab/step/frame.tsx";

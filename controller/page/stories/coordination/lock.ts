@@ -1,7 +1,7 @@
 /** A holder sleeps until its lock has passed on, and then writes: without fencing tokens, and with them. */
 
-import { shortToken } from "../../../services/coordination/holders.ts";
-import { type CoordinationEvent, stateAfter, timeLeftAt } from "../../../services/coordination/state.ts";
+import { shortToken } from "../../../experiment/services/coordination/holders.ts";
+import { type CoordinationEvent, stateAfter, timeLeftAt } from "../../../experiment/services/coordination/state.ts";
 import { type Contender, locksOf, writesUntil } from "../../tab/services/coordination/lock-state.ts";
 import { lockTable } from "../../tab/services/coordination/table.ts";
 import { required, type Scene } from "../scene.ts";

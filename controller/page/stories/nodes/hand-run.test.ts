@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Action } from "../../../report/trace/play.ts";
+import type { Action } from "../../../course/trace/play.ts";
 import { nodeStories } from "./all.ts";
 import type { Frame } from "./frames.ts";
 import { playFrom } from "./hand-run.ts";

@@ -2,9 +2,9 @@
 
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
-import { Playground } from "../../../labs/play/playground.ts";
-import type { Action } from "../../../report/trace/play.ts";
-import type { Trace } from "../../../report/trace/trace.ts";
+import { Playground } from "../../../course/play/playground.ts";
+import type { Action } from "../../../course/trace/play.ts";
+import type { Trace } from "../../../course/trace/trace.ts";
 import type { Clip, Frame } from "./frames.ts";
 import type { Drawn, Handover } from "./handover.ts";
 import { boardsOf, cablesOf, heldShare, lookOf, rowsOf } from "./pictures.ts";

@@ -1,8 +1,8 @@
 /** What a story's script passes on, so that the reader can take its run over. */
 
 import type { Program } from "../../../../device/node/index.ts";
-import type { Rules } from "../../../labs/play/rules.ts";
-import type { Play } from "../../../report/trace/play.ts";
+import type { Rules } from "../../../course/play/rules.ts";
+import type { Play } from "../../../course/trace/play.ts";
 import type { PastRecorder } from "./past.ts";
 import type { Pictures } from "./pictures.ts";
 

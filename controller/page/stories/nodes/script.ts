@@ -3,7 +3,7 @@
 import type { Body, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import { cableBetween, type Flight, NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import { sidesOf, WorldRecording } from "../../../report/trace/world-recording.ts";
+import { sidesOf, WorldRecording } from "../../../course/trace/world-recording.ts";
 import type { Line, Machine } from "../../table/model.ts";
 import { connections, type Wiring, wire } from "../../table/wiring.ts";
 import { required } from "../scene.ts";

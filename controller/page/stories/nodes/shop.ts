@@ -3,7 +3,7 @@
 import { asNode } from "../../../../device/algorithms/register/register.ts";
 import { savedValue } from "../../../../device/algorithms/register/single-copy.ts";
 import type { Body } from "../../../../device/node/index.ts";
-import { judgeOrder } from "../../../check/workloads/register-cases.ts";
+import { judgeOrder } from "../../../course/labs/16-no-leader/register-cases.ts";
 import type { Variant } from "../../table/model.ts";
 import type { Bar } from "../../table/timeline.ts";
 import { type Frame, type ScriptedCall, travelShare } from "./frames.ts";

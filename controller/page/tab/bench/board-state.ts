@@ -1,6 +1,6 @@
 /** Describes a board at one moment of a film. */
 
-import type { BoardRole } from "../../../services/findings.ts";
+import type { BoardRole } from "../../../experiment/services/findings.ts";
 import type { Film, FilmSpan } from "../../film/film.ts";
 
 /** The state of a board, and the words for it. */

@@ -1,6 +1,6 @@
 /** Places two runs on one time axis. */
 
-import type { Recovery } from "../../../analysis/recovery.ts";
+import type { Recovery } from "../../../experiment/analysis/recovery.ts";
 import { type Branch, partedUs } from "../branch.ts";
 
 /** A pair of values, one for run A and one for run B. */

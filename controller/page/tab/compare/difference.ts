@@ -1,7 +1,7 @@
 /** Describes how two runs differ, and gives figures for how each recovered from its fault. */
 
-import type { Recovery } from "../../../analysis/recovery.ts";
 import { count, seconds } from "../../../base/words.ts";
+import type { Recovery } from "../../../experiment/analysis/recovery.ts";
 import type { Film } from "../../film/film.ts";
 import type { Both } from "./align.ts";
 

@@ -1,8 +1,8 @@
 /** The verdicts of two runs and how soon each recovered, side by side. */
 
 import { useMemo } from "preact/hooks";
-import type { Recovery } from "../../../analysis/recovery.ts";
 import { capitalized } from "../../../base/words.ts";
+import type { Recovery } from "../../../experiment/analysis/recovery.ts";
 import { replicationOf } from "../../../experiment/replication.ts";
 import type { Film } from "../../film/film.ts";
 import type { Branch } from "../branch.ts";

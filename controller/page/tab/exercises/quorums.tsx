@@ -2,7 +2,7 @@
 
 import { useEffect, useMemo, useState } from "preact/hooks";
 import type { QuorumSizes } from "../../../../device/algorithms/register/index.ts";
-import type { CourseStep } from "../../../labs/course/course.ts";
+import type { CourseStep } from "../../../course/syllabus/course.ts";
 import { usePlayback } from "./playback.ts";
 import { ids, outcomes, runWithQuorums } from "./quorum-run.ts";
 import { RunFrame } from "./run-frame.tsx";

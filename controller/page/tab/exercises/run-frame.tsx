@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
-import type { CourseStep } from "../../../labs/course/course.ts";
+import type { CourseStep } from "../../../course/syllabus/course.ts";
 import { frameAt } from "../../stories/nodes/frames.ts";
 import { Table } from "../../table/table.tsx";
 import { finishStep, stateOf } from "../progress.ts";

@@ -1,7 +1,7 @@
 /** The learner chooses timeouts, and compares false suspicions with late ones. */
 
 import { useEffect, useMemo, useState } from "preact/hooks";
-import type { CourseStep } from "../../../labs/course/course.ts";
+import type { CourseStep } from "../../../course/syllabus/course.ts";
 import { usePlayback } from "./playback.ts";
 import { RunFrame } from "./run-frame.tsx";
 import { beforeChoice, runWithTimeout, type TimeoutRun, timeoutsMs } from "./timeout-run.ts";

@@ -2,7 +2,7 @@
 
 import type { Bench, NodeName } from "../../../../hardware/model.ts";
 import { capitalized, listed } from "../../../base/words.ts";
-import { solve } from "../../../planner/solve.ts";
+import { solve } from "../../../experiment/planner/solve.ts";
 import { groupsOf, previewCuts } from "./preview.ts";
 
 /** The cable changes, and a sentence about their effect. If there are no changes, the sentence explains why. */

@@ -1,4 +1,4 @@
-import { dropEventsBefore } from "../../../services/cache/leaders.ts";
+import { dropEventsBefore } from "../../../experiment/services/cache/leaders.ts";
 import { cacheTable } from "./cache/table.ts";
 import { coordinationPanel } from "./coordination/panel.tsx";
 import { eventLogPanel } from "./event-log/panel.tsx";

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { seconds } from "../../../base/words.ts";
-import type { Block, Section } from "../../../services/findings.ts";
+import type { Block, Section } from "../../../experiment/services/findings.ts";
 import type { FilmSummary } from "../../film/film.ts";
 
 export function Sections({ sections }: { readonly sections: readonly Section[] }) {

@@ -1,7 +1,7 @@
 /** How a service shows itself on the page. Panels load with the extras, not with the first picture. */
 
 import type { JSX } from "preact";
-import type { AnyEvent } from "../../../services/findings.ts";
+import type { AnyEvent } from "../../../experiment/services/findings.ts";
 import type { Film, Forgetting } from "../../film/film.ts";
 import type { Player } from "../player.ts";
 import type { ServiceTable } from "./service-table.ts";

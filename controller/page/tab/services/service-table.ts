@@ -1,7 +1,7 @@
 /** How a service shows itself on the table: as plain data, and only as far as the run has recorded it. */
 
 import { boardOfClient } from "../../../../sim/services/client.ts";
-import type { AnyEvent } from "../../../services/findings.ts";
+import type { AnyEvent } from "../../../experiment/services/findings.ts";
 import type { Film } from "../../film/film.ts";
 import type { Line, Machine } from "../../table/model.ts";
 import { connections } from "../../table/wiring.ts";

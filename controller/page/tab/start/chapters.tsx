@@ -8,7 +8,7 @@ import {
   optionalSteps,
   timeOf,
   titleOf,
-} from "../../../labs/course/course.ts";
+} from "../../../course/syllabus/course.ts";
 import { course, isOffered } from "../page-course.ts";
 import { stateOf } from "../progress.ts";
 

@@ -1,7 +1,7 @@
 /** The first screen: the running table, and the way into the course. */
 
 import type { ComponentChildren } from "preact";
-import { nextStep, titleOf } from "../../../labs/course/course.ts";
+import { nextStep, titleOf } from "../../../course/syllabus/course.ts";
 import { links } from "../../links.ts";
 import { Table } from "../../table/table.tsx";
 import { course, coursePath } from "../page-course.ts";

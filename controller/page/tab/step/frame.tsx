@@ -10,7 +10,7 @@ import {
   stepInstead,
   timeOf,
   titleOf,
-} from "../../../labs/course/course.ts";
+} from "../../../course/syllabus/course.ts";
 import { links, storyLink } from "../../links.ts";
 import { course, coursePath, hrefOf, manualHref } from "../page-course.ts";
 import { stateOf } from "../progress.ts";

@@ -2,7 +2,7 @@
 
 import { signal } from "@preact/signals-core";
 import { useMemo, useState } from "preact/hooks";
-import type { Action } from "../../../report/trace/play.ts";
+import type { Action } from "../../../course/trace/play.ts";
 import { Diagram } from "../../diagram/diagram.tsx";
 import { PlayControls, tableActions } from "../../play/controls.tsx";
 import { durationMsOf, type Frame, frameAt } from "../../stories/nodes/frames.ts";

@@ -1,7 +1,7 @@
 /** A step of a story: its words, its picture, and the ways on. */
 
 import { useEffect, useLayoutEffect, useRef } from "preact/hooks";
-import type { CourseStep } from "../../../labs/course/course.ts";
+import type { CourseStep } from "../../../course/syllabus/course.ts";
 import { storyLink } from "../../links.ts";
 import { formatAddress } from "../address.ts";
 import { addressOf } from "../found-run.ts";

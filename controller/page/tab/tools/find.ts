@@ -1,6 +1,6 @@
 /** Finds messages by their fields: `vote term=3 to=pi-2`. */
 
-import type { Draft } from "../../../analysis/draft.ts";
+import type { Draft } from "../../../experiment/analysis/draft.ts";
 import { type Film, fates, messageKinds } from "../../film/film.ts";
 
 /** A message that was found. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { pathOf } from "../../../labs/course/course.ts";
-import { readCourse } from "../../../labs/course/read-course.ts";
+import { pathOf } from "../../../course/syllabus/course.ts";
+import { readCourse } from "../../../course/syllabus/read-course.ts";
 import { Scene } from "../../stories/scene.ts";
 import { ready } from "../../stories/stories.fixture.ts";
 import { usualAddress } from "../address.ts";

@@ -1,7 +1,7 @@
 /** A task on the table: its present goal, and only the controls for that. */
 
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import type { CourseStep } from "../../../labs/course/course.ts";
+import type { CourseStep } from "../../../course/syllabus/course.ts";
 import { formatAddress } from "../address.ts";
 import { BenchView } from "../bench/bench-view.tsx";
 import { shownAddress } from "../frame/copy-link.tsx";

@@ -1,7 +1,7 @@
 /** The exercise on linearizability: place the moment of each operation, or declare that impossible. */
 
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { CourseStep } from "../../../../labs/course/course.ts";
+import type { CourseStep } from "../../../../course/syllabus/course.ts";
 import type { Bar } from "../../../table/timeline.ts";
 import { Bars } from "../../bars/bars.tsx";
 import { finishStep, stateOfStep } from "../../progress.ts";

@@ -1,7 +1,7 @@
 /** The cache at one moment: its leader, and what became of the increments that its leaders answered. */
 
 import type { CacheEvent } from "../../../../../sim/services/cache/events.ts";
-import { leadersOf } from "../../../../services/cache/leaders.ts";
+import { leadersOf } from "../../../../experiment/services/cache/leaders.ts";
 import type { Film } from "../../../film/film.ts";
 import { cutOffSinceUs } from "../../bench/board-state.ts";
 import { type Answer, answersUntil, recentUs } from "../answers.ts";

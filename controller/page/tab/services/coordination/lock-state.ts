@@ -6,7 +6,7 @@ import type {
   CoordinationEvent,
   CoordinationState,
   SessionNow,
-} from "../../../../services/coordination/state.ts";
+} from "../../../../experiment/services/coordination/state.ts";
 import type { Film } from "../../../film/film.ts";
 import type { FilmOperation } from "../../../film/operation-list.ts";
 import { byNumber } from "./tree-rows.ts";

@@ -1,7 +1,7 @@
 /** The coordination service at the shown moment: its sessions, tree and watches. */
 
 import { useMemo } from "preact/hooks";
-import { type CoordinationEvent, dropEventsBefore } from "../../../../services/coordination/state.ts";
+import { type CoordinationEvent, dropEventsBefore } from "../../../../experiment/services/coordination/state.ts";
 import { logAt } from "../../logs.ts";
 import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { Replay } from "./replay.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { CoordinationEvent } from "../../../../services/coordination/state.ts";
+import type { CoordinationEvent } from "../../../../experiment/services/coordination/state.ts";
 import { Replay } from "./replay.ts";
 
 /** Each entry creates a node at the second of its index. */

@@ -1,6 +1,6 @@
 /** Replays the coordination service's events up to any moment. Resumes from the previous call where it can. */
 
-import { type CoordinationEvent, CoordinationState } from "../../../../services/coordination/state.ts";
+import { type CoordinationEvent, CoordinationState } from "../../../../experiment/services/coordination/state.ts";
 
 /** The longest session timeout. Client reports older than this are skipped: they make up most of the events. */
 const reportsUs = 60_000_000;

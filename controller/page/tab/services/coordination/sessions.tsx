@@ -5,7 +5,7 @@ import {
   type CoordinationState,
   type SessionNow,
   timeLeftAt,
-} from "../../../../services/coordination/state.ts";
+} from "../../../../experiment/services/coordination/state.ts";
 import type { Film } from "../../../film/film.ts";
 import { spanAt } from "../../bench/board-state.ts";
 

@@ -1,5 +1,9 @@
 import { expect, test } from "vitest";
-import { type CoordinationEvent, dropEventsBefore, stateAfter } from "../../../../services/coordination/state.ts";
+import {
+  type CoordinationEvent,
+  dropEventsBefore,
+  stateAfter,
+} from "../../../../experiment/services/coordination/state.ts";
 import { playedReady, readerOf } from "../services.fixture.ts";
 import { locksOf } from "./lock-state.ts";
 import { lockTable } from "./table.ts";

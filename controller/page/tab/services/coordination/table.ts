@@ -1,12 +1,12 @@
 /** The first lock on the table: what each board has stored, what each client believes, and the writes with their tokens. */
 
-import { shortToken } from "../../../../services/coordination/holders.ts";
+import { shortToken } from "../../../../experiment/services/coordination/holders.ts";
 import {
   type CoordinationEvent,
   type CoordinationState,
   type SessionNow,
   timeLeftAt,
-} from "../../../../services/coordination/state.ts";
+} from "../../../../experiment/services/coordination/state.ts";
 import type { Film } from "../../../film/film.ts";
 import { type Line, type Machine, variantOfNumber } from "../../../table/model.ts";
 import { spanAt } from "../../bench/board-state.ts";

@@ -3,7 +3,7 @@
 import { useMemo } from "preact/hooks";
 import type { ShownNode } from "../../../../../sim/services/coordination/events.ts";
 import { count } from "../../../../base/words.ts";
-import type { CoordinationState } from "../../../../services/coordination/state.ts";
+import type { CoordinationState } from "../../../../experiment/services/coordination/state.ts";
 import { treeRows } from "./tree-rows.ts";
 
 type TreeProps = {

@@ -1,7 +1,7 @@
 /** The latest watches that fired, and when their clients learned of it. */
 
 import { seconds } from "../../../../base/words.ts";
-import type { CoordinationState } from "../../../../services/coordination/state.ts";
+import type { CoordinationState } from "../../../../experiment/services/coordination/state.ts";
 import { shortName } from "./tree-rows.ts";
 
 const rowsMax = 4;

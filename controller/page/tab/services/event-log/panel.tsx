@@ -3,7 +3,7 @@
 import { useMemo } from "preact/hooks";
 import type { EventLogEvent } from "../../../../../sim/services/event-log/events.ts";
 import { count } from "../../../../base/words.ts";
-import { dropEventsBefore } from "../../../../services/event-log/leaders.ts";
+import { dropEventsBefore } from "../../../../experiment/services/event-log/leaders.ts";
 import { Sections } from "../sections.tsx";
 import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { Group } from "./group.tsx";

@@ -1,6 +1,6 @@
 import { expect, inject, test } from "vitest";
 import { readyExperiment } from "../../../../base/ready.ts";
-import { figureOf, run } from "../../../../services/event-log/run.fixture.ts";
+import { figureOf, run } from "../../../../experiment/services/event-log/run.fixture.ts";
 import { filmedReady } from "../services.fixture.ts";
 
 const quiet = (text: string) =>

@@ -1,0 +1,280 @@
+/**
+ * Carries out the faults of an experiment or a trial on a real bench, and checks their effect. A device confirms a command long before
+ * its link has negotiated or its board has booted, and also if it is wired to another cable or board.
+ */
+
+import { messageOf } from "../../device/errors.ts";
+import { type Cable, controllerNode, type NodeName, reachability } from "../../hardware/bench.ts";
+import { BenchFailure, type ExperimentBench } from "../base/bench.ts";
+import type { BenchAction } from "../base/bench-action.ts";
+import { patient, slowAdvice } from "../base/patience.ts";
+import type { Return } from "../experiment/analysis/date-waits.ts";
+import { blameDevice, losesLink } from "../experiment/devices.ts";
+import type { FaultInjector } from "../experiment/fault-injector.ts";
+import type { HardwareFailure, RunEvent } from "../experiment/run-result.ts";
+import { ActionQueue, subjectOf } from "./action-queue.ts";
+import { allBrokersLost } from "./broker-outages.ts";
+
+/** What a driver needs from the run whose schedule it serves. */
+export type DrivenRun = {
+  nowUs(): number;
+  /** Waits for a condition, or until the run must end. Returns false after `withinUs`. */
+  until(condition: () => Promise<boolean>, withinUs: number): Promise<boolean>;
+  /** Ends the run, and may throw the error to do so. `blamed` is `null` if a person has not moved a cable. */
+  fail(error: BenchFailure, blamed: HardwareFailure | null): void;
+  /** Replaces `command` for queued actions, if the bench does not carry out all of them. */
+  route?(action: BenchAction): Promise<void>;
+  record?(event: RunEvent): void;
+};
+
+/** What a person can do to a cable. */
+export type CableAction = Extract<BenchAction, { readonly kind: "cut" | "heal" }>;
+
+/** An action that the bench has confirmed. Times are those of the run. */
+type Command = { readonly action: BenchAction; readonly commandedUs: number; readonly confirmedUs: number };
+
+/** How long a link or a board may take to return. A switch with STP needs 35 s, a Raspberry Pi 25 s. */
+export const returnWithinUs = (): number => patient(120_000_000);
+/** The longest negotiation of a link, which is assumed where nothing shows the link. */
+const negotiationUs = 5_000_000;
+/** After this time a fault must show: brokers detect a silent board within 1.5 s, and a board's power is gone at once. */
+const showsWithinUs = { cut: 3_000_000, powerOff: 2_000_000 } as const;
+
+const byHardware: ReadonlySet<string> = new Set<BenchAction["kind"]>([
+  ...(["cut", "heal", "withhold", "deliver"] as const),
+  ...(["powerOff", "kill", "start", "pause", "resume"] as const),
+]);
+
+/** A part that is on its way back. */
+type Returning = Return & {
+  /** Whether the cable was observed to be cut. Until then "whole" may be from before the cut, as observations lag. */
+  wasSeenCut: boolean;
+};
+
+/** The hardware of one run. */
+export class BenchDriver {
+  /** When the bench last completed an action. */
+  doneUs = 0;
+  readonly queue = new ActionQueue((action) => this.#run.route?.(action) ?? this.command(action));
+  /** Whether commands take effect later than the bench confirms them. */
+  readonly #isSlow: boolean;
+  readonly #bench: ExperimentBench;
+  readonly #faults: FaultInjector;
+  readonly #run: DrivenRun;
+  /** By part: the command that has cut or stopped it, until it is commanded back. */
+  readonly #out = new Map<string, Command>();
+  /** By part: from the command that brings it back, until it is observed or is cut or stopped again. */
+  readonly #returning = new Map<string, Returning>();
+
+  constructor(bench: ExperimentBench, faults: FaultInjector, run: DrivenRun) {
+    this.#faults = faults;
+    this.#bench = bench;
+    this.#run = run;
+    this.#isSlow = bench.kind === "netns" ? bench.bench.delays !== undefined : bench.kind !== "local";
+  }
+
+  /** Whether the schedule must wait after these actions of a step. */
+  mustAwait(actions: readonly BenchAction[]): boolean {
+    return this.#isSlow && (actions.some(({ kind }) => byHardware.has(kind)) || this.awaited().length > 0);
+  }
+
+  isByHand(action: BenchAction): action is CableAction {
+    return (action.kind === "cut" || action.kind === "heal") && this.#bench.pulledByHand.includes(action.cable);
+  }
+
+  /** The actions that end all faults. A person plugs in all cables, also those that were pulled without a request. */
+  endAll(): { readonly automatic: readonly BenchAction[]; readonly byHand: readonly CableAction[] } {
+    const automatic = this.#faults.endAll().filter((action) => !this.isByHand(action));
+    return { automatic, byHand: this.#bench.pulledByHand.map((cable) => ({ kind: "heal", cable })) };
+  }
+
+  /** Fails the run if all brokers have been silent for too long. @param zeroUs The run's start, by the controller's clock. */
+  checkBrokers(zeroUs: number): void {
+    this.#fail(allBrokersLost(this.#bench, zeroUs, zeroUs + this.#run.nowUs()));
+  }
+
+  /** Has the bench carry out an action at once. Fails the run if it cannot. */
+  async command(action: BenchAction): Promise<void> {
+    const commandedUs = this.#run.nowUs();
+    try {
+      const refusal = await this.#bench.carryOut(action);
+      this.doneUs = this.#run.nowUs();
+      this.#run.record?.({ atUs: this.doneUs, kind: "done", action, refusal });
+      this.#note({ action, commandedUs, confirmedUs: this.doneUs });
+    } catch (cause) {
+      const [why, { kind }] = [messageOf(cause), this.#bench];
+      const detail = this.isByHand(action)
+        ? `The run ended early, and is stored up to there: ${why}`
+        : `The ${kind} bench failed to carry out a step of the experiment (${action.kind} ${subjectOf(action)}): ${why}`;
+      const blamed = this.#blame(action, why) ?? { device: `the ${kind} bench`, detail };
+      this.#run.fail(new BenchFailure(detail, { cause }), this.isByHand(action) ? null : { ...blamed, commandedUs });
+    }
+  }
+
+  #fail(failure: HardwareFailure | null): void {
+    if (failure !== null) this.#run.fail(new BenchFailure(failure.detail), failure);
+  }
+
+  #note(command: Command): void {
+    const { action, commandedUs, confirmedUs } = command;
+    const part = subjectOf(action);
+    const before = this.#out.get(part)?.action;
+    const expect = (kind: Return["kind"], name: string, wasSeenCut = false): void => {
+      this.#returning.set(part, { kind, name, commandedUs, confirmedUs, wasSeenCut, seenUs: null });
+    };
+    switch (action.kind) {
+      case "heal":
+        this.#out.delete(part);
+        if (before !== undefined && this.#dropsLink(before)) {
+          expect("link", action.cable, this.#bench.observeCable(action.cable) === "cut");
+        }
+        return;
+      case "start":
+        this.#out.delete(part);
+        expect(before?.kind === "powerOff" ? "boot" : "process", action.board);
+        return;
+      case "resume":
+        if (before?.kind === "pause") this.#out.delete(part);
+        return;
+      case "switchOn":
+      case "startBroker":
+        this.#out.delete(part);
+        return;
+      case "cut":
+      case "powerOff":
+      case "switchOff":
+      case "stopBroker":
+        this.#returning.delete(part);
+        this.#out.set(part, command);
+        return;
+      case "kill":
+      case "pause":
+        this.#returning.delete(part);
+        if (before === undefined) this.#out.set(part, command);
+        return;
+      default:
+        return;
+    }
+  }
+
+  /** Names the device that failed to carry out an action; `null` if there is no single one. */
+  #blame(action: BenchAction, why: string): Pick<HardwareFailure, "device" | "detail"> | null {
+    const isOff = this.#out.get(subjectOf(action))?.action.kind === "powerOff";
+    const isPower = action.kind === "powerOff" || (action.kind === "start" && isOff);
+    return blameDevice(this.#bench.bench, action, isPower, why);
+  }
+
+  /** Fails the run if these actions end a cut or a power cut that has evidently had no effect. */
+  async checkEffect(actions: readonly BenchAction[]): Promise<void> {
+    const ending = actions.flatMap((action) =>
+      action.kind === "heal" || action.kind === "start" ? (this.#out.get(subjectOf(action)) ?? []) : [],
+    );
+    const due = ending.filter(({ action: { kind }, confirmedUs }) => {
+      return (kind === "cut" || kind === "powerOff") && this.#run.nowUs() - confirmedUs >= showsWithinUs[kind];
+    });
+    const statuses = due.some(({ action }) => action.kind === "powerOff") ? await this.#bench.statuses() : null;
+    const missed = due.find(({ action }) =>
+      action.kind === "cut"
+        ? this.#dropsLink(action) && this.#bench.observeCable(action.cable) === "whole"
+        : "board" in action && statuses?.has(action.board),
+    );
+    if (missed === undefined) return;
+    const why =
+      missed.action.kind === "cut"
+        ? "it confirmed the cut, but the cable still carries data. Check that the cable runs through it, at the channel or port " +
+          "that the bench's file names."
+        : "it confirmed that, but the board still answers. Check the board's outlet, and that it has no second supply.";
+    const blamed = this.#blame(missed.action, why);
+    this.#fail(blamed && { ...blamed, commandedUs: missed.commandedUs });
+  }
+
+  /**
+   * The parts that are not back yet, except cables that still flap, and boards that other faults hide: a later step
+   * waits for these.
+   */
+  awaited(): readonly Return[] {
+    return [...this.#returning.values()].filter(({ kind, name }) =>
+      kind === "link" ? this.#faults.active(`cable ${name}`).length === 0 : this.#isReachable(name),
+    );
+  }
+
+  /**
+   * Waits until these parts are observed to be back, and fails the run if one is not. A process that does not start is not the
+   * hardware's failure. @param unexplained Selects the missing parts whose return no other record shows.
+   */
+  async awaitReturns(returns: readonly Return[], unexplained = async (missing: Return[]) => missing): Promise<void> {
+    const missing = () => returns.filter(({ seenUs }) => seenUs === null);
+    if (await this.#run.until(() => this.#look().then(() => missing().length === 0), returnWithinUs())) return;
+    const [lost] = await unexplained(missing().filter(({ kind }) => kind !== "process"));
+    for (const [part, returning] of this.#returning) if (returns.includes(returning)) this.#returning.delete(part);
+    if (lost !== undefined) this.#fail(this.#notBack(lost));
+  }
+
+  /** Looks at the awaited parts once, and sets `seenUs` of those that are back. */
+  async #look(): Promise<void> {
+    const awaited = this.awaited();
+    const parts = [...this.#returning].filter(([, returning]) => awaited.includes(returning));
+    const statuses = parts.some(([, { kind }]) => kind !== "link") ? await this.#bench.statuses() : null;
+    for (const [part, returning] of parts) {
+      const isBack = returning.kind === "link" ? this.#hasLink(returning) : statuses?.has(returning.name) === true;
+      if (!isBack) continue;
+      returning.seenUs = this.#run.nowUs();
+      this.#returning.delete(part);
+    }
+  }
+
+  /** The failure of a part that has not returned in time. */
+  #notBack({ kind, name, commandedUs }: Return): HardwareFailure {
+    const within = `within ${returnWithinUs() / 1_000_000} s`;
+    const { cables, boards } = this.#bench.bench;
+    if (kind === "link") {
+      const device = cables.find((cable) => cable.name === name)?.cutter.name ?? name;
+      const detail = `The cable ${name} had no link ${within} after the cutter ${device} healed it. Check its plugs and its cutter. ${slowAdvice()}`;
+      return { device, commandedUs, detail };
+    }
+    const source = boards.find((board) => board.name === name)?.power?.name;
+    const after = source === undefined ? "it was switched on" : `the power source ${source} switched it on`;
+    const detail = `The board ${name} did not start ${within} after ${after}. Look at its lights, its card and its console. ${slowAdvice()}`;
+    return { device: name, commandedUs, detail };
+  }
+
+  #hasLink(returning: Returning): boolean {
+    const cable = this.#bench.bench.cables.find(({ name }) => name === returning.name);
+    const seen = this.#bench.observeCable(returning.name);
+    if (seen === "whole" && returning.wasSeenCut) return true;
+    if (seen === "cut") returning.wasSeenCut = true;
+    if (seen === "cut" && cable !== undefined && this.#isObservable(cable)) return false;
+    // An emulated network card does not negotiate.
+    if (this.#bench.kind === "qemu") return true;
+    const assumedUs = Math.max(negotiationUs, (this.#bench.bench.delays?.linkMs ?? 0) * 1_000);
+    return this.#run.nowUs() - returning.confirmedUs >= assumedUs;
+  }
+
+  #dropsLink(action: BenchAction): boolean {
+    if (action.kind !== "cut" || this.#bench.pulledByHand.includes(action.cable)) return false;
+    return action.direction === "both" && losesLink(this.#bench.bench, action.cable);
+  }
+
+  /** Whether a cable that looks cut is cut itself. The connections over a trunk depend on many other cables. */
+  #isObservable({ ends }: Cable): boolean {
+    const machines = ends.filter(({ node }) => !this.#bench.bench.switches.some(({ name }) => name === node));
+    return machines.length === 0 ? this.#out.size === 0 : machines.every(({ node }) => this.#isReachable(node));
+  }
+
+  /** Whether the active faults let a machine and the controller reach the same broker. */
+  #isReachable(machine: NodeName): boolean {
+    const { bench } = this.#bench;
+    const actions = [...this.#out.values()].map(({ action }) => action);
+    const { reaches } = reachability(bench, {
+      cutCables: new Set(actions.flatMap((action) => ("cable" in action ? [action.cable] : []))),
+      downNodes: new Set(actions.flatMap(stoppedNode)),
+    });
+    return bench.brokers.some(({ name }) => reaches(machine, name) && reaches(controllerNode, name));
+  }
+}
+
+function stoppedNode(action: BenchAction): readonly NodeName[] {
+  if ("board" in action) return [action.board];
+  if ("switch" in action) return [action.switch];
+  return "broker" in action ? [action.broker] : [];
+}

@@ -1,0 +1,51 @@
+/** Which running boards have a card that does not belong on the bench, according to their statuses. */
+
+import { type Obstacle, strangersOf } from "../../../device/replica/cards/obstacles.ts";
+import { benchCommand } from "../../base/advice.ts";
+import { listed } from "../../base/words.ts";
+import type { BoardStatuses } from "./agreement.ts";
+import type { BoardRow } from "./board-table.ts";
+
+/** What is wrong with a board's card, and the remedy. */
+export type CardProblem = Omit<Obstacle, "kind"> & { readonly kind: "foreign" | "copied" };
+
+type Rows = readonly Pick<BoardRow, "board" | "presence" | "status">[];
+
+/** The statuses of the boards that are online. */
+export function onlineStatuses(rows: Rows): BoardStatuses {
+  return new Map(
+    rows.flatMap(({ board, presence, status }) => (presence === "online" && status !== null ? [[board, status]] : [])),
+  );
+}
+
+/** Finds the boards of another founding, and those that run twice. */
+export function cardProblems(rows: Rows): readonly CardProblem[] {
+  const statuses = onlineStatuses(rows);
+  return [...statuses].flatMap(([board, { copies }]) => [
+    ...foreignCard(board, statuses),
+    ...(copies === undefined ? [] : [copiedCard(board, copies)]),
+  ]);
+}
+
+/** Of two foundings, the one with fewer boards is reported, or both. It may still be the one with the wanted data. */
+function foreignCard(board: string, statuses: BoardStatuses): readonly CardProblem[] {
+  // A replaced board has an obstacle of its own, and does not count against its successor.
+  const isReplaced = (name: string): boolean => statuses.get(name)?.replacedBy !== undefined;
+  const others = strangersOf(board, statuses).filter((other) => !isReplaced(other));
+  if (isReplaced(board) || 2 * others.length < statuses.size) return [];
+  const what = `its card belongs to another founding of the cluster than that of ${listed(others)}, so it is kept out, with its data untouched`;
+  const lengthOf = (name: string): number => statuses.get(name)?.lastIndex ?? 0;
+  const isLonger = others.every((other) => lengthOf(other) < lengthOf(board));
+  const cure =
+    `This card ${isLonger ? "has the longer log, and " : ""}may be the only copy of its cluster's data. To continue from it, run "${benchCommand("recover", "--from", board)}". ` +
+    `Otherwise put the board's own card back. Or keep a copy of its data folder, and let it join without that data: "${benchCommand("flash", board)} --image FILE --node ARCHIVE --drive DRIVE --join" for a card. ` +
+    "On an adopted board, stop the service adrift, move /var/lib/adrift aside, and adopt it again. " +
+    `On this machine, stop the bench, and add "--rejoin ${board}" to its command.`;
+  return [{ board, kind: "foreign", what, cure }];
+}
+
+function copiedCard(board: string, [kept, stopped]: readonly string[]): CardProblem {
+  const what = `two copies of its card have run within the last minute: ${kept} takes part, and ${stopped} has stopped itself`;
+  const cure = `Switch off the second one, and keep its card until you have checked the cluster's data. Then you can write it again under another name, with "${benchCommand("flash", "BOARD")} --image FILE --node ARCHIVE --drive DRIVE --join".`;
+  return { board, kind: "copied", what, cure };
+}

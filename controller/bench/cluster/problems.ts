@@ -1,0 +1,49 @@
+/** All that `status` and `doctor` report about single boards, beyond their roles. */
+
+import { closingTexts } from "../../../device/gateway/closing.ts";
+import { printable } from "../../../device/printable.ts";
+import { type Obstacle, obstaclesOf } from "../../../device/replica/cards/obstacles.ts";
+import { benchCommand, clientCommand } from "../../base/advice.ts";
+import type { BoardRow } from "./board-table.ts";
+import { type CardProblem, cardProblems, onlineStatuses } from "./cards.ts";
+
+/** Why a board does not take part or has closed a connection, and the cure. */
+export type Problem = Omit<Obstacle, "kind"> & {
+  readonly kind: Obstacle["kind"] | CardProblem["kind"] | "stopped" | "unseen" | "closed" | "draining";
+};
+
+/** The cure for a running board that no broker reports. */
+export const refusedByBroker =
+  "If it runs and is new, add it to the boards of each broker with keys, and restart those.";
+
+/** Finds the problems. `spell` adds the options by which a client's command reaches this cluster. */
+export function problemsOf(
+  rows: readonly Pick<BoardRow, "board" | "presence" | "status" | "failure">[],
+  spell = clientCommand,
+): readonly Problem[] {
+  const statuses = onlineStatuses(rows);
+  const obstacles = obstaclesOf(statuses, (...words) => (words[0] === "members" ? spell : benchCommand)(...words));
+  // An earlier release cannot show which founding its card belongs to.
+  const current = rows.filter((row) => !obstacles.some(({ board, kind }) => board === row.board && kind === "tooOld"));
+  const closings = [...statuses].flatMap(([board, { closed }]): Problem[] => {
+    if (closed === undefined) return [];
+    const [reason, cure] = new Map(Object.entries(closingTexts)).get(closed.cause) ?? [closed.cause, "See its log."];
+    const what = `its ${closed.protocol} port has closed a connection within the last minute. ${reason}`;
+    return [{ board, kind: "closed", what, cure }];
+  });
+  const unseen = rows.flatMap(({ board, presence }): Problem[] => {
+    if (presence !== "unknown" || [...statuses.values()].some(({ pinned }) => pinned?.includes(board))) return [];
+    return [{ board, kind: "unseen", what: "no broker has reported it", cure: `Start it. ${refusedByBroker}` }];
+  });
+  const stopped = rows.flatMap(({ board, presence, failure }): Problem[] => {
+    if (presence === "online" || failure === undefined) return [];
+    return [{ board, kind: "stopped", what: "it has stopped itself", cure: printable(failure) }];
+  });
+  return [...stopped, ...cardProblems(current), ...obstacles, ...unseen, ...closings];
+}
+
+/** The problem of a board whose removal is under way, or was interrupted. */
+export function drainProblem(board: string): Problem {
+  const cure = `Start it if it is down. Then complete the removal with "${clientCommand("members", "remove", board)}", or cancel it with "${clientCommand("members", "add", board)}".`;
+  return { board, kind: "draining", what: "its removal has begun, but is not complete", cure };
+}

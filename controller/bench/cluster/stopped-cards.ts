@@ -1,0 +1,44 @@
+/** Reads the cards of stopped boards from folders on this machine. */
+
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { type Card, inspectCard, recordsFolder } from "../../../device/backup/index.ts";
+import { readOnly } from "../../../device/backup/read-only.ts";
+import { diskFailure } from "../../../device/board/disk/disk-failure.ts";
+import { finishTask } from "../../../device/board/disk/finish-task.ts";
+import { unfinishedSuffix } from "../../../device/board/disk/folder.ts";
+import type { Done, SegmentDisk } from "../../../device/storage/index.ts";
+import { namesIn, readBytes } from "../../base/file-system.ts";
+
+/** Where the parts of a card are, relative to its data folder. */
+type Layout = { readonly log: string; readonly records: string };
+
+const inPlace: Layout = { log: "log", records: recordsFolder };
+
+/** Reads the card in a data folder, which may be missing or on a read-only medium. */
+export function readCard(name: string, folder: string, layout: Layout = inPlace): Promise<Card> {
+  const records = join(folder, layout.records);
+  const disks = {
+    log: viewOf(join(folder, layout.log)),
+    records: namesIn(records).length > 0 ? viewOf(records) : null,
+  };
+  return finishTask(inspectCard(name, disks));
+}
+
+/** A folder as a disk that discards all changes. */
+export function viewOf(folder: string): SegmentDisk {
+  const complete = <Value>(file: string, read: (path: string) => Value | Promise<Value>, done: Done<Value>): void => {
+    const path = join(folder, file);
+    void Promise.resolve(path)
+      .then(read)
+      .then(
+        (value) => done({ ok: true, value }),
+        (error) => done({ ok: false, error: diskFailure(path, "read", error) }),
+      );
+  };
+  return readOnly({
+    list: (done) => complete("", (path) => namesIn(path).filter((name) => !name.endsWith(unfinishedSuffix)), done),
+    read: (file, done) => complete(file, (path) => readFile(path), done),
+    readPart: (file, position, length, done) => complete(file, (path) => readBytes(path, position, length), done),
+  });
+}

@@ -1,0 +1,42 @@
+/** Downloads Node on this machine, so that the boards need no Internet. */
+
+import { createHash } from "node:crypto";
+import { messageOf } from "../../../../device/errors.ts";
+import { printable } from "../../../../device/printable.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import type { NodeArchive } from "../cards/node-archive.ts";
+
+/** The URL of the folder with the latest Node 24. node-gyp reads the same variable. */
+export function nodeReleaseUrl(): string {
+  const mirror = process.env["NODEJS_ORG_MIRROR"] || "https://nodejs.org/dist";
+  return `${mirror.replace(/\/+$/, "")}/latest-v24.x/`;
+}
+
+/** Downloads the archive for a platform, such as `linux-arm64`, and verifies its checksum. @throws {BenchFailure} */
+export async function downloadNode(platform: string, releaseUrl: string): Promise<NodeArchive> {
+  // Not every system can unpack xz.
+  const ending = `-${platform}.tar.gz`;
+  try {
+    const sums = String(await download(`${releaseUrl}SHASUMS256.txt`));
+    const entries = [...sums.matchAll(/^([0-9a-f]{64}) {2}(node-[\w.-]+)$/gm)];
+    const [, sum, name] = entries.find(([line]) => line.endsWith(ending)) ?? [];
+    if (name === undefined) throw new Error(`SHASUMS256.txt lists no archive for ${platform}`);
+    const content = await download(`${releaseUrl}${name}`);
+    if (createHash("sha256").update(content).digest("hex") !== sum) throw new Error(`${name} has a wrong checksum`);
+    return { packing: "gz", content };
+  } catch (error) {
+    const reason = messageOf(error instanceof Error ? (error.cause ?? error) : error);
+    throw new BenchFailure(
+      printable(
+        `Node cannot be downloaded from ${releaseUrl} (${reason}). Get node-v24.…${ending} yourself, and add --node FILE.`,
+      ),
+    );
+  }
+}
+
+async function download(url: string): Promise<Buffer> {
+  const response = await fetch(url);
+  const content = Buffer.from(await response.arrayBuffer());
+  if (!response.ok) throw new Error(`HTTP status ${response.status}`);
+  return content;
+}

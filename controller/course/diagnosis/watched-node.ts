@@ -1,0 +1,100 @@
+/** Writes the turns of a learner's node to the journal, without changing them. */
+
+import {
+  type Message,
+  type Node,
+  type NodeStart,
+  type Program,
+  startProgram,
+  type Turns,
+} from "../../../device/node/index.ts";
+import { observer } from "../../../sim/nodes/node-host.ts";
+import { errorText, type Learner } from "../learner.ts";
+import { blameCallerOf } from "../places.ts";
+import { excerptOf } from "../trace/recording.ts";
+import type { NodeStep, Origin } from "./journal.ts";
+import { receivingText } from "./message-text.ts";
+import { Overrun } from "./mistakes.ts";
+
+/** Starts a program as `startProgram` does. */
+export function startWatched(learner: Learner, program: Program, start: NodeStart): Turns {
+  const { journal, tracedLines } = learner;
+  const { history } = journal;
+  if (history === null) return startProgram(program, start);
+
+  let nowMs = 0;
+  const begin = (describe: () => string, message: Message | null = null, timer: Origin | null = null): NodeStep => {
+    const begun = { ...journal.begin(start.id, describe), atMs: nowMs, message, timer, sent: [] };
+    if (!journal.isMuted) history.steps.push(begun);
+    return begun;
+  };
+  let step = begin(() => "starts");
+  /** The origins of the messages of this turn, in order. Answers that handlers return follow them. */
+  let origins: Origin[] = [];
+  const here = (isTraced = false, isReport = false): Origin => ({
+    step,
+    place: isTraced || history.lined?.has(step.number) ? learner.lineOf(isReport ? callOfReport() : undefined) : null,
+  });
+
+  function watched(node: Node): Node {
+    const noted =
+      <To, Content>(send: (to: To, body: Content) => void) =>
+      (to: To, body: Content) => {
+        send(to, body);
+        origins.push(here(tracedLines !== undefined && !journal.recording?.isLong, to === "bench"));
+      };
+    const startTimer = node.after;
+    const after: Node["after"] = (ms, then) => {
+      const timer = here();
+      const fire = () => {
+        const interrupted = step;
+        step = begin(() => `runs a timer of ${Math.ceil(ms)} ms`, null, timer);
+        then();
+        // The message of this turn is handled after its timers.
+        journal.step = step = interrupted;
+      };
+      return startTimer(ms, typeof then === "function" ? fire : then);
+    };
+    return Object.assign(node, { send: noted(node.send), reply: noted(node.reply), after });
+  }
+
+  const turns = startProgram((node) => program(watched(node)), start);
+  return {
+    turn(atMs, message, clockMs) {
+      if (history.steps.length >= (history.stepsMax ?? Number.POSITIVE_INFINITY)) {
+        journal.recording?.stop("From here on, the run only repeats itself.");
+        throw new Overrun();
+      }
+      nowMs = atMs;
+      const isOver = history.stop !== null || atMs > (history.endMs ?? atMs);
+      journal.isMuted = isOver || message?.src === observer;
+      if (message !== null) step = begin(() => receivingText(message), message);
+      journal.step = step;
+      origins = [];
+      try {
+        const turn = turns.turn(atMs, message, clockMs);
+        for (const [at, sent] of turn.messages.entries()) {
+          const origin = origins[at] ?? { step, place: null };
+          origin.step.sent.push({ ...origin, message: sent });
+          tracedLines?.set(excerptOf([sent.src, sent.dest, sent.body]), origin.place);
+        }
+        if (!journal.isMuted)
+          journal.recording?.noteCode({ timerMs: turn.wakeMs === null ? null : turn.wakeMs - atMs });
+        return turn;
+      } catch (error) {
+        if (!isOver) history.stop = { step, error, lastCall: learner.lineOfLastCall() };
+        if (!journal.isMuted)
+          journal.recording?.noteCode({ error: { text: errorText(error), place: learner.lineOf(error ?? null) } });
+        throw error;
+      } finally {
+        const lines = journal.recording && learner.takeEnteredLines();
+        if (lines !== undefined && !journal.isMuted) journal.recording?.noteCode({ lines });
+      }
+    },
+  };
+}
+
+/** In the starting file of Raft, all reports go through one function. Its caller has changed the state. */
+function callOfReport(): Error {
+  return blameCallerOf("report", new Error("here"));
+}

@@ -1,0 +1,56 @@
+/** The messages between the command and its judge. */
+
+import type { EarlierFailure, Grade, LabFailure, Trials } from "../grade.ts";
+import type { CheckName } from "../labs/checks.ts";
+import type { Bundle, Mistake } from "../learner.ts";
+import type { Play } from "../trace/play.ts";
+import type { Trace } from "../trace/trace.ts";
+
+/** Runs all checks, up to the first that fails. */
+type GradeJob = {
+  readonly kind: "grade";
+  readonly bundle: Bundle;
+  readonly checks: readonly CheckName[];
+  readonly earlier: EarlierFailure | null;
+};
+
+/** Tries larger random cases, until a limit is reached. */
+type SeedsJob = {
+  readonly kind: "seeds";
+  readonly bundle: Bundle;
+  readonly checks: readonly CheckName[];
+  readonly fromSeed: number;
+  readonly seedsMax: number;
+  readonly forMs: number;
+};
+
+/** Records the run of a failure, or without one an ordinary run. */
+type TraceJob = {
+  readonly kind: "trace";
+  readonly bundle: Bundle;
+  readonly check: CheckName;
+  readonly failure: LabFailure | null;
+};
+
+/** Plays the moves of a run that was taken over. */
+type PlayJob = { readonly kind: "play"; readonly bundle: Bundle; readonly check: CheckName; readonly play: Play };
+
+export type Job = GradeJob | SeedsJob | TraceJob | PlayJob;
+
+type Traced = { readonly trace: Trace | null };
+type Answers = { grade: Grade; seeds: Trials; trace: Traced; play: Traced };
+
+/** The answer to a job: its result, or the mistake that stopped the code early. */
+export type AnswerTo<Given extends Job> = Answers[Given["kind"]] | Mistake;
+
+/** What the judge's process sends. `fault` is an error in Adrift. */
+export type JudgeMessage =
+  | { readonly kind: "answer"; readonly answer: AnswerTo<Job> }
+  | { readonly kind: "fault"; readonly message: string; readonly stack: string };
+
+/** What the watchdog reports before it ends the process. Positions count from 1. */
+export type WatchdogReport = {
+  readonly reason: "memory" | "endless" | "check";
+  readonly line: number | null;
+  readonly column: number;
+};

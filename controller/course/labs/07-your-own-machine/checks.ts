@@ -1,0 +1,200 @@
+/** Checks for a state machine: boards that apply the same commands must end in the same state, even via a snapshot. */
+
+import { count, grouped, ordinal, shortened } from "../../../base/words.ts";
+import { type FigureEvent, pictured } from "../../../experiment/report/figure.ts";
+import type { Check, Failure, Sentence } from "../../check.ts";
+import { beat } from "../../judge/pulse.ts";
+import type { Learner } from "../../learner.ts";
+import { problemOfRun } from "../../scenes/caller.ts";
+import { findingOf, type LongCase, sizesUpTo, withLongCases } from "../../scenes/long-case.ts";
+import {
+  accountsOf,
+  Bank,
+  type BankCase,
+  Board,
+  contextAt,
+  deedOf,
+  differs,
+  nameOf,
+  payments,
+  paymentsOf,
+  type Snapshot,
+  type Start,
+  snapshotOf,
+  textOf,
+  type Variation,
+} from "./bank.ts";
+import { bankPlay, bankRules } from "./bank-rules.ts";
+
+const paymentsMax = 4;
+const answerLengthMax = 200;
+
+const longName = "Ada".repeat(100);
+/** No account is named "constructor": a bank may keep its balances in a plain object. */
+const variations: readonly Variation[] = [
+  { accounts: ["Ada", "ada"] },
+  { accounts: ["007", "7"] },
+  { accounts: ["", ' Zoë: "a,b;c|d=e/f-g_h#i.j" '] },
+  { accounts: [`${longName}1`, `${longName}2`] },
+  ...[0.25, 1_000_000_001].map((factor) => ({ factor })),
+  ...[1, 1_000_000, 2 ** 32].map((distance) => ({ distance })),
+  { hasMoreSnapshots: true },
+];
+
+/** Creates the check of a bank whose second board gets its state as `start` specifies. */
+export function machineCheck(start: Start): Check {
+  const small: Check = {
+    search(learner) {
+      const cases = casesOf(start);
+      for (const [place, each] of cases.entries()) {
+        const found = `${count(each.places.length, "payment")}, found in the ${ordinal(place + 1)} run`;
+        const failure = failureOf(learner, start, each, found);
+        if (failure !== null) return { summary: found, failure };
+      }
+      return {
+        summary: `holds in all ${count(cases.length, "run")} with up to ${paymentsMax} payments`,
+        failure: null,
+      };
+    },
+    playing: {
+      usual: bankPlay(start, { places: [0, 2, 3], before: start === "empty" ? 0 : 2 }),
+      rulesOf: (learner, { given }) => bankRules(learner, start, given as Variation),
+    },
+    repeat: (learner, again) => failureOf(learner, start, again as BankCase, "the same case as before"),
+  };
+  return withLongCases(small, [manyAccounts(start), ...(start === "empty" ? [manyPayments] : [])]);
+}
+
+/** All short lists of payments, then a few in each variation, with the snapshot at every place. */
+function casesOf(start: Start): readonly BankCase[] {
+  const lists: (readonly number[])[] = payments.map((_, place) => [place]);
+  for (const list of lists) if (list.length < paymentsMax) lists.push(...payments.map((_, place) => [...list, place]));
+  const varied = [[0], [2, 0, 3], [0, 1, 0, 2]].flatMap((places) => variations.map((each) => ({ ...each, places })));
+  return [...lists.map((places) => ({ places })), ...varied].flatMap((each) =>
+    Array.from({ length: start === "empty" ? 1 : each.places.length + 1 }, (_, before) => ({ ...each, before })),
+  );
+}
+
+/** So many payments that receipts of six digits, drawn from a hash or a seeded generator, repeat. */
+const manyPayments: LongCase = {
+  sizes: [11_000],
+  run(learner, size) {
+    const [bank, board, deposit] = [new Bank(), new Board("n1", learner), { account: "Ada", amount: 10 }];
+    for (let index = 1; index <= size; index += 1) {
+      board.apply(deposit, index);
+      const problem = bank.problemOf(deposit, board);
+      if (problem !== null) return findingOf(problem, [`Ada deposits 10, ${count(index, "time")} in a row.`]);
+    }
+    return null;
+  },
+};
+
+/** More accounts and receipts than a bank or a snapshot with a bound keeps. Each account gets two deposits. */
+function manyAccounts(start: Start): LongCase {
+  return {
+    sizes: sizesUpTo(1_100),
+    run(learner, size) {
+      const deposits = Array.from({ length: 2 * size }, (_, place) => ({
+        account: `guest${(place % size) + 1}`,
+        amount: 10,
+      }));
+      const story = [
+        `${count(size, "person", "people")} deposit 10 each, in accounts of their own.`,
+        ...(start === "empty" ? [] : ["n1 takes a snapshot, and n2 starts with it."]),
+        "They all deposit 10 again.",
+      ];
+      const bank = new Bank();
+      const [first, second] = [new Board("n1", learner), new Board("n2", learner)];
+      const before = start === "empty" ? 0 : size;
+      const answers: string[] = [];
+      let snapshot: Snapshot = () => [];
+      for (const [place, deposit] of deposits.entries()) {
+        if (place === size && start !== "empty") snapshot = snapshotOf(first, start);
+        answers.push(textOf(first.apply(deposit, place + 1)));
+        const problem = bank.problemOf(deposit, first);
+        if (problem !== null) return findingOf(problem, story);
+      }
+      second.restore(snapshot);
+      for (const [place, deposit] of [...deposits.entries()].slice(before)) {
+        const answer = textOf(second.apply(deposit, place + 1));
+        if (answer === answers[place]) continue;
+        return findingOf(differs, [
+          ...story,
+          `For a payment to ${deposit.account}, n1 answers: ${answers[place]}. n2 answers: ${answer}.`,
+        ]);
+      }
+      return null;
+    },
+  };
+}
+
+/** Two boards apply the same payments. */
+function failureOf(learner: Learner, start: Start, again: BankCase, found: string): Failure | null {
+  beat();
+  learner.journal.clear();
+  const { places, before, distance, hasMoreSnapshots } = again;
+  const [accounts, paid] = [accountsOf(again), paymentsOf(again, places)];
+  const ids = ["n1", "n2"];
+  const events: FigureEvent[] = [];
+  const story: Sentence[] = [];
+  const bank = new Bank();
+
+  function note(text: string): void {
+    story.push({ text, place: null });
+  }
+
+  /** Applies a payment on a board, and returns the board's answer. */
+  function apply(board: Board, place: number): string {
+    const payment = paid[place];
+    if (payment === undefined) throw new RangeError(`There is no payment ${place}.`);
+    const { index, timeMs } = contextAt(again, place);
+    const answer = textOf(board.apply(payment, index, timeMs));
+    const shown = shortened(answer, answerLengthMax);
+    events.push({ node: board.id, mark: "●", text: board.latest.ok ? shown : "refused" });
+    const where = distance === undefined ? "" : `, in entry ${grouped(index)}`;
+    note(`${deedOf(payment)}${where}. ${board.id} answers: ${shown}.`);
+    return answer;
+  }
+
+  function execute(): string | null {
+    const first = new Board("n1", learner);
+    let second = new Board("n2", learner);
+    const answers: string[] = [];
+    let snapshot: Snapshot = () => [];
+    for (let place = 0; place <= places.length; place += 1) {
+      if (start !== "empty" && (place === before || (hasMoreSnapshots && place < before))) {
+        snapshot = snapshotOf(first, place === before ? start : "snapshot");
+        events.push({ node: "n1", mark: "●", text: "snapshot" });
+        note("n1 takes a snapshot.");
+      }
+      if (place === places.length) break;
+      answers.push(apply(first, place));
+      const problem = bank.problemOf(paid[place], first) ?? bank.wrongBalanceOn(first, accounts);
+      if (problem !== null) return problem;
+      if (start === "empty" && apply(second, place) !== answers[place]) return differs;
+    }
+    if (start !== "empty") {
+      second.restore(snapshot);
+      events.push({ node: "n2", mark: "▶", text: "snapshot" });
+      note("n2 starts with this snapshot.");
+      if (hasMoreSnapshots) {
+        const own = snapshotOf(second, start);
+        second = new Board("n2", learner);
+        second.restore(own);
+        note("n2 takes a snapshot of its own, and restarts with it.");
+      }
+      for (let place = before; place < places.length; place += 1) {
+        if (apply(second, place) !== answers[place]) return differs;
+      }
+    }
+    const different = accounts.find((account) => first.balanceOf(account) !== second.balanceOf(account));
+    if (different === undefined) return null;
+    const [one, other] = [first.balanceOf(different), second.balanceOf(different)];
+    return `On n1, ${nameOf(different)} has ${one}. On n2, ${nameOf(different)} has ${other}.`;
+  }
+
+  const problem = problemOfRun({ story }, execute);
+  if (problem === null) return null;
+  const play = learner.tracedLines && bankPlay(start, again);
+  return { problem, found, ...pictured({ kind: "events", nodes: ids, events }), story, play, again };
+}

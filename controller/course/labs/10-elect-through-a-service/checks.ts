@@ -1,0 +1,210 @@
+/** Checks of candidates that elect their leader through a coordination service. */
+
+import type { Body, Handlers, Message, Node, Program } from "../../../../device/node/index.ts";
+import type { Random } from "../../../../device/random.ts";
+import type { Judge, SmallCase, SmallRun } from "../../../../sim/nodes/surprises.ts";
+import { count, listed } from "../../../base/words.ts";
+import type { Check } from "../../check.ts";
+import { functionOf, type Learner, LearnerMistake } from "../../learner.ts";
+import { learnersProgram } from "../../learners-program.ts";
+import type { Deed, Narrator } from "../../narration/surprise-story.ts";
+import type { Offer, PlayedRun } from "../../play/rules.ts";
+import { printed } from "../../printed.ts";
+import { type LongCase, sizesUpTo, withFirstSeeds, withLongCases } from "../../scenes/long-case.ts";
+import { boardsOf } from "../../scenes/scene.ts";
+import { ScriptedRun } from "../../scenes/scripted-run.ts";
+import { surpriseCheck } from "../../scenes/surprise-check.ts";
+import { excerptOf, lined } from "../../trace/recording.ts";
+import type { Entries } from "../../types.ts";
+import { type ServiceAnswer, serviceName, startService } from "./election-service.ts";
+
+/** Between two deaths, the others have time to elect a new leader. */
+const pauseMs = 10_000;
+
+/** Only candidates that poll get this far in a small case. A search of all their requests would take hours. */
+const eventsMax = 2_000;
+
+/** Creates a check with five candidates, some of which die one after the other. */
+export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => string | null): Check {
+  const small = surpriseCheck({
+    program: programOf,
+    cases: [
+      // First the leader dies, then one that waits, then the next leader.
+      { ...caseOf(5, ["n1", "n3", "n2"]), surprisesMax: 2 },
+      // The candidates that wait die first.
+      { ...caseOf(5, ["n4", "n3", "n2", "n1"]), surprisesMax: 1 },
+    ],
+    draw: drawCase,
+    judge: (run) =>
+      run.log.length > eventsMax ? "The candidates never stop sending requests while they wait." : judge(run),
+    byHand: { requestsAt, judge },
+    narrator,
+    cardOf(world, id) {
+      if (id === serviceName) return lined(...(world.peek(id, { type: "entries" })?.["names"] ?? []).map(excerptOf));
+      const label = world.peek(id, { type: "view" })?.["deed"]?.label;
+      if (label === "dies") return { look: "off", ...lined() };
+      return label === "leads" ? { look: "strong", ...lined("leads") } : lined("waits");
+    },
+    placeOfView: ({ now }) => now["place"] ?? null,
+  });
+  return withLongCases(withFirstSeeds(small, 30), [
+    lastSurvivor(judge, "from the back"),
+    lastSurvivor(judge, "from the front"),
+  ]);
+}
+
+/** All candidates but the last one die. Depending on how it waits, one of the two orders wakes it up at each death. */
+function lastSurvivor(judge: Judge, order: "from the back" | "from the front"): LongCase {
+  return {
+    sizes: sizesUpTo(120),
+    run(learner, candidates) {
+      const ids = boardsOf(candidates);
+      const run = new ScriptedRun(learner, programOf(learner, false), [...ids, serviceName]);
+      const deaths = order === "from the front" ? ids.slice(0, -1) : ids.slice(0, -1).reverse();
+      for (const node of deaths) run.request(node, { type: "die" });
+      return run.finding(judge, [
+        `${count(candidates, "candidate")} start, from n1 to ${ids.at(-1)}.`,
+        `All but ${ids.at(-1)} die, one after the other: first ${deaths[0]}, then ${deaths[1]}, and so on.`,
+      ]);
+    },
+  };
+}
+
+function programOf(learner: Learner, isShown: boolean): Program {
+  const start: Program = (node) =>
+    node.id === serviceName ? startService(node) : startCandidate(learner, node, isShown);
+  return learnersProgram(learner, start, isShown);
+}
+
+function caseOf(candidates: number, deaths: readonly string[]): SmallCase {
+  return {
+    ids: [...boardsOf(candidates), serviceName],
+    clients: [deaths.map((node) => ({ node, body: { type: "die" }, pauseMs }))],
+    surprises: ["late"],
+    view: { type: "view" },
+    // A late answer only delays the request that follows it.
+    isRoutine: ({ src, body }) => src === serviceName || body.type === "leads" || body.type === "end",
+  };
+}
+
+/** One candidate survives. As in the cases, each dies only when the others have reacted to the last death. */
+function requestsAt(node: string, { ids, calls, isSettled }: PlayedRun): readonly Offer[] {
+  const alive = ids.filter((id) => id !== serviceName && !calls.some((call) => call.node === id));
+  return isSettled && alive.length > 1 && alive.includes(node) ? [{ label: "die", body: { type: "die" } }] : [];
+}
+
+function drawCase(random: Random): SmallCase {
+  const candidates = random.between(2, 8);
+  const alive = boardsOf(candidates);
+  const deaths = Array.from({ length: random.between(1, candidates) }, () => {
+    return alive.splice(random.between(0, alive.length), 1);
+  });
+  return caseOf(candidates, deaths.flat());
+}
+
+/** Two candidates never lead at the same time, and one of the survivors leads in the end. */
+export const judgeLeaders = ({ log, views }: SmallRun, isOver = true): string | null => {
+  const alive = new Set([...views.keys()].filter((node) => node !== serviceName));
+  let leader: string | null = null;
+  for (const event of log) {
+    if (event.kind !== "message") continue;
+    const { by, message } = event;
+    if (message.body.type === "leads") {
+      if (leader !== null && leader !== by) return `${by} leads, although ${leader} already does.`;
+      leader = by;
+    } else if (message.body.type === "end") {
+      alive.delete(by);
+      if (leader === by) leader = null;
+    }
+  }
+  return isOver && leader === null ? `In the end none of the surviving candidates leads: ${listed([...alive])}.` : null;
+};
+
+/** The death of a candidate wakes up at most one other. */
+export const judgeWaking: Judge = ({ log }) => {
+  const woken = new Map<string, Set<string>>();
+  for (const event of log) {
+    if (event.kind !== "message") continue;
+    const { cause } = event.message.body as Partial<ServiceAnswer>;
+    if (cause !== undefined) woken.set(cause, (woken.get(cause) ?? new Set()).add(event.message.dest));
+  }
+  for (const [dead, names] of woken) {
+    if (names.size <= 1) continue;
+    return `${dead} died, and the service woke up ${count(names.size, "candidate")}: ${listed([...names])}.`;
+  }
+  return null;
+};
+
+/** Passes the service to the learner's function, and records what the candidate does. */
+function startCandidate(learner: Learner, node: Node, isShown: boolean): Handlers {
+  const callbacks: ((answer: ServiceAnswer) => void)[] = [];
+  let isDead = false;
+  let deed: (Deed & { readonly number: number }) | null = null;
+  let place: string | null = null;
+
+  function note(label: string, text: string): void {
+    deed = { label, text, number: (deed?.number ?? 0) + 1 };
+    place = null;
+  }
+
+  function ask(body: Body, then: (answer: ServiceAnswer) => void): void {
+    callbacks.push(then);
+    node.send(serviceName, { ...body, call: callbacks.length - 1 });
+  }
+
+  const entries: Entries = {
+    create(name, kind, then) {
+      needFunction("create", then);
+      needName("create", name);
+      ask({ type: "create", name, ...kind }, (answer) => then(answer.name ?? name, answer.isNew === true));
+    },
+    list(then) {
+      needFunction("list", then);
+      ask({ type: "list" }, ({ names = [] }) => then([...names]));
+    },
+    watch(name, then) {
+      needFunction("watch", then);
+      needName("watch", name);
+      ask({ type: "watch", name }, () => then());
+    },
+  };
+  const lead = () => {
+    note("leads", "leads");
+    place = isShown ? learner.lineOf() : null;
+    node.send(serviceName, { type: "leads" });
+  };
+  functionOf<(entries: Entries, lead: () => void) => void>(learner, "default")(entries, lead);
+
+  return {
+    view: () => (deed === null ? {} : { deed, place }),
+    answer(body) {
+      if (isDead) return;
+      const answer = body as ServiceAnswer;
+      if (answer.cause !== undefined) note("up", `wakes up, because ${answer.cause} has died`);
+      callbacks[answer.call]?.(answer);
+    },
+    die() {
+      isDead = true;
+      note("dies", "dies, and the service removes its ephemeral entries");
+      node.send(serviceName, { type: "end" });
+      return {};
+    },
+  };
+}
+
+function needFunction(name: string, then: unknown): void {
+  if (typeof then === "function") return;
+  throw new LearnerMistake(`The last argument of \`${name}\` must be a function. It is called with the answer.`);
+}
+
+function needName(name: string, given: unknown): void {
+  if (typeof given === "string") return;
+  throw new LearnerMistake(`\`${name}\` needs a name, such as "candidate-", but got ${printed([given])}.`);
+}
+
+const narrator: Narrator = {
+  view: (_before, { deed }) => deed ?? null,
+  answer: () => null,
+  topic: ({ body }: Message) => `the request "${body.type}"`,
+  remark: () => "",
+};

@@ -1,0 +1,196 @@
+/** A shop that counts in the cache of three simulated boards. It runs beside the cache's leader, whose cable is then cut. */
+
+import { createGateway, redis } from "../../../../device/gateway/redis/protocol.ts";
+import { encodeRequest, type Reply, ReplyParser, type Request } from "../../../../device/gateway/redis/resp/index.ts";
+import { redisRules } from "../../../../device/gateway/redis/rules.ts";
+import { cacheDefaults } from "../../../../device/gateway/redis/settings.ts";
+import { CacheMachine } from "../../../../device/machine/cache/index.ts";
+import { defaultReplicaOptions, raftTimersOf } from "../../../../device/replica/options.ts";
+import { parseBench } from "../../../../hardware/bench.ts";
+import type { ServiceGateway } from "../../../../sim/cluster/board-ports.ts";
+import { defaultWorkload } from "../../../../sim/cluster/workload.ts";
+import { World } from "../../../../sim/cluster/world.ts";
+import type { ServiceWorld } from "../../../../sim/services/service.ts";
+import { tcp } from "../../../../sim/services/tcp.ts";
+import { beat } from "../../judge/pulse.ts";
+import { orStop, Stop } from "../../scenes/caller.ts";
+import type { Write } from "../../types.ts";
+
+/** Whether the leader answers a write now. */
+export type Rule = (write: Write) => boolean;
+
+/** The load and the fault of a run. */
+export type ShopCase = {
+  readonly seed: number;
+  /** The number of visits that arrive together, once in each round. Each fourth round begins with an order. */
+  readonly visits: number;
+  /** The number of rounds before the cut, and after it. */
+  readonly roundsBefore: number;
+  readonly roundsAfter: number;
+};
+
+/** A write, as its client saw it. `waitUs` is infinite if it got no answer. */
+export type Sent = {
+  readonly key: Write["key"];
+  readonly isBeforeCut: boolean;
+  waitUs: number;
+  /** The counter's value in the answer; 0 without one. */
+  value: number;
+};
+
+/** What a run shows. `lost`: the answered writes that `successor`, the next leader, does not have. */
+export type ShopRun = { readonly sent: readonly Sent[]; readonly lost: readonly Sent[]; readonly successor: string };
+
+/** A run that ended early, because the rule failed. */
+export type StoppedRun = { readonly sent: readonly Sent[]; readonly stop: Stop };
+
+/** Long enough to copy a round's writes before the next one. */
+export const roundUs = 40_000;
+
+/** An order arrives before the visits of its round, so that it can be the only uncopied write. */
+const headStartUs = 1_000;
+
+/** Far more than any election or answer takes. */
+const patienceUs = 10_000_000;
+
+/** Runs a case with the learner's rule. Each board gets its own from `createRule`. */
+export function runShop(createRule: (board: string) => Rule, shopCase: ShopCase): ShopRun | StoppedRun {
+  const sent: Sent[] = [];
+  const run = orStop(() => sendLoad(new Shop(createRule, shopCase.seed), shopCase, sent));
+  return run instanceof Stop ? { sent, stop: run } : run;
+}
+
+/** Runs a case with one of the lab's own rules. */
+export function runReference(rule: Rule, shopCase: ShopCase): ShopRun {
+  return sendLoad(new Shop(() => rule, shopCase.seed), shopCase, []);
+}
+
+function sendLoad(shop: Shop, { visits, roundsBefore, roundsAfter }: ShopCase, sent: Sent[]): ShopRun {
+  // The first board that gets a request stands first in the election.
+  shop.call("n1", ["DBSIZE"]);
+  for (let round = 0; round < roundsBefore + roundsAfter; round += 1) {
+    if (round === roundsBefore) shop.cut("n1");
+    const isBeforeCut = round < roundsBefore;
+    if (round % 4 === 0) sent.push(shop.increment("orders", isBeforeCut));
+    shop.pass(headStartUs);
+    for (let each = 0; each < visits; each += 1) sent.push(shop.increment("visits", isBeforeCut));
+    // The pause lets all writes get their answers before the cut.
+    shop.pass(round === roundsBefore - 1 ? 5 * roundUs : roundUs - headStartUs);
+  }
+  const [keptVisits, keptOrders] = [shop.call("n2", ["MGET", "visits", "orders"])].flat();
+  const kept = { visits: Number(keptVisits), orders: Number(keptOrders) };
+  return { sent, lost: sent.filter(({ key, value }) => value > kept[key]), successor: shop.leader };
+}
+
+type Connection = (request: Request, onReply: (reply: Reply | undefined) => void) => void;
+
+class Shop {
+  /** The board that began to lead the cache last. */
+  leader = "";
+  readonly #world: World;
+  #connect: ServiceWorld["connect"] | undefined;
+  /** The connections to n1 without an open request. As in a client's pool, a request that finds none opens another. */
+  readonly #idle: Connection[] = [];
+
+  constructor(createRule: (board: string) => Rule, seed: number) {
+    const bench = parseBench("boards: [n1, n2, n3]", "bench.yaml");
+    const start = ({ connect }: Pick<ServiceWorld, "connect">) => {
+      this.#connect = connect;
+      return [{ createMachine: () => new CacheMachine(), gateway: this.#gatewayWith(createRule) }];
+    };
+    this.#world = new World({
+      bench,
+      seed,
+      replica: { ...defaultReplicaOptions, raft: { ...defaultReplicaOptions.raft, ...raftTimersOf(bench.timing) } },
+      workload: { ...defaultWorkload, clients: 0 },
+      services: [
+        { name: "cache", tcp, rules: null, mutants: [], draw: () => ({ settings: null, timeoutUs: 0 }), start },
+      ],
+    });
+    this.#world.powerOn();
+  }
+
+  increment(key: Write["key"], isBeforeCut: boolean): Sent {
+    const sent: Sent = { key, isBeforeCut, waitUs: Number.POSITIVE_INFINITY, value: 0 };
+    const sentUs = this.#world.nowUs;
+    const connection = this.#idle.pop() ?? this.#open("n1");
+    connection(["INCR", key], (reply) => {
+      if (typeof reply !== "number") return;
+      sent.waitUs = this.#world.nowUs - sentUs;
+      sent.value = reply;
+      this.#idle.push(connection);
+    });
+    return sent;
+  }
+
+  /** Sends a request to a board until the cache's leader answers it. */
+  call(board: string, request: Request): Reply {
+    for (const endUs = this.#world.nowUs + patienceUs; this.#world.nowUs < endUs; ) {
+      const replies: (Reply | undefined)[] = [];
+      this.#open(board)(request, (reply) => replies.push(reply));
+      while (replies.length === 0 && this.#world.nowUs < endUs) this.pass(roundUs);
+      const [reply] = replies;
+      if (typeof reply === "number" || Array.isArray(reply)) return reply;
+    }
+    throw new Error(`The cache does not answer ${request[0]} at ${board}.`);
+  }
+
+  cut(cable: string): void {
+    this.#world.network.cutCable(cable, "both");
+  }
+
+  pass(us: number): void {
+    beat();
+    this.#world.runFor(us);
+    const { violation } = this.#world;
+    if (violation !== null) throw new Error(`"${violation.invariant}" does not hold: ${violation.detail}`);
+  }
+
+  /** The reply is `undefined` if the board closes the connection. */
+  #open(board: string): Connection {
+    const parser = new ReplyParser();
+    let receive: Parameters<Connection>[1] = () => undefined;
+    const stream = this.#connect?.(board, board, {
+      received(bytes) {
+        for (const reply of parser.add(bytes)) receive(reply);
+      },
+      closed: () => receive(undefined),
+    });
+    return (request, onReply) => {
+      receive = onReply;
+      stream?.write(encodeRequest(request));
+    };
+  }
+
+  /** The boards' own gateway in the mode `best-effort`, with the rule in the place of `lagMax`. */
+  #gatewayWith(createRule: (board: string) => Rule): ServiceGateway {
+    return {
+      protocol: redis.name,
+      create: (host) => {
+        const mayAnswer = createRule(host.board);
+        /** The key of each change under this board's token, by its number. */
+        const keys = new Map<number, Write["key"]>();
+        const isWithinLag = (change: number, logged: number): boolean => {
+          const key = keys.get(change);
+          return key === undefined || mayAnswer({ key, uncopied: Math.max(0, change - logged) });
+        };
+        return createGateway(
+          host,
+          { ...cacheDefaults, mode: "best-effort", lagMax: "none" },
+          {
+            rules: { ...redisRules, isWithinLag },
+            observer: {
+              elected: () => {
+                this.leader = host.board;
+              },
+              executed({ requests, ownChanges, changes }) {
+                const key = requests[0]?.[1];
+                if (ownChanges > 0 && (key === "visits" || key === "orders")) keys.set(changes, key);
+              },
+            },
+          },
+        );
+      },
+    };
+  }
+}

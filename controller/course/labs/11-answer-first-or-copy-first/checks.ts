@@ -1,0 +1,196 @@
+/** Checks for the rule by which the cache's leader answers: what a cut loses, and how long clients wait. */
+
+import type { Json } from "../../../../device/json.ts";
+import { createRandom } from "../../../../device/random.ts";
+import { count, grouped, seconds } from "../../../base/words.ts";
+import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
+import { type Check, type Failure, firstFailure, plainStory } from "../../check.ts";
+import type { Learner } from "../../learner.ts";
+import { Caller } from "../../scenes/caller.ts";
+import { readBoolean } from "../../scenes/results.ts";
+import { recordingOf } from "../../scenes/tracing.ts";
+import { lined, type Recording, sidesWithout } from "../../trace/recording.ts";
+import {
+  roundUs,
+  runReference,
+  runShop,
+  type Sent,
+  type ShopCase,
+  type ShopRun,
+  type StoppedRun,
+} from "./cache-shop.ts";
+
+const lostMax = 20;
+/** Above the way to the leader and back, and below the time of a copy. */
+const waitUsMax = 3_000;
+const visitsMax = 15;
+
+const usual: ShopCase = { seed: 1, visits: visitsMax, roundsBefore: 4, roundsAfter: 25 };
+
+const cases: readonly ShopCase[] = [
+  // The first write after the cut is an order.
+  usual,
+  // The cut is late, and the first order is 24 visits away.
+  { seed: 2, visits: 8, roundsBefore: 29, roundsAfter: 6 },
+  // The load goes on until n1 has stepped down, which outlasts a rule that stops waiting.
+  { ...usual, roundsAfter: 60 },
+];
+
+/** Each returns what is wrong with a run, or `null`. */
+const judges = {
+  "few-lost"({ sent, lost }: ShopRun) {
+    const waiting = sent.find(({ isBeforeCut, value }) => isBeforeCut && value === 0);
+    if (waiting !== undefined) return `A write to "${waiting.key}" never gets an answer, although it has been copied.`;
+    if (lost.length <= lostMax) return null;
+    return `${grouped(lost.length)} answered writes are gone: only n1 had them. The shop can afford to lose ${lostMax}.`;
+  },
+  "quick-answers"({ sent }: ShopRun) {
+    if (waitUsOf(sent) <= waitUsMax) return null;
+    const visits = visitsBeforeCut(sent);
+    const slow = visits.filter((each) => each.waitUs > waitUsMax).length;
+    const which = slow > 0.9 * visits.length ? "Nearly all" : `${slow} of ${visits.length}`;
+    return `${which} visits before the cut waited for a copy, and took more than ${waitUsMax / 1_000} ms. Only 1 visit in 10 may be that slow.`;
+  },
+  "no-lost-order"({ lost }: ShopRun) {
+    const orders = ordersIn(lost);
+    if (orders === 0) return null;
+    return `${count(orders, "answered order")} ${orders === 1 ? "is" : "are"} gone: n1 did not wait for a copy.`;
+  },
+};
+
+/** The check of one promise. */
+export function cacheCheck(promise: keyof typeof judges): Check {
+  const repeat = (learner: Learner, again: Json): Failure | null => {
+    const shopCase = again as ShopCase;
+    const recording = recordingOf(learner, ["n1", "n2", "n3"]);
+    const run = runOf(learner, shopCase);
+    if ("stop" in run) return failureOfStop(recording, shopCase, run);
+    if (recording !== undefined) record(recording, shopCase, run);
+    const problem = judges[promise](run);
+    if (problem === null) return null;
+    const story = plainStory(storyOf(shopCase, run));
+    return { problem, found: "the same case as before", ...tableOf(shopCase, run), story, recording, again };
+  };
+  return {
+    repeat,
+    usualCase: usual,
+    runAgain: (learner, again) => runRule(learner, again as ShopCase),
+    search(learner) {
+      const failed = firstFailure(cases, "case", (each) => repeat(learner, each));
+      if (failed !== null) return failed;
+      const run = runOf(learner, usual);
+      const table = promise === "no-lost-order" && "lost" in run ? tableOf(usual, run) : {};
+      return { summary: `holds in all ${count(cases.length, "case")}`, ...table, failure: null };
+    },
+    trySeed(learner, seed) {
+      const random = createRandom(seed);
+      const visits = random.between(1, visitsMax + 1);
+      return repeat(learner, { seed, visits, roundsBefore: random.between(2, 12), roundsAfter: random.between(1, 20) });
+    },
+  };
+}
+
+/** The latest runs of each learner's code, by their case: all promises are judged on the same runs. */
+const latestRuns = new WeakMap<Learner, Map<string, ShopRun | StoppedRun>>();
+
+function runOf(learner: Learner, shopCase: ShopCase): ShopRun | StoppedRun {
+  const runs = latestRuns.get(learner) ?? new Map<string, ShopRun | StoppedRun>();
+  const name = JSON.stringify(shopCase);
+  const run = runs.get(name) ?? runRule(learner, shopCase);
+  if (runs.size > cases.length) runs.clear();
+  latestRuns.set(learner, runs.set(name, run));
+  return run;
+}
+
+function runRule(learner: Learner, shopCase: ShopCase): ShopRun | StoppedRun {
+  learner.journal.clear();
+  return runShop((board) => new Caller(learner, board).exported("mayAnswer", readBoolean), shopCase);
+}
+
+function failureOfStop(recording: Recording | undefined, again: ShopCase, { sent, stop }: StoppedRun): Failure {
+  const isCut = sent.some(({ isBeforeCut }) => !isBeforeCut);
+  const writes = count(sent.length, "write");
+  const load = loadText(again.visits);
+  const progress = `${isCut ? "n1's cable is cut. " : ""}The shop has sent ${writes} so far.`;
+  const story = [...plainStory([load, progress])];
+  recording?.set("shop");
+  recording?.tell(load);
+  if (recording !== undefined && isCut) recording.sides = sidesWithout(["n1"]);
+  recording?.tell(progress, [{ from: "shop", to: "n1", label: writes }]);
+  const problem = stop.end({ story, recording });
+  return { problem, found: "the same case as before", picture: [], story, recording, again };
+}
+
+function loadText(visits: number): string {
+  return `n1 leads the cache. Every ${roundUs / 1_000} ms, the shop sends it ${count(visits, "visit")}, and sometimes an order.`;
+}
+
+function storyOf({ visits, roundsAfter }: ShopCase, { sent, successor }: ShopRun): readonly string[] {
+  const afterCut = sent.filter(({ isBeforeCut }) => !isBeforeCut);
+  const answered = afterCut.filter(({ value }) => value > 0).length;
+  return [
+    loadText(visits),
+    `n1's cable is cut. In the next ${seconds(roundsAfter * roundUs)}, it gets ${count(afterCut.length, "write")}, and answers ${answered}.`,
+    `${successor} takes over, with the writes that were copied before the cut.`,
+  ];
+}
+
+/** Shows the writes before the cut as one message, and those after it as another. */
+function record(recording: Recording, shopCase: ShopCase, run: ShopRun): void {
+  const [begins = "", cut = "", takeover = ""] = storyOf(shopCase, run);
+  const copied = run.sent.filter(({ isBeforeCut }) => isBeforeCut);
+  const isAnswered = ({ value }: Sent) => value > 0;
+  for (const [text, all] of [
+    [begins, copied],
+    [cut, run.sent],
+  ] as const) {
+    const writes = all === copied ? all : all.slice(copied.length);
+    if (all !== copied) recording.sides = sidesWithout(["n1"]);
+    recording.set("n1", { look: "strong", ...lined(`got ${count(all.length, "write")}`) });
+    recording.tell(text, [{ from: "shop", to: "n1", label: count(writes.length, "write") }]);
+    for (const to of ["n2", "n3"]) {
+      recording.set(to, lined(`has ${count(copied.length, "write")}`));
+      recording.pass({ from: "n1", to, label: "copies", ...(all !== copied && { loss: "cut" }) });
+    }
+    const answers = writes.filter(isAnswered).length;
+    recording.set("shop", lined(count(all.filter(isAnswered).length, "answer")));
+    if (answers > 0) recording.pass({ from: "n1", to: "shop", label: count(answers, "answer") });
+  }
+  recording.set("n1", { look: "plain" });
+  recording.set(run.successor, { look: "strong" });
+  recording.tell(takeover);
+}
+
+/** The figures of a run, below those of the two simple rules in the same case. */
+function tableOf(shopCase: ShopCase, own: ShopRun): Pictured {
+  const runs = [
+    ["answer first", runReference(() => true, shopCase)],
+    ["copy first", runReference((write) => write.uncopied === 0, shopCase)],
+    ["your rule", own],
+  ] as const;
+  const rows = runs.map(([name, { sent, lost }]) => [
+    name,
+    `${lost.length}`,
+    `${ordersIn(lost)}`,
+    milliseconds(waitUsOf(sent)),
+  ]);
+  return pictured({ kind: "table", headings: ["rule", "lost writes", "lost orders", "9 of 10 visits within"], rows });
+}
+
+function visitsBeforeCut(sent: readonly Sent[]): readonly Sent[] {
+  return sent.filter(({ key, isBeforeCut }) => key === "visits" && isBeforeCut);
+}
+
+/** The time within which 9 of 10 visits before the cut were answered. */
+function waitUsOf(sent: readonly Sent[]): number {
+  const waitsUs = visitsBeforeCut(sent).map(({ waitUs }) => waitUs);
+  return waitsUs.sort((one, other) => one - other)[Math.ceil(0.9 * waitsUs.length) - 1] ?? 0;
+}
+
+function ordersIn(writes: readonly Sent[]): number {
+  return writes.filter(({ key }) => key === "orders").length;
+}
+
+function milliseconds(us: number): string {
+  return Number.isFinite(us) ? `${(us / 1_000).toFixed(1)} ms` : "never";
+}

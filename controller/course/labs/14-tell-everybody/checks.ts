@@ -1,0 +1,187 @@
+/** Checks for a broadcast function: a client sends a message to one node, which must pass it on to all nodes. */
+
+import type { Json } from "../../../../device/json.ts";
+import type { Handlers, Node, Program } from "../../../../device/node/index.ts";
+import type { Random } from "../../../../device/random.ts";
+import type { SmallCase } from "../../../../sim/nodes/surprises.ts";
+import { count, listed } from "../../../base/words.ts";
+import type { BroadcastPromise } from "../../../check/workloads/orders.ts";
+import type { Check } from "../../check.ts";
+import { functionOf, type Learner } from "../../learner.ts";
+import { handlersFrom, learnersProgram, withHidden } from "../../learners-program.ts";
+import { broadcastOffers } from "../../play/small-rules.ts";
+import { Delivery, placeOfDelivery } from "../../scenes/delivery.ts";
+import { type LongCase, sizesUpTo, withFirstSeeds, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
+import { boardsOf } from "../../scenes/scene.ts";
+import { ScriptedRun } from "../../scenes/scripted-run.ts";
+import { surpriseCheck } from "../../scenes/surprise-check.ts";
+import { broadcastCase, broadcastJudge } from "./broadcast-cases.ts";
+import { broadcastNarrator } from "./broadcast-narrator.ts";
+
+/** What the learner writes: `deliver` shows a message to the clients of this node. */
+type CreateHandlers = (node: Node, deliver: (message: Json) => void) => unknown;
+
+const view = { type: "read" };
+
+/** The check of one promise. Messages can be late, and are lost only if their sender dies. */
+export function broadcastCheck(promise: BroadcastPromise): Check {
+  const small = surpriseCheck({
+    program: programOf,
+    cases: [
+      { ...broadcastCase(promise), surprises: ["late", "dies"], surprisesMax: 3 },
+      { ...caseOf(3, ["n1", "n1", "n2"]), surprisesMax: 1 },
+      // Of three nodes, any two are a majority.
+      { ...caseOf(5, ["n1"]), surprises: ["dies"], surprisesMax: 2 },
+      { ...caseOf(4, ["n1"]), surprisesMax: 1 },
+    ],
+    draw: drawCase,
+    judge: broadcastJudge(promise),
+    byHand: {
+      requestsAt: broadcastOffers,
+      // No message is missing at a dead node, so this leaves only invented and repeated ones.
+      judge: (run, isOver) => broadcastJudge(promise)(isOver ? run : { ...run, dead: new Set(run.views.keys()) }),
+    },
+    patienceMs: 20_000,
+    narrator: broadcastNarrator,
+    placeOfView: placeOfDelivery,
+  });
+  // Without a death, the later promises add nothing to the first.
+  const long = promise === "best-effort" ? [oldCopies, relay(promise), deadMinority, unusualTexts] : [relay(promise)];
+  if (promise === "uniform") long.push(lonelyMinority);
+  return withFirstSeeds(withLongCases(small, long), 30);
+}
+
+const clusterSizes = [3, 4, 5, 6, 7, 8, 12, 27];
+const minorityOf = (ids: readonly string[]) => ids.slice(0, Math.ceil(ids.length / 2) - 1);
+
+/** Fails if a node waits for more than a majority, or for a certain node. */
+const deadMinority: LongCase = {
+  sizes: clusterSizes,
+  run(learner, nodes) {
+    const ids = boardsOf(nodes);
+    const dead = minorityOf(ids);
+    const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+    for (const id of dead) run.kill(id);
+    run.request(`n${nodes}`, { type: "broadcast", message: "A" });
+    endDelays(run, ids.slice(dead.length), 1);
+    return run.finding(broadcastJudge("best-effort"), [
+      `There are ${nodes} nodes. A minority is dead: ${listed(dead)}.`,
+      `A person at n${nodes} writes "A".`,
+    ]);
+  },
+};
+
+/** Fails if a node delivers what only a minority has, at once or after a timeout. */
+const lonelyMinority: LongCase = {
+  sizes: clusterSizes,
+  run(learner, nodes) {
+    const ids = boardsOf(nodes);
+    const few = minorityOf(ids);
+    const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+    run.isLate = ({ src, dest }) => few.includes(src) && !few.includes(dest);
+    run.request("n1", { type: "broadcast", message: "A" });
+    run.passYear();
+    for (const id of few) run.kill(id);
+    return run.finding(broadcastJudge("uniform"), [
+      `There are ${nodes} nodes. A person at n1 writes "A".`,
+      `For a year, copies reach only ${listed(few)}. All others are late.`,
+      "This minority dies, and its late copies are lost.",
+    ]);
+  },
+};
+
+const unusualTexts = withUnusualTexts((learner, one, other) => {
+  // A published right answer counts copies in a plain object, and must still pass.
+  if (one in Object.prototype) return null;
+  const ids = boardsOf(3);
+  const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+  for (const message of [one, other]) run.request("n1", { type: "broadcast", message });
+  endDelays(run, ids, 2);
+  return run.finding(broadcastJudge("best-effort"), [`A person at n1 writes "${one}", and then "${other}".`]);
+});
+
+/** Copies arrive when nodes with a bounded memory have forgotten their messages. */
+const oldCopies: LongCase = {
+  sizes: sizesUpTo(1_100),
+  run(learner, messages) {
+    const ids = boardsOf(3);
+    const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+    run.isLate = ({ src, dest }) => src === "n3" || dest === "n1";
+    for (let number = 1; number <= messages; number += 1) run.send("n1", { type: "broadcast", message: `${number}` });
+    run.settle();
+    run.passYear();
+    endDelays(run, ids, messages);
+    return run.finding(broadcastJudge("best-effort"), [
+      `People at n1 write ${count(messages, "message")}, from "1" to "${messages}".`,
+      "All messages from n3 are late, and so are all messages to n1.",
+      "After a year, the late copies arrive.",
+    ]);
+  },
+};
+
+/**
+ * A message passes through a row of nodes, which is longer than a bound on how often it is forwarded. The row is a
+ * minority. It dies, unless the promise needs a sender that survives.
+ */
+function relay(promise: BroadcastPromise): LongCase {
+  const dies = promise !== "best-effort";
+  return {
+    sizes: Array.from({ length: 10 }, (_, place) => place + 3),
+    run(learner, hops) {
+      const ids = boardsOf(2 * hops + 3);
+      const row = ids.slice(0, hops);
+      const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+      const slow = dies ? row : row.slice(0, -1);
+      run.isLate = ({ src, dest }) => slow.includes(src) && dest !== ids[ids.indexOf(src) + 1];
+      run.request("n1", { type: "broadcast", message: "A" });
+      if (dies) for (const id of row) run.kill(id);
+      endDelays(run, dies ? ids.slice(hops) : ids, 1);
+      return run.finding(broadcastJudge(promise), [
+        `There are ${ids.length} nodes. A person at n1 writes "A".`,
+        `"A" goes from n1 to n2, from n2 to n3, and so on up to n${slow.length + 1}. The other copies on this way are late.`,
+        dies ? `n1 to n${hops} die, and their late copies are lost.` : "The late copies arrive.",
+      ]);
+    },
+  };
+}
+
+/** Lets all messages arrive, and waits until these nodes have delivered as many as people wrote. */
+function endDelays(run: ScriptedRun, survivors: readonly string[], messages: number): void {
+  run.isLate = () => false;
+  run.release();
+  run.waitFor(() => survivors.every((id) => run.viewOf(id)["messages"]?.length >= messages));
+}
+
+function programOf(learner: Learner, isShown: boolean): Program {
+  return learnersProgram(learner, (node) => startNode(learner, node, isShown), isShown);
+}
+
+function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
+  const { deliver, read } = new Delivery(learner, isShown);
+  const handlers = handlersFrom(functionOf<CreateHandlers>(learner, "default")(node, deliver), ["broadcast"]);
+  const broadcast: Handlers[string] = (body, request) => {
+    handlers["broadcast"]?.(body, request);
+    return {};
+  };
+  return withHidden({ ...handlers, broadcast }, "read", read);
+}
+
+/** Up to five nodes, and up to three messages from any of them. */
+function drawCase(random: Random): SmallCase {
+  const nodes = random.between(3, 6);
+  return caseOf(
+    nodes,
+    Array.from({ length: random.between(1, 4) }, () => random.pick(boardsOf(nodes))),
+  );
+}
+
+/** Each sender has a message of its own. All are sent at once. */
+function caseOf(nodes: number, senders: readonly string[]): SmallCase {
+  return {
+    ids: boardsOf(nodes),
+    clients: senders.map((node, place) => [{ node, body: { type: "broadcast", message: "ABC".charAt(place) } }]),
+    surprises: ["late", "dies"],
+    view,
+    settleMs: 300,
+  };
+}

@@ -1,0 +1,43 @@
+/** Lab 15: nodes that stamp their messages with the learner's clock. */
+
+import type { Program } from "../../../../device/node/index.ts";
+import { hostOf } from "../../../../sim/nodes/node-host.ts";
+import type { Learner } from "../../learner.ts";
+import { sendOffers } from "../../play/exchanges.ts";
+import type { Rules } from "../../play/rules.ts";
+import { boardsOf } from "../../scenes/scene.ts";
+import type { Play } from "../../trace/play.ts";
+import { lined } from "../../trace/recording.ts";
+import type { StampedEvent } from "./clock-runs.ts";
+import { type ClockName, Clocks, stampText } from "./clocks.ts";
+
+/** The rules of one run. `given` is the number of all nodes, of which only `ids` act. */
+export function clockRules(learner: Learner, name: ClockName, { ids, given }: Play): Rules {
+  const clocks = new Clocks(learner, name, boardsOf(Number(given)));
+  const sendings: StampedEvent[] = [];
+  const program: Program = (node) => {
+    clocks.start(node.id);
+    return {
+      send({ to }) {
+        const sent = clocks.stamp(node.id);
+        node.send(to, { type: "message", id: sendings.push(sent), timestamp: sent.stamp });
+        node.save({ timestamp: sent.stamp });
+      },
+      message({ id }) {
+        node.save({ timestamp: clocks.stamp(node.id, sendings[id - 1]).stamp });
+      },
+    };
+  };
+  return {
+    start: hostOf(program),
+    client: "person",
+    cardOf: (world, id) => lined("latest timestamp", stampText(Object(world.savedBy(id)).timestamp ?? "none")),
+    labelOf: ({ type, to, timestamp }) => (type === "send" ? `send to ${to}` : stampText(timestamp)),
+    requestsAt: (node) => sendOffers(node, ids),
+    allows: () => false,
+    review({ world }) {
+      const problem = world.hasFailed ? null : clocks.judge();
+      return problem === null ? null : { problem, atUs: world.nowUs, evidence: [] };
+    },
+  };
+}

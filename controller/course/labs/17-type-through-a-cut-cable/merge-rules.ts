@@ -1,0 +1,96 @@
+/** Lab 17: nodes that each hold a copy of the learner's data type, and send it on request. */
+
+import type { Body, Program } from "../../../../device/node/index.ts";
+import { hostOf } from "../../../../sim/nodes/node-host.ts";
+import type { Learner } from "../../learner.ts";
+import { askToSend, movesOf, sendOffers } from "../../play/exchanges.ts";
+import type { Offer, PlayedRun, Rules } from "../../play/rules.ts";
+import { orStop, Stop } from "../../scenes/caller.ts";
+import { boardsOf } from "../../scenes/scene.ts";
+import type { Play } from "../../trace/play.ts";
+import { lined } from "../../trace/recording.ts";
+import * as copies from "./merge-run.ts";
+
+/** The rules of one run. `given` is the number of all nodes, of which only `ids` act. */
+export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given }: Play): Rules {
+  const { journal } = learner;
+  const pairs = new Map<string, copies.Pair>();
+  const shownAt = (id: string) => pairs.get(id)?.value ?? "";
+  const sendings: copies.Sent[] = [];
+  let problem: string | null = null;
+
+  const program: Program = (node) => {
+    const pair = copies.createPair(learner, name, node.id, boardsOf(Number(given)));
+    pairs.set(node.id, pair);
+    problem ??= copies.problemOfNew(name, pair);
+
+    function take(step: copies.Step, sender?: copies.Sent): void {
+      const before = pair.value;
+      copies.apply(pair, step, sender);
+      problem ??= copies.problemOf(pair, before, sender, step);
+    }
+
+    /** The check does not make this call, so neither its prints nor its failure belong to the run. */
+    function showState(): void {
+      journal.isMuted = true;
+      const state = orStop(pair.copy.state);
+      journal.isMuted = false;
+      if (!(state instanceof Stop)) node.save(state);
+    }
+
+    showState();
+    return {
+      edit({ action }) {
+        const step: copies.Step = [node.id, ...(action as copies.Action)];
+        if (copies.isPossible(step, pair.value)) take(step);
+        else journal.recording?.tell("This edit is not possible this time.");
+        node.save(pair.copy.state());
+      },
+      send({ to }) {
+        const sent = copies.sentBy(pair);
+        node.send(to, { type: "copy", id: sendings.push(sent), state: sent.state });
+      },
+      copy({ id }, { src }) {
+        take([node.id, "merge", src], sendings[id - 1]);
+        showState();
+      },
+    };
+  };
+  return {
+    start: hostOf(program),
+    client: "person",
+    cardOf: (_world, id) => lined(`shows ${copies.textOf(shownAt(id))}`),
+    labelOf,
+    requestsAt: (node, run) => [...sendOffers(node, ids), ...editOffers(name, shownAt(node), run)],
+    judge: () => problem,
+    allows: () => false,
+    allowsRepeats: true,
+  };
+}
+
+/** An ordinary run: two nodes edit at the same time, and then all receive their copies. */
+export function usualMerge(name: copies.TypeName): Omit<Play, "seed"> {
+  const ids = boardsOf(3);
+  const editors = ids.slice(0, 2);
+  const edits = editors.flatMap((node, at) =>
+    copies.types[name].actionsAt("", at).map((action) => ({ node, body: copies.editRequest(action) })),
+  );
+  const sendings = editors.flatMap((node) => ids.filter((id) => id !== node).map((to) => askToSend(node, to)));
+  return { ids, given: ids.length, moves: [...movesOf(ids, "copy", [...edits, ...sendings]), { kind: "run" }] };
+}
+
+/** The model of a text cannot tell equal letters apart. So each edit has a new letter, and none follows a repeated one. */
+function editOffers(name: copies.TypeName, shown: copies.Value, { calls }: PlayedRun): readonly Offer[] {
+  const typed = calls.flatMap(({ body }) => body["action"]?.[2] ?? []);
+  const unused = [...copies.alphabet].findIndex((letter) => !typed.includes(letter));
+  if (unused < 0 || new Set(typed).size < typed.length) return [];
+  const requests = copies.types[name].actionsAt(shown, unused).map(copies.editRequest);
+  return requests.map((body) => ({ label: labelOf(body), body }));
+}
+
+function labelOf({ type, to, action }: Body): string {
+  if (type !== "edit") return type === "send" ? `send to ${to}` : "copy";
+  const [method, position, letter] = action;
+  if (typeof position !== "number") return action.join(" ");
+  return method === "insert" ? `insert ${letter} at ${position}` : `remove at ${position}`;
+}

@@ -1,0 +1,387 @@
+/** Runs a learner's copies of a data type beside correct ones, and compares them after each step. */
+
+import { growOnlyCounter, observedRemoveSet } from "../../../../device/algorithms/crdt/index.ts";
+import type { Json } from "../../../../device/json.ts";
+import { type Body, type Node, startProgram, type Turns } from "../../../../device/node/index.ts";
+import { shortened } from "../../../base/words.ts";
+import type { EventsFigure, FigureEvent } from "../../../experiment/report/figure.ts";
+import type { Failure, Sentence } from "../../check.ts";
+import { beat } from "../../judge/pulse.ts";
+import { copyFromLearner, type Learner } from "../../learner.ts";
+import { askToSend, type Exchange, movesOf } from "../../play/exchanges.ts";
+import { Caller, orStop, problemOfRun, Stop } from "../../scenes/caller.ts";
+import { ignoreResult, numberReader, type Reader, readItems, readJson, wrongResult } from "../../scenes/results.ts";
+import { boardsOf } from "../../scenes/scene.ts";
+import type { Counter, List, Mergeable } from "../../types.ts";
+
+/** A person calls a method at a node, or `merge` with the name of the node whose copy arrives. */
+export type Step = readonly [node: string, method: string, ...given: (string | number)[]];
+
+/** A step without its node. */
+export type Action = readonly [method: string, ...given: (string | number)[]];
+
+/** What a copy shows. */
+export type Value = number | string | readonly string[];
+type Copy = Mergeable & { readonly value: () => Value };
+
+/** A data type that learners implement, with its reference model. */
+type DataType = {
+  readonly methods: readonly string[];
+  readonly readValue: Reader<Value>;
+  /** Creates a correct copy. It takes the same steps as the learner's, with the node's previous value appended. */
+  readonly create: (id: string) => Copy;
+  /** The actions possible at a node that shows `value`. `number` is the step's number. */
+  readonly actionsAt: (value: Value, number: number) => readonly Action[];
+  readonly describe: (step: Step) => string;
+  /** Cases that `actionsAt` cannot produce. */
+  readonly examples?: readonly (readonly Step[])[];
+  /** For the long case: what a value consists of, how to add the `number`th of them, and how to remove it again. */
+  readonly unit: string;
+  readonly addition: (number: number) => Action;
+  readonly removal?: (number: number) => Action;
+};
+
+export type TypeName = "counter" | "list" | "text";
+
+/** A different letter for each step of a run. Some are popular separators. */
+export const alphabet = "abcdefghijkl 0:,|-AB.#mnopqrstuvwxyz";
+export const letterOf = (number: number) => alphabet.charAt(number % alphabet.length);
+
+export const types: Record<TypeName, DataType> = {
+  counter: {
+    methods: ["add"],
+    // NaN comes from an earlier step, which the story shows.
+    readValue: numberReader("a number", () => true),
+    create(id) {
+      const counter = growOnlyCounter(id);
+      return { ...counter, add: () => counter.add(1) } satisfies Counter;
+    },
+    actionsAt: () => [["add"]],
+    describe: ([node]) => `A person clicks at ${node}`,
+    unit: "click",
+    addition: () => ["add"],
+  },
+  list: {
+    methods: ["add", "remove"],
+    readValue(result, name) {
+      const items = readItems(result, name);
+      if (typeof result !== "string" && items.every((item) => typeof item === "string")) return items;
+      throw wrongResult(name, result, "a list of strings");
+    },
+    create(id) {
+      const set = observedRemoveSet(id);
+      return { ...set, value: () => set.value().map(String) } satisfies List;
+    },
+    actionsAt(value) {
+      const removes = (Array.isArray(value) ? value : []).map((item): Action => ["remove", item]);
+      // A second item makes a difference only beside the first one.
+      return removes.length === 0 ? [["add", "milk"]] : [["add", "milk"], ["add", "tea"], ...removes];
+    },
+    describe: ([node, method, item]) => `A person at ${node} ${method}s ${textOf([String(item)])}`,
+    unit: "item",
+    addition: (number) => ["add", `item${number}`],
+    removal: (number) => ["remove", `item${number}`],
+  },
+  text: {
+    methods: ["insert", "remove"],
+    readValue(result, name) {
+      if (typeof result === "string") return result;
+      throw wrongResult(name, result, "a string");
+    },
+    // The model is a bag of letters: letters that two people type at the same position may end up in either order.
+    create(id) {
+      const letters = observedRemoveSet(id);
+      const present = () => letters.value().map(String);
+      let typed = 0;
+      return {
+        ...letters,
+        value: () => present().map((each) => each.charAt(0)),
+        insert: (_position: number, letter: string) => letters.add(`${letter} ${id} ${typed++}`),
+        remove: (position: number, shown: string) =>
+          letters.remove(present().find((each) => each[0] === shown[position]) ?? ""),
+      };
+    },
+    actionsAt(value, number) {
+      const positions = Array.from(String(value), (_, position) => position);
+      const letter = letterOf(number);
+      const inserts = [...positions, positions.length].map((position): Action => ["insert", position, letter]);
+      return [...inserts, ...positions.map((position): Action => ["remove", position])];
+    },
+    describe: ([node, method, position, letter]) =>
+      method === "insert"
+        ? `A person at ${node} types "${letter}" at position ${position}`
+        : `A person at ${node} deletes the letter at position ${position}`,
+    examples: [
+      [
+        ["n1", "insert", 0, "a"],
+        ["n1", "insert", 1, "a"],
+        ["n1", "remove", 0],
+      ],
+      [
+        ["n1", "insert", 0, "a"],
+        ["n2", "insert", 0, "a"],
+      ],
+      [
+        ["n1", "insert", 0, "a"],
+        ["n1", "remove", 0],
+        ["n1", "insert", 0, "a"],
+        ["n1", "insert", 0, "a"],
+      ],
+      // A word of 20 letters, typed between two others.
+      Array.from({ length: 22 }, (_, at): Step => ["n1", "insert", Math.max(0, at - 1), letterOf(at)]),
+    ],
+    unit: "letter",
+    // Each round of letters fills the gaps of the one before, because numbers run out if all are typed at one place.
+    addition: (number) => ["insert", 2 * (number - 2 ** (31 - Math.clz32(number))), letterOf(number)],
+    removal: () => ["remove", 0],
+  },
+};
+
+/** `other` receives the copy of `one`, and then the other way round. */
+export function exchange(one: Pair, other: Pair): void {
+  beat();
+  other.copy.merge(one.copy.state());
+  one.copy.merge(other.copy.state());
+}
+
+export type Run = {
+  readonly problem: string | null;
+  readonly story: readonly Sentence[];
+  readonly figure: EventsFigure;
+  readonly play: Failure["play"];
+  /** The steps that were possible after the last one. */
+  readonly next: readonly Step[];
+};
+
+/** The learner's copy. Its functions throw a `Stop` if the code fails. */
+type LearnersCopy = Copy & {
+  edit(method: string, given: readonly Json[]): void;
+  /** Advances the node's clock to `nowMs`, and runs its timers. */
+  advance(nowMs: number): void;
+};
+
+/** A node with the learner's copy and a correct one. */
+export type Pair = { readonly node: Node; readonly copy: LearnersCopy; readonly model: Copy; value: Value };
+
+/**
+ * Takes the steps that `choose` returns, until it returns `undefined`. Then the cables are healed, and each node
+ * receives every other node's copy twice, and then, late, each earlier state of it.
+ * Stops at the first step after which a node shows a wrong value.
+ */
+export function runSteps(
+  learner: Learner,
+  name: TypeName,
+  nodes: number,
+  choose: (next: () => readonly Step[], place: number) => Step | undefined,
+): Run {
+  beat();
+  learner.journal.clear();
+  const type = types[name];
+  const all = boardsOf(nodes);
+  // Of many nodes, only the first two and the last two act, which keeps a story short.
+  const ids = all.filter((_, place) => place < 2 || place >= nodes - 2);
+  const pairs = new Map<string, Pair>();
+  const events: FigureEvent[] = [];
+  const story: Sentence[] = [];
+  const taken: Exchange[] = [];
+
+  const next = () => {
+    const actions = [...pairs].flatMap(([id, { value }]) =>
+      type.actionsAt(value, story.length).map((action): Step => [id, ...action]),
+    );
+    return story.length === 0 ? actions : [...actions, ...exchanges(ids)];
+  };
+
+  /** The state after each edit. */
+  const earlier = new Map<Sent, Exchange>();
+
+  function take(step: Step, late?: Sent): string | null {
+    const [id, method, ...given] = step;
+    const pair = pairs.get(id);
+    if (pair === undefined) throw new RangeError(`There is no node ${id}.`);
+    const before = pair.value;
+    const other = method === "merge" ? pairs.get(String(given[0])) : undefined;
+    const asking = other ? askToSend(other.node.id, id) : { node: id, body: editRequest([method, ...given]) };
+    // An old copy has been on its way since its edit.
+    const edit = late && earlier.get(late);
+    taken.splice(edit ? taken.indexOf(edit) + 1 : taken.length, 0, asking);
+    if (other) taken.push({ arrivalOf: asking });
+    const sender = late ?? (other && sentBy(other));
+    const event = sender ? `${id} receives ${late ? "an old" : "the"} copy of ${sender.from}` : type.describe(step);
+    const note = (text: string) => story.push({ text, place: null });
+    const stop = orStop(() => apply(pair, step, sender));
+    if (stop instanceof Stop) {
+      note(`${event}.`);
+      throw stop;
+    }
+    const shown = textOf(pair.value);
+    events.push({ node: id, mark: sender === undefined ? "●" : "▶", text: shown });
+    note(`${event}. It shows ${shown}.`);
+    if (sender === undefined) earlier.set(sentBy(pair), asking);
+    return problemOf(pair, before, sender, step);
+  }
+
+  let possible: readonly Step[] = [];
+  const problem = problemOfRun({ story }, () => {
+    for (const id of ids) pairs.set(id, createPair(learner, name, id, all));
+    for (const [id, pair] of pairs) {
+      const problem = problemOfNew(name, pair);
+      if (problem === null) continue;
+      story.push({ text: `${id} starts. It shows ${textOf(pair.value)}.`, place: null });
+      return problem;
+    }
+    for (let step = choose(next, 0); step !== undefined; step = choose(next, story.length)) {
+      if (!isPossible(step, pairs.get(step[0])?.value ?? "")) return null;
+      const problem = take(step);
+      if (problem !== null) return problem;
+    }
+    possible = next();
+    const current = story.length === 0 ? [] : exchanges(ids).map((step) => ({ step, late: undefined }));
+    const old = [...earlier.keys()].flatMap((late) =>
+      exchanges(ids)
+        .filter(([, , from]) => from === late.from)
+        .map((step) => ({ step, late })),
+    );
+    for (const { step, late } of [...current, ...current, ...old]) {
+      const problem = take(step, late);
+      if (problem !== null) return problem;
+    }
+    return null;
+  });
+  const play = learner.tracedLines && { ids, given: nodes, seed: 1, moves: movesOf(ids, "copy", taken) };
+  return { problem, story, play, figure: { kind: "events", nodes: ids, events }, next: possible };
+}
+
+/** Takes a step on the learner's copy and on the correct one. */
+export function apply(pair: Pair, [, method, ...given]: Step, sender: Sent | undefined): void {
+  const { copy, model } = pair;
+  if (sender === undefined) {
+    copy.edit(method, given);
+    Reflect.apply(Reflect.get(model, method), model, [...given, pair.value]);
+  } else {
+    copy.merge(sender.state);
+    model.merge(sender.modelState);
+  }
+  pair.value = copy.value();
+}
+
+/** An edit as a person's request to a node. */
+export function editRequest(action: Action): Body {
+  return { type: "edit", action };
+}
+
+/** What is wrong with a copy that has just started, or `null`. */
+export function problemOfNew(name: TypeName, { node, value }: Pair): string | null {
+  if (sizeOf(value) === 0) return null;
+  return `${node.id} shows ${textOf(value)}, although a new copy has no ${types[name].unit}s.`;
+}
+
+/** Whether a node that shows `value` has the position or item that a step needs, after other steps were left out. */
+export function isPossible([, method, subject]: Step, value: Value): boolean {
+  if (typeof subject === "number") return subject < sizeOf(value) + (method === "insert" ? 1 : 0);
+  return method !== "remove" || (Array.isArray(value) && value.includes(subject));
+}
+
+export function edited(text: string, [, method, position, letter = ""]: Step): string {
+  return [...text].toSpliced(Number(position), method === "remove" ? 1 : 0, String(letter)).join("");
+}
+
+/** What a node sends to the others, and what it shows at that time. */
+export type Sent = { readonly from: string; readonly state: Json; readonly modelState: Json; readonly value: Value };
+
+/** What a node would send now. */
+export function sentBy({ node, copy, model, value }: Pair): Sent {
+  return { from: node.id, state: copy.state(), modelState: copyFromLearner(model.state(), "state"), value };
+}
+
+/** Each node receives the copy of each other one. */
+function exchanges(ids: readonly string[]): readonly Step[] {
+  return ids.flatMap((from) => ids.filter((id) => id !== from).map((to): Step => [to, "merge", from]));
+}
+
+/** Starts a node. Throws a `Stop` if the learner's code fails. */
+export function createPair(learner: Learner, name: TypeName, id: string, ids: readonly string[]): Pair {
+  const { methods, create, readValue } = types[name];
+  const { node, turns } = startNode(id, ids);
+  const caller = new Caller(learner, id);
+  const { call } = caller.start(name, [node], [...methods, "value", "state", "merge"]);
+  const copy: LearnersCopy = {
+    value: () => call("value", [], readValue),
+    state: () => call("state", [], readState),
+    merge: (state) => call("merge", [state], ignoreResult),
+    edit: (method, given) => call(method, given, ignoreResult),
+    advance: (nowMs) =>
+      caller.step(
+        () => "runs its timers",
+        () => turns.turn(nowMs, null),
+      ),
+  };
+  return { node, copy, model: create(id), value: copy.value() };
+}
+
+const readState: Reader<Json> = (result, name) => {
+  if (result === undefined) throw wrongResult(name, result, "the data that `merge` gets at another node");
+  return readJson(result, name);
+};
+
+/** A node that receives no messages: its copies are exchanged here. */
+function startNode(id: string, ids: readonly string[]): { readonly node: Node; readonly turns: Turns } {
+  const started: Node[] = [];
+  const program = (node: Node) => {
+    started.push(node);
+    return {};
+  };
+  const turns = startProgram(program, { id, ids, saved: null, seed: id });
+  turns.turn(0, null);
+  const [node] = started;
+  if (node === undefined) throw new Error("The program has not started.");
+  return { node, turns };
+}
+
+/** What is wrong at a node after a step. `before` is its previous value; `sender` sent the copy that it merged. */
+export function problemOf(
+  { node: { id }, model, value }: Pair,
+  before: Value,
+  sender: Sent | undefined,
+  step: Step,
+): string | null {
+  const right = model.value();
+  if (contentOf(value) !== contentOf(right)) {
+    if (typeof value !== "string") return `${id} shows ${textOf(value)}, but ${textOf(right)} is right.`;
+    return `${id} shows ${textOf(value)}. It should have ${sizeOf(right) === 0 ? "no letters" : `these letters: ${textOf(right)}`}.`;
+  }
+  if (typeof value !== "string" || typeof before !== "string") return null;
+  if (sender === undefined) {
+    const expected = edited(before, step);
+    return value === expected ? null : `${id} shows ${textOf(value)}, but ${textOf(expected)} is right.`;
+  }
+  if (!isSameOrder(before, value)) return `${id} showed ${textOf(before)}, and now it shows ${textOf(value)}.`;
+  const other = String(sender.value);
+  return isSameOrder(other, value) ? null : `${sender.from} shows ${textOf(other)}, but ${id} shows ${textOf(value)}.`;
+}
+
+/** Whether the letters that both texts have are in the same order. A repeated letter counts once. */
+function isSameOrder(one: string, other: string): boolean {
+  const common = (text: string, within: string) =>
+    [...new Set(text)].filter((letter) => within.includes(letter)).join("");
+  return common(one, other) === common(other, one);
+}
+
+export function sizeOf(value: Value): number {
+  return typeof value === "number" ? value : value.length;
+}
+
+/** A value's contents, ignoring order. */
+function contentOf(value: Value): string {
+  return typeof value === "number" ? String(value) : JSON.stringify([...value].sort());
+}
+
+/** Long enough for the unusual texts, which are abbreviated later. */
+const shownLengthMax = 2_500;
+
+export function textOf(value: Value): string {
+  if (typeof value === "number") return String(value);
+  if (typeof value === "string") return `"${shortened(value, shownLengthMax)}"`;
+  const items = value.map((item) => (/^\w+$/.test(item) ? item : `"${item}"`));
+  return shortened(items.join(", "), shownLengthMax) || "nothing";
+}

@@ -1,0 +1,268 @@
+/** Checks against a node that lies: every lie is tried, the smallest first. */
+
+import { bestEffort } from "../../../../device/algorithms/broadcast/index.ts";
+import type { Json } from "../../../../device/json.ts";
+import type { Program } from "../../../../device/node/index.ts";
+import { createRandom, type Random } from "../../../../device/random.ts";
+import {
+  findLie,
+  type HonestViews,
+  hostsWithLiar,
+  type Lie,
+  type LyingCase,
+  viewsAfter,
+} from "../../../../sim/nodes/lies.ts";
+import { count } from "../../../base/words.ts";
+import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
+import { type Check, type Failure, plainStory } from "../../check.ts";
+import { beat } from "../../judge/pulse.ts";
+import { functionOf, type Learner, withFunctions } from "../../learner.ts";
+import { learnersProgram } from "../../learners-program.ts";
+import type { Rules } from "../../play/rules.ts";
+import { Delivery } from "../../scenes/delivery.ts";
+import {
+  findingOf,
+  type LongCase,
+  sizesUpTo,
+  withFirstSeeds,
+  withLongCases,
+  withUnusualTexts,
+} from "../../scenes/long-case.ts";
+import { cardOfView, worldRecordingOf } from "../../scenes/tracing.ts";
+import type { Play } from "../../trace/play.ts";
+import type { Looks } from "../../trace/world-recording.ts";
+import type { Note, Teller } from "../../types.ts";
+
+/** One entry per message that the liar may send to a node, listing its two possible contents. */
+function notesOf(kinds: readonly Note["kind"][]): readonly (readonly Json[])[] {
+  return kinds.map((kind) => ["A", "B"].map((message) => ({ kind, message })));
+}
+
+const ids = ["n1", "n2", "n3", "n4"];
+const allKinds: readonly Note["kind"][] = ["message", "echo", "ready"];
+
+/** The sender is honest, and another node lies. */
+function honestSender(message: string, messages: LyingCase["messages"]): LyingCase {
+  return { ids, liar: "n4", messages, request: { node: "n1", body: { type: "broadcast", message } } };
+}
+
+/** What the liar sends all nodes while n1 sends "B": it claims to be the sender, or repeats a note. */
+const boldLies = [["message"], ["echo", "echo", "echo"], ["ready", "ready", "ready"]].map((kinds): Lie => {
+  const notes = kinds.map((kind) => ({ kind, message: "A" }));
+  return new Map(["n1", "n2", "n3"].map((id) => [id, notes]));
+});
+
+/** One run is short, and few lies matter. */
+const liesPerSeed = 10;
+
+/** Checks that honest nodes never deliver different messages and, with `all`, that either all deliver or none. */
+export function lieCheck(all: boolean): Check {
+  // The first promise needs no third kind of note, and is tested twenty times faster without it.
+  const kinds: readonly Note["kind"][] = all ? allKinds : ["message", "echo"];
+  const lyingSender: LyingCase = { ids, liar: "n1", messages: notesOf(kinds) };
+  const judge = (lying: LyingCase, views: HonestViews) => judgeViews(lying, views, all);
+  function failureOfLie(learner: Learner, lying: LyingCase, lie: Lie, found: string): Failure | null {
+    const given = { lying, lie: [...lie] };
+    const recording = worldRecordingOf(learner, { ids, seed: lying.latencySeed ?? 1, given, ...looksOf(lying) });
+    const views = viewsAfter(programOf(learner), lying, lie, recording);
+    const problem = judge(lying, views);
+    return problem === null ? null : { ...failureOf(lying, lie, views, problem, found), recording };
+  }
+  const small: Check = {
+    search(learner) {
+      let lies = boldLies.length;
+      // The second promise adds nothing for an honest sender.
+      for (const lying of all ? [lyingSender] : [honestSender("A", notesOf(["echo", "ready"])), lyingSender]) {
+        const search = findLie(programOf(learner), lying, (views) => judge(lying, views));
+        lies += search.lies;
+        if (search.failure === null) continue;
+        const found = "the smallest lie that does this";
+        const { lie, problem } = search.failure;
+        // If the code uses `crypto`, it may not fail again.
+        const failure = failureOfLie(learner, lying, lie, found) ?? failureOf(lying, lie, new Map(), problem, found);
+        return { summary: found, failure };
+      }
+      for (const lie of boldLies) {
+        const failure = failureOfLie(learner, honestSender("B", []), lie, "the same lie to all nodes");
+        if (failure !== null) return { summary: failure.found, failure };
+      }
+      return { summary: `holds against all ${count(lies, "lie")}`, failure: null };
+    },
+    repeat(learner, again) {
+      const { lying, lie } = again as Again;
+      return failureOfLie(learner, lying, new Map(lie), "the same lie as before");
+    },
+    playing: {
+      usual: { ids, given: { lying: honestSender("B", []), lie: [...(boldLies[1] ?? [])] } },
+      rulesOf: (learner, play) => rulesOf(learner, play, all),
+    },
+    trySeed(learner, seed) {
+      const random = createRandom(seed);
+      for (let tried = 0; tried < liesPerSeed; tried += 1) {
+        const honest = random.chance(1, 5);
+        const lying = { ...(honest ? honestSender("A", []) : lyingSender), latencySeed: seed * liesPerSeed + tried };
+        const lie = new Map(ids.filter((id) => id !== lying.liar).map((id) => [id, drawNotes(random, kinds)]));
+        const failure = failureOfLie(learner, lying, lie, `a random lie, seed ${seed}`);
+        if (failure !== null) return failure;
+      }
+      return null;
+    },
+  };
+  function tryTexts(learner: Learner, one: string, other: string): Failure | null {
+    const lies = [...liesWith(one, other), ...liesWith(other, one)];
+    const found = "a lie with notes that contradict each other";
+    const failures = lies.map(({ lying, lie }) => failureOfLie(learner, lying, new Map(lie), found));
+    return failures.find((failure) => failure !== null) ?? null;
+  }
+  const plainTexts: LongCase = { sizes: [1], run: (learner) => tryTexts(learner, "A", "B") };
+  return withLongCases(withFirstSeeds(small, 30), [...(all ? [] : [flood]), plainTexts, withUnusualTexts(tryTexts)]);
+}
+
+function judgeViews({ request }: LyingCase, views: HonestViews, all: boolean): string | null {
+  if (request !== undefined) return judgeHonestSender(JSON.stringify(request.body["message"]), views);
+  const repeating = [...views].find(([, { messages = [] }]) => messages.length > 1);
+  if (repeating !== undefined) return `${repeating[0]} delivers more than once.`;
+  const different = new Set(Array.from(views.values(), deliveredIn).filter((messages) => all || messages !== ""));
+  if (different.size < 2) return null;
+  return different.has("")
+    ? "Some honest nodes deliver, and others do not."
+    : "Honest nodes deliver different messages.";
+}
+
+function looksOf({ liar }: LyingCase): Looks {
+  return { cardOf: (world, id) => (id === liar ? { badge: "liar" } : cardOfView({ type: "read" })(world, id)) };
+}
+
+/** The liar is the one fault that four nodes can bear, so none crashes. */
+function rulesOf(learner: Learner, { given }: Play, all: boolean): Rules {
+  const { lying, lie } = given as Again;
+  const { liar, request } = lying;
+  return {
+    ...looksOf(lying),
+    start: hostsWithLiar(programOf(learner), liar, new Map(lie)),
+    allows: () => false,
+    requestsAt: (node, { calls }) =>
+      node === request?.node && calls.length === 0 ? [{ label: "broadcast", body: request.body }] : [],
+    judge({ world, calls, isSettled }) {
+      const views = ids.filter((id) => id !== liar).map((id) => [id, world.peek(id, { type: "read" }) ?? {}] as const);
+      // The links repeat what is lost, so in a settled run every note has arrived.
+      if (isSettled && (request === undefined || calls.length > 0)) return judgeViews(lying, new Map(views), all);
+      // The others may still deliver.
+      return judgeViews(lying, new Map(views.filter(([, view]) => deliveredIn(view) !== "")), false);
+    },
+  };
+}
+
+/** Lies that the search leaves out: those of n2 and n3, and two messages of n1 for the same node. */
+function liesWith(one: string, other: string): readonly Again[] {
+  const notes = (message: string, kinds = allKinds) => kinds.map((kind) => ({ kind, message }));
+  const lieOf = (lying: LyingCase, ...sent: readonly Note[][]): Again => {
+    return { lying, lie: ids.filter((id) => id !== lying.liar).map((id, place) => [id, sent[place] ?? []]) };
+  };
+  const sender = { ids, liar: "n1", messages: [] };
+  const both = [...notes(one, ["message"]), ...notes(other, ["message"])];
+  return [
+    ...["n2", "n3"].map((liar) => lieOf({ ...honestSender(one, []), liar }, notes(other), notes(other), notes(one))),
+    lieOf(sender, notes(one), notes(other), notes(other)),
+    lieOf(sender, notes(one, ["message", "ready"]), notes(one, ["message"]), notes(other, ["message"])),
+    lieOf(sender, [...both, ...notes(one, ["echo", "ready"])], [...both, ...notes(other, ["echo"])], both),
+  ];
+}
+
+/** Honest nodes need far fewer notes. Without a limit, nodes that answer a flood with more notes would never end. */
+const floodsMax = 50;
+
+/** Between any two honest notes, the liar sends more than a node with a bounded memory keeps. */
+const flood: LongCase = {
+  // Simple right answers search a list of all notes for each new one.
+  sizes: sizesUpTo(300),
+  run(learner, size) {
+    let floods = 0;
+    const floodOf = () => {
+      floods += 1;
+      if (floods > floodsMax) return [];
+      const messages = ["A", ...Array.from({ length: size }, (_, place) => `lie ${floods}.${place}`)];
+      return messages.flatMap((message) => (["echo", "ready"] as const).map((kind): Note => ({ kind, message })));
+    };
+    const silence = new Map(["n1", "n2", "n3"].map((id) => [id, []]));
+    const views = viewsAfter(programOf(learner, floodOf), honestSender("B", []), silence);
+    const finding = findingOf(judgeHonestSender('"B"', views), [
+      "n4 lies.",
+      'n1 sends "B" to all nodes.',
+      `Before each note of another node, a node gets an echo and a "ready" from n4: for "A", and for ${count(size, "new message")}.`,
+    ]);
+    return finding && { ...finding, ...tableOf(views) };
+  },
+};
+
+/** What the liar sends one node: unlike in the search, also notes that contradict or repeat each other. */
+function drawNotes(random: Random, kinds: readonly Note["kind"][]): readonly Json[] {
+  return notesOf(kinds)
+    .flat()
+    .flatMap((note) => Array.from({ length: random.pick([0, 0, 1, 1, 1, 2]) }, () => note));
+}
+
+/** The data needed to replay a lie. */
+type Again = { readonly lying: LyingCase; readonly lie: readonly (readonly [node: string, notes: readonly Json[]])[] };
+
+/** @param floodOf returns the notes of n4 that a node receives before each note of another node */
+function programOf(learner: Learner, floodOf = (): readonly Note[] => []): Program {
+  return learnersProgram(learner, (node) => {
+    const { deliver, read } = new Delivery(learner, false);
+    const all = bestEffort<Note>(node, (note, sender) => {
+      for (const lie of sender === node.id ? [] : floodOf()) {
+        beat();
+        teller.receive(lie, "n4");
+      }
+      teller.receive(note, sender);
+    });
+    const teller = functionOf<Teller>(learner, "default")(node, (note) => all.broadcast(note), deliver);
+    withFunctions(teller, ["broadcast", "receive"]);
+    return {
+      ...all.handlers,
+      read,
+      broadcast: ({ message }) => {
+        teller.broadcast(message);
+        return {};
+      },
+    };
+  });
+}
+
+function judgeHonestSender(sent: string, views: HonestViews): string | null {
+  const isWrong = Array.from(views.values(), deliveredIn).some((messages) => messages !== sent);
+  return isWrong ? `n1 is honest and sends ${sent} to all nodes, but not every honest node delivers it once.` : null;
+}
+
+function deliveredIn({ messages = [] }: { readonly [field: string]: Json[] }): string {
+  return messages.map((message) => JSON.stringify(message)).join(", ");
+}
+
+function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: string, found: string): Failure {
+  const { liar, request, latencySeed } = lying;
+  const sent = [...lie].flatMap(([node, notes]) =>
+    notes.map((note) => `${liar} sends ${node} ${textOf(note as Note)}.`),
+  );
+  const story = [
+    `${liar} lies.`,
+    ...(request === undefined ? [] : [`${request.node} sends "${request.body["message"]}" to all nodes.`]),
+    ...(sent.length === 0 ? [`${liar} sends nothing.`] : sent),
+    ...(latencySeed === undefined ? [] : ["Some notes overtake others."]),
+  ];
+  return {
+    problem,
+    found,
+    ...tableOf(views),
+    story: plainStory(story),
+    again: { lying, lie: [...lie] },
+  };
+}
+
+function tableOf(views: HonestViews): Pictured {
+  const rows = [...views].map(([node, view]) => [node, `delivers ${deliveredIn(view) || "nothing"}`]);
+  return pictured({ kind: "table", headings: null, rows });
+}
+
+function textOf({ kind, message }: Note): string {
+  return `${{ message: "the message", echo: "the echo", ready: '"ready" for' }[kind]} "${message}"`;
+}

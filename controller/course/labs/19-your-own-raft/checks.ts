@@ -1,0 +1,146 @@
+/** Labs 19 and 23: the stages of a learner's Raft. */
+
+import type { Json } from "../../../../device/json.ts";
+import { copyOfFields } from "../../../../device/node/copy.ts";
+import type { Node, Program } from "../../../../device/node/index.ts";
+import { isReport, MalformedReport, ReportReader } from "../../../../device/node/raft-reports.ts";
+import { count, listed, seconds } from "../../../base/words.ts";
+import type { RaftProperty } from "../../../check/raft/violation.ts";
+import { meshBench } from "../../../tester/node-bench.ts";
+import { reportedFigures, reportedPicture } from "../../../tester/report/reported-picture.ts";
+import {
+  drawnCase,
+  runInProcess,
+  type StageFailure,
+  searchStage,
+  stageSettings,
+  tryCase,
+} from "../../../tester/stages/in-process.ts";
+import { type StageName, stageNames } from "../../../tester/workload/stages/names.ts";
+import type { StageCase } from "../../../tester/workload/stages/schedule.ts";
+import type { Check, Failure, Outcome } from "../../check.ts";
+import { beat } from "../../judge/pulse.ts";
+import { functionOf, type Learner, LearnerMistake } from "../../learner.ts";
+import { handlersFrom, learnersProgram } from "../../learners-program.ts";
+import { blameCallerOf } from "../../places.ts";
+import { ifTraced, linesOf } from "../../scenes/tracing.ts";
+import { raftRecording, raftRules } from "./raft-rules.ts";
+
+/** With its margin, the picture fits into a narrow terminal. */
+const pictureColumns = 64;
+/** Every stage demands this besides its own promise. */
+const progressPromise = "nodes make progress while a majority can reach each other";
+/** These end a run as a lack of progress does, but belong to the promise of their stage. */
+const costs: readonly RaftProperty[] = ["a follower catches up in few round trips", "the saved state stays small"];
+
+/** Creates the check of a stage. */
+export function stageCheck(stage: StageName): Check {
+  const failureOf = (learner: Learner, stageCase: StageCase) => {
+    const failure = tryCase(programOf(learner), stageCase, { shrinks: learner.tracedLines === undefined });
+    return failure && { ...shownFailure(failure), recording: record(learner, failure) };
+  };
+  return {
+    search(learner) {
+      const { runs, failure } = searchStage(programOf(learner), stage);
+      return stageOutcome(runs, failure);
+    },
+    repeat: (learner, again) => failureOf(learner, again as StageCase),
+    runAgain: (learner, again) => tryCase(programOf(learner), again as StageCase),
+    adviseOn: withNullCommandHint,
+    trySeed: (learner, seed) => failureOf(learner, drawnCase(stage, seed)),
+    playing: {
+      usual: { ids: ["n0", "n1", "n2"] },
+      rulesOf: (learner, { ids }) => raftRules(programOf(learner), ids, stage),
+    },
+  };
+}
+
+/** The stage of a check such as `raft-elect`. */
+export function stageOf(check: string): StageName {
+  const stage = stageNames.find((name) => check === `raft-${name}`);
+  if (stage === undefined) throw new RangeError(`The check "${check}" is not a stage.`);
+  return stage;
+}
+
+/** The result of a stage, as the labs show it. */
+export function stageOutcome(runs: number, failure: StageFailure | null): Outcome {
+  if (failure === null) return { summary: `holds in all ${count(runs, "run")}`, failure };
+  const shown = shownFailure(failure);
+  return { summary: shown.found, failure: shown };
+}
+
+/** Adds a hint if `error` may come from an entry without a command, which earlier starting files did not skip. */
+export function withNullCommandHint(problem: string, error = problem): string {
+  const isPython = /command\["body"\].*'NoneType' object is not subscriptable/s.test(error);
+  // Each browser has its own words for this error.
+  if (!isPython && !/null \(reading 'body'\)|command is null|null .*command\.body/.test(error)) return problem;
+  const line = isPython ? "if command is None: continue" : "if (command === null) continue;";
+  const hint = `An entry of a leader's own has no command. Skip it in \`commit\`, before \`execute\` is called: \`${line}\``;
+  return `${problem}\n\n${hint}`;
+}
+
+function shownFailure({ stageCase, property, problem, rule, story, result, violation }: StageFailure): Failure {
+  const { nodeCount, schedule, seed } = stageCase;
+  const raft = { result, violation, bench: meshBench(result.nodes) };
+  const isStorm = property === "program" && result.isFlooded === true;
+  // The diagnosis shows a whole round of a storm, in place of its last message and a guess.
+  const programProblem = isStorm ? problem.replace(/ The last is .*/s, "") : problem;
+  return {
+    problem: property === "program" ? programProblem : `Broken: "${property}". ${problem}`,
+    isStorm,
+    ...(violation !== null &&
+      violation === result.stage?.stall &&
+      !costs.includes(violation.property) && { promise: progressPromise }),
+    ...(violation !== null && { endMs: violation.atUs / 1_000 }),
+    ...(rule !== null && { rule }),
+    found: `${nodeCount} nodes, ${schedule === "none" ? "no fault" : `the schedule ${schedule}`}, seed ${seed}`,
+    picture: reportedPicture(raft, pictureColumns, (_, text) => text),
+    figures: reportedFigures(raft),
+    story: [
+      { text: `${listed(result.nodes)} start.`, place: null },
+      ...story.map((step) => ({ text: timed(step), place: null, isCause: true })),
+    ],
+    again: stageCase satisfies Json,
+  };
+}
+
+function record(learner: Learner, failure: StageFailure): Failure["recording"] {
+  const witness = ifTraced(learner, () => raftRecording(failure, linesOf(learner)));
+  if (witness !== undefined) runInProcess({ ...stageSettings(failure.stageCase, false), witness }, programOf(learner));
+  return witness;
+}
+
+function timed({ atUs, text }: StageFailure["story"][number]): string {
+  return `${seconds(atUs)}: ${text}`;
+}
+
+function programOf(learner: Learner): Program {
+  return learnersProgram(learner, (node) => {
+    const given = learner.journal.history === null ? node : withCheckedReports(node);
+    const handlers = handlersFrom(functionOf<Program>(learner, "default")(given), []);
+    const { cas } = handlers;
+    if (cas === undefined) return handlers;
+    // A run with a thousand swaps takes longer than others may.
+    const beating: typeof cas = (body, request) => {
+      beat();
+      return cas(body, request);
+    };
+    return { ...handlers, cas: beating };
+  });
+}
+
+/** The bench reads reports only after the turn. A diagnosis needs the error at the line that sends one. */
+function withCheckedReports(node: Node): Node {
+  const reports = new ReportReader(node.ids);
+  const sendUnchecked = node.send;
+  const send: Node["send"] = (dest, body) => {
+    sendUnchecked(dest, body);
+    try {
+      if (isReport({ src: node.id, dest, body })) reports.read(node.id, copyOfFields(body));
+    } catch (error) {
+      // In the starting file, all reports go through one function.
+      throw error instanceof MalformedReport ? blameCallerOf("report", new LearnerMistake(error.message)) : error;
+    }
+  };
+  return Object.assign(node, { send });
+}

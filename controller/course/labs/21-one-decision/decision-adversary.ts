@@ -1,0 +1,233 @@
+/**
+ * Steers nodes into the situations in which a wrong Paxos decides twice. Uniformly random schedules almost never reach them.
+ *
+ * The adversary guesses which messages are the two requests of Paxos. A wrong guess only makes it weaker: every schedule
+ * is one that the lab allows, and only decisions are judged.
+ */
+
+import { type Random, shuffled } from "../../../../device/random.ts";
+import type { DecisionRun, Letter, Step } from "./decision-run.ts";
+
+/** What may happen besides late and lost messages. */
+export type Faults = { readonly repeats: boolean; readonly restarts: boolean };
+
+/** The shapes of a proposer's two requests. */
+export type Requests = { readonly prepare: string | undefined; readonly accept: string | undefined };
+
+/**
+ * Each move names a node, a method of `#moves`, and the nodes that it concerns. a, b and c are nodes. x and y are the
+ * others, so that axb and bcy are majorities which share only b. In an even cluster, b has a twin.
+ */
+export const plots = [
+  // A later ballot must find the chosen value, also among older ones.
+  "a wins axb, b restarts, c wins bcy",
+  "a wins axb, c asks b, b restarts, c wins bcy",
+  "a prepares axb, a offers ax, c wins bcy, b restarts, a wins axb",
+  "a prepares axb, a offers a, c prepares bcy, c offers cy, a wins axb, b restarts, c wins bcy",
+  "a wins axb, b asks, b restarts, c wins bcy",
+  "c prepares bcy, a asks, a prepares axb, a offers ax, c climbs, c wins bcy, a climbs, a wins axb",
+  "a prepares axb, a offers a, c wins bcy, a prepares axb, a restarts, a wins axb",
+  // Promises bind, and so does a request to accept.
+  "a prepares axb, c prepares bcy, b restarts, a offers axb, c offers bcy",
+  "a prepares axcy, c prepares bcy, a reminds b, a offers axb, c offers bcy",
+  "a prepares axb, c prepares xcy, c offers bcy, b restarts, a offers axb, a wins axb",
+  "a asks axb, c prepares axcy, c offers bcy, b restarts, a collects axb, a offers b, a wins axb",
+  // They also bind a proposer that gets a late promise or a late rejection.
+  "a asks axb, c prepares acy, a collects axb, a offers axb, c offers acy",
+  "c asks, c prepares bcy, a asks c, b prepares axb, a collects c, c offers acy, b offers axb",
+  // Answers count only for their own ballot and phase.
+  "a prepares axb, a replays axb, c wins bcy",
+  "a asks b, c wins bcy, a prepares ax, a collects b, a offers axb",
+  "a asks b, c prepares axcy, c offers bcy, a prepares ax, a collects b, a offers axb",
+  "a asks b, a collects b, c wins bcy, a prepares ax, a offers axb",
+  "a prepares axb, a reaches b, c prepares axcy, c offers cy, a prepares axb, a offers ax, a collects b, c wins bcy",
+  "a prepares axb, a reaches b, c prepares xcy, c offers cy, a prepares axb, a offers ax, a collects b, c wins bcy",
+  "a prepares axb, a offers b, c prepares xcy, c offers cy, a prepares axb, a offers ax, c wins bcy",
+  "a prepares axb, a offers b, c prepares xcy, c offers cy, a wins axb, c wins bcy",
+  // A ballot has one value, despite a late promise, a second client or a restart.
+  "a prepares axb, a offers a, c prepares bcy, c offers b, c reminds a, c offers cy, a wins axb",
+  "a prepares axb, a reaches axb, a proposes, a collects axb, c wins bcy",
+  "a prepares bcy, a offers b, a restarts, a wins axcy, c wins bcy",
+  "a prepares bcy, a reaches bcy, a restarts, a asks, a replays bcy, a offers ax, c wins bcy",
+  "a prepares axb, a reaches b, a restarts, a asks, a replays axb, a offers axcy, c wins bcy",
+  // Too few nodes must not be enough. The last two also suit algorithms other than Paxos.
+  "a wins axb, c prepares cy, c offers bcy",
+  "a talks axb, b restarts, c talks bcy",
+  "a splits",
+].map((plot) => plot.split(", "));
+
+/** A proposer may need several ballots to pass another one's. */
+const triesMax = 4;
+const timeoutsPerTryMax = 20;
+
+/** Plays one run, and records its steps. */
+export class Adversary {
+  readonly steps: Step[] = [];
+  /** How often each message arrives, if repeats are allowed. */
+  copies = 1;
+  /** What the next clients propose. */
+  readonly values: string[];
+  readonly #run: DecisionRun;
+  readonly #random: Random;
+  readonly #faults: Faults;
+  readonly #requests: Requests;
+  readonly #roles: Readonly<Record<string, readonly string[]>>;
+
+  readonly #moves: Readonly<Record<string, (node: string, others: readonly string[]) => void>> = {
+    proposes: (node) => this.#propose(node),
+    restarts: (node) => this.#faults.restarts && this.take({ kind: "restart", node }),
+    // Adds a digit to the node's ballots, so that numbers and texts are ordered differently.
+    climbs: (node) => {
+      for (let round = 0; round < 10; round += 1) {
+        this.#wake(node);
+        if (this.#faults.restarts) this.take({ kind: "restart", node });
+      }
+    },
+    // These two leave the answers on their way.
+    asks: (node, others) => this.#request(node, others, this.#wake(node)),
+    reaches: (node, others) => this.#request(node, others, this.#requests.accept),
+    prepares: (node, others) => this.#prepare(node, others),
+    reminds: (node, others) => this.#exchange(node, others, this.#requests.prepare),
+    offers: (node, others) => this.#exchange(node, others, this.#requests.accept),
+    wins: (node, others) => {
+      this.#prepare(node, others);
+      this.#exchange(node, others, this.#requests.accept);
+    },
+    collects: (node, others) => this.#deliver(this.#answersTo(node, others).filter(({ hasArrived }) => !hasArrived)),
+    replays: (node, others) => this.#deliver(this.#answersTo(node, others)),
+    talks: (node, others) => this.#talk(node, others),
+    splits: () => {
+      const ids = shuffled(this.#run.ids, this.#random);
+      for (const side of [ids.slice(0, ids.length / 2), ids.slice(ids.length / 2)])
+        this.#talk(this.#random.pick(side), side);
+    },
+  };
+
+  constructor(run: DecisionRun, random: Random, faults: Faults, requests: Requests) {
+    this.#run = run;
+    this.#random = random;
+    this.#faults = faults;
+    this.#requests = requests;
+    this.values = [...shuffled([..."ABC"], random), ..."DEFGH"];
+    // Ballots such as 10 * round + index collide for the first and the eleventh node.
+    const rivals = run.ids.length > 10 ? run.ids.filter((_, at) => at % 10 === 0) : [];
+    const ids = [...new Set([...shuffled(rivals, random), ...shuffled(run.ids, random)])];
+    const wing = Math.floor((ids.length - 3) / 2);
+    this.#roles = { a: ids.splice(0, 1), c: ids.splice(0, 1), x: ids.splice(0, wing), y: ids.splice(0, wing), b: ids };
+  }
+
+  /** Plays a move of a plot. Default: a random one. */
+  play(move = this.#drawMove()): void {
+    const [role = "", verb = "", roles = ""] = move.split(" ");
+    const others = [...roles].flatMap((each) => this.#roles[each] ?? []);
+    const node = this.#roles[role]?.[0];
+    if (node !== undefined) this.move(node, verb, others);
+  }
+
+  /** Plays a move with these nodes in place of roles. */
+  move(node: string, verb: string, others: readonly string[]): void {
+    this.#moves[verb]?.(node, shuffled(others, this.#random));
+  }
+
+  /** Delivers some earlier messages of one shape to one node, whatever they mean and however old they are. */
+  deliverOld(): void {
+    const old = this.#run.letters.filter(({ hasArrived }) => this.#faults.repeats || !hasArrived);
+    if (old.length === 0) return;
+    // Requests far outnumber answers, so the shape is drawn first.
+    const shape = this.#random.pick([...new Set(old.map((letter) => letter.shape))]);
+    const alike = old.filter((letter) => letter.shape === shape);
+    const { dest } = this.#random.pick(alike);
+    const letters = alike.filter((letter) => letter.dest === dest);
+    this.#deliver(shuffled(letters, this.#random).slice(0, this.#random.pick([1, this.#run.ids.length])));
+  }
+
+  /** Returns the messages that the step causes. */
+  take(step: Step): readonly Letter[] {
+    const { letters, problem } = this.#run;
+    const { length } = letters;
+    if (problem === null) this.steps.push(step);
+    this.#run.take(step);
+    return letters.slice(length);
+  }
+
+  #drawMove(): string {
+    const { pick, chance } = this.#random;
+    return `${pick([..."abc"])} ${pick(Object.keys(this.#moves))} ${[..."axbcy"].filter(() => chance(3, 5)).join("")}`;
+  }
+
+  #propose(node: string): readonly Letter[] {
+    return this.take({ kind: "propose", node, value: this.values.shift() ?? `V${this.steps.length}` });
+  }
+
+  /** Makes a node send a request, and returns its shape. */
+  #wake(node: string): string | undefined {
+    const boot = this.#run.boots.get(node);
+    for (let timeouts = 0; timeouts < timeoutsPerTryMax && boot?.hasDecided === false; timeouts += 1) {
+      const hasTimer = boot.isAsked && boot.wakeMs !== null;
+      if (!hasTimer && timeouts > 1) break;
+      const sent = hasTimer ? this.take({ kind: "timeout", node, times: 1 }) : this.#propose(node);
+      const request = sent.find((letter) => this.#isRequest(letter));
+      if (request !== undefined) return request.shape;
+    }
+    return undefined;
+  }
+
+  #prepare(node: string, others: readonly string[]): void {
+    const { accept } = this.#requests;
+    let shape = this.#wake(node);
+    // A proposer may repeat its last request a few times, or until it is rejected, before it begins a new ballot.
+    for (let tries = 0; tries < triesMax && shape === accept; tries += 1) {
+      if (tries >= triesMax / 2) this.#exchange(node, others, accept);
+      shape = this.#wake(node);
+    }
+    // With enough promises, it sends accept at once, or when its next timer ends.
+    for (let tries = 1; shape !== undefined && shape !== accept; tries += 1) {
+      const sent = this.#exchange(node, others, shape);
+      if (tries === triesMax || sent.some((letter) => letter.shape === accept)) return;
+      shape = this.#wake(node);
+    }
+  }
+
+  /** Delivers a node's latest requests of this shape, and returns the answers. */
+  #request(src: string, others: readonly string[], shape = ""): readonly Letter[] {
+    const requests = others.flatMap((dest) => this.#run.lettersLike({ src, dest, shape }).slice(-1));
+    return this.#deliver(requests).filter(({ dest }) => dest === src);
+  }
+
+  #exchange(node: string, others: readonly string[], shape: string | undefined): readonly Letter[] {
+    return this.#deliver(this.#request(node, others, shape));
+  }
+
+  #answersTo(node: string, others: readonly string[]): readonly Letter[] {
+    const letters = this.#run.letters.filter(({ src, dest }) => dest === node && others.includes(src));
+    return letters.filter((letter) => !letter.mayReveal && !this.#isRequest(letter)).slice(-10 * others.length);
+  }
+
+  /** Delivers the messages within a group in a random order, until `node` decides. */
+  #talk(node: string, others: readonly string[]): void {
+    const { letters, boots } = this.#run;
+    const group = [node, ...others];
+    this.#wake(node);
+    for (let steps = 0; steps < 10 * group.length && boots.get(node)?.hasDecided === false; steps += 1) {
+      const open = letters.filter(
+        ({ src, dest, hasArrived }) => !hasArrived && group.includes(src) && group.includes(dest),
+      );
+      if (open.length > 0) this.#deliver([this.#random.pick(open)]);
+      else this.take({ kind: "timeout", node: this.#random.pick(group), times: 1 });
+    }
+  }
+
+  #deliver(letters: readonly Letter[]): readonly Letter[] {
+    const { repeats } = this.#faults;
+    const copies = letters.flatMap((letter) => Array.from({ length: repeats ? this.copies : 1 }, () => letter));
+    return copies.flatMap((letter) => {
+      const { src, dest, shape, hasArrived } = letter;
+      const age = this.#run.lettersLike(letter).toReversed().indexOf(letter);
+      return this.take({ kind: hasArrived && repeats ? "repeat" : "receive", node: dest, src, shape, age });
+    });
+  }
+
+  #isRequest({ shape }: Letter): boolean {
+    return shape === this.#requests.prepare || shape === this.#requests.accept;
+  }
+}

@@ -1,0 +1,97 @@
+/** Lab 21: the nodes' program, what they may decide, and their rules for playing by hand. */
+
+import type { Json } from "../../../../device/json.ts";
+import type { Body, Node, Program } from "../../../../device/node/index.ts";
+import { hostOf } from "../../../../sim/nodes/node-host.ts";
+import { functionOf, type Learner } from "../../learner.ts";
+import { handlersFrom, learnersProgram } from "../../learners-program.ts";
+import type { Rules } from "../../play/rules.ts";
+import { excerptOf, lined } from "../../trace/recording.ts";
+import type { Card } from "../../trace/trace.ts";
+
+/** The learner's node, which reports its decisions to `onDecision`. */
+export function decisionProgram(learner: Learner, onDecision: (id: string, value: unknown) => void): Program {
+  return (node) => {
+    const create = functionOf<(node: Node, decide: (value: unknown) => void) => unknown>(learner, "default");
+    const handlers = create(node, (value) => onDecision(node.id, value));
+    return handlersFrom(handlers, ["propose"]);
+  };
+}
+
+/** The proposals and decisions of a run. They outlast restarts. */
+export class Decisions {
+  readonly proposed = new Set<unknown>();
+  readonly byNode = new Map<string, unknown>();
+
+  /** Notes a decision. Returns it in words, with what is wrong with it; `null` if it is nothing new. */
+  add(id: string, value: unknown): { readonly text: string; readonly problem: string | null } | null {
+    if (this.proposed.has(value) && this.byNode.get(id) === value) return null;
+    const text = `${id} decides ${value === undefined ? value : excerptOf(value)}`;
+    const other = [...this.byNode].find(([, decided]) => decided !== value);
+    this.byNode.set(id, value);
+    const conflict = other === undefined ? null : `${text}, but ${other[0]} has decided ${excerptOf(other[1])}.`;
+    return {
+      text: `${text}.`,
+      problem: this.proposed.has(value) ? conflict : `${text}, which no client has proposed.`,
+    };
+  }
+}
+
+/** The rules of one run. */
+export function decisionRules(learner: Learner): Rules {
+  const decisions = new Decisions();
+  const roles = new Map<string, NonNullable<Card["role"]>>();
+  let problem: string | null = null;
+  let starts = 0;
+  const program = decisionProgram(learner, (id, value) => {
+    const decision = decisions.add(id, value);
+    if (decision === null) return;
+    problem ??= decision.problem;
+    roles.set(id, { text: `decided ${excerptOf(value)}`, look: problem === null ? "strong" : "wrong" });
+    learner.journal.recording?.tell(decision.text, [], learner.lineOf());
+  });
+  const startHost = hostOf(learnersProgram(learner, program));
+  return {
+    start(start) {
+      // The same seeds as in `DecisionRun`.
+      const host = startHost({ ...start, seed: starts++ });
+      const turn: typeof host.turn = (input, done) => {
+        if (input.message?.src === "client") {
+          const { value } = input.message.body;
+          decisions.proposed.add(value);
+          if (!decisions.byNode.has(start.id)) roles.set(start.id, { text: `wants ${excerptOf(value)}` });
+        }
+        host.turn(input, done);
+      };
+      return { ...host, turn };
+    },
+    cardOf: (world, id) => ({ role: roles.get(id) ?? { text: "undecided" }, ...savedLines(world.savedBy(id)) }),
+    labelOf,
+    requestsAt: () =>
+      ["A", "B"].map((value) => ({ label: `propose ${value}`, client: "client", body: { type: "propose", value } })),
+    judge: () => problem,
+    allowsRepeats: true,
+    holdsOwnMessages: true,
+  };
+}
+
+/** The part of a card that shows the first fields of a saved state. */
+export function savedLines(saved: Json): Partial<Card> {
+  const fields = Object.entries(typeof saved === "object" && !Array.isArray(saved) ? (saved ?? {}) : { saved });
+  return lined(...fields.slice(0, 3).map(([name, value]) => `${name}: ${valuesOf(value)}`));
+}
+
+/** The notation of the course's story on Paxos: `promise 5: "A" in 3` reports that "A" was accepted in ballot 3. */
+function labelOf({ type, ballot, ...fields }: Body): string {
+  const content = valuesOf(fields);
+  if (ballot === undefined) return `${type} ${content}`.trim();
+  return `${type} ${valuesOf(ballot)}${content && `: ${content}`}`;
+}
+
+/** Leaves out the names of fields. A proposal reads `"A" in 3`. */
+function valuesOf(given: unknown): string {
+  if (typeof given !== "object" || given === null) return excerptOf(given);
+  const parts = Object.values(given).map(valuesOf);
+  const isProposal = "ballot" in given && "value" in given && parts.length === 2;
+  return isProposal ? `${valuesOf(given.value)} in ${valuesOf(given.ballot)}` : parts.join(" ");
+}

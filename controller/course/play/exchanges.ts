@@ -1,0 +1,35 @@
+/** For labs whose code never sends by itself: a person asks a node to send, and the lab carries the message. */
+
+import type { Body } from "../../../device/node/index.ts";
+import type { Move } from "../trace/play.ts";
+import { MessageIds } from "../trace/tape.ts";
+import type { Offer } from "./rules.ts";
+
+/** What a person asks of a node. */
+export type Asking = { readonly node: string; readonly body: Body };
+
+/** A request, or the arrival of the message that an earlier one has caused. */
+export type Exchange = Asking | { readonly arrivalOf: Asking };
+
+/** The request to send a message. */
+export function askToSend(node: string, to: string): Asking {
+  return { node, body: { type: "send", to } };
+}
+
+/** The requests to send to each other node. */
+export function sendOffers(node: string, ids: readonly string[]): readonly Offer[] {
+  return ids.filter((id) => id !== node).map((to) => ({ label: `send to ${to}`, body: askToSend(node, to).body }));
+}
+
+/** The moves of a run in which all messages between nodes have this type. */
+export function movesOf(ids: readonly string[], type: string, exchanges: readonly Exchange[]): readonly Move[] {
+  const messageIds = new MessageIds();
+  const sent = new Map<Asking, string>();
+  for (const id of ids) messageIds.restart(id);
+  return exchanges.map((exchange) => {
+    if ("arrivalOf" in exchange) return { kind: "deliver", message: sent.get(exchange.arrivalOf) ?? "" };
+    const { node, body } = exchange;
+    if (body.type === "send") sent.set(exchange, messageIds.of({ src: node, dest: body["to"], body: { type } }));
+    return { kind: "request", client: "c1", node, body };
+  });
+}

@@ -1,0 +1,164 @@
+/**
+ * Long cases, for code with a bound that small cases never reach: it tries only ten times, or remembers only the last
+ * hundred messages. Such a run has too many steps to list, so each case summarises its own.
+ */
+
+import type { Json } from "../../../device/json.ts";
+import { createRandom, type Random } from "../../../device/random.ts";
+import { count } from "../../base/words.ts";
+import { type Check, type Failure, plainStory } from "../check.ts";
+import type { Learner } from "../learner.ts";
+import { orStop, Stop } from "./caller.ts";
+import { findingOfStop, withReplay } from "./last-calls.ts";
+
+/** One schedule that repeats something many times. */
+export type LongCase = {
+  /**
+   * How often, ascending, so that a small bound fails in a short run. The lab's text states the last one.
+   * A case with variants instead of sizes lists their numbers.
+   */
+  readonly sizes: readonly number[];
+  run(learner: Learner, size: number): (Finding & { readonly found?: string }) | null;
+};
+
+/** What went wrong in a long case. */
+export type Finding = Pick<Failure, "problem" | "story"> &
+  Partial<Pick<Failure, "picture" | "figures" | "recording" | "play" | "isStorm" | "place">>;
+
+/** The data needed to repeat a long case: its index and its size. */
+type Again = { readonly long: number; readonly size: number };
+
+/** How long a fault of a long case lasts. */
+export const yearMs = 365 * 24 * 3_600_000;
+
+/** The usual sizes: each is a little above a bound that people choose. */
+export function sizesUpTo(max: number): readonly number[] {
+  return [...[6, 12, 120].filter((size) => 2 * size < max), max];
+}
+
+/** A check that tries `cases` once the small cases of `check` have passed. */
+export function withLongCases(check: Check, cases: readonly LongCase[]): Check {
+  function failureOf(learner: Learner, again: Again): Failure | null {
+    learner.journal.clear();
+    const result = orStop(() => cases[again.long]?.run(learner, again.size) ?? null);
+    const finding = result instanceof Stop ? findingOfStop(learner, result) : result && withReplay(learner, result);
+    return finding && { picture: [], found: "in a long case", ...finding, again };
+  }
+  const orLong = <Result>(small: (learner: Learner, again: Json) => Result) => {
+    return (learner: Learner, again: Json) => (isLong(again) ? failureOf(learner, again) : small(learner, again));
+  };
+  return {
+    ...check,
+    search(learner) {
+      const outcome = check.search(learner);
+      if (outcome.failure !== null || cases.length === 0) return outcome;
+      for (const [long, { sizes }] of cases.entries()) {
+        for (const size of sizes) {
+          const failure = failureOf(learner, { long, size });
+          if (failure !== null) return { summary: failure.found, failure };
+        }
+      }
+      return { ...outcome, summary: `${outcome.summary}, and in ${count(cases.length, "long case")}` };
+    },
+    repeat: orLong(check.repeat),
+    runAgain: orLong(check.runAgain ?? check.repeat),
+  };
+}
+
+/** A check whose search ends with its first random cases, so that they count wherever the search does. */
+export function withFirstSeeds(check: Check, seeds: number): Check {
+  return {
+    ...check,
+    search(learner) {
+      const outcome = check.search(learner);
+      for (let seed = 1; seed <= seeds && outcome.failure === null; seed += 1) {
+        const failure = check.trySeed?.(learner, seed) ?? null;
+        if (failure !== null) return { summary: failure.found, failure };
+      }
+      return outcome;
+    },
+  };
+}
+
+const padding = "x".repeat(600);
+
+/** Texts that code mistakes for no text, for a property of all objects, or for each other once it has made keys of them. */
+const textPairs: readonly (readonly [string, string])[] = [
+  ["", " "],
+  ["constructor", "__proto__"],
+  ["tea", "Tea"],
+  ["1", "1.0"],
+  ["a: b, c-d|e/f#g_h@i;ü", "a: b, c-d|e/f#g_h@i;ö"],
+  ["no", "on"],
+  // The usual hashes, with the factors 31 and 33, collide on these.
+  ["Aa", "BB"],
+  ["Ab", "BA"],
+  [`${padding}1${padding}`, `${padding}2${padding}`],
+  ["🍕", "🍔"],
+];
+
+/** A case that runs with each pair of texts that are easy to confuse. */
+export function withUnusualTexts(run: (learner: Learner, one: string, other: string) => Finding | null): LongCase {
+  const short = (text: string) => text.replaceAll(padding, `(${padding.length} times x)`);
+  return {
+    sizes: [...textPairs.keys()],
+    run(learner, place) {
+      const pair = textPairs[place];
+      const finding = pair && run(learner, ...pair);
+      if (!finding) return null;
+      const sentences = [{ text: "People may write any text.", place: null }, ...finding.story];
+      const story = sentences.map((sentence) => ({ ...sentence, text: short(sentence.text) }));
+      const { problem, picture: _picture, figures: _figures, ...rest } = finding;
+      return { ...rest, problem: short(problem), story, found: "with unusual texts" };
+    },
+  };
+}
+
+/** Leaves out every step that a failure does not need. */
+export function neededOf<Step>(steps: readonly Step[], fails: (steps: readonly Step[]) => boolean): readonly Step[] {
+  const fewer = steps.reduceRight(
+    (kept, _, at) => (fails(kept.toSpliced(at, 1)) ? kept.toSpliced(at, 1) : kept),
+    steps,
+  );
+  return fewer.length < steps.length ? neededOf(fewer, fails) : steps;
+}
+
+/** Plays steps, and shortens them if they fail. Returns the last failure seen: with `crypto`, it may not happen again. */
+export function smallestOf<Step, Found>(steps: readonly Step[], play: (steps: readonly Step[]) => Found | null) {
+  let smallest = play(steps);
+  if (smallest === null) return null;
+  neededOf(steps, (fewer) => {
+    const found = play(fewer);
+    smallest = found ?? smallest;
+    return found !== null;
+  });
+  return smallest;
+}
+
+/** A case of random steps, the same ones each time. A failure shows only the steps that it needs. */
+export function withRandomSteps<Step>(
+  runs: number,
+  draw: (random: Random) => readonly Step[],
+  play: (learner: Learner, steps: readonly Step[]) => Finding | null,
+): LongCase {
+  return {
+    sizes: Array.from({ length: runs }, (_, seed) => seed),
+    run(learner, seed) {
+      const steps = draw(createRandom(seed));
+      const first = play(learner, steps);
+      if (first === null) return null;
+      const needed = neededOf(steps, (fewer) => play(learner, fewer) !== null);
+      learner.journal.clear();
+      return play(learner, needed) ?? first;
+    },
+  };
+}
+
+/** A problem with a story that names none of the learner's lines. `null` if there is no problem. */
+export function findingOf(problem: string | null, sentences: readonly string[]): Finding | null {
+  return problem === null ? null : { problem, story: plainStory(sentences) };
+}
+
+function isLong(again: Json): again is Again {
+  return Object.hasOwn(Object(again), "long");
+}

@@ -1,0 +1,214 @@
+/** A check that looks for the smallest surprises that break a promise. */
+
+import type { Json } from "../../../device/json.ts";
+import type { Program } from "../../../device/node/index.ts";
+import { createRandom, type Random } from "../../../device/random.ts";
+import {
+  findSmallestFailure,
+  type Judge,
+  type Moment,
+  momentsOf,
+  problemOf,
+  runWith,
+  type SmallCase,
+  type SmallRun,
+} from "../../../sim/nodes/surprises.ts";
+import { listed, ordinal } from "../../base/words.ts";
+import { type Check, type Failure, plainStory, type Sentence } from "../check.ts";
+import type { Learner } from "../learner.ts";
+import { lineOfMessage } from "../learners-program.ts";
+import { surpriseDrawing } from "../narration/surprise-drawing.ts";
+import { type Narrator, searchText, surpriseStory } from "../narration/surprise-story.ts";
+import { type ByHand, smallRules } from "../play/small-rules.ts";
+import type { WorldRecordingSettings } from "../trace/world-recording.ts";
+import { smallestOf } from "./long-case.ts";
+import { cardOfView, worldRecordingOf } from "./tracing.ts";
+
+/** A promise, and the cases that test it. */
+export type SurpriseSetting = {
+  readonly program: (learner: Learner, isShown: boolean) => Program;
+  /** All are searched, in this order. */
+  readonly cases: readonly [SearchedCase, ...SearchedCase[]];
+  /** Generates a larger random case. Default: none. */
+  readonly draw?: (random: Random) => SmallCase;
+  readonly judge: Judge;
+  readonly byHand: ByHand;
+  /** A run that fails is judged again with this much time for timers, which would slow all others. Default: it is not. */
+  readonly patienceMs?: number;
+  readonly narrator: Narrator;
+  /** A node's card on the table. Default: what its clients see. */
+  readonly cardOf?: WorldRecordingSettings["cardOf"];
+  readonly client?: WorldRecordingSettings["client"];
+  readonly hidesAnswers?: boolean;
+  /** The learner's line that caused a change in what clients see. Default: unknown. */
+  readonly placeOfView?: (moment: Extract<Moment, { kind: "view" }>) => string | null;
+};
+
+/** A small case, and the most surprises with which it is searched. */
+export type SearchedCase = SmallCase & { readonly surprisesMax: number };
+
+/** The data needed to replay a failure: the seed of a larger case or the index of a small one, and the surprises. */
+type Again = { readonly seed: number | null; readonly small?: number; readonly surprises: readonly number[] };
+
+/** A picture with more moments cannot be read. Collecting them takes quadratic time if views grow. */
+const momentsMax = { drawn: 40, collected: 300 };
+/** Only nodes that poll have more places for a surprise. */
+const placesMax = 3_000;
+const drawnSurprisesMax = 5;
+
+/** Creates the check of a promise. */
+export function surpriseCheck(setting: SurpriseSetting): Check {
+  const { program: programOf, cases, draw, narrator, patienceMs, client } = setting;
+  const [first] = cases;
+  const looks = {
+    cardOf: setting.cardOf ?? cardOfView(first.view),
+    client,
+    hidesAnswers: setting.hidesAnswers,
+    separatesClients: first.view === undefined,
+  };
+  const caseOf = ({ seed, small = 0 }: Omit<Again, "surprises">): SmallCase =>
+    (seed === null ? cases[small] : draw?.(createRandom(seed))) ?? first;
+
+  const patient = (small: SmallCase) => (patienceMs === undefined ? small : { ...small, settleMs: patienceMs });
+
+  /** Call this before the runs that it judges: their retries and stories must get the same values from `crypto`. */
+  function judgeOf(learner: Learner, small: SmallCase): Judge {
+    const { judge } = setting;
+    if (patienceMs === undefined) return judge;
+    let seed = learner.entropy.between(0, 2 ** 30);
+    learner.entropy = createRandom(seed);
+    return (run) => {
+      learner.entropy = createRandom(seed);
+      const problem = judge(run) && judge(runWith(programOf(learner, false), patient(small), run.surprises));
+      if (problem === null) seed += 1;
+      learner.entropy = createRandom(seed);
+      return problem;
+    };
+  }
+
+  function failureOf(learner: Learner, run: SmallRun, problem: string, found: string, again: Again): Failure {
+    const isLong = run.isEndless || run.places.length > placesMax;
+    const small = isLong ? caseOf(again) : patient(caseOf(again));
+    const endUs = run.log.find((event) => event.kind === "fails")?.atUs ?? Number.POSITIVE_INFINITY;
+    const all = momentsOf(programOf(learner, !isLong), small, run.surprises, momentsMax.collected);
+    const moments = all.filter(({ atUs }) => atUs <= endUs);
+    const isDrawn = !isLong && moments.length > 0 && moments.length <= momentsMax.drawn;
+    const story = (run.isEndless ? upToLastSurprise(moments) : moments).flatMap((moment) => sentencesOf(run, moment));
+    return {
+      problem,
+      found,
+      isStorm: run.isEndless,
+      ...(isDrawn && { drawing: surpriseDrawing(run, moments, narrator) }),
+      picture: isDrawn ? surpriseStory(run, moments, narrator).rows : [],
+      story: story.length > 0 ? story : plainStory([`${listed(small.ids)} start.`]),
+      recording: record(learner, run, again),
+      again: again as Json,
+    };
+  }
+
+  function sentencesOf(run: SmallRun, moment: Moment): Sentence[] {
+    return surpriseStory(run, [moment], narrator).sentences.map((text) => ({
+      text,
+      place: lineOfMoment(moment, setting),
+      ...(moment.kind === "surprise" && { isCause: true }),
+    }));
+  }
+
+  function record(learner: Learner, run: SmallRun, again: Again) {
+    const small = caseOf(again);
+    const witness = worldRecordingOf(learner, { ids: small.ids });
+    if (witness === undefined) return undefined;
+    const onMoment = (moment: Moment): void => {
+      for (const sentence of sentencesOf(run, moment)) {
+        const isFault = moment.kind === "surprise" && ("node" in moment.place || moment.place.kind === "cut");
+        if (isFault) witness.nextFault = sentence;
+        else witness.tell(sentence.text, [], sentence.place);
+      }
+    };
+    runWith(programOf(learner, true), small, run.surprises, { onMoment, witness, viewsMax: momentsMax.collected });
+    return witness;
+  }
+
+  function runAgain(learner: Learner, again: Json): SmallRun {
+    const { surprises, ...which } = again as Again;
+    return runWith(programOf(learner, false), caseOf(which), surprises);
+  }
+
+  function failingRun(learner: Learner, again: Again) {
+    const judge = judgeOf(learner, caseOf(again));
+    const run = runAgain(learner, again);
+    const problem = problemOf(run, judge);
+    return problem === null ? null : { run, problem, again };
+  }
+
+  function repeat(learner: Learner, again: Json): Failure | null {
+    const failed = failingRun(learner, again as Again);
+    return failed && failureOf(learner, failed.run, failed.problem, "the same case as before", failed.again);
+  }
+
+  return {
+    search(learner) {
+      let runs = 0;
+      for (const [small, each] of cases.entries()) {
+        const search = findSmallestFailure(programOf(learner, false), each, judgeOf(learner, each), each.surprisesMax);
+        runs += search.runs;
+        if (search.failure === null) continue;
+        const summary =
+          each.isAlwaysLate === undefined
+            ? searchText({ ...search, runs }, each.surprisesMax)
+            : `found in the ${ordinal(runs)} run`;
+        const { run, problem } = search.failure;
+        const { surprises } = run;
+        const isUsual = surprises.length === 0 && each.isAlwaysLate === undefined;
+        const found = isUsual ? "in the usual order, without a surprise" : summary;
+        return { summary, failure: failureOf(learner, run, problem, found, { seed: null, small, surprises }) };
+      }
+      const surprisesMax = Math.max(...cases.map((each) => each.surprisesMax));
+      return { summary: searchText({ runs, failure: null }, surprisesMax), failure: null };
+    },
+    repeat,
+    runAgain,
+    playing: {
+      usual: { ids: first.ids },
+      looks,
+      rulesOf: (learner) => ({ ...looks, ...smallRules(programOf(learner, false), first, setting.byHand) }),
+    },
+    ...(draw !== undefined && { trySeed }),
+  };
+
+  function trySeed(learner: Learner, seed: number): Failure | null {
+    const { places } = runAgain(learner, { seed, surprises: [] });
+    const all = drawSurprises(createRandom(`surprises ${seed}`), places.length);
+    const failed = smallestOf(all, (surprises) => failingRun(learner, { seed, surprises }));
+    return failed && failureOf(learner, failed.run, failed.problem, `a random run, seed ${seed}`, failed.again);
+  }
+}
+
+/** What follows in a storm only repeats. */
+function upToLastSurprise(moments: readonly Moment[]): readonly Moment[] {
+  return moments.slice(0, 1 + moments.findLastIndex(({ kind }) => kind === "surprise"));
+}
+
+function lineOfMoment(moment: Moment, { placeOfView }: SurpriseSetting): string | null {
+  switch (moment.kind) {
+    case "answer":
+      return lineOfMessage(moment.call.answer ?? {});
+    case "view":
+      return placeOfView?.(moment) ?? null;
+    case "surprise": {
+      const { place } = moment;
+      const flight = "flight" in place ? place.flight : place.lost[0];
+      return flight === undefined ? null : lineOfMessage(flight.message.body);
+    }
+    default:
+      return moment satisfies never;
+  }
+}
+
+/** Distinct places, ascending. */
+function drawSurprises(random: Random, places: number): readonly number[] {
+  if (places === 0) return [];
+  const count = random.between(0, drawnSurprisesMax + 1);
+  const drawn = new Set(Array.from({ length: count }, () => random.between(0, places)));
+  return [...drawn].sort((a, b) => a - b);
+}

@@ -1,0 +1,137 @@
+/** Repeats the run that the page shows, and records it. This happens after the verdict, and cannot change it. */
+
+import type { Body } from "../../../device/node/index.ts";
+import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import type { Check, Failure } from "../check.ts";
+import { diagnose } from "../diagnosis/diagnose.ts";
+import { type Bundle, type Learner, loadLearner } from "../learner.ts";
+import { sendingOf } from "../learners-program.ts";
+import { Playground } from "../play/playground.ts";
+import type { Rules } from "../play/rules.ts";
+import type { Violation } from "../trace/marks.ts";
+import type { Play } from "../trace/play.ts";
+import { excerptOf, lined, Recording } from "../trace/recording.ts";
+import type { Card, Trace } from "../trace/trace.ts";
+import { type Looks, WorldRecording, type WorldRecordingSettings } from "../trace/world-recording.ts";
+
+/** More do not fit on the table. */
+const nodesMax = 13;
+const searchedMovesMax = 300;
+
+/** Ends the repetition of a run that cannot be shown, before it takes any time. */
+class TooManyNodes extends Error {}
+
+/** The trace of a failure, or without one of an ordinary run. That also stands in for a failure that cannot be shown. */
+export function traceOf(
+  check: Check,
+  bundle: Bundle,
+  failure: Pick<Failure, "problem" | "again" | "place" | "shownSteps"> | null,
+): Trace | null {
+  if (failure === null && check.playing !== undefined) return traceOfPlay(check, bundle, null);
+  const learner = tracedLearner(bundle, check.playing?.looks);
+  const { journal } = learner;
+  if (failure === null)
+    return journal.watch(() => check.tracePassed?.(learner) ?? traceOfUsualCase(check, learner)).result ?? null;
+  const { problem, again, shownSteps: stepsMax } = failure;
+  const repeated = journal.watch(() => repeatIfShown(check, learner, again), { stepsMax }).result;
+  if (repeated?.play !== undefined) return traceOfPlay(check, bundle, repeated.play);
+  if (repeated?.recording === undefined) return traceOfPlay(check, bundle, null);
+  const isSame =
+    stepsMax !== undefined ||
+    repeated.problem === problem ||
+    diagnose(check, loadLearner(bundle), repeated).problem === problem;
+  if (!isSame) return traceOfPlay(check, bundle, null);
+  const { recording } = repeated;
+  // A run in which the code has thrown ends there already.
+  if (recording instanceof WorldRecording && recording.failure === null)
+    recording.violation ??= firstViolation(check, bundle, recording.play, problem);
+  return { ...recording.end(problem, failure.place), problem };
+}
+
+function repeatIfShown(check: Check, learner: Learner, again: Failure["again"]): Failure | null {
+  try {
+    return check.repeat(learner, again);
+  } catch (error) {
+    if (error instanceof TooManyNodes) return null;
+    throw error;
+  }
+}
+
+function traceOfUsualCase({ usualCase, repeat }: Check, learner: Learner): Trace | undefined {
+  if (usualCase === undefined) return undefined;
+  const failure = repeat(learner, usualCase);
+  return learner.journal.recording?.end(failure?.problem ?? "The run ends here.");
+}
+
+/** Many checks judge a run only at its end. The rules for playing find the turn at which the same problem arises. */
+function firstViolation(check: Check, bundle: Bundle, play: Play, problem: string): Violation | null {
+  const played = play.moves.length <= searchedMovesMax ? traceOfPlay(check, bundle, play) : null;
+  const { atUs, turn } = played?.steps.at(-1) ?? {};
+  if (played?.problem !== problem || atUs === undefined || turn === undefined) return null;
+  return { problem, atUs, evidence: [{ node: turn.node, atUs }] };
+}
+
+/** The trace of these moves, or without any of an ordinary run. `null` if the check has no nodes. */
+export function traceOfPlay({ playing }: Check, bundle: Bundle, given: Play | null): Trace | null {
+  if (playing === undefined) return null;
+  const learner = tracedLearner(bundle);
+  const play = given ?? { seed: 1, moves: [{ kind: "run" }], ...playing.usual };
+  return learner.journal.watch(() => {
+    const playground = playgroundOf(learner, playing.rulesOf(learner, play), play);
+    if (given === null && playing.usual.moves === undefined) sendFirstRequest(playground);
+    return playground.end();
+  }).result;
+}
+
+/** Plays moves with the learner's code, and records its lines and prints. */
+export function playgroundOf(learner: Learner, rules: Rules, play: Play): Playground {
+  return new Playground({ ...rules, ...linesOf(learner) }, play, (recording) => ifTraced(learner, () => recording));
+}
+
+/** Shows each message with the learner's line that sent it. */
+export function linesOf(learner: Learner): Looks {
+  return { sendingOf: (message) => sendingOf(message, learner) };
+}
+
+/** Sends the lab's first request, to the leader if there is one, and lets the nodes run. */
+function sendFirstRequest(playground: Playground): void {
+  const leader = playground.recording.cards.find(({ look }) => look === "strong")?.name;
+  const [request] = playground.choices.nodes.flatMap(({ node, requests }) =>
+    node === (leader ?? node) ? requests : [],
+  );
+  if (request !== undefined) playground.take(request.action);
+  playground.take({ kind: "run" });
+}
+
+function tracedLearner(bundle: Bundle, looks?: Looks): Learner {
+  return Object.assign(loadLearner(bundle), { tracedLines: new Map(), looks });
+}
+
+/** The recording that `create` returns, if the run is traced. It gets what the code prints from now on. */
+export function ifTraced<Created extends Recording>(learner: Learner, create: () => Created): Created | undefined {
+  const recording = learner.tracedLines && create();
+  learner.journal.recording = recording;
+  return recording;
+}
+
+/** A recording of these boards, if the run is traced. */
+export function recordingOf(learner: Learner, boards: readonly string[]): Recording | undefined {
+  return ifTraced(learner, () => new Recording(boards));
+}
+
+/** The same for a run of `sim/nodes`. */
+export function worldRecordingOf(learner: Learner, settings: WorldRecordingSettings): WorldRecording | undefined {
+  if (learner.tracedLines && settings.ids.length > nodesMax) throw new TooManyNodes();
+  return ifTraced(learner, () => new WorldRecording({ ...linesOf(learner), ...settings, ...learner.looks }));
+}
+
+/** Cards that show what the nodes answer to `request`. */
+export function cardOfView(request: Body | null | undefined) {
+  return (world: NodeWorld, id: string): Partial<Card> => {
+    const { messages, ...view } = (request && world.peek(id, request)) ?? {};
+    if (Array.isArray(messages))
+      return lined("has delivered", excerptOf(messages).replace(/^\[|\]$/g, "") || "nothing");
+    const fields = Object.entries(view).filter(([name]) => !["type", "in_reply_to", "msg_id"].includes(name));
+    return lined(...fields.map(([name, value]) => `${name}: ${excerptOf(value)}`));
+  };
+}

@@ -1,0 +1,168 @@
+/** One learner's lab: grades the code as it is now, and remembers what failed. */
+
+import type { CheckResult, EarlierFailure, Grade, LabFailure, Trials } from "./grade.ts";
+import { type Hint, hintsFor } from "./hint.ts";
+import type { AnswerTo, Job } from "./judge/jobs.ts";
+import type { LabCheck, LabDescription } from "./lab.ts";
+import type { CheckName } from "./labs/checks.ts";
+import type { Bundle, Mistake } from "./learner.ts";
+
+/** Where the learner works: a folder, or a browser tab. */
+export type Desk = {
+  /** The learner's code, or `null` if the file is missing. */
+  readonly source: string | null;
+  progress: Progress;
+  /** Compiles the learner's file. */
+  bundle(): Promise<Bundle | Mistake>;
+  /** Compiles the program that answers the lab's question. */
+  bundleExample(): Promise<Bundle | Mistake>;
+};
+
+/** What is kept about a lab between two sessions. */
+export type Progress = { readonly isPassed: boolean; readonly earlier: EarlierFailure | null };
+
+/** Runs learners' code where it can hang or crash without harm. */
+export type Judge = {
+  ask<Given extends Job>(job: Given): Promise<AnswerTo<Given>>;
+  /** Call this only while a job runs. Stops the job, whose answer is then meaningless. */
+  interrupt(): void;
+};
+
+/** The result of the learner's code, or the mistake that prevents it from running. */
+export type Result = Grade | Mistake;
+
+/** Follows a grading, which can take seconds or minutes. */
+export type Follower = {
+  /** Example: `split, run 4`. */
+  onProgress(text: string): void;
+  /** Whether the result is no longer wanted. */
+  isCancelled(): boolean;
+  /**
+   * If present, the check that failed last time runs first. If it still fails, this receives that failure while the checks
+   * before it are running. The final result has their ticks, or the failure of one of them.
+   */
+  readonly onEarlyFailure?: (grade: Grade) => void;
+};
+
+/** Grades a learner's program. Only a script in a judge is quick enough for `trySeeds`, and needs `interrupt`. */
+export type Session = Pick<LabSession, "grade" | "hintsFor" | "answerQuestion"> &
+  Partial<Pick<LabSession, "trySeeds" | "interrupt">>;
+
+/** The result of a grading that was cancelled. */
+export const interrupted: Mistake = { problem: "The checks were interrupted.", place: null };
+
+/** An early failure is not shown if the final result follows within this time, so that the screen does not flicker. */
+const earlyFailureDelayMs = 150;
+
+/** The learner's code and its judge. */
+export class LabSession {
+  readonly #lab: LabDescription;
+  readonly #desk: Desk;
+  readonly #judge: Judge;
+
+  constructor(lab: LabDescription, desk: Desk, judge: Judge) {
+    this.#lab = lab;
+    this.#desk = desk;
+    this.#judge = judge;
+  }
+
+  /** Grades the learner's code. What failed last time runs first. */
+  async grade(follower: Follower): Promise<Result> {
+    const code = await this.#desk.bundle();
+    if ("problem" in code) return code;
+    const { earlier } = this.#desk.progress;
+    const ask = (checks: readonly CheckName[]) => this.#judge.ask({ kind: "grade", bundle: code, checks, earlier });
+    const isInStages = this.#lab.checks.some(({ stage }) => stage !== undefined);
+    const isReordered = earlier !== null && follower.onEarlyFailure !== undefined;
+    const result = await (isInStages || isReordered
+      ? gradeStages(this.#lab, earlier, (check) => ask([check]), follower)
+      : ask(this.#checks));
+    if ("results" in result) this.#desk.progress = progressAfter(result.failure);
+    return result;
+  }
+
+  /** Ends a grading that its follower has cancelled, without waiting for the running check. */
+  interrupt(): void {
+    this.#judge.interrupt();
+  }
+
+  /** Tries larger random cases of code that has passed. */
+  async trySeeds(fromSeed: number, seedsMax: number, forMs: number): Promise<Trials | Mistake> {
+    const code = await this.#desk.bundle();
+    if ("problem" in code) return code;
+    const job = { kind: "seeds", bundle: code, checks: this.#checks, fromSeed, seedsMax, forMs } as const;
+    const trials = await this.#judge.ask(job);
+    if ("seeds" in trials && trials.failure !== null) this.#desk.progress = progressAfter(trials.failure);
+    return trials;
+  }
+
+  /** The hints for a failure. */
+  hintsFor(failure: LabFailure): readonly Hint[] {
+    return hintsFor(this.#lab, failure, this.#desk.source ?? "");
+  }
+
+  /** Runs the program that answers the lab's question. */
+  async answerQuestion(): Promise<LabFailure> {
+    const { check } = this.#lab.question.run;
+    const code = await this.#desk.bundleExample();
+    const result =
+      "code" in code && (await this.#judge.ask({ kind: "grade", bundle: code, checks: [check], earlier: null }));
+    if (result === false || "problem" in result || result.failure === null) {
+      throw new Error(`${this.#lab.title}: the run that answers the question does not fail.`);
+    }
+    return result.failure;
+  }
+
+  get #checks() {
+    return this.#lab.checks.map(({ check }) => check);
+  }
+}
+
+/** What to keep of a grade. */
+export function progressAfter(failure: LabFailure | null): Progress {
+  return { isPassed: failure === null, earlier: failure && { check: failure.check, again: failure.again } };
+}
+
+/** Grades one check at a time. The result ends with the first check that fails, whichever has run first. */
+export async function gradeStages(
+  lab: LabDescription,
+  earlier: EarlierFailure | null,
+  gradeStage: (check: CheckName) => Promise<Result>,
+  follower: Follower,
+): Promise<Result> {
+  const { onEarlyFailure } = follower;
+  const run = async ({ check, name }: LabCheck): Promise<Result> => {
+    follower.onProgress(name);
+    const result = await gradeStage(check);
+    return follower.isCancelled() ? interrupted : result;
+  };
+  const suspect = onEarlyFailure && lab.checks.find(({ check }) => check === earlier?.check);
+  const early = suspect && (await run(suspect));
+  if (early !== undefined && "problem" in early) return early;
+  const timer = setTimeout(() => {
+    if (early?.failure && !follower.isCancelled()) onEarlyFailure?.(early);
+  }, earlyFailureDelayMs);
+  try {
+    const results: CheckResult[] = [];
+    for (const check of lab.checks) {
+      const result = check === suspect && early !== undefined ? early : await run(check);
+      if ("problem" in result) return result;
+      results.push(...result.results);
+      if (result.failure !== null) return { results, failure: result.failure };
+    }
+    return { results, failure: null };
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** The failure of a result; `null` if the code has passed or does not run. */
+export function failureIn(result: Result | null): LabFailure | null {
+  return result === null || "problem" in result ? null : result.failure;
+}
+
+/** The grade of code that has passed all checks, and then fails in a larger random case. */
+export function gradeAfterTrials(lab: LabDescription, failure: LabFailure): Grade {
+  const results = lab.checks.map(({ check }) => ({ check, isPassed: check !== failure.check, summary: "" }));
+  return { results: results.slice(0, results.findIndex(({ isPassed }) => !isPassed) + 1), failure };
+}

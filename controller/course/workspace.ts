@@ -1,0 +1,274 @@
+/** A learner's folder for one lab: `my-labs/14-tell-everybody/`. */
+
+import { copyFileSync, existsSync, lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import { fileURLToPath } from "node:url";
+import { z } from "zod";
+import { plainText } from "../../device/spelling/words.ts";
+import { replaceFile } from "../base/whole-file.ts";
+import { hasProgram } from "../experiment/programs/program-experiment.ts";
+import { bundle, bundleOfLab } from "./bundle.ts";
+import { isExperiment, secondRunFile } from "./experiment-bundle.ts";
+import type { Lab } from "./lab.ts";
+import { readProgram, startFolderOf } from "./lab-programs.ts";
+import type { SecondRun } from "./labs/03-cut-the-leaders-cable/learners-experiment.ts";
+import { type RealRun, realRunsFile } from "./labs/20-the-real-thing/real-servers.ts";
+import type { Bundle, Mistake } from "./learner.ts";
+import type { Desk, Progress } from "./session.ts";
+import { stampOf } from "./stamp.ts";
+import { CodeFile, readText } from "./work/code-file.ts";
+import { filesOf, followProgram } from "./work/continued-work.ts";
+import { isEarlierStart } from "./work/starting-code.ts";
+
+export { labsFolderName } from "./own-files.ts";
+
+const commandSchema = z.array(z.string()).min(1);
+
+/** The learner's folder of a lab. */
+export class Workspace implements Desk {
+  readonly path: string;
+  readonly #lab: Lab;
+
+  constructor(lab: Lab, path: string) {
+    this.#lab = lab;
+    this.path = path;
+  }
+
+  /** Whether the learner has started the lab. */
+  get exists(): boolean {
+    return existsSync(this.path);
+  }
+
+  /** Copies the starting point. Files that the learner has changed stay as they are. */
+  prepare(): void {
+    const { path } = this.#lab;
+    mkdirSync(this.path, { recursive: true });
+    this.followEarlier();
+    const continued = this.#earlier && filesOf(this.#earlier.path, []);
+    for (const file of this.#startingFiles) copyIfMissing(continued?.get(basename(file)) ?? file, this.path);
+    const pages = readdirSync(path).filter((name) => name.endsWith(".md"));
+    for (const page of pages) refresh(join(this.path, page), readProgram(this.#lab, page));
+    if (!existsSync(this.#answers)) this.predict(null);
+    refresh(join(this.path, "..", "tsconfig.json"), editorSettings(dirname(this.path)));
+  }
+
+  /** In a lab that continues another: copies the learner's program and command, until the learner changes the copy. */
+  followEarlier(): boolean {
+    const earlier = this.#earlier;
+    if (earlier === null || !this.exists || this.progress.isPassed) return false;
+    if (!followProgram(earlier.path, this.path, this.#startingFiles)) return false;
+    this.command ??= earlier.command?.map((word) => word.replace(basename(earlier.path), this.#lab.name)) ?? null;
+    return true;
+  }
+
+  /** The code with which the learner starts, or starts again. */
+  get start(): string {
+    return this.#earlier?.source ?? this.codeFile().start;
+  }
+
+  /** Whether `source` is starting code, of this release or an earlier one. */
+  isStart(source: string): boolean {
+    return [this.start, this.codeFile().start].includes(source) || isEarlierStart(this.#lab, source);
+  }
+
+  /** The note for a learner who has not passed the lab that this one continues; otherwise `undefined`. */
+  get earlyNote(): string | undefined {
+    return this.#earlier?.progress.isPassed || this.progress.isPassed ? undefined : this.#lab.continues?.note;
+  }
+
+  /** The prediction in `answers.yaml`, or `null`. */
+  get prediction(): string | null {
+    // Not parsed as YAML, so that `prediction:b` and `prediction: b) because …` count too.
+    const text = plainText(readText(this.#answers) ?? "").toLowerCase();
+    const [, choice = ""] = /^[ \t]*["']?prediction["']? *:\s*["'([]?([a-z])\b/m.exec(text) ?? [];
+    return choice in this.#lab.question.choices ? choice : null;
+  }
+
+  /** Stores a prediction. */
+  predict(choice: string | null): void {
+    const choices = Object.entries(this.#lab.question.choices).map(([key, text]) => `#   ${key}: ${text}\n`);
+    const question = this.#lab.question.text.trimEnd().replaceAll(/^/gm, "# ").replaceAll(/ +$/gm, "");
+    replaceFile(
+      this.#answers,
+      `${question}\n#\n${choices.join("")}prediction: ${choice ?? ""}\n`.replace(": \n", ":\n"),
+    );
+  }
+
+  /** The command that starts a node, to be run in this folder; `null` if the program is the lab's own file. */
+  get command(): readonly string[] | null {
+    if (this.#lab.anyLanguage === undefined) return null;
+    try {
+      return commandSchema.parse(JSON.parse(readText(this.#command) ?? ""));
+    } catch {
+      return null;
+    }
+  }
+
+  set command(words: readonly string[] | null) {
+    if (words === null) rmSync(this.#command, { force: true });
+    else replaceFile(this.#command, `${JSON.stringify(words)}\n`);
+  }
+
+  /** The learner's code, or `null` if the file is missing. */
+  get source(): string | null {
+    return readText(join(this.path, this.#lab.file));
+  }
+
+  /** One of the lab's starting files, with its versions. */
+  codeFile(name = this.#lab.file): CodeFile {
+    return new CodeFile(this.path, name, readProgram(this.#lab, `start/${name}`));
+  }
+
+  /** The file that the learner changes in a terminal: the starting file that the command names, or the lab's own. */
+  get editedFile(): CodeFile {
+    const named = this.command?.map((word) => basename(word));
+    return this.codeFile(readdirSync(startFolderOf(this.#lab)).find((name) => named?.includes(name)));
+  }
+
+  /** The files from which the page's server reads the learner's work. */
+  get sharedPaths(): readonly string[] {
+    const { path, latestPath } = this.codeFile();
+    return [path, latestPath, this.#answers, this.#progress, this.#command];
+  }
+
+  async bundle(): Promise<Bundle | Mistake> {
+    const { source } = this;
+    const { file } = this.#lab;
+    if (source === null) {
+      const problem = `${file} is missing. Save it again, or start the lab again to get the first version.`;
+      return { problem, place: null };
+    }
+    if (source.trim() === "") return { problem: `${file} is empty. Did your editor save it?`, place: null };
+    if (isExperiment(file) && hasProgram(source) !== this.hasAdapters) {
+      const problem = this.hasAdapters
+        ? 'must be valid YAML with "program: [python3, sentinel.py]"'
+        : 'must have no "program"';
+      return { problem: `In this lab, ${file} ${problem}.`, place: null };
+    }
+    return await bundle(this.path, file);
+  }
+
+  bundleExample(): Promise<Bundle | Mistake> {
+    return bundleOfLab(this.#lab, this.#lab.question.run.program);
+  }
+
+  /** Changes with the files of the learner's program. Used to detect saves. */
+  get version(): string {
+    if (!this.exists) return "";
+    if (this.command !== null) return stampOf(this.path);
+    const names = readdirSync(this.path).filter(
+      (name) => /\.[jt]sx?$/.test(name) || [this.#lab.file, secondRunFile, realRunsFile].includes(name),
+    );
+    return names.map((name) => `${name}\n${readText(join(this.path, name))}`).join("\n");
+  }
+
+  /** The text of a line such as `tell.ts:12`, or `null`. */
+  lineAt(place: string): string | null {
+    const [file = "", line = ""] = place.split(":");
+    return readText(join(this.path, file))?.split("\n")[Number(line) - 1]?.trim() ?? null;
+  }
+
+  get progress(): Progress {
+    try {
+      return JSON.parse(readText(this.#progress) ?? "");
+    } catch {
+      return { isPassed: false, earlier: null };
+    }
+  }
+
+  set progress(progress: Progress) {
+    if (this.exists) replaceFile(this.#progress, `${JSON.stringify(progress)}\n`);
+  }
+
+  /** Stores a run of the learner's experiment on a real bench, which the judge compares with simulated ones. */
+  keepSecondRun(run: SecondRun): void {
+    replaceFile(join(this.path, secondRunFile), `${JSON.stringify(run)}\n`);
+  }
+
+  /** Stores the learner's runs of real servers, which the judge compares with simulated ones. */
+  keepRealRuns(runs: readonly RealRun[]): void {
+    if (runs.length > 0) replaceFile(join(this.path, realRunsFile), `${JSON.stringify(runs)}\n`);
+  }
+
+  /** Whether the lab runs real servers. */
+  get hasAdapters(): boolean {
+    return this.#lab.adapters !== undefined;
+  }
+
+  /**
+   * Copies a model answer beside the learner's code. Returns its path, relative to `folder`.
+   *
+   * @param from The lab's folder with that answer.
+   */
+  showAnswer(folder: string, from = "answer"): string {
+    const path = join(this.path, "answer");
+    const names = readdirSync(join(this.#lab.path, "answer")).map((name) => basename(name, ".patch"));
+    mkdirSync(path, { recursive: true });
+    for (const name of names) writeFileSync(join(path, name), readProgram(this.#lab, `${from}/${name}`));
+    for (const file of this.#libraries) copyIfMissing(file, path);
+    return relative(folder, join(path, names.find((name) => this.command?.includes(name)) ?? this.#lab.file));
+  }
+
+  /** The folder of the lab that this one continues, which has the same kind of files. */
+  get #earlier(): Workspace | null {
+    const { continues } = this.#lab;
+    return continues === undefined ? null : new Workspace(this.#lab, join(this.path, "..", continues.lab));
+  }
+
+  get #startingFiles(): readonly string[] {
+    const folder = startFolderOf(this.#lab);
+    const files = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isFile());
+    return [...files.map(({ name }) => join(folder, name)), ...this.#libraries];
+  }
+
+  get #libraries(): readonly string[] {
+    const { path, anyLanguage, adapters = [] } = this.#lab;
+    return (anyLanguage === undefined ? adapters : [anyLanguage.library]).map((file) => join(path, file));
+  }
+
+  get #command(): string {
+    return join(this.path, "command.json");
+  }
+
+  get #answers(): string {
+    return join(this.path, "answers.yaml");
+  }
+
+  get #progress(): string {
+    return join(this.path, ".progress.json");
+  }
+}
+
+/** Not `cpSync`: in Node 22 for Windows, it crashes or copies nothing if a path has a letter such as "é". */
+function copyIfMissing(file: string, folder: string): void {
+  const copy = join(folder, basename(file));
+  if (lstatSync(copy, { throwIfNoEntry: false }) === undefined) copyFileSync(file, copy);
+}
+
+/** Writes one of Adrift's own files. A link in its place is replaced, not followed. */
+function refresh(path: string, text: string): void {
+  if (readText(path) !== text) replaceFile(path, text);
+}
+
+/** Lets editors find the types that labs import, which are in this checkout or in the installed package. */
+function editorSettings(folder: string): string {
+  const ending = import.meta.url.endsWith(".ts") ? "ts" : "d.ts";
+  const pathOf = (module: string) => {
+    const path = relative(folder, fileURLToPath(new URL(`${module}.${ending}`, import.meta.url)));
+    // The path is absolute if it is on another drive of Windows.
+    return path.replaceAll("\\", "/").replace(/^(?![./]|\w:)/, "./");
+  };
+  const types = pathOf("./types");
+  const compilerOptions = {
+    target: "ES2023",
+    module: "ESNext",
+    moduleResolution: "bundler",
+    allowImportingTsExtensions: true,
+    strict: true,
+    noEmit: true,
+    types: [],
+    rootDir: /^(?:\.\.\/)*/.exec(types)?.[0] || ".",
+    paths: { "adrift-raft/labs": [types], "adrift-raft/node": [pathOf("../../device/node/index")] },
+  };
+  return `${JSON.stringify({ compilerOptions }, null, 2)}\n`;
+}

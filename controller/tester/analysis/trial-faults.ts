@@ -1,0 +1,38 @@
+/** Whether a trial of a learner's nodes had the faults that it was asked for. */
+
+import { type Judged, kept } from "../../check/workloads/calls.ts";
+import type { IdleFault, NodeFaultKind, TrialResult } from "../workload/trial-result.ts";
+
+/** The faults of `--nemesis`. */
+export type AskedFaults = {
+  /** The kinds that were named. Those that only `all` adds may be impossible. */
+  readonly faults: readonly NodeFaultKind[];
+  readonly hasAllFaults?: boolean;
+};
+
+const partitions: readonly string[] = ["cut", "flap", "split", "isolate"];
+
+/** The kinds that have happened, by their names in `--nemesis` where they have one. */
+export function kindsTried({ faults }: { readonly faults: readonly { readonly kind: string }[] }): ReadonlySet<string> {
+  return new Set(faults.map(({ kind }) => (partitions.includes(kind) ? "partition" : kind)));
+}
+
+/** The sentence for a fault that affected nothing. */
+export function idleSentence({ kind, line, why }: IdleFault): string {
+  return `The fault "${kind}"${line === undefined ? "" : ` of line ${line}`} did not happen: ${why}.`;
+}
+
+/** An undecided promise if a fault did not happen, a remark if one run is too short for all kinds, and otherwise nothing. */
+export function judgeFaults({ faults: kinds, hasAllFaults }: AskedFaults, result: TrialResult): readonly Judged[] {
+  const tried = kindsTried(result);
+  const untried: readonly string[] = kinds.filter((kind) => !tried.has(kind));
+  const missed = (result.idleFaults ?? []).filter(({ kind, line }) => line !== undefined || untried.includes(kind));
+  const moreTurns = "Raise --time-limit, or lower --nemesis-interval.";
+  const undecided = (reason: string): readonly Judged[] => [{ name: "faults", verdict: "unknown", reason, calls: [] }];
+  if (missed.length > 0) return undecided([...new Set(missed.map(idleSentence))].join(" "));
+  const isAsked = kinds.length > 0 || hasAllFaults === true;
+  if (isAsked && tried.size === 0) return undecided(`The run ended before its first fault. ${moreTurns}`);
+  if (untried.length === 0) return [];
+  const share = `${kinds.length - untried.length} of the ${kinds.length}`;
+  return [kept("faults", `A run has time for only ${share} kinds of faults. ${moreTurns}`)];
+}

@@ -1,0 +1,317 @@
+/** A learner's program on a board: its files, and the confinement in which it runs. */
+
+import { spawnSync } from "node:child_process";
+import {
+  chmodSync,
+  chownSync,
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { totalmem } from "node:os";
+import { delimiter, dirname, join } from "node:path";
+import { platform } from "../../../../device/board/platform.ts";
+import { messageOf } from "../../../../device/errors.ts";
+import { orElse } from "../../../base/file-system.ts";
+import { entriesIn } from "../../../bench/cards/files.ts";
+import { LoopCard } from "../../../bench/cards/loop-card.ts";
+import { MountSpace } from "../../../bench/cards/mount-space.ts";
+import { needsPrepared } from "../../../experiment/fault-kinds.ts";
+import type { ProgramCommand } from "../../program-process.ts";
+import { findPython, withPythonSettings } from "../../python.ts";
+import type { AgentSetup, NetworkSetup } from "../protocol.ts";
+import { mirrorMachine } from "./mirror.ts";
+import type { Overlay } from "./overlay.ts";
+import { WallClock } from "./wall-clock.ts";
+
+/** What a confined program may use, with all processes that it starts. */
+const limits = { threads: 512, filesMib: 128, files: 5_000 };
+/** Servers reserve space for their logs in advance: etcd takes 128 MB. */
+const serverLimits = { ...limits, filesMib: 1_024, files: 20_000 };
+
+/**
+ * A third of a board's memory: the system, the board's process and the agent need the rest. Boards that share this machine
+ * get a fixed amount, so that a verdict does not depend on the laptop.
+ */
+export function memoryMibMax(isOwnMachine: boolean, machineBytes: number): number {
+  return isOwnMachine ? Math.floor(machineBytes / 3 / 2 ** 20) : 512;
+}
+
+/** The memory of a process by its `status` in `/proc`, in RAM or swapped out, without the libraries that it shares. */
+export function memoryKibIn(status: string): number {
+  const parts = status.matchAll(/^(?:RssAnon|RssShmem|VmSwap):\s+(\d+)/gm);
+  return Array.from(parts, ([, kib]) => Number(kib)).reduce((sum, kib) => sum + kib, 0);
+}
+
+/** A program meets its limit for files before its card is full. */
+const cardSpareMib = 128;
+
+/** Where the confined program sees its folder. */
+const inside = "/var/tmp";
+
+/** Where a node with a network sees its empty, lasting folder. */
+export const dataFolder = `${inside}/data`;
+
+/**
+ * Runs as root, as the first process of new namespaces. It stays there as the program's parent: a process that changes its user
+ * is no longer killed when its parent dies. The program has no writable folder of the board. The last shell looks the command up
+ * as the user: `setpriv` itself still has the rights of root.
+ */
+const enter = `
+root=$1 home=$2 node=$3 user=$4 start=$5 threads=$6 bytes=$7
+shift 7
+if [ -d "$home/etc" ]; then
+  for file in hosts passwd; do mount -n --bind "$home/etc/$file" "$root/etc/$file"; done
+  hostname -F "$home/etc/hostname"
+fi
+if [ -d "$root/../large" ]; then
+  (cd "$root/../large"; find . -type f -exec mount -n --bind {} "$home/files/"{} ";")
+fi
+mount -n --bind "$node" "$home/bin/node"
+mount -n --rbind "$home" "$root${inside}"
+mount -n --bind /proc "$root/proc"
+for shared in /tmp /dev/shm /run; do mount -n -t tmpfs -o size=16m,nr_inodes=1k tmpfs "$root$shared"; done
+echo 1000 >/proc/self/oom_score_adj
+unshare --root="$root" --wd="${inside}/files/$start" prlimit --nproc="$threads" --fsize="$bytes" --core=0 -- \\
+  setpriv --reuid="$user" --regid="$user" --clear-groups --no-new-privs --bounding-set=-all -- sh -c 'exec "$@"' sh "$@"
+exit $?`;
+
+const namespaces = ["--pid", "--fork", "--kill-child", "--mount-proc", "--ipc", "--uts"];
+/** Within the program's home. */
+const sitecustomizePath = "python/sitecustomize.py";
+
+/** The program's folder, and the way to start it. */
+export class Workspace {
+  /** Why the program runs without confinement; `null` if it is confined. */
+  readonly unconfined: string | null;
+  /** `null` if the program has no network. */
+  readonly overlay: Overlay | null;
+  /** The file system of the program's files, or why they are in a plain folder. */
+  readonly card: LoopCard | string;
+  /** `null` unless the run has faults of clocks. */
+  readonly clock: WallClock | null;
+  /** The mounts of a confined program: what starts a command among them, and its root and its home there. */
+  readonly #mounts: { readonly prefix: readonly string[]; readonly root: string; readonly home: string };
+  /** The home, for this process. */
+  readonly #home: string;
+  readonly #board: string;
+  readonly #setup: AgentSetup;
+  readonly #limits: typeof limits;
+  readonly #memoryMibMax: number;
+
+  /** @param folder The agent's own folder, which other users cannot open. */
+  constructor(folder: string, board: string, setup: AgentSetup, overlay: Overlay | null) {
+    this.overlay = overlay;
+    this.#board = board;
+    this.#limits = overlay === null ? limits : serverLimits;
+    this.#setup = setup;
+    this.#memoryMibMax = setup.network?.memoryMib ?? memoryMibMax(setup.isRemote, totalmem());
+    const root = join(folder, "root");
+    const space = canChangeUser ? orReason(() => new MountSpace()) : "that needs root on Linux";
+    if (typeof space === "string") {
+      [this.card, this.clock, this.unconfined] = [space, null, space];
+      this.#home = join(folder, "home");
+      this.#mounts = { prefix: [], root, home: this.#home };
+      if (!setup.handover.hasFiles) this.unpack();
+      return;
+    }
+    const unmirrored = orReason(() => mirrorMachine(space, root)) ?? null;
+    const sizeMib = setup.handover.hasFiles ? null : this.#limits.filesMib + cardSpareMib;
+    const openCard = (): LoopCard => new LoopCard(space, join(folder, "card"), sizeMib);
+    this.card = unmirrored ?? (needsPrepared(setup.faults, "card") ? orReason(openCard) : "no fault needs that");
+    this.clock =
+      unmirrored === null && overlay !== null && needsPrepared(setup.faults, "clock")
+        ? new WallClock(space.outside(root), setup.handover.clock)
+        : null;
+    const home = join(typeof this.card === "string" ? folder : this.card.path, "home");
+    this.#mounts = { prefix: space.prefix, root, home };
+    this.#home = typeof this.card === "string" ? home : space.outside(home);
+    if (!setup.handover.hasFiles) this.unpack();
+    this.unconfined = unmirrored ?? this.#whyNoNamespaces();
+  }
+
+  /** The lasting folder of a server, for this process. */
+  get data(): string {
+    return join(this.#home, "data");
+  }
+
+  get command(): ProgramCommand {
+    const { command, folder } = this.#setup.program;
+    const variables = this.clock?.variables ?? [];
+    if (this.unconfined === null)
+      return this.#confined(variables.length === 0 ? command : ["env", ...variables, ...command]);
+    const [name = "", ...args] = command;
+    const file = name === "python3" ? (findPython(name) ?? name) : name;
+    const environment = withPythonSettings(
+      { ...process.env, PATH: searchPath.join(delimiter), ADRIFT_DATA: join(this.#home, "files") },
+      join(this.#home, sitecustomizePath),
+    );
+    return { file, args, folder: join(this.#home, "files", folder), environment };
+  }
+
+  /** Writes the program's files, and removes all others. */
+  unpack(): void {
+    const { program, sitecustomize, userId } = this.#setup;
+    const python = join(this.#home, sitecustomizePath);
+    const files = join(this.#home, "files");
+    rmSync(this.#home, { recursive: true, force: true, maxRetries: 5 });
+    mkdirSync(join(files, program.folder), { recursive: true });
+    for (const { path, isExecutable, base64, source } of program.files) {
+      if (source !== undefined) this.#copyLarge(source, path);
+      mkdirSync(dirname(join(files, path)), { recursive: true });
+      writeFileSync(join(files, path), base64, { encoding: "base64", mode: isExecutable ? 0o755 : 0o644 });
+    }
+    mkdirSync(dirname(python));
+    writeFileSync(python, sitecustomize);
+    if (!canChangeUser) return;
+    mkdirSync(join(this.#home, "bin"));
+    writeFileSync(join(this.#home, "bin", "node"), "");
+    for (const path of [this.#home, join(this.#home, "bin"), dirname(python), python]) chmodSync(path, 0o755);
+    for (const { path } of entriesIn(files)) chownSync(path, userId, userId);
+    if (this.#setup.network !== null) this.#prepareForServer(this.#setup.network);
+    // An SD card must have the files before its power is cut.
+    spawnSync("sync", ["--file-system", files]);
+  }
+
+  /** Whether the program's user can run a command, which is given by its name or its absolute path. */
+  hasCommand(name: string): boolean {
+    if (this.unconfined !== null && name === "python3") return findPython(name) !== null;
+    if (this.unconfined !== null) return name === "node" || name.startsWith("/") || platform.findProgram(name) !== null;
+    return this.#run(["sh", "-c", 'test -x "$(command -v "$1")"', "sh", name]).status === 0;
+  }
+
+  /** Sends a signal to the program with this process, and to all processes that it has started. */
+  signal(pid: number, signal: "SIGSTOP" | "SIGCONT" | "SIGKILL"): void {
+    if (this.unconfined !== null) {
+      // It fails if the program has just ended, which its host reports.
+      orElse(() => process.kill(-pid, signal), false);
+      return;
+    }
+    const first = this.firstProcessOf(pid);
+    if (first === null) return;
+    // PostgreSQL's processes, for example, leave the group. As its user and in its namespace, -1 means only the program.
+    const { userId } = this.#setup;
+    const asProgram = [`--pid=/proc/${first}/ns/pid`, `--setuid=${userId}`, `--setgid=${userId}`];
+    spawnSync("nsenter", [...asProgram, "sh", "-c", `kill -s ${signal.slice(3)} -- -1`]);
+  }
+
+  /** The first process in the namespace of the program with this process; `null` while it has no namespace. */
+  firstProcessOf(pid: number): number | null {
+    if (this.unconfined !== null) return null;
+    return Number(orElse(() => readFileSync(`/proc/${pid}/task/${pid}/children`, "latin1"), "")) || null;
+  }
+
+  /** Which limit the confined program with this process exceeds, as part of a sentence; `null` if none. */
+  excess(pid: number): string | null {
+    if (this.unconfined !== null) return null;
+    const memoryMib = this.processesOf(pid).reduce((sum, each) => sum + memoryKibIn(statusOf(each)), 0) >> 10;
+    if (memoryMib > this.#memoryMibMax) {
+      const advice = this.overlay === null ? "" : ". --memory-limit, or memoryLimit in an experiment, raises that";
+      return `uses ${memoryMib} MiB of memory, more than the ${this.#memoryMibMax} MiB that this board allows${advice}`;
+    }
+    const { files, filesMib } = this.#limits;
+    let [count, bytes] = [0, 0];
+    for (const { stats } of entriesIn(this.#home)) {
+      [count, bytes] = [count + 1, bytes + stats.size];
+      if (count > files || bytes >= filesMib << 20) {
+        return `has more than the ${files} files or ${filesMib} MiB that a board allows`;
+      }
+    }
+    return null;
+  }
+
+  /** The folders in `/proc` of the confined program with this process, and of all that it has started. */
+  processesOf(pid: number): readonly string[] {
+    const processes = `/proc/${pid}/root/proc`;
+    return orElse(() => readdirSync(processes), [])
+      .filter((name) => /^\d+$/.test(name))
+      .map((name) => join(processes, name))
+      .filter((each) => statusOf(each).includes(`\nUid:\t${this.#setup.userId}\t`));
+  }
+
+  /** A large file lies beside the card, which each power cut copies. `enter` mounts it over its beginning among the files. */
+  #copyLarge(source: string, path: string): void {
+    const copy = join(this.#mounts.root, "../large", path);
+    mkdirSync(dirname(copy), { recursive: true });
+    copyFileSync(source, copy);
+    chmodSync(copy, 0o755);
+  }
+
+  /** Servers look up the names of their machine and their user. */
+  #prepareForServer({ nodes }: NetworkSetup): void {
+    const { userId } = this.#setup;
+    const [etc, data] = [join(this.#home, "etc"), join(this.#home, "data")];
+    const texts = {
+      hostname: [this.#board],
+      hosts: ["127.0.0.1 localhost", ...nodes.map(({ name, address }) => `${address} ${name}`)],
+      passwd: ["root:x:0:0::/root:/bin/sh", `node:x:${userId}:${userId}::${inside}/files:/bin/sh`],
+    };
+    for (const folder of [etc, data]) mkdirSync(folder, { mode: 0o700 });
+    chownSync(data, userId, userId);
+    for (const [name, lines] of Object.entries(texts)) {
+      writeFileSync(join(etc, name), `${lines.join("\n")}\n`);
+      chmodSync(join(etc, name), 0o644);
+    }
+  }
+
+  #whyNoNamespaces(): string | null {
+    const { status, stderr, error } = this.#run(["true"]);
+    return status === 0 ? null : (error?.message ?? stderr.trim().split("\n").at(-1) ?? "");
+  }
+
+  #run(command: readonly string[]) {
+    const { file, args, folder, environment } = this.#confined(command);
+    return spawnSync(file, args, { cwd: folder, env: environment, encoding: "utf8" });
+  }
+
+  #confined(command: readonly string[]): ProgramCommand {
+    const { program, userId } = this.#setup;
+    const { threads, filesMib } = this.#limits;
+    const { prefix, root, home } = this.#mounts;
+    const values = [root, home, process.execPath, userId, program.folder, threads, filesMib << 20].map(String);
+    const unshare = this.overlay === null ? ["unshare", "--net"] : [`--net=${this.overlay.path}`, "unshare"];
+    // The last folder has the agent's own Node.js, which may be installed where the program's user cannot reach it.
+    const path = [...searchPath, "/usr/bin", "/bin", `${inside}/bin`].join(":");
+    return {
+      file: "setpriv",
+      args: [
+        "--pdeathsig",
+        "KILL",
+        ...prefix,
+        ...unshare,
+        ...namespaces,
+        "sh",
+        "-ec",
+        enter,
+        "sh",
+        ...values,
+        ...command,
+      ],
+      folder: "/",
+      // `unshare`, and the shell that runs `enter`.
+      wrappers: 2,
+      environment: withPythonSettings(
+        { PATH: path, HOME: `${inside}/files`, ADRIFT_DATA: `${inside}/files`, LANG: "C.UTF-8" },
+        join(inside, sitecustomizePath),
+      ),
+    };
+  }
+}
+
+const canChangeUser = process.platform === "linux" && process.getuid?.() === 0;
+const searchPath = [...(process.env["PATH"]?.split(delimiter) ?? []), dirname(process.execPath)];
+
+function statusOf(process: string): string {
+  return orElse(() => readFileSync(join(process, "status"), "latin1"), "");
+}
+
+function orReason<Value>(create: () => Value): Value | string {
+  try {
+    return create();
+  } catch (error) {
+    return messageOf(error);
+  }
+}

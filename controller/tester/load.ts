@@ -1,0 +1,162 @@
+/** The load of a trial: requests at random times while faults happen, and final requests to all nodes afterwards. */
+
+import type { Random } from "../../device/random.ts";
+import type { NodeWorld } from "../../sim/nodes/nodes.ts";
+import type { Call } from "../check/workloads/calls.ts";
+import type { Clients } from "./clients.ts";
+import { type BoardConditions, FinalRequests } from "./final-requests.ts";
+import type { Liars } from "./liars.ts";
+import type { TrialSettings } from "./trial-types.ts";
+import type { Recovery } from "./workload/trial-result.ts";
+import type { RequestScript, Requests } from "./workload/workload.ts";
+
+/** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
+const patienceMs = 5_000;
+const patienceLatencies = 10;
+/** At the end, the interval between checks whether all requests are answered. */
+const pollEveryUs = 10_000;
+
+/** The parts of a trial that its load uses. */
+export type LoadParts = {
+  readonly world: Pick<NodeWorld, "queue" | "nowUs">;
+  readonly clients: Clients;
+  readonly requests: Requests;
+  readonly liars: Liars;
+  readonly random: Random;
+  /** On a rack: whether a cut separates a node from these clients. */
+  readonly isOutOfReach?: (node: string) => boolean;
+  readonly boards?: BoardConditions;
+};
+
+/** A client always asks the same node. After an unknown outcome, it continues under a new name. */
+type ClientState = { readonly index: number; readonly node: string; name: string; isBusy: boolean };
+
+/** Decides when which client sends a request, and records the calls. */
+export class Load {
+  readonly calls: Call[] = [];
+  /** Whether the final requests are answered. */
+  isOver = false;
+  /** True while the workload makes a request. It stays true if a guard interrupts that. */
+  isGenerating = false;
+  /** The requests that were still due at the time limit; 0 before it. */
+  unsent = 0;
+  /** How many requests have succeeded at each node, without the final ones. */
+  readonly successes = new Map<string, number>();
+  /** Missing until the final requests have ended, and without any. */
+  recovery: Recovery | undefined;
+  readonly #settings: TrialSettings;
+  readonly #parts: LoadParts;
+  readonly #nodes: readonly string[];
+  readonly #clientStates: readonly ClientState[];
+  #clientCount = 0;
+  /** Requests that were due while all clients waited. */
+  #owed = 0;
+  #phase: "working" | "finishing" | "stopped" = "working";
+
+  constructor(settings: TrialSettings, parts: LoadParts) {
+    this.#settings = settings;
+    this.#parts = parts;
+    this.#nodes = settings.bench.boards.map(({ name }) => name);
+    this.#clientStates = Array.from({ length: settings.clientCount }, (_, index) => ({
+      index,
+      node: this.#nodes[index % this.#nodes.length] ?? "",
+      name: this.newClient(),
+      isBusy: false,
+    }));
+  }
+
+  /** Sends requests from now until `endUs`. */
+  schedule(endUs: number): void {
+    const { requestsPerSecond } = this.#settings;
+    if (requestsPerSecond <= 0) return;
+    const { world, random } = this.#parts;
+    // A quarter of the requests come right after another one, since many errors need two at the same time.
+    const meanUs = 1_000_000 / requestsPerSecond;
+    const gapUs = random.chance(1, 4)
+      ? random.between(1, 200)
+      : random.between(1, Math.max(2, Math.round((8 / 3) * meanUs)));
+    const atUs = world.nowUs + gapUs;
+    if (atUs >= endUs) return;
+    world.queue.at(atUs, () => {
+      if (this.#phase !== "working") return;
+      this.#owed += 1;
+      this.#request();
+      this.schedule(endUs);
+    });
+  }
+
+  /** Waits for the open requests, and then sends the final ones. */
+  finish(): void {
+    const { world, clients } = this.#parts;
+    const { queue, nowUs } = world;
+    if (this.#phase === "stopped") return;
+    this.#phase = "finishing";
+    this.unsent += this.#owed;
+    this.#owed = 0;
+    if (clients.openCount > 0) queue.at(nowUs + pollEveryUs, () => this.finish());
+    else this.#askFinally();
+  }
+
+  /** See `Requests.writeApart`. */
+  readonly writeApart = (isOn: boolean): void => this.#parts.requests.writeApart?.(isOn);
+
+  /** See `Requests.script`. */
+  get script(): RequestScript | undefined {
+    return this.#parts.requests.script?.();
+  }
+
+  /** Ends the load early, without final requests. */
+  stop(): void {
+    this.#phase = "stopped";
+    this.#owed = 0;
+  }
+
+  /** How long a client waits for an answer. */
+  get patienceUs(): number {
+    const { workload, latency } = this.#settings;
+    return 1_000 * Math.max(workload.patienceMs ?? patienceMs, patienceLatencies * latency.meanMs);
+  }
+
+  /** A name for a new client. Some programs parse these names, so they are like Maelstrom's. */
+  newClient(): string {
+    this.#clientCount += 1;
+    return `c${this.#clientCount}`;
+  }
+
+  /** Lets a free client send a request, if one is due. */
+  #request(): void {
+    const { world, clients, requests, liars, random, isOutOfReach } = this.#parts;
+    // Answers of a liar would mean nothing.
+    const free = this.#clientStates.filter(({ isBusy, node }) => !isBusy && !liars.has(node) && !isOutOfReach?.(node));
+    if (this.#owed === 0 || free.length === 0) return;
+    this.#owed -= 1;
+    const client = random.pick(free);
+    const { name, node, index } = client;
+    client.isBusy = true;
+    this.isGenerating = true;
+    const question = { client: name, node, body: requests.next(index), timeoutUs: this.patienceUs };
+    this.isGenerating = false;
+    liars.noteRequest(question.body);
+    clients.ask(question, false, (call) => {
+      this.calls.push(call);
+      requests.completed?.(index, call);
+      if (call.outcome === "ok") this.successes.set(node, (this.successes.get(node) ?? 0) + 1);
+      if (call.outcome === "info") client.name = this.newClient();
+      // The next request begins later than this answer, so that the order of the two is known.
+      world.queue.at(world.nowUs + 1, () => {
+        client.isBusy = false;
+        this.#request();
+      });
+    });
+  }
+
+  #askFinally(): void {
+    const parts = { ...this.#parts, calls: this.calls, patienceUs: this.patienceUs, newClient: () => this.newClient() };
+    new FinalRequests(this.#settings, parts, (calls, recovery) => {
+      if (this.#phase === "stopped") return;
+      for (const call of calls) this.calls.push(call);
+      this.recovery = recovery;
+      this.isOver = true;
+    }).begin(this.successes.size > 0);
+  }
+}

@@ -1,0 +1,250 @@
+/** A node whose program is a process. */
+
+import { ExactNumber, parseExact, stringifyExact } from "../../device/node/exact-json.ts";
+import type { Body, Message, Turn } from "../../device/node/index.ts";
+import { isReport } from "../../device/node/raft-reports.ts";
+import { messagesPerTurnMax } from "../../device/node/turns.ts";
+import type { BegunTurn, Death, Host, HostStart, TurnInput } from "../../sim/nodes/node-host.ts";
+import { count } from "../base/words.ts";
+import type { CleanupProcess } from "../bench/local/cleanup-process.ts";
+import type { LogFile } from "../bench/local/log-file.ts";
+import { parseMessage } from "./parse-message.ts";
+import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
+import { type Allowance, forStart, forTurn, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
+import type { Transcript } from "./transcript.ts";
+import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
+
+/** The dependencies of a process host. */
+export type HostTools = {
+  readonly log: Pick<LogFile, "follow">;
+  readonly cleanup: Pick<CleanupProcess, "watch" | "forget">;
+  /** The `id` of the next message to this node. */
+  readonly nextMessageId: () => number;
+  readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
+  readonly transcript?: Transcript | undefined;
+  /** Called with each state that a node saves in real time, as the text that its next start must get as `saved`. */
+  readonly onSave?: (state: string) => void;
+  /** Called when a node reports whether its server leads. */
+  readonly onLeader?: (leads: boolean) => void;
+  /** Further fields of `init`. */
+  readonly initFields?: Body | undefined;
+  /** Default: `forStart`. */
+  readonly startAllowance?: Allowance | undefined;
+  /** Whether the start and the turns have no time limit, as needed for debugging. */
+  readonly isPatient?: boolean;
+};
+
+/** The name under which the bench sends `init`. */
+export const initiator = "c0";
+
+/** The most characters that a program may print in one turn. */
+const turnLengthMax = 64 << 20;
+
+/** A later time means "never", and has no exact number of microseconds. */
+const wakeMsMax = Number.MAX_SAFE_INTEGER / 1_000;
+
+type OpenTurn = {
+  readonly begun: BegunTurn;
+  readonly messages: Message[];
+  /** The state of its last `save` line. */
+  save?: string;
+  /** The earliest time at which the node can be woken next. */
+  readonly wakeMsMin: number;
+  /** The characters that it has printed. */
+  length: number;
+  done(outcome: Turn | Death): void;
+};
+
+/** Passes messages as lines, and reads what the program prints. */
+export class ProcessHost implements Host {
+  readonly #start: HostStart;
+  readonly #command: ProgramCommand;
+  readonly #keepsTurns: boolean;
+  readonly #tools: HostTools;
+  readonly #listener: HostListener;
+  readonly #process: ProgramProcess;
+  #open: OpenTurn | null = null;
+  #hasBegun = false;
+  /** Whether it has answered `init`. */
+  #hasAnswered = false;
+  /** Whether the preload for Node.js keeps its turns. */
+  #isPreloaded = false;
+  /** Set if such a turn has timed out while the process was blocked, which need not be an error of the program. */
+  #isBlocked = false;
+
+  /** @param keepsTurns Whether the program acts only in turns, and ends each with a line for the bench. */
+  constructor(
+    start: HostStart,
+    command: ProgramCommand,
+    keepsTurns: boolean,
+    tools: HostTools,
+    listener: HostListener,
+  ) {
+    this.#start = start;
+    this.#command = command;
+    this.#keepsTurns = keepsTurns;
+    this.#listener = listener;
+    this.#tools = tools;
+    const { log, cleanup, onErrorLine, transcript } = tools;
+    const environment = { ...command.environment, ADRIFT_SEED: String(start.seed), ADRIFT_AT: String(start.atMs) };
+    this.#process = new ProgramProcess(start.id, { ...command, environment }, log, cleanup, {
+      onLine: (line) => this.#receive(line),
+      onErrorLine: (line) => {
+        onErrorLine?.(start.id, line);
+        transcript?.add({ kind: "print", node: start.id, line });
+      },
+      onFailure: (failure) =>
+        this.#fail(this.#isBlocked ? new OutsideWorld("the program blocks its main thread") : failure),
+    });
+  }
+
+  turn({ atMs, clockMs, message }: TurnInput, done: (outcome: Turn | Death) => void): void {
+    const { id } = this.#start;
+    const begun = { node: id, isFirst: !this.#hasBegun, message };
+    this.#tools.transcript?.add({ kind: "turn", atMs, ...begun });
+    const next = begun.isFirst ? this.#init() : message;
+    const line = next === null ? null : { ...next, id: this.#tools.nextMessageId() };
+    if (begun.isFirst && next !== null) this.#listener.onHandshake?.(next);
+    this.#hasBegun = true;
+    if (this.#tools.isPatient !== true) this.#setLimit(begun);
+    if (!this.#keepsTurns) {
+      if (line !== null) this.#process.send(stringifyExact(line));
+      done({ messages: [], wakeMs: null });
+      return;
+    }
+    // Time would stand still if a node could answer each wake with another one for the same instant.
+    this.#open = { begun, messages: [], wakeMsMin: line === null ? atMs + 1 : 0, length: 0, done };
+    const times = { ...(this.#command.hasWallClock && { skew: clockMs - atMs }), at: atMs };
+    this.#process.send(stringifyExact({ ...(line ?? { src: "bench", dest: id, body: { type: "wake" } }), ...times }));
+  }
+
+  kill(): void {
+    this.#process.kill();
+    this.#open = null;
+  }
+
+  /** See `ProgramProcess.isHeldUp`. */
+  setHeldUp(isHeldUp: boolean): void {
+    this.#process.isHeldUp = isHeldUp;
+  }
+
+  #setLimit(begun: BegunTurn): void {
+    const explain = (overrun: Overrun) => {
+      this.#isBlocked = this.#isPreloaded && overrun.activity === "waiting";
+      return this.#hasAnswered ? lateTurn(begun, overrun) : lateStart(begun.node, overrun);
+    };
+    if (begun.isFirst) this.#process.setLimit(this.#tools.startAllowance ?? forStart, explain);
+    else if (this.#keepsTurns) this.#process.setLimit(forTurn, explain);
+  }
+
+  #init(): Message {
+    const { id, ids, saved, seed } = this.#start;
+    const state = typeof saved === "string" ? parseExact(saved) : null;
+    // A program that has never saved gets Maelstrom's plain `init`.
+    const additions = this.#keepsTurns ? { turns: true, seed, saved: state } : state === null ? {} : { saved: state };
+    const body = { type: "init", msg_id: 1, node_id: id, node_ids: ids, ...additions, ...this.#tools.initFields };
+    return { src: initiator, dest: id, body };
+  }
+
+  #receive(line: string): void {
+    const { id } = this.#start;
+    const message = this.#excessAfter(line) ?? parseMessage(id, line, this.#command);
+    if (message instanceof NodeFailure) this.#fail(message);
+    else if (message.dest === "bench" && !isReport(message)) this.#receiveForBench(message.body);
+    else if (message.dest === initiator) this.#begin(message);
+    else this.#forward(message);
+  }
+
+  #forward(message: Message): void {
+    const { id } = this.#start;
+    this.#tools.transcript?.add({ kind: "output", node: id, message });
+    if (this.#keepsTurns) this.#open?.messages.push(message);
+    else this.#listener.onMessage(id, message);
+  }
+
+  #excessAfter(line: string): EndlessTurn | null {
+    const open = this.#open;
+    if (open === null) return null;
+    open.length += line.length;
+    if (open.length <= turnLengthMax && open.messages.length < messagesPerTurnMax) return null;
+    return new EndlessTurn(
+      open.begun,
+      `it has printed ${count(open.messages.length, "message")}, with ${open.length >> 20} MiB`,
+    );
+  }
+
+  #begin(message: Message): void {
+    const { body: answer } = message;
+    this.#hasAnswered = true;
+    if (!this.#keepsTurns) this.#process.clearLimit();
+    this.#listener.onHandshake?.(message);
+    if (answer.type === "init_ok") this.#listener.onReady(this.#start.id);
+    else
+      this.#fail(
+        new NodeFailure(`${this.#start.id} answered "init" with ${stringifyExact(answer)}, not with "init_ok".`),
+      );
+  }
+
+  /** Handles a line for the bench itself. */
+  #receiveForBench(body: Body): void {
+    if (typeof body["obstacle"] === "string") this.#fail(new OutsideWorld(body["obstacle"]));
+    if (body.type === "turns") this.#isPreloaded = true;
+    if (body.type === "caveat") this.#listener.onCaveat?.(String(body["caveat"]));
+    if (body.type === "save") this.#save(body);
+    if (body.type === "leader") this.#noteLeader(body);
+    if (body.type !== "turn") return;
+    const wake: unknown = body["wake"] ?? null;
+    const askedMs = wake instanceof ExactNumber ? Number(wake.text) : wake;
+    if (askedMs !== null && typeof askedMs !== "number") {
+      const text = `${this.#start.id} ended a turn with the "wake" ${stringifyExact(askedMs)}. It must be a time in ms, or null.`;
+      this.#fail(new NodeFailure(text));
+      return;
+    }
+    const { messages = [], wakeMsMin = 0 } = this.#open ?? {};
+    // `at` is a whole number, so a timer is due only at the next one.
+    const wakeMs = askedMs === null || askedMs > wakeMsMax ? null : Math.max(wakeMsMin, Math.ceil(askedMs));
+    // The state is saved as a text, so that its numbers keep their digits.
+    const save = "save" in body ? stringifyExact(body["save"]) : this.#open?.save;
+    this.#end({ messages, wakeMs, ...(save !== undefined && { save }) });
+  }
+
+  #noteLeader({ leads }: Body): void {
+    const { onLeader } = this.#tools;
+    if (onLeader === undefined) return;
+    if (typeof leads === "boolean") onLeader(leads);
+    else this.#fail(new NodeFailure(`${this.#start.id} sent bench "leader", whose "leads" must be true or false.`));
+  }
+
+  /** Lines are read in order, so the state is safe before any later message leaves. */
+  #save(body: Body): void {
+    if (!("state" in body)) this.#fail(new NodeFailure(`${this.#start.id} sent bench "save" without a "state".`));
+    else if (this.#open === null) this.#tools.onSave?.(stringifyExact(body["state"]));
+    else this.#open.save = stringifyExact(body["state"]);
+  }
+
+  #end(outcome: Turn | Death): void {
+    const turn = this.#open;
+    this.#open = null;
+    this.#process.clearLimit();
+    // Standard error is another pipe. One more poll reads this turn's lines from it, before the next turn can add any.
+    if (this.#tools.transcript !== undefined) setImmediate(() => setImmediate(() => this.#report(turn, outcome)));
+    else this.#report(turn, outcome);
+  }
+
+  #report(turn: OpenTurn | null, outcome: Turn | Death): void {
+    try {
+      turn?.done(outcome);
+    } catch (error) {
+      // Handling the program's output failed, which ends the trial.
+      this.#listener.onFailure(error instanceof Error ? error : new Error(String(error)));
+    }
+    this.#listener.onAnswer();
+  }
+
+  #fail(error: Error): void {
+    this.#tools.transcript?.add({ kind: "failure", node: this.#start.id, problem: error.message });
+    this.#process.kill();
+    if (this.#open === null) this.#listener.onFailure(error);
+    else this.#end({ error });
+  }
+}

@@ -1,0 +1,228 @@
+/** Runs a learner's program as a process, and reports its output, errors and exit. */
+
+import type { ChildProcess } from "node:child_process";
+import { createInterface } from "node:readline";
+import { Transform } from "node:stream";
+import { spawn } from "cross-spawn";
+import { platform } from "../../device/board/platform.ts";
+import { residentBytes } from "../base/child/memory.ts";
+import type { CleanupProcess } from "../bench/local/cleanup-process.ts";
+import type { LogFile } from "../bench/local/log-file.ts";
+import { messagesIn, missingLineBreak } from "./line-break.ts";
+import { familyOf, ProcessMeter } from "./process-meter.ts";
+import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
+import { NodeFailure, Runaway } from "./trial-types.ts";
+
+/** How to start a program. */
+export type ProgramCommand = {
+  readonly file: string;
+  readonly args: readonly string[];
+  readonly folder: string;
+  readonly environment: NodeJS.ProcessEnv;
+  /** How many processes of the bench stand between `file` and the program, counting `file`. Default: none. */
+  readonly wrappers?: number;
+  /** Where the program finds a copy of `preload`, if it cannot read Adrift's files. */
+  readonly preload?: string;
+  /** Whether it accepts `skew` in each turn: by how many ms the board's wall clock is ahead of `at`. */
+  readonly hasWallClock?: true;
+};
+
+/** What a process reports. */
+export type ProcessListener = {
+  onLine(line: string): void;
+  /** A line on standard error. */
+  onErrorLine?(line: string): void;
+  /** The process exited, printed too much, or used too much memory or time. Called once, after the process was killed. */
+  onFailure(failure: NodeFailure): void;
+};
+
+const lineLengthMax = 16 << 20;
+const memoryMibMax = 1_024;
+const errorLineBytesMax = 64 << 10;
+const lastErrorsMax = 12;
+const lastErrorLengthMax = 1_000;
+/** The first line of an exception in Node.js or Java. Its stack trace follows. */
+const exceptionHeadline = /^(\w*Error\b|Exception in thread )/;
+/** How long a complete message may wait for its line break, which may come in a separate write. */
+const forLineBreak: Allowance = { computing: 3, working: 3, waiting: 3 };
+/** How long the pipes may stay open after the exit. A process that has left the group may hold them forever. */
+const closeMsMax = 1_000;
+
+/** Runs a program in its own process group, so that everything that it starts ends with it. */
+export class ProgramProcess {
+  /** While a fault keeps the program from working, its time limits stand still. */
+  isHeldUp = false;
+  readonly #name: string;
+  readonly #child: ChildProcess;
+  readonly #wrappers: number;
+  readonly #listener: ProcessListener;
+  readonly #cleanup: Pick<CleanupProcess, "watch" | "forget">;
+  readonly #checks: NodeJS.Timeout;
+  /** `null` unless a time limit has run at the last check. */
+  #meter: ProcessMeter | null = null;
+  /** The limit of `setLimit`. */
+  #work: { readonly limit: TimeLimit; explain(overrun: Overrun): NodeFailure } | null = null;
+  #rest = "";
+  /** Runs while `#rest` holds the beginning of a line. */
+  #lineBreakLimit: TimeLimit | null = null;
+  #lastErrors: string[] = [];
+  /** The headline of the stack trace with which `#lastErrors` begins, if it no longer fits in there. */
+  #headline: string[] = [];
+  /** False in replays of runs before format 8, whose fingerprints cover only the last lines. */
+  readonly #keepsHeadline: boolean;
+  #isOver = false;
+  readonly #dataDirectory: string | undefined;
+
+  /** Starts the program of the node `name`. */
+  constructor(
+    name: string,
+    command: ProgramCommand,
+    log: Pick<LogFile, "follow">,
+    cleanup: Pick<CleanupProcess, "watch" | "forget">,
+    listener: ProcessListener,
+  ) {
+    this.#name = name;
+    this.#listener = listener;
+    this.#dataDirectory = command.environment["ADRIFT_DATA"];
+    this.#keepsHeadline = !("ADRIFT_FORMER_TIME" in command.environment);
+    this.#cleanup = cleanup;
+    const { file, args, folder, environment, wrappers = 0 } = command;
+    this.#wrappers = wrappers;
+    // Unlike Node's `spawn`, this one also starts `.cmd` files and scripts with `#!` on Windows.
+    const child = spawn(file, args, { cwd: folder, env: environment, ...platform.ownGroup });
+    this.#child = child;
+    if (child.pid !== undefined) cleanup.watch(child.pid);
+    const errors = child.stderr.pipe(breakingLongLines());
+    log.follow(null, errors);
+    createInterface({ input: errors }).on("line", (line) => this.#noteError(line));
+    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
+    // The "exit" handler below reports that the process has exited.
+    child.stdin.on("error", () => undefined);
+    child.once("error", (error) => this.#fail(new NodeFailure(`${name} could not be started: ${error.message}.`)));
+    child.once("exit", (code, signal) => {
+      const report = () => this.#fail(new NodeFailure(`${name} ended by itself${howItEnded(code, signal)}`));
+      // Its last output may still be in the pipes.
+      child.once("close", report);
+      setTimeout(report, closeMsMax).unref();
+    });
+    this.#checks = setInterval(() => {
+      this.#checkMemory();
+      this.#checkTime();
+    }, checkEveryMs).unref();
+  }
+
+  /** The program's processes. Empty except on Linux. */
+  get pids(): readonly number[] {
+    return this.#child.pid === undefined ? [] : familyOf(this.#child.pid);
+  }
+
+  /** Sends each line in a separate write, because some programs read only one line at a time. */
+  send(line: string): void {
+    this.#child.stdin?.write(`${line}\n`);
+  }
+
+  /** Fails unless `clearLimit` is called in time. */
+  setLimit(allowance: Allowance, explain: (overrun: Overrun) => NodeFailure): void {
+    this.#work = { limit: new TimeLimit(allowance), explain };
+  }
+
+  clearLimit(): void {
+    this.#work = null;
+  }
+
+  /** Kills the process without reporting a failure. */
+  kill(): void {
+    // Once the process has ended, its id may be reused.
+    if (this.#isOver) return;
+    this.#isOver = true;
+    const { pid, stdin, stdout, stderr } = this.#child;
+    clearInterval(this.#checks);
+    platform.killGroup(this.#child);
+    if (pid !== undefined) this.#cleanup.forget(pid);
+    stdin?.destroy();
+    stdout?.destroy();
+    // The log still needs the last errors.
+    setTimeout(() => stderr?.destroy(), closeMsMax).unref();
+  }
+
+  #read(text: string): void {
+    const lines = (this.#rest + text).split("\n");
+    this.#rest = lines.pop() ?? "";
+    if (lines.length > 0) this.#lineBreakLimit = null;
+    if (this.#rest !== "") this.#lineBreakLimit ??= new TimeLimit(forLineBreak);
+    for (const line of lines.flatMap(messagesIn)) if (!this.#isOver) this.#listener.onLine(line);
+    if (this.#rest.length > lineLengthMax) {
+      const text = `${this.#name} printed ${lineLengthMax >> 20} MiB without a line end. Each message must be one line.`;
+      this.#fail(new NodeFailure(text));
+    }
+  }
+
+  #checkTime(): void {
+    const { pid } = this.#child;
+    const meter = this.#meter;
+    const isLimited = pid !== undefined && !this.isHeldUp && (this.#work !== null || this.#lineBreakLimit !== null);
+    this.#meter = isLimited ? (meter ?? new ProcessMeter(pid, this.#wrappers)) : null;
+    if (!isLimited || meter === null) return;
+    const usage = meter.read();
+    const unended = this.#lineBreakLimit?.check(usage) ? missingLineBreak(this.#name, this.#rest) : null;
+    if (unended !== null) this.#fail(new NodeFailure(unended));
+    const overrun = this.#work?.limit.check(usage);
+    if (overrun && this.#work !== null) this.#fail(this.#work.explain(overrun));
+  }
+
+  #noteError(line: string): void {
+    if (line.trim() === "") return;
+    this.#listener.onErrorLine?.(line);
+    // These lines are part of the run's fingerprint, and the directory differs in each run.
+    const stable = this.#dataDirectory ? line.replaceAll(this.#dataDirectory, "$ADRIFT_DATA") : line;
+    this.#lastErrors = [...this.#lastErrors, stable.slice(0, lastErrorLengthMax)];
+    if (this.#lastErrors.length <= lastErrorsMax) return;
+    const dropped = this.#lastErrors.shift() ?? "";
+    // A stack trace is indented.
+    if (/^\S/.test(dropped)) this.#headline = this.#keepsHeadline && exceptionHeadline.test(dropped) ? [dropped] : [];
+  }
+
+  /** Works only on Linux, where `/proc` shows the memory use of a process. */
+  #checkMemory(): void {
+    const mib = residentMib(this.#child.pid);
+    if (mib > memoryMibMax) {
+      const text = `${this.#name} uses ${mib} MiB of memory, more than the allowed ${memoryMibMax} MiB. Does a list grow without end?`;
+      this.#fail(new Runaway(text));
+    }
+  }
+
+  #fail(failure: NodeFailure): void {
+    if (this.#isOver) return;
+    this.kill();
+    failure.lastErrors = [...this.#headline, ...this.#lastErrors];
+    this.#listener.onFailure(failure);
+  }
+}
+
+/** Breaks lines of standard error that do not end, which readers would otherwise collect until memory is full. */
+function breakingLongLines(): Transform {
+  let lineBytes = 0;
+  return new Transform({
+    transform(bytes: Buffer, _encoding, done) {
+      const end = bytes.lastIndexOf("\n");
+      lineBytes = end === -1 ? lineBytes + bytes.length : bytes.length - end - 1;
+      this.push(bytes);
+      if (lineBytes > errorLineBytesMax) {
+        this.push("\n");
+        lineBytes = 0;
+      }
+      done();
+    },
+  });
+}
+
+function howItEnded(code: number | null, signal: NodeJS.Signals | null): string {
+  if (signal !== null) return `, by the signal ${signal}.`;
+  return code === 0
+    ? ". A node must run until its standard input ends."
+    : `, with the exit status ${code}. Its last output on standard error follows.`;
+}
+
+function residentMib(pid: number | undefined): number {
+  return pid === undefined ? 0 : Math.round((residentBytes(pid) ?? 0) / 2 ** 20);
+}

@@ -1,0 +1,124 @@
+/** Runs stages on a program in this process, synchronously and without Node's modules, as the labs need. */
+
+import type { Program } from "../../../device/node/index.ts";
+import { hostOf } from "../../../sim/nodes/node-host.ts";
+import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
+import type { RaftViolation } from "../../check/raft/violation.ts";
+import type { StoryStep } from "../analysis/raft-story.ts";
+import { judgeTrial } from "../analysis/trial.ts";
+import { meshBench } from "../node-bench.ts";
+import { Trial } from "../trial.ts";
+import { NodeFailure, type TrialSettings } from "../trial-types.ts";
+import { linearizableStore } from "../workload/registers.ts";
+import type { StageName } from "../workload/stages/names.ts";
+import { casesOfStage } from "../workload/stages/plots.ts";
+import type { StageCase } from "../workload/stages/schedule.ts";
+import type { TrialResult } from "../workload/trial-result.ts";
+import { propertyOf, type Search, type StageRun, search, shrink } from "./search.ts";
+
+export { drawnCase } from "../workload/stages/plots.ts";
+
+/** Why a program fails a stage. */
+export type StageFailure = {
+  /** Repeats the run. */
+  readonly stageCase: StageCase;
+  /** A `RaftProperty`, `linearizable`, or `program` for an error of the program. */
+  readonly property: string;
+  readonly problem: string;
+  /** The rule of Figure 2 that was probably broken; `null` for an error of the program. */
+  readonly rule: string | null;
+  readonly story: readonly StoryStep[];
+  readonly result: TrialResult;
+  readonly violation: RaftViolation | null;
+};
+
+const sliceUs = 20_000;
+/** In real time, a cut that a report triggers must be quicker than the messages of the same handler. */
+const realLatencyMs = 10;
+const unlimited = { mayUseFewerNodes: true, mayContinue: () => true };
+
+/** Runs the cases of a stage. A failure has the smallest schedule that was found. */
+export function searchStage(program: Program, stage: StageName): { runs: number; failure: StageFailure | null } {
+  const { run, runs } = runAll(program, search(casesOfStage(stage), unlimited));
+  return { runs, failure: failureOf(run) };
+}
+
+/** Runs one case, such as that of an earlier failure or a `drawnCase`. */
+export function tryCase(program: Program, stageCase: StageCase, { shrinks = false } = {}): StageFailure | null {
+  const run = runCase(program, stageCase);
+  return failureOf(shrinks && run.judged.verdict === "invalid" ? runAll(program, shrink(run, unlimited)) : run);
+}
+
+/** The settings of a trial that runs a case. `names` replace `n0`, `n1`, …. */
+export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?: readonly string[]): TrialSettings {
+  const transactions = { keyCount: 1, writesPerKeyMax: 1, transactionLengthMax: 1 };
+  return {
+    workload: linearizableStore,
+    workloadSettings: {
+      promise: null,
+      topology: "grid",
+      consistencyModels: [defaultConsistencyModel],
+      ...transactions,
+    },
+    seed: stageCase.seed,
+    bench: meshBench(names ?? stageCase.nodeCount),
+    clientCount: 0,
+    durationUs: 0,
+    requestsPerSecond: 0,
+    latency: { meanMs: isRealTime ? realLatencyMs : 0, distribution: "constant" },
+    faults: [],
+    scheduled: [],
+    faultIntervalUs: 0,
+    isRealTime,
+    stageCase,
+  };
+}
+
+/** Runs a trial to its end. `guard` calls its argument, and may interrupt it with a `NodeFailure`. */
+export function runInProcess(
+  settings: TrialSettings,
+  program: Program,
+  guard = (run: () => void, _trial: Trial) => run(),
+): TrialResult {
+  const startProgram = hostOf(program);
+  const started: string[] = [];
+  const trial = new Trial(settings, (start) => {
+    started.push(start.id);
+    return startProgram(start);
+  });
+  const { world, load } = trial;
+  try {
+    guard(() => {
+      while (!load.isOver) {
+        for (const node of started.splice(0)) trial.isReady(node);
+        world.runUntil(world.nowUs + sliceUs);
+        trial.examine();
+      }
+    }, trial);
+  } catch (error) {
+    if (!(error instanceof NodeFailure)) throw error;
+    return trial.result(error);
+  }
+  return trial.result(null);
+}
+
+function runCase(program: Program, stageCase: StageCase): StageRun {
+  const settings = stageSettings(stageCase, false);
+  const result = runInProcess(settings, program);
+  return { stageCase, result, judged: judgeTrial(result, { ...settings, availability: null }) };
+}
+
+function runAll<Result>(program: Program, searching: Search<Result>): Result {
+  let next = searching.next();
+  while (next.done !== true) next = searching.next(runCase(program, next.value));
+  return next.value;
+}
+
+/** Why a run is invalid; `null` if it is not. */
+export function failureOf({ stageCase, result, judged }: StageRun): StageFailure | null {
+  const { violation, promises, advice: rule, steps: story } = judged;
+  const broken = promises.find(({ verdict }) => verdict === "invalid");
+  if (broken === undefined) return null;
+  const problem = violation?.problem ?? broken.reason;
+  return { stageCase, property: propertyOf(judged) ?? broken.name, problem, rule, story, result, violation };
+}

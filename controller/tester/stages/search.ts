@@ -1,0 +1,72 @@
+/** Searches a stage for a failure, and then for the smallest schedule that shows it. The caller runs each case. */
+
+import type { JudgedTrial } from "../analysis/trial.ts";
+import { type StageCase, scheduleOf, wordsOf } from "../workload/stages/schedule.ts";
+import type { TrialResult } from "../workload/trial-result.ts";
+
+/** A run of a case. */
+export type StageRun = { readonly stageCase: StageCase; readonly result: TrialResult; readonly judged: JudgedTrial };
+
+/** Yields the cases to run, and receives their runs. */
+export type Search<Result> = Generator<StageCase, Result, StageRun>;
+
+/** The smallest run that is not valid, or else the last one. `runs` counts up to the first failure. */
+export type SearchResult = { readonly run: StageRun; readonly runs: number };
+
+/** The limits of shrinking. */
+export type Shrinking = {
+  readonly mayUseFewerNodes: boolean;
+  /** Called before each attempt. */
+  mayContinue(): boolean;
+};
+
+const attemptsMax = 300;
+const nodeCountMin = 3;
+
+/** Runs the cases up to the first that fails, and shrinks that. */
+export function* search(cases: readonly StageCase[], shrinking: Shrinking): Search<SearchResult> {
+  for (const [place, stageCase] of cases.entries()) {
+    const run = yield stageCase;
+    const runs = place + 1;
+    if (run.judged.verdict === "invalid") return { run: yield* shrink(run, shrinking), runs };
+    if (run.judged.verdict !== "valid" || runs === cases.length) return { run, runs };
+  }
+  throw new RangeError("A search needs at least one case.");
+}
+
+/** Leaves out nodes and steps, as long as the same property breaks. */
+export function* shrink(failed: StageRun, { mayUseFewerNodes, mayContinue }: Shrinking): Search<StageRun> {
+  if (failed.result.isCostly === true || wordsOf(failed.stageCase.schedule).includes("grow")) return failed;
+  let smallest = failed;
+  const tried = new Set<string>();
+  function* attempt(change: Partial<StageCase>): Search<boolean> {
+    const stageCase = { ...smallest.stageCase, ...change };
+    const key = JSON.stringify(stageCase);
+    if (tried.has(key) || tried.size >= attemptsMax || !mayContinue()) return false;
+    tried.add(key);
+    const run = yield stageCase;
+    const isSame = run.judged.verdict === "invalid" && propertyOf(run.judged) === propertyOf(failed.judged);
+    if (isSame) smallest = run;
+    return isSame;
+  }
+  const words = () => wordsOf(smallest.stageCase.schedule);
+  if (words().length > 0) yield* attempt({ schedule: scheduleOf([]) });
+  for (let before: StageRun | null = null; before !== smallest; ) {
+    before = smallest;
+    if (mayUseFewerNodes && smallest.stageCase.nodeCount > nodeCountMin) yield* attempt({ nodeCount: nodeCountMin });
+    // Some steps can go only together, as a cut and its end.
+    for (const size of [16, 8, 4, 2, 1]) {
+      // Only short stretches are worth a run at each position.
+      const stride = size > 2 ? size / 2 : 1;
+      for (let at = words().length - size; at >= 0; at = Math.min(at - stride, words().length - size)) {
+        yield* attempt({ schedule: scheduleOf(words().toSpliced(at, size)) });
+      }
+    }
+  }
+  return smallest;
+}
+
+/** The first broken property of Raft, or else the name of the first broken promise. */
+export function propertyOf({ violation, promises }: JudgedTrial): string | undefined {
+  return violation?.property ?? promises.find(({ verdict }) => verdict === "invalid")?.name;
+}

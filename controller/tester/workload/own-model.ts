@@ -1,0 +1,153 @@
+/** The workload of `adrift test --model`: a user's generator makes the requests, and the user's model judges the answers. */
+
+import { messageOf } from "../../../device/errors.ts";
+import { type Body, errorCodes } from "../../../device/node/message.ts";
+import { createRandom, type Random } from "../../../device/random.ts";
+import { count } from "../../base/words.ts";
+import { excerpt } from "../../check/history/history.ts";
+import { timeCalls } from "../../check/own-model/calls.ts";
+import { isPlain } from "../../check/own-model/data.ts";
+import { GuardedModel } from "../../check/own-model/guarded-model.ts";
+import { type Call, type Model, ModelError } from "../../check/own-model/model.ts";
+import { judgeByModel, modelCallOf } from "../../check/workloads/model-calls.ts";
+import { findNonJson } from "../../check/workloads/model-misfit.ts";
+import type { RequestScript, Requests, Workload } from "./workload.ts";
+
+/** The exports of a model file. The results of its functions are not yet validated. */
+export type ModelFile = {
+  readonly model: Model<unknown, Body>;
+  readonly generate: (random: Random, context: object) => unknown;
+  readonly finalReads: (calls: readonly Call[]) => unknown;
+  readonly timeoutMs: number;
+};
+
+/** Runs a user's code with the time limit for that task, and reports a `ModelError`. */
+export type RunUserCode = <Result>(task: "generate" | "finalReads" | "step" | "check", work: () => Result) => Result;
+
+const protocol = {
+  answers: {},
+  answeringErrors: { "*": [errorCodes.keyDoesNotExist, errorCodes.keyAlreadyExists, errorCodes.preconditionFailed] },
+  isUserDefined: true,
+  forbidsOldReads: true,
+} as const;
+
+const rehearsedRequests = 100;
+
+/** The workload of a model file. */
+export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
+  return {
+    ...protocol,
+    patienceMs: file.timeoutMs,
+    start: (random) => startRequests(file, run, random),
+    judge: (calls) => run("check", () => judgeByModel(file.model, calls)),
+  };
+}
+
+/** Sends the requests of a stored run again, without its model file. A replay compares events, and needs no verdict. */
+export function scriptedWorkload({ requests, finalReads, timeoutMs }: RequestScript): Workload {
+  return {
+    ...protocol,
+    patienceMs: timeoutMs,
+    start: () => {
+      let index = -1;
+      return {
+        next: () => {
+          // A program that has changed may take more requests than were stored.
+          index = (index + 1) % requests.length;
+          return requests[index] ?? { type: "read" };
+        },
+        final: () => null,
+        readBack: () => finalReads,
+      };
+    },
+    judge: () => ({ name: "linearizable", verdict: "unknown", reason: "A replay has no model.", calls: [] }),
+  };
+}
+
+/** Tries the generator and the model on each other, so that most mistakes show before any node starts. */
+export function rehearse(file: ModelFile, run: RunUserCode): void {
+  const draw = () => {
+    const { next } = startRequests(file, run, createRandom("rehearsal"));
+    return Array.from({ length: rehearsedRequests }, () => next(0));
+  };
+  const inputs = draw();
+  const again = draw();
+  run("step", () => {
+    for (const [index, input] of inputs.entries()) requireSame("generate", input, again[index]);
+    const model = new GuardedModel(file.model);
+    for (const call of timeCalls(inputs.map((input) => ({ input, start: 0 }))).timed) {
+      model.partOf(call);
+      model.answersTo(model.initial, call);
+    }
+  });
+}
+
+function startRequests({ generate, finalReads, timeoutMs }: ModelFile, run: RunUserCode, random: Random): Requests {
+  const calls: Call[] = [];
+  const requests: Body[] = [];
+  let reads: readonly Body[] = [];
+  return {
+    next: (client) => {
+      const index = requests.length;
+      const draw = () => requestOf("generate", generate(random.fork(String(index)), { index, client, calls }));
+      const request = run("generate", () => callTwice(`generate, with ${count(calls.length, "ended call")},`, draw));
+      requests.push(request);
+      return request;
+    },
+    completed: (client, call) => calls.push({ ...modelCallOf(call), process: client }),
+    final: () => null,
+    readBack: () => {
+      reads = run("finalReads", () => callTwice("finalReads", () => readsOf(finalReads(calls))));
+      return reads;
+    },
+    script: () => ({ requests, finalReads: reads, timeoutMs }),
+  };
+}
+
+/** Requests that do not follow from the seed would make the program look nondeterministic. */
+function callTwice<Result>(name: string, work: () => Result): Result {
+  try {
+    const result = work();
+    requireSame(name, result, work());
+    return result;
+  } catch (cause) {
+    if (cause instanceof ModelError) throw cause;
+    throw new ModelError(`${name} threw an error: ${excerpt(messageOf(cause), 300)}`, { cause });
+  }
+}
+
+function requireSame(name: string, first: unknown, second: unknown): void {
+  if (JSON.stringify(first) === JSON.stringify(second)) return;
+  throw new ModelError(
+    `${name} returned ${shown(first)} and then ${shown(second)} for the same arguments, so a seed would not repeat its run. ` +
+      "Use only its arguments: random instead of Math.random, and index or calls instead of a variable or the time.",
+  );
+}
+
+function readsOf(value: unknown): readonly Body[] {
+  if (!Array.isArray(value)) throw new ModelError("finalReads must return an array of requests.");
+  const reads = value.map((each) => requestOf("finalReads", each));
+  return [...new Map(reads.map((read) => [JSON.stringify(read), read])).values()];
+}
+
+function requestOf(name: string, value: unknown): Body {
+  const refuse = (problem: string) => new ModelError(`${name} returned ${problem}.`);
+  if (!isPlain(value) || typeof value["type"] !== "string" || value["type"] === "") {
+    const example = '{ type: "get", key: 1 }';
+    throw refuse(`${findNonJson(value) ?? shown(value)}. A request is an object with a type, such as ${example}`);
+  }
+  const { type } = value;
+  if (type === "init" || type === "error") throw refuse(`the type "${type}", which the protocol reserves. Rename it`);
+  for (const [field, part] of Object.entries(value)) {
+    if (field === "msg_id" || field === "in_reply_to") {
+      throw refuse(`the field "${field}", which the protocol reserves. Rename it`);
+    }
+    const foreign = findNonJson(part);
+    if (foreign !== undefined) throw refuse(`a request "${type}" with ${foreign} in "${field}". Use only JSON values`);
+  }
+  return JSON.parse(JSON.stringify(value));
+}
+
+function shown(value: unknown): string {
+  return excerpt(JSON.stringify(value), 100);
+}
