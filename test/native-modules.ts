@@ -19,7 +19,7 @@ export function nativeModules(): Plugin {
     enforce: "pre",
     async configureVitest({ vitest }) {
       if (vitest.config.watch || modules.size > 0) return;
-      for (const source of findSources([...rooms, "lint", "site", "test"]))
+      for (const source of findSources([...rooms, "scripts/lint", "site", "test"]))
         if (!hasInlineSnapshots(source)) modules.add(source);
       await compile([...modules]);
     },

@@ -1,5 +1,5 @@
 /**
- * Checks the imports in the current folder, and exits with status 1 after a problem. They must follow `rooms.ts`, and the imported
+ * Checks the imports in the current folder, and exits with status 1 after a problem. They must follow `modules.ts`, and the imported
  * names must exist: tests are not type-checked, and the gate does not load all of them.
  */
 

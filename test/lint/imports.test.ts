@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { decisiveFolders } from "../../controller/cli/campaign/shards.ts";
-import { importProblem, sourceFolders } from "../../scripts/lint/modules.ts";
+import { contains, folderOf, importProblem, layers, modules, sourceFolders } from "../../scripts/lint/modules.ts";
 import { temporaryFolder } from "../folders.fixture.ts";
+import { sourceImports } from "./source-imports.fixture.ts";
 
 test.each([
   ["device/raft/raft.ts", "device/raft/deeper/log.ts"],
@@ -31,14 +32,36 @@ test.each([
   [
     "controller/experiment/services/services.ts",
     "controller/experiment/session.ts",
-    "controller/experiment/services may import only",
+    "The layer controller/experiment/services may not",
   ],
+  ["controller/bench/run.ts", "controller/bench/setup/any.ts", "The layer controller/bench may not"],
+  ["controller/benchmark/speed.ts", "controller/experiment/model.ts", "controller/benchmark may import only"],
   ["controller/base/words.ts", "controller/check/check.ts", "controller/base may import only"],
   ["controller/cli/main.ts", "controller/base/shell.fixture.ts", "may not import tests"],
   ["sim/harness.ts", "test/names/tree.ts", "may not import tests"],
   ["device/raft-two/raft.ts", "device/json.ts", "Add it to scripts/lint/modules.ts"],
 ])("%s may not import %s", (file, target, reason) => {
   expect(importProblem(file, target)).toContain(reason);
+});
+
+test("every entry of the rules is used", () => {
+  const unused = (rules, isUse) =>
+    Object.entries(rules).flatMap(([folder, needs]) => {
+      const own = sourceImports.filter(({ file }) => contains(folder, file) && folderOf(rules, file) === folder);
+      const targets = [...new Set(own.map(({ target }) => target))];
+      return needs.filter((need) => !targets.some((target) => isUse(need, target))).map((need) => `${folder}: ${need}`);
+    });
+  expect(unused(modules, contains)).toEqual([]);
+  expect(unused(layers, (need, target) => folderOf(layers, target) === need)).toEqual([]);
+});
+
+test.each(Object.entries({ modules, layers }))("the %s have no cycle", (_, rules) => {
+  for (const folder of Object.keys(rules)) {
+    const needsOf = (each) => (rules[each] ?? []).map((need) => folderOf(rules, need));
+    const reached = new Set(needsOf(folder));
+    for (const each of reached) for (const need of needsOf(each)) reached.add(need);
+    expect([...reached]).not.toContain(folder);
+  }
 });
 
 test("the command fails with the line of each forbidden import, in any form", () => {
@@ -70,12 +93,12 @@ test("the command fails if a test imports a file or a name that does not exist",
   expect(status).toBe(1);
 });
 
-test("the shards of a campaign compare the code of all rooms that a campaign may import", () => {
-  const rooms = readdirSync("controller").map((name) => `controller/${name}`);
-  const imported = rooms.filter(
-    (room) => importProblem("controller/experiment/fuzz/hunt.ts", `${room}/any.ts`) === null,
+test("the shards of a campaign compare the code of all modules that a campaign may import", () => {
+  const folders = readdirSync("controller").map((name) => `controller/${name}`);
+  const imported = folders.filter(
+    (folder) => importProblem("controller/experiment/fuzz/hunt.ts", `${folder}/any.ts`) === null,
   );
-  expect(imported).toContain("controller/experiment/planner");
+  expect(imported).toContain("controller/check");
   expect(decisiveFolders).toEqual(expect.arrayContaining(imported));
 });
 

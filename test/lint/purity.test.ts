@@ -128,7 +128,7 @@ function purityComplaintsAbout(file: string): Complaint[] {
 function lint(files: ReadonlyMap<string, string>): Complaint[] {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-purity-")));
   try {
-    for (const part of ["biome.json", "lint", "package.json"]) {
+    for (const part of ["biome.json", "scripts/lint", "package.json"]) {
       cpSync(join(root, part), join(folder, part), { recursive: true });
     }
     for (const [file, code] of files) {

@@ -102,12 +102,16 @@ function readShard(folder: string, name: string, code: string): ShardRecord {
   return record;
 }
 
-/** The folders whose code writes a shard's record or decides a seed's result: `fuzz`, and all that it may import. */
-export const decisiveFolders: readonly string[] = ["device", "hardware", "sim"].concat(
-  ["cli/campaign", "fuzz", "experiment", "services", "workload", "planner", "check", "base"].map(
-    (room) => `controller/${room}`,
-  ),
-);
+/** The folders whose code writes a shard's record or decides a seed's result: all that campaigns may import. */
+export const decisiveFolders: readonly string[] = [
+  "device",
+  "hardware",
+  "sim",
+  "controller/cli/campaign",
+  "controller/experiment",
+  "controller/check",
+  "controller/base",
+];
 
 /** Identifies the code of campaigns. A version would not: yesterday's clean shard says nothing about today's checkout. */
 export function codeHash(): string {
