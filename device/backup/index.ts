@@ -10,7 +10,7 @@ export { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
 export { checkNoLeader, checkRecovery } from "./lost-majority.ts";
 export { checkNoSecondCluster, chooseCluster } from "./new-cluster.ts";
 export { isOlderCopy, readProgress } from "./older-copies.ts";
-export { backupOfCards, type Card, inspectCard, inspectFormatted, type UsedCard } from "./read-card.ts";
+export { backupOfCards, type InspectedCard, inspectCard, inspectFormatted, type UsedCard } from "./read-card.ts";
 export { renew } from "./renew.ts";
 export { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
 export type { Refusal, RunningBoard, Survey } from "./survey.ts";

@@ -4,7 +4,7 @@ import { settledIdOf } from "../founding.ts";
 import { type MemberId, simpleConfiguration } from "../raft/index.ts";
 import type { Task } from "../storage/task.ts";
 import { isOlderCopy, type Progress, readProgress } from "./older-copies.ts";
-import type { Card, UsedCard } from "./read-card.ts";
+import type { InspectedCard, UsedCard } from "./read-card.ts";
 import { type RestoreRules, restoreRules } from "./rules.ts";
 import { membersOn, type Refusal, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
 import { hasMajority } from "./survivors.ts";
@@ -13,9 +13,9 @@ import { hasMajority } from "./survivors.ts";
 export type Recovery = {
   /** This and `cards` are the result of `chooseSurvivor`. */
   readonly best: UsedCard;
-  readonly cards: readonly Card[];
+  readonly cards: readonly InspectedCard[];
   /** The data directories that would be replaced, each named after its board. Copies have no vote. */
-  readonly own: readonly Card[];
+  readonly own: readonly InspectedCard[];
   /** Whether the operator has chosen the cluster with `--from`. */
   readonly isNamed: boolean;
 };

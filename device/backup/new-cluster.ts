@@ -3,7 +3,7 @@
 import { type Founding, lineageOf } from "../founding.ts";
 import { type LogIndex, simpleConfiguration } from "../raft/index.ts";
 import type { NewCluster, Origin } from "./backup.ts";
-import type { Card, UsedCard } from "./read-card.ts";
+import type { InspectedCard, UsedCard } from "./read-card.ts";
 import { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
 import { membersOn, type Refusal, type RunningBoard, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
 import { hasMajority } from "./survivors.ts";
@@ -12,7 +12,7 @@ import { hasMajority } from "./survivors.ts";
 export type Past = {
   readonly origin: Origin;
   /** The data directories that are replaced. */
-  readonly cards: readonly Card[];
+  readonly cards: readonly InspectedCard[];
   /** The highest index that is known from elsewhere: from `--above`, or from earlier restores. */
   readonly usedIndex: LogIndex;
   /** On the wall clock. */
@@ -22,7 +22,7 @@ export type Past = {
 /** Refuses if the boards that keep their data could serve beside the new cluster. `cards` are those that it replaces. */
 export function checkNoSecondCluster(
   survey: Survey,
-  cards: readonly Card[],
+  cards: readonly InspectedCard[],
   rules: RestoreRules = restoreRules,
 ): Refusal | null {
   const running = runningElsewhere(survey);

@@ -14,7 +14,7 @@ import { readReplicas } from "./event-log-replicas.ts";
 import { readOnly } from "./read-only.ts";
 
 /** What a card holds. `name` is the caller's, for messages. */
-export type Card = UsedCard | (Place & ({ readonly kind: "blank" } | Unreadable));
+export type InspectedCard = UsedCard | (Place & ({ readonly kind: "blank" } | Unreadable));
 
 /** A card with an intact log. */
 export type UsedCard = Place & {
@@ -37,13 +37,13 @@ type Place = { readonly name: string; readonly disks: CardDisks };
 type Unreadable = { readonly kind: "damaged" | "refused"; readonly reason: string; readonly boot: BootRecord | null };
 
 /** Verifies a card's log and snapshot, and describes them. */
-export function* inspectCard(name: string, disks: CardDisks): Task<Card> {
+export function* inspectCard(name: string, disks: CardDisks): Task<InspectedCard> {
   const card = yield* inspectFormatted(name, disks);
   return card.kind === "used" && card.lastIndex === 0 ? { name, disks, kind: "blank" } : card;
 }
 
 /** Likewise, but a formatted log without entries counts as used: it has no data, but may have a vote. */
-export function* inspectFormatted(name: string, disks: CardDisks): Task<Card> {
+export function* inspectFormatted(name: string, disks: CardDisks): Task<InspectedCard> {
   const { found, isIncomplete } = yield* readLog(disks.log, () => {});
   switch (found.kind) {
     case "empty":
@@ -71,7 +71,7 @@ export function* inspectFormatted(name: string, disks: CardDisks): Task<Card> {
  */
 export function* backupOfCards(
   best: UsedCard,
-  cards: readonly Card[],
+  cards: readonly InspectedCard[],
   machines: MachineHost,
   rules: MergeRules = mergeRules,
 ): Task<Backup> {

@@ -3,19 +3,23 @@
 import { settledIdOf } from "../founding.ts";
 import { isQuorum } from "../raft/configuration.ts";
 import { type Configuration, type MemberId, rules as raftRules } from "../raft/index.ts";
-import type { Card, UsedCard } from "./read-card.ts";
+import type { InspectedCard, UsedCard } from "./read-card.ts";
 import { type RestoreRules, restoreRules } from "./rules.ts";
 
 /** The result of the choice. */
 export type Survivors =
   /** `cards`: those of the best one's cluster. A damaged one among them may still have partitions. */
-  | { readonly kind: "chosen"; readonly best: UsedCard; readonly cards: readonly Card[] }
+  | { readonly kind: "chosen"; readonly best: UsedCard; readonly cards: readonly InspectedCard[] }
   | { readonly kind: "none" }
   /** The cards belong to several foundings, whose logs cannot be compared. The operator must name one. */
   | { readonly kind: "ambiguous" };
 
 /** Finds the best card; with `from`, the best of the founding to which the card of that name belongs. */
-export function chooseSurvivor(all: readonly Card[], from?: string, rules: RestoreRules = restoreRules): Survivors {
+export function chooseSurvivor(
+  all: readonly InspectedCard[],
+  from?: string,
+  rules: RestoreRules = restoreRules,
+): Survivors {
   const used = all.filter((card) => card.kind === "used");
   const named = used.find(({ name }) => name === from);
   const rivals = from === undefined ? used : used.filter((card) => named !== undefined && isSameFounding(card, named));

@@ -10,14 +10,14 @@ import type { BoardId } from "./identity.ts";
 import type { ReplicaSettings } from "./settings.ts";
 
 /** The transfer begins if all members have flushed the entry at `index` by `untilUs`. */
-type Trial = { readonly to: MemberId; readonly token: number; readonly index: LogIndex; readonly untilUs: number };
+type FlushProbe = { readonly to: MemberId; readonly token: number; readonly index: LogIndex; readonly untilUs: number };
 
 /** The handovers of one board, during one boot. */
 export class Handover {
   readonly #raft: Raft;
   readonly #machines: MachineHost;
   readonly #settings: ReplicaSettings;
-  #trial: Trial | null = null;
+  #trial: FlushProbe | null = null;
   /** Up to this term, an operator or a predecessor has chosen the leader. Only grows. */
   #chosenTerm: Term = 0;
   /** The token for which this board last began a transfer. Only grows. */

@@ -41,7 +41,7 @@ export function demandProgressUnderLoad(world: World, settings: SlowMember): Liv
   if (spare.length === 0) return null;
   const slow = world.random.fork("slow member").pick(spare);
   slow.disk.setWriteDelay(settings.delayUs);
-  const trial = new Trial(world, slow, settings);
+  const trial = new SlowMemberCheck(world, slow, settings);
   const unmet = trial.fallBehind() ?? trial.completeMajority() ?? trial.replaceCard() ?? trial.takeOver();
   if (unmet !== null) {
     return { ...unmet, withinUs: settings.withinUs, detail: `${slow.name} is the slow one; ${describe(world)}` };
@@ -51,7 +51,7 @@ export function demandProgressUnderLoad(world: World, settings: SlowMember): Liv
 }
 
 /** The stages, in their order. Time passes only under load. */
-class Trial {
+class SlowMemberCheck {
   readonly #world: World;
   readonly #slow: SimBoard;
   readonly #settings: SlowMember;

@@ -5,7 +5,7 @@ import { boardOf } from "../../device/transport/message-codec.ts";
 import { witnessUs } from "../checks/cards/bad-card.ts";
 import { completeRemoval, planRemoval } from "./membership.ts";
 import type { Owner } from "./owner.ts";
-import { type Card, places, second, statusesUs } from "./rack.ts";
+import { places, type RackCard, second, statusesUs } from "./rack.ts";
 import { settle } from "./settle.ts";
 
 /** Updates a cluster of the older release. Between two boards all are switched off, and one of them starts late. */
@@ -92,7 +92,7 @@ export function copyBack(owner: Owner): void {
   if (erased !== undefined) ledger.report("a former card costs no other its data", erased, "it has started over");
 }
 
-function tryCard(owner: Owner, card: Card, durationUsMin = second / 10): void {
+function tryCard(owner: Owner, card: RackCard, durationUsMin = second / 10): void {
   const { rack, random } = owner;
   owner.story.push(`tries a former card of ${card.board.name}`);
   const present = rack.insert(card);

@@ -5,7 +5,7 @@ import {
   backupOfCards,
   type CardDisks,
   chooseSurvivor,
-  type Card as Inspected,
+  type InspectedCard,
   inspectCard,
   partitionsOf,
   recordsFolder,
@@ -17,13 +17,13 @@ import { shuffled } from "../../device/random.ts";
 import type { GuaranteedRecord } from "./event-log-ledger.ts";
 import { damageRecord, valuesInBackup, valuesOn } from "./event-log-records.ts";
 import type { Acknowledged, Owner } from "./owner.ts";
-import type { Card } from "./rack.ts";
+import type { RackCard } from "./rack.ts";
 
 /** A backup, and the keys and records that a restore of it must have. */
 export type Saved = Acknowledged & { readonly backup: Backup };
 
 /** The result of `chooseSurvivor`. */
-export type Chosen = { readonly best: UsedCard; readonly cards: readonly Inspected[] };
+export type Chosen = { readonly best: UsedCard; readonly cards: readonly InspectedCard[] };
 
 /** Copies all data directories at one instant. Bits flip in the copies. */
 export function takeBackup(owner: Owner): Saved {
@@ -36,19 +36,19 @@ export function takeBackup(owner: Owner): Saved {
 }
 
 /** Damages a few records, each on some or all of these stopped boards. */
-export function flipBits({ random, records }: Owner, cards: readonly Card[]): void {
+export function flipBits({ random, records }: Owner, cards: readonly RackCard[]): void {
   for (const record of shuffled(records.guaranteed, random).slice(0, random.between(0, 5))) {
     for (const card of cards) if (random.chance(1, 2)) damageRecord(card, record, random);
   }
 }
 
 /** Reads the data directories of stopped boards. */
-export function inspect({ rack }: Owner, cards: readonly Card[]): readonly Inspected[] {
+export function inspect({ rack }: Owner, cards: readonly RackCard[]): readonly InspectedCard[] {
   return cards.map((card) => rack.complete(inspectCard(card.board.name, disksOf(card))));
 }
 
 /** Chooses among data directories of which at least one is intact. */
-export function choose(owner: Owner, cards: readonly Inspected[]): Chosen {
+export function choose(owner: Owner, cards: readonly InspectedCard[]): Chosen {
   const choice = chooseSurvivor(cards, undefined, owner.laws.restoreRules);
   if (choice.kind === "chosen") return choice;
   return owner.fail({ invariant: "a recovery finds its survivor", detail: `the choice is "${choice.kind}"` });
@@ -58,7 +58,7 @@ export function choose(owner: Owner, cards: readonly Inspected[]): Chosen {
 export function readBackup(
   owner: Owner,
   { best, cards }: Chosen,
-  sources: readonly Card[],
+  sources: readonly RackCard[],
   { promised, guaranteed }: Acknowledged,
 ): Saved {
   const backup = owner.rack.complete(backupOfCards(best, cards, emptyMachines(owner), owner.laws.restoreRules));
@@ -80,7 +80,7 @@ export function readBackup(
 }
 
 /** The folders of a stopped board. */
-export function disksOf({ board }: Card): CardDisks {
+export function disksOf({ board }: RackCard): CardDisks {
   return { log: board.disk.mount(), records: board.disk.folder(recordsFolder).mount() };
 }
 

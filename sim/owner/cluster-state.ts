@@ -6,13 +6,13 @@ import { isMember } from "../../device/raft/index.ts";
 import { boardOf, boardsOf } from "../../device/transport/message-codec.ts";
 import { metadataOf } from "./event-log-boards.ts";
 import type { Owner } from "./owner.ts";
-import { type Card, clusterName, places, type Rack } from "./rack.ts";
+import { clusterName, places, type Rack, type RackCard } from "./rack.ts";
 
 /** The cluster from the leader's side of any cut. `null` during a membership change, or if no leader could answer a query. */
 export function clusterStateOf({ rack, leader, configuration }: Owner): RemovalState | null {
   const raft = leader?.board.replica?.raft;
   if (!leader || !raft || configuration === null || raft.termAt(raft.appliedIndex) !== raft.term) return null;
-  const isUp = ({ board }: Card): boolean =>
+  const isUp = ({ board }: RackCard): boolean =>
     rack.reaches(leader.board.name, board.name) && isMember(configuration, board.replica?.raft?.id ?? "");
   return {
     voters: configuration.voters.map(boardOf),

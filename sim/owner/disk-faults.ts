@@ -7,7 +7,7 @@ import { clusterStateOf } from "./cluster-state.ts";
 import { metadataOf } from "./event-log-boards.ts";
 import { drawVictim, electUncleanly, hasWeakTopic, pairOf } from "./event-log-topics.ts";
 import type { Owner } from "./owner.ts";
-import { type Card, second } from "./rack.ts";
+import { type RackCard, second } from "./rack.ts";
 
 /** Harms one disk. In most trials with the event log, a cut has just left the other replica of a partition behind. */
 export function harmAnyDisk(owner: Owner): void {
@@ -22,12 +22,12 @@ export function harmAnyDisk(owner: Owner): void {
 }
 
 /** The disk dies, or Raft's files on it are damaged. Waits until its board votes again. */
-export function harmDisk(owner: Owner, card: Card): void {
+export function harmDisk(owner: Owner, card: RackCard): void {
   owner.random.pick([replaceCard, rejoinAfterDamage])(owner, card);
 }
 
 /** Gives a board an empty card, or by mistake a founder's. */
-function replaceCard(owner: Owner, former: Card): void {
+function replaceCard(owner: Owner, former: RackCard): void {
   const { rack, random, members } = owner;
   const { name } = former.board;
   const losses = lossesWith(owner, name);
@@ -48,7 +48,7 @@ function replaceCard(owner: Owner, former: Card): void {
 }
 
 /** A board restarts with damage in Raft's files, and rejoins. Its records are intact, so none may be lost. */
-function rejoinAfterDamage(owner: Owner, card: Card): void {
+function rejoinAfterDamage(owner: Owner, card: RackCard): void {
   owner.story.push(`finds the log of ${card.board.name} damaged`);
   owner.rack.takeOut(card.board.name);
   damageLog(owner, card);
@@ -58,7 +58,7 @@ function rejoinAfterDamage(owner: Owner, card: Card): void {
 }
 
 /** Removes the boot record, or the segments of Raft's log, from a stopped board. */
-export function damageLog({ random }: Owner, { board: { disk } }: Card): void {
+export function damageLog({ random }: Owner, { board: { disk } }: RackCard): void {
   const segments = [...disk.content().keys()].filter((file) => file.startsWith("log-"));
   for (const file of random.pick([[bootFile], segments])) disk.overwrite(file, null);
 }

@@ -17,7 +17,7 @@ import type { ServiceGateway } from "../cluster/board-ports.ts";
 import type { Laws } from "../laws.ts";
 import { type EventLogRules, eventLogRules } from "../services/event-log/rules.ts";
 import { setAsideFolder } from "./event-log-records.ts";
-import type { Card, RackService } from "./rack.ts";
+import type { RackCard, RackService } from "./rack.ts";
 
 const claimPauseUs = 100_000;
 
@@ -26,7 +26,7 @@ export class EventLogBoards implements RackService {
   readonly #rules: EventLogRules;
   readonly #departureRules: DepartureRules;
   /** The gateway of each card's latest process. */
-  readonly #gateways = new Map<Card, KafkaGateway>();
+  readonly #gateways = new Map<RackCard, KafkaGateway>();
 
   constructor(laws: Laws) {
     this.#departureRules = laws.departureRules ?? departureRules;
@@ -37,7 +37,7 @@ export class EventLogBoards implements RackService {
     return [new TopicsMachine(this.#rules), new GroupsMachine()];
   }
 
-  gatewayOf(card: Card): ServiceGateway {
+  gatewayOf(card: RackCard): ServiceGateway {
     const rules = this.#rules;
     const create = (host: StoringHost): KafkaGateway => {
       const gateway = new KafkaGateway({ ...host, ...folderOf(card, host) }, kafkaDefaults, {
@@ -52,18 +52,18 @@ export class EventLogBoards implements RackService {
   }
 
   /** The replicas of a running board; `null` until it has opened them. */
-  replicasOf(card: Card): KafkaGateway["replicas"] {
+  replicasOf(card: RackCard): KafkaGateway["replicas"] {
     return this.#gateways.get(card)?.replicas ?? null;
   }
 }
 
 /** The metadata that a board has applied. It is empty if the board is off or starting. */
-export function metadataOf(card: Card | undefined): TopicsView {
+export function metadataOf(card: RackCard | undefined): TopicsView {
   return metadataIn(card?.board.replica?.machines ?? { machines: new Map() });
 }
 
 /** Claims the folder when the gateway asks for its id, and again after a pause while that is undecided. */
-function folderOf({ board }: Card, host: StoringHost): Pick<StoringHost, "disk" | "diskId" | "setAside"> {
+function folderOf({ board }: RackCard, host: StoringHost): Pick<StoringHost, "disk" | "diskId" | "setAside"> {
   const folder = board.disk.folder(recordsFolder);
   const disk = folder.mount();
   const setAside: SetAside = (isChosen, done) => {

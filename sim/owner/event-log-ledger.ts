@@ -3,7 +3,7 @@
 import { Producer, type ProducerHost, type Response } from "./event-log-producer.ts";
 import { type LoggedRecord, recordValue, setAsideFolder, valuesOn } from "./event-log-records.ts";
 import type { Ledger } from "./ledger.ts";
-import { type Card, places, type Rack, second } from "./rack.ts";
+import { places, type Rack, type RackCard, second } from "./rack.ts";
 
 /** A record that must not be lost. */
 export type GuaranteedRecord = LoggedRecord & Pick<Response, "acks">;
@@ -77,14 +77,14 @@ export class RecordLedger implements ProducerHost {
   }
 
   /** Accepts that the records which only this disk has leave the rack with it. */
-  takeAway(card: Card): void {
+  takeAway(card: RackCard): void {
     const taken = valuesOn([card]);
     const left = valuesOn(this.#rack.cards);
     this.guaranteed = this.guaranteed.filter(({ value }) => left.has(value) || !taken.has(value));
   }
 
   /** Checks that the records of which a board had the only copy are set aside there, or in a log on any board. */
-  checkNotDeleted(card: Card, records: readonly GuaranteedRecord[]): void {
+  checkNotDeleted(card: RackCard, records: readonly GuaranteedRecord[]): void {
     const kept = new Set([...valuesOn([card], setAsideFolder), ...valuesOn(this.#rack.cards)]);
     const deleted = records.find(({ value }) => !kept.has(value));
     if (deleted === undefined) return;
@@ -96,7 +96,7 @@ export class RecordLedger implements ProducerHost {
   }
 
   /** Checks that a replica, whose values are given by offset, has these records. */
-  checkReplica(card: Card, values: ReadonlyMap<number, string>, records: readonly GuaranteedRecord[]): void {
+  checkReplica(card: RackCard, values: ReadonlyMap<number, string>, records: readonly GuaranteedRecord[]): void {
     const lost = records.filter(({ offset, value }) => values.get(offset) !== value);
     const [first] = lost;
     if (first === undefined) return;

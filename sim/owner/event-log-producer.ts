@@ -4,11 +4,11 @@ import { apis, errors } from "../../device/gateway/kafka/codec/index.ts";
 import { Connection } from "../services/event-log/clients/connection.ts";
 import { metadataOf } from "./event-log-boards.ts";
 import { batchOf, type LoggedRecord } from "./event-log-records.ts";
-import { type Card, type Rack, second } from "./rack.ts";
+import { type Rack, type RackCard, second } from "./rack.ts";
 
 /** A request, and the records that its response has acknowledged. */
 export type Response = {
-  readonly card: Card;
+  readonly card: RackCard;
   readonly acks: 1 | "all";
   readonly records: readonly LoggedRecord[];
 };
@@ -61,7 +61,7 @@ export class Producer {
   }
 }
 
-function partitionsLedBy(card: Card): readonly { readonly name: string; readonly partition: number }[] {
+function partitionsLedBy(card: RackCard): readonly { readonly name: string; readonly partition: number }[] {
   const metadata = metadataOf(card);
   const own = metadata.boardNamed(card.board.name)?.number;
   return [...metadata.topics()].flatMap(({ name, partitions }) =>

@@ -7,7 +7,7 @@ import { type Task, wait } from "../../device/storage/task.ts";
 import { metadataOf } from "./event-log-boards.ts";
 import { recordsOf } from "./event-log-records.ts";
 import type { Owner } from "./owner.ts";
-import type { Card } from "./rack.ts";
+import type { RackCard } from "./rack.ts";
 
 const topics = [
   { name: "single", replicas: 1, partitions: 2 },
@@ -20,7 +20,7 @@ type Placed = Partition & {
   readonly id: { readonly topic: number; readonly partition: number };
   readonly title: string;
   readonly factor: number;
-  readonly inSync: readonly Card[];
+  readonly inSync: readonly RackCard[];
 };
 
 /** Starts the producers, and creates topics with one, two and three replicas. */
@@ -47,14 +47,14 @@ export function hasWeakTopic({ leader }: Owner): boolean {
 }
 
 /** Draws one of these cards. If some have the only copy of a partition, it is usually one of those. */
-export function drawVictim(owner: Owner, cards: readonly Card[] = owner.rack.cards): Card {
+export function drawVictim(owner: Owner, cards: readonly RackCard[] = owner.rack.cards): RackCard {
   const soleHolders = partitionsOf(owner).flatMap(({ inSync }) => (inSync.length === 1 ? inSync : []));
   const preferred = cards.filter((card) => soleHolders.includes(card));
   return owner.random.pick(preferred.length > 0 && owner.random.chance(3, 4) ? preferred : cards);
 }
 
 /** The boards of the partition with two replicas. Empty without the event log. */
-export function pairOf(owner: Owner): readonly Card[] {
+export function pairOf(owner: Owner): readonly RackCard[] {
   return partitionsOf(owner).find(({ factor }) => factor === 2)?.inSync ?? [];
 }
 

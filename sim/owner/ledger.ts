@@ -5,7 +5,7 @@ import { hasSameItems } from "../../device/lists.ts";
 import type { MachineHost } from "../../device/machine/host.ts";
 import type { Reply } from "../../device/transport/protocol.ts";
 import type { BrokenInvariant } from "../checks/violation.ts";
-import type { Card, Era, RackListener } from "./rack.ts";
+import type { Era, RackCard, RackListener } from "./rack.ts";
 
 /** Each write opens a session, and stores a key of its own. */
 export class Ledger implements RackListener {
@@ -16,7 +16,7 @@ export class Ledger implements RackListener {
   /** The cluster that the owner has founded last; `null` while two restores compete, when no write is guaranteed. */
   era: Era | null = null;
   /** The cards that have answered a client of any service since the last `probe`. */
-  readonly serving = new Set<Card>();
+  readonly serving = new Set<RackCard>();
   #requests = 0;
   /** Open sessions that have not written yet. */
   #sessions: number[] = [];
@@ -24,7 +24,7 @@ export class Ledger implements RackListener {
   #highestToken = 0;
   #formerToken = 0;
   /** The doubted or damaged cards since whose wait no board has committed anything. */
-  readonly #needed = new Set<Card>();
+  readonly #needed = new Set<RackCard>();
 
   /** Notes a founding, and the keys that it starts with. */
   begin(era: Era, promised: readonly string[]): void {
@@ -34,7 +34,7 @@ export class Ledger implements RackListener {
   }
 
   /** Sends the next requests to every leader: a client cannot know which is the right one. */
-  work(cards: readonly Card[]): void {
+  work(cards: readonly RackCard[]): void {
     const sessions = this.#sessions.splice(0);
     for (const { board } of cards.filter((card) => card.board.status?.role === "leader")) {
       board.request({ type: "register", client, request: this.#nextRequest() }, 0);
@@ -47,14 +47,14 @@ export class Ledger implements RackListener {
   }
 
   /** Sends each board a read that it could answer alone. */
-  probe(cards: readonly Card[]): void {
+  probe(cards: readonly RackCard[]): void {
     this.serving.clear();
     const read = { machine: "kv", query: { op: "read", key: "any" }, mode: "stale" } as const;
     for (const { board } of cards)
       board.request({ type: "query", client: "probe", request: this.#nextRequest(), ...read }, 0);
   }
 
-  replied(card: Card, { client: receiver, request, outcome }: Reply): void {
+  replied(card: RackCard, { client: receiver, request, outcome }: Reply): void {
     if (outcome.kind !== "ok") return;
     this.serving.add(card);
     if (receiver !== client || this.era === null) return;
@@ -70,7 +70,7 @@ export class Ledger implements RackListener {
     this.#sessions.push(value);
   }
 
-  received(card: Card, sender: Card): void {
+  received(card: RackCard, sender: RackCard): void {
     const leader = card.board.replica?.raft?.leader;
     if (!leader || leader !== sender.board.replica?.raft?.id || sender.board.replica.raft.role !== "leader") return;
     card.era ??= sender.era;
@@ -89,23 +89,23 @@ export class Ledger implements RackListener {
   };
 
   /** Checks a board that has applied all acknowledged writes. */
-  checkKeys(card: Card, keys: readonly string[]): void {
+  checkKeys(card: RackCard, keys: readonly string[]): void {
     const lost = keys.filter((key) => !hasKey(card.board.replica?.machines, key));
     if (lost.length > 0)
       this.report("acknowledged writes outlast the owner", card, `it lacks ${lost.length} of ${keys.length}`);
   }
 
   /** Checks a running board while `older` is a member. */
-  checkFormat(card: Card, older: Card): void {
+  checkFormat(card: RackCard, older: RackCard): void {
     if ((card.board.replica?.formats?.inUse() ?? 0) < foundingFormat) return;
     this.report("a format waits for all members", card, `${older.board.name} cannot read its format`);
   }
 
-  report(invariant: string, { board }: Card, detail: string): void {
+  report(invariant: string, { board }: RackCard, detail: string): void {
     this.broken ??= { invariant, board: board.name, detail };
   }
 
-  #opened(card: Card): void {
+  #opened(card: RackCard): void {
     this.#needed.delete(card);
     const raft = card.board.replica?.raft;
     const founders = card.era?.founders;

@@ -14,7 +14,7 @@ import { clusterStateOf } from "./cluster-state.ts";
 import { harmDisk, titleOf } from "./disk-faults.ts";
 import { checkCopies, drawVictim, electUncleanly, hasWeakTopic, submit } from "./event-log-topics.ts";
 import type { Owner } from "./owner.ts";
-import { type Card, places, second, statusesUs } from "./rack.ts";
+import { places, type RackCard, second, statusesUs } from "./rack.ts";
 import { settle } from "./settle.ts";
 
 /** Grows the cluster to five boards, and then removes one or two of its former ones. */
@@ -92,7 +92,7 @@ export function completeRemoval(owner: Owner, plan: RemovalPlan, check?: () => v
 }
 
 /** The leaving boards get records with `acks=1` so often that some arrive during each handover. */
-function drainWithoutFaults(owner: Owner, leaving: readonly Card[]): void {
+function drainWithoutFaults(owner: Owner, leaving: readonly RackCard[]): void {
   const { rack, records } = owner;
   settle(owner);
   const plan = planRemoval(owner, namesOf(leaving));
@@ -105,7 +105,7 @@ function drainWithoutFaults(owner: Owner, leaving: readonly Card[]): void {
   retire(owner, leaving);
 }
 
-function drainWithFaults(owner: Owner, leaving: readonly Card[]): void {
+function drainWithFaults(owner: Owner, leaving: readonly RackCard[]): void {
   const { rack, random } = owner;
   // A weak topic may go offline if a disk dies during an earlier outage: see `replaceCard`.
   if (hasWeakTopic(owner)) settle(owner);
@@ -159,14 +159,14 @@ function takeStep(owner: Owner, plan: RemovalPlan): RemovalStep | null {
 }
 
 /** Puts the cards of removed boards into the drawer. */
-function retire(owner: Owner, cards: readonly Card[]): void {
+function retire(owner: Owner, cards: readonly RackCard[]): void {
   const present = namesOf(cards).flatMap((place) => owner.rack.cardAt(place) ?? []);
   checkRemoved(owner, present);
   for (const { board } of present) owner.rack.takeOut(board.name);
   owner.drawer.push(...present);
 }
 
-function checkRemoved(owner: Owner, cards: readonly Card[]): void {
+function checkRemoved(owner: Owner, cards: readonly RackCard[]): void {
   const serving = owner.findServing().find((card) => cards.includes(card));
   if (serving !== undefined) owner.ledger.report("a removed board serves no client", serving, "it has answered one");
 }
@@ -185,6 +185,6 @@ function requestMembers({ leader }: Owner, voters: readonly string[]): void {
   leader?.board.request({ type: "changeMembers", client: "owner", request: 0, voters, learners: [] }, 0);
 }
 
-function namesOf(cards: readonly Card[]): readonly string[] {
+function namesOf(cards: readonly RackCard[]): readonly string[] {
   return cards.map(({ board }) => board.name);
 }

@@ -8,7 +8,7 @@ import type { Laws } from "../laws.ts";
 import { EventLogBoards } from "./event-log-boards.ts";
 import { type GuaranteedRecord, RecordLedger } from "./event-log-ledger.ts";
 import { Ledger } from "./ledger.ts";
-import { type Card, places, Rack, second } from "./rack.ts";
+import { places, Rack, type RackCard, second } from "./rack.ts";
 
 /** Ends a trial at its first broken invariant, which the ledger has. */
 export class TrialEnded extends Error {}
@@ -27,7 +27,7 @@ export class Owner {
   readonly boards: EventLogBoards;
   readonly rack: Rack;
   /** The former cards. Any of them may return. */
-  readonly drawer: Card[] = [];
+  readonly drawer: RackCard[] = [];
   /** The places that have had a card since the last founding. */
   readonly used = new Set<string>();
   /** What the owner has done, for the message of a failure. */
@@ -51,8 +51,8 @@ export class Owner {
   }
 
   /** The leader of the latest term. */
-  get leader(): Card | undefined {
-    const termOf = ({ board }: Card): number => board.status?.term ?? 0;
+  get leader(): RackCard | undefined {
+    const termOf = ({ board }: RackCard): number => board.status?.term ?? 0;
     const leaders = this.rack.cards.filter(({ board }) => board.status?.role === "leader");
     return leaders.toSorted((one, other) => termOf(other) - termOf(one))[0];
   }
@@ -71,7 +71,7 @@ export class Owner {
   }
 
   /** Makes the cluster of these founders the one whose answers count. */
-  begin(cards: readonly Card[], { promised, guaranteed }: Acknowledged): void {
+  begin(cards: readonly RackCard[], { promised, guaranteed }: Acknowledged): void {
     const era = { founders: cards.map(({ board }) => board.name) };
     for (const card of cards) card.era = era;
     this.ledger.begin(era, promised);
@@ -81,7 +81,7 @@ export class Owner {
   }
 
   /** Starts cards in a random order, with pauses. */
-  start(cards: readonly Card[]): void {
+  start(cards: readonly RackCard[]): void {
     for (const card of shuffled(cards, this.random)) {
       this.used.add(card.board.name);
       this.rack.insert(card);
@@ -115,12 +115,12 @@ export class Owner {
     const { rack, ledger } = this;
     this.until(() => !rack.isCut);
     const before = ledger.promised.length;
-    const votes = ({ board }: Card) => this.configuration?.voters.includes(board.replica?.raft?.id ?? "") === true;
+    const votes = ({ board }: RackCard) => this.configuration?.voters.includes(board.replica?.raft?.id ?? "") === true;
     this.until(() => ledger.promised.length > before && rack.cards.every(votes));
   }
 
   /** The boards that answer a read or a producer now. */
-  findServing(): readonly Card[] {
+  findServing(): readonly RackCard[] {
     this.ledger.probe(this.rack.cards);
     this.records.sendTo(places);
     this.rack.runFor(second / 10);
@@ -156,6 +156,6 @@ export class Owner {
   }
 }
 
-function describe({ board: { status, replica } }: Card): string {
+function describe({ board: { status, replica } }: RackCard): string {
   return `${status?.member} is ${replica?.waiting.doubtedBy ? "doubted" : status?.role} at ${status?.appliedIndex}`;
 }

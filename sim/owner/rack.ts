@@ -36,7 +36,7 @@ export const statusesUs = 1.2 * second;
 export type Era = { readonly founders: readonly string[] };
 
 /** A card with its program and its `board.yaml`. */
-export type Card = {
+export type RackCard = {
   readonly board: SimBoard;
   /** The lists in `board.yaml`. They change only while it is off. */
   readonly founders: string[];
@@ -51,13 +51,13 @@ export type Card = {
 
 /** Observes the cards. */
 export type RackListener = {
-  event(card: Card, event: ReplicaEvent | { readonly type: "doubted" }): void;
-  received(card: Card, sender: Card): void;
-  replied(card: Card, reply: Reply): void;
+  event(card: RackCard, event: ReplicaEvent | { readonly type: "doubted" }): void;
+  received(card: RackCard, sender: RackCard): void;
+  replied(card: RackCard, reply: Reply): void;
 };
 
 /** The service whose port the boards open. */
-export type RackService = { createMachines(): readonly Machine[]; gatewayOf(card: Card): ServiceGateway };
+export type RackService = { createMachines(): readonly Machine[]; gatewayOf(card: RackCard): ServiceGateway };
 
 /** What the boards run. `service` is `null` for the key-value store alone. */
 export type RackSettings = {
@@ -76,7 +76,7 @@ const ignore = (): void => undefined;
 /** The cards in their places, and the network between them. */
 export class Rack {
   readonly queue = new EventQueue();
-  readonly #inserted = new Map<string, Card>();
+  readonly #inserted = new Map<string, RackCard>();
   readonly #random: Random;
   readonly #laws: Laws;
   readonly #options: ReplicaOptions;
@@ -105,7 +105,7 @@ export class Rack {
     });
   }
 
-  get cards(): readonly Card[] {
+  get cards(): readonly RackCard[] {
     return [...this.#inserted.values()];
   }
 
@@ -113,12 +113,12 @@ export class Rack {
     return this.queue.nowUs < this.#cut.untilUs;
   }
 
-  cardAt(place: string): Card | undefined {
+  cardAt(place: string): RackCard | undefined {
     return this.#inserted.get(place);
   }
 
   /** An empty card, which is in no place yet. */
-  createCard(name: string, founders: readonly string[]): Card {
+  createCard(name: string, founders: readonly string[]): RackCard {
     const { queue } = this;
     this.#created += 1;
     const random = this.#random.fork(`card ${this.#created}`);
@@ -152,12 +152,12 @@ export class Rack {
       openPorts: () => this.#openPorts(card, random),
       createServiceMachines: () => this.#service?.createMachines() ?? [],
     });
-    const card: Card = { board, ...lists, formats: new Map(), isOlder: false, era: null };
+    const card: RackCard = { board, ...lists, formats: new Map(), isOlder: false, era: null };
     return card;
   }
 
   /** A founder's card, as `--provision` of this or the older release prepares it. */
-  provision(name: string, founders: readonly string[], isOlder = false): Card {
+  provision(name: string, founders: readonly string[], isOlder = false): RackCard {
     const card = this.createCard(name, founders);
     card.isOlder = isOlder;
     const boot = { cluster: clusterName, board: name, member: name, ...(!isOlder && { founders }) };
@@ -167,7 +167,7 @@ export class Rack {
   }
 
   /** A card with the files that another one has now. */
-  copy({ board, founders, era }: Card): Card {
+  copy({ board, founders, era }: RackCard): RackCard {
     const copy = this.createCard(board.name, founders);
     copy.era = era;
     copyFiles(board.disk, copy.board.disk);
@@ -176,7 +176,7 @@ export class Rack {
   }
 
   /** Starts a card in its place. Returns the card that was there. */
-  insert(card: Card): Card | undefined {
+  insert(card: RackCard): RackCard | undefined {
     const former = this.takeOut(card.board.name);
     this.#inserted.set(card.board.name, card);
     card.formats.clear();
@@ -186,7 +186,7 @@ export class Rack {
   }
 
   /** Cuts the power of a place, and takes its card out. */
-  takeOut(place: string): Card | undefined {
+  takeOut(place: string): RackCard | undefined {
     const card = this.#inserted.get(place);
     if (card === undefined) return undefined;
     this.#inserted.delete(place);
@@ -196,7 +196,7 @@ export class Rack {
     return card;
   }
 
-  takeOutAll(): readonly Card[] {
+  takeOutAll(): readonly RackCard[] {
     return places.flatMap((place) => this.takeOut(place) ?? []);
   }
 
@@ -226,7 +226,7 @@ export class Rack {
   }
 
   /** Sends a command once, in a session of its own. */
-  submit({ board }: Card, machine: string, command: Json): void {
+  submit({ board }: RackCard, machine: string, command: Json): void {
     this.#requests += 1;
     this.#submitted.set(this.#requests, { machine, command });
     board.request({ type: "register", client: operator, request: this.#requests }, 0);
@@ -256,7 +256,7 @@ export class Rack {
     });
   }
 
-  #createWire(card: () => Card): Wire {
+  #createWire(card: () => RackCard): Wire {
     return {
       send: (to, message) => this.#send(card(), to, message),
       reply: (_via, reply) => this.#onReply(card(), reply),
@@ -270,7 +270,7 @@ export class Rack {
     };
   }
 
-  #onReply(card: Card, reply: Reply): void {
+  #onReply(card: RackCard, reply: Reply): void {
     this.#listener.replied(card, reply);
     const { client, outcome } = reply;
     const submitted = client === operator ? this.#submitted.get(reply.request) : undefined;
@@ -281,14 +281,14 @@ export class Rack {
     this.after(hopUs, () => card.board.request({ type: "command", client, ...numbers, ...submitted }, 0));
   }
 
-  #openPorts(sender: Card, random: Random): BoardPorts | null {
+  #openPorts(sender: RackCard, random: Random): BoardPorts | null {
     if (this.#service === null) return null;
     const { name } = sender.board;
     this.#boots += 1;
     const port = { service: portName, gateway: this.#service.gatewayOf(sender), random, boot: this.#boots };
     const world = { queue: this.queue, boards: places.map((place) => ({ name: place })) };
     return new BoardPorts(sender.board, [port], world, (protocol, message) => {
-      const receive = ({ board, boards }: Card): void => {
+      const receive = ({ board, boards }: RackCard): void => {
         if (!boards.includes(name)) return;
         board.ports?.driver.message(protocol, name, message);
         board.arm();
@@ -297,7 +297,7 @@ export class Rack {
     });
   }
 
-  #send(sender: Card, to: string, message: PeerMessage): void {
+  #send(sender: RackCard, to: string, message: PeerMessage): void {
     const stamp = stampOf(sender);
     this.#deliver(sender, to, (card) => {
       if (!card.boards.includes(sender.board.name)) return;
@@ -306,7 +306,7 @@ export class Rack {
     });
   }
 
-  #publishStatus(sender: Card): void {
+  #publishStatus(sender: RackCard): void {
     const { board, isOlder } = sender;
     const stamp = stampOf(sender);
     for (const other of places.filter((place) => place !== board.name)) {
@@ -318,7 +318,7 @@ export class Rack {
     }
   }
 
-  #passRetainedStatuses(card: Card): void {
+  #passRetainedStatuses(card: RackCard): void {
     const { name, replica } = card.board;
     if (card.isOlder) return;
     for (const other of this.cards) {
@@ -328,7 +328,7 @@ export class Rack {
   }
 
   /** Only the process that runs now gets a payload. */
-  #deliver(sender: Card, place: string, receive: (card: Card) => void, delayUs = hopUs): void {
+  #deliver(sender: RackCard, place: string, receive: (card: RackCard) => void, delayUs = hopUs): void {
     if (!this.reaches(sender.board.name, place)) return;
     const card = this.#inserted.get(place);
     const replica = card?.board.replica;
@@ -338,7 +338,7 @@ export class Rack {
   }
 
   /** A supervisor restarts a board that has stopped. */
-  #onEvent(card: Card, event: ReplicaEvent): void {
+  #onEvent(card: RackCard, event: ReplicaEvent): void {
     this.#listener.event(card, event);
     if (event.type !== "stopped") return;
     const { replica } = card.board;
@@ -352,6 +352,6 @@ function copyFiles(from: SimDisk, to: SimDisk): void {
   for (const [file, bytes] of from.content()) to.overwrite(file, bytes);
 }
 
-function stampOf({ board, isOlder }: Card): Stamp | null | undefined {
+function stampOf({ board, isOlder }: RackCard): Stamp | null | undefined {
   return isOlder ? null : board.replica?.cards?.stamp;
 }

@@ -7,7 +7,7 @@ import { surveyOf } from "./cluster-state.ts";
 import { damageLog } from "./disk-faults.ts";
 import { hasKey } from "./ledger.ts";
 import type { Owner } from "./owner.ts";
-import { type Card, second, statusesUs } from "./rack.ts";
+import { type RackCard, second, statusesUs } from "./rack.ts";
 import { restore } from "./restores.ts";
 
 /** A majority of the cards dies, while one survivor is behind. The operator tries new cards, and then recovers. */
@@ -60,7 +60,7 @@ export function recoverByMistake(owner: Owner): void {
 }
 
 /** Stops these boards, and runs the command's checks on their data directories. */
-function decide(owner: Owner, cards: readonly Card[]): Chosen & { readonly refusal: Refusal | null } {
+function decide(owner: Owner, cards: readonly RackCard[]): Chosen & { readonly refusal: Refusal | null } {
   const { rack } = owner;
   const rules = owner.laws.restoreRules;
   const survey = surveyOf(
@@ -78,7 +78,7 @@ function decide(owner: Owner, cards: readonly Card[]): Chosen & { readonly refus
 }
 
 /** The dead cards with damaged logs, or else empty cards, or those of founders. */
-function replacementsFor(owner: Owner, dead: readonly Card[], members: readonly string[]): readonly Card[] {
+function replacementsFor(owner: Owner, dead: readonly RackCard[], members: readonly string[]): readonly RackCard[] {
   const { rack, random } = owner;
   const kind = random.pick(["damaged", "empty", "founder"]);
   if (kind === "damaged") {
@@ -92,7 +92,7 @@ function replacementsFor(owner: Owner, dead: readonly Card[], members: readonly 
 }
 
 /** Takes a card out. A leader first logs many entries behind a cut, so that its log is the longest and yet outdated. */
-function leaveBehind({ rack, ledger }: Owner, card: Card): void {
+function leaveBehind({ rack, ledger }: Owner, card: RackCard): void {
   rack.cut([card.board.name], second);
   for (let entries = 0; entries < 100; entries += 1) ledger.work([card]);
   rack.runFor(second);

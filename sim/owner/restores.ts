@@ -16,7 +16,7 @@ import { disksOf, emptyMachines, inspect, type Saved } from "./backups.ts";
 import { surveyOf } from "./cluster-state.ts";
 import { growToThree } from "./membership.ts";
 import type { Owner } from "./owner.ts";
-import { type Card, places, second, statusesUs } from "./rack.ts";
+import { places, type RackCard, second, statusesUs } from "./rack.ts";
 
 /** Restores onto one to five boards, possibly behind a cut. The former cluster's other boards stop only if the command insists. */
 export function restore(owner: Owner, saved: Saved): void {
@@ -30,7 +30,7 @@ export function restore(owner: Owner, saved: Saved): void {
   const survey = surveyOf(rack, founders);
   const replaced = founders.flatMap((place) => rack.takeOut(place) ?? []);
   if (checkNoSecondCluster(survey, inspect(owner, replaced), owner.laws.restoreRules) !== null) rack.takeOutAll();
-  const write = (durationUs: number): readonly Card[] => {
+  const write = (durationUs: number): readonly RackCard[] => {
     const next = planCluster(owner, saved, founders, replaced);
     owner.usedIndex = next.index;
     return writeCards(owner, saved, next, durationUs);
@@ -102,7 +102,7 @@ export function restoreTwice(owner: Owner, saved: Saved): void {
 }
 
 /** Runs boards of the replaced cluster beside the new one, even if they are its majority. Then takes them out. */
-function meetSuccessor(owner: Owner, cards: readonly Card[]): void {
+function meetSuccessor(owner: Owner, cards: readonly RackCard[]): void {
   const { rack, ledger } = owner;
   rack.runFor(second / 10);
   owner.start(cards.filter((card) => !rack.cards.includes(card)));
@@ -120,7 +120,12 @@ function meetSuccessor(owner: Owner, cards: readonly Card[]): void {
   }
 }
 
-function planCluster(owner: Owner, saved: Saved, founders: readonly string[], replaced: readonly Card[]): NewCluster {
+function planCluster(
+  owner: Owner,
+  saved: Saved,
+  founders: readonly string[],
+  replaced: readonly RackCard[],
+): NewCluster {
   const { rack, random, usedIndex } = owner;
   const rules = owner.laws.restoreRules ?? restoreRules;
   const founding = rules.identityOf(
@@ -134,7 +139,7 @@ function planCluster(owner: Owner, saved: Saved, founders: readonly string[], re
 }
 
 /** Writes the founders' cards, and cuts their power after `durationUs`. */
-function writeCards(owner: Owner, { backup }: Saved, next: NewCluster, durationUs: number): readonly Card[] {
+function writeCards(owner: Owner, { backup }: Saved, next: NewCluster, durationUs: number): readonly RackCard[] {
   const { rack } = owner;
   const { founders } = next;
   const state = renew(backup, next, emptyMachines(owner), owner.laws.restoreRules);

@@ -29,7 +29,7 @@ const servicesContent: readonly (readonly [since: ReleaseName, texts: readonly s
 type Opened = { readonly storage: Storage; readonly recovered: Recovered; readonly machines: MachineHost };
 
 /** A board's card with the log that a release left on it. */
-class Card {
+class ReleasedCard {
   readonly queue = new EventQueue();
   readonly disk: SimDisk;
   readonly #board: string;
@@ -110,7 +110,7 @@ describe.each(releases)("given the data folders of %s", (release) => {
   const hasFormat7 = isSince(release, "979afcb1");
 
   test.each(boards)("then %s has its snapshot, its changes of members and all values", (board) => {
-    const card = new Card(release, board);
+    const card = new ReleasedCard(release, board);
     const opened = card.open();
     expect(card.label(), "the release's label is kept").toBe(hasFormat7 ? 7 : hasFormat6 ? 6 : 1);
     const read = (key: string) => opened.machines.query("kv", { op: "read", key });
@@ -128,7 +128,7 @@ describe.each(releases)("given the data folders of %s", (release) => {
   });
 
   test.runIf(isSince(release, "d469036")).each(["pi-1", "pi-3"])("then %s has the data of all services", (board) => {
-    const opened = new Card(release, board, 0, "services").open();
+    const opened = new ReleasedCard(release, board, 0, "services").open();
     expect(opened.recovered.snapshot === null ? "log" : "snapshot").toBe(board === "pi-1" ? "log" : "snapshot");
     const state = stateOf(opened);
     for (const text of servicesContent.flatMap(([since, texts]) => (isSince(release, since) ? texts : [])))
@@ -136,7 +136,7 @@ describe.each(releases)("given the data folders of %s", (release) => {
   });
 
   test.runIf(hasFormat6)("then pi-1 still has the progress of the other cards", () => {
-    const card = new Card(release, "pi-1");
+    const card = new ReleasedCard(release, "pi-1");
     const witness = new Witness(card.disk.mount());
     witness.load(() => {});
     while (card.queue.step());
@@ -146,7 +146,7 @@ describe.each(releases)("given the data folders of %s", (release) => {
   });
 
   test("when a client repeats a command from before the snapshot, then its session has the first answer", () => {
-    const opened = new Card(release, "pi-1").open();
+    const opened = new ReleasedCard(release, "pi-1").open();
     const [, session, request] =
       /"number":(\d+),"client":"ben".*\n\["sessions",\{"request":(\d+)/.exec(stateOf(opened)) ?? [];
     const numbers = { session: Number(session), request: Number(request), firstPending: 0, timeMs: 0 };
@@ -159,11 +159,11 @@ describe.each(releases)("given the data folders of %s", (release) => {
   });
 
   test("when the power is cut at any moment of the first start and of the first snapshot, then nothing is lost", () => {
-    const whole = new Card(release, "pi-3").open();
+    const whole = new ReleasedCard(release, "pi-3").open();
     const snapshotsSeen = new Set<number | undefined>();
     for (let seed = 0; seed < (inject("isThorough") ? 10 : 1); seed += 1) {
       for (let steps = 0, isComplete = false; !isComplete; steps += 1) {
-        const card = new Card(release, "pi-3", 1_000 * seed + steps);
+        const card = new ReleasedCard(release, "pi-3", 1_000 * seed + steps);
         card.startOpening((opened) =>
           opened.storage.compact(snapshotOf(opened), opened.machines.snapshot(100_000), 0, () => {}),
         );
@@ -185,10 +185,10 @@ describe.each(releases)("given the data folders of %s", (release) => {
 test.each(["pi-1", "pi-3"])(
   "given the folder of %s from d469036 with all services, then its label is raised, and a power cut at any moment loses nothing",
   (board) => {
-    const whole = stateOf(new Card("d469036", board, 0, "services").open());
+    const whole = stateOf(new ReleasedCard("d469036", board, 0, "services").open());
     const labelsSeen = new Set();
     for (let steps = 0, isComplete = false; !isComplete; steps += 1) {
-      const card = new Card("d469036", board, steps, "services");
+      const card = new ReleasedCard("d469036", board, steps, "services");
       card.startOpening(() => {});
       for (let step = 0; step < steps; step += 1) isComplete = !card.queue.step();
       card.disk.cutPower();

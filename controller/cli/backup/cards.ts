@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { type Card, chooseSurvivor } from "../../../device/backup/index.ts";
+import { chooseSurvivor, type InspectedCard } from "../../../device/backup/index.ts";
 import { plainWord } from "../../../device/spelling/words.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { namesIn } from "../../base/file-system.ts";
@@ -14,7 +14,7 @@ import { readSettled } from "../../bench/setup/backup/unfinished.ts";
 import { cardText } from "./plan-text.ts";
 
 /** Reads the cards in these data folders, or in the data folders directly inside them. */
-export async function readCopies(base: string, paths: readonly string[]): Promise<readonly Card[]> {
+export async function readCopies(base: string, paths: readonly string[]): Promise<readonly InspectedCard[]> {
   const folders: LocalFolder[] = [];
   for (const path of paths) {
     const folder = resolve(base, path);
@@ -29,7 +29,7 @@ export async function readCopies(base: string, paths: readonly string[]): Promis
 }
 
 /** Prints the cards, and finds the best. @throws {BenchFailure} if there is none, or the operator must choose */
-export function choose(out: Pick<Stream, "write">, cards: readonly Card[], from: string | undefined) {
+export function choose(out: Pick<Stream, "write">, cards: readonly InspectedCard[], from: string | undefined) {
   out.write(`The cards:\n${cards.map(cardText).join("\n")}\n`);
   if (cards.every(({ kind }) => kind === "blank")) {
     throw new BenchFailure(
@@ -51,7 +51,7 @@ export function choose(out: Pick<Stream, "write">, cards: readonly Card[], from:
 }
 
 /** Resolves `--from`, which names a card or its board. `undefined` if no card is readable. */
-function nameOfCard(cards: readonly Card[], from: string): string | undefined {
+function nameOfCard(cards: readonly InspectedCard[], from: string): string | undefined {
   const used = cards.filter((card) => card.kind === "used");
   if (used.length === 0) return undefined;
   const board = plainWord(from);

@@ -3,9 +3,9 @@
 import { randomBytes } from "node:crypto";
 import {
   type Backup,
-  type Card,
   checkNoSecondCluster,
   chooseCluster,
+  type InspectedCard,
   labelOf,
   type NewCluster,
   needsConfirmation,
@@ -31,7 +31,7 @@ import { planText } from "./plan-text.ts";
 import { enforce } from "./refusals.ts";
 
 /** The data for a new cluster, and the data that it replaces. */
-export type Replacement = { readonly backup: Backup; readonly own: readonly Card[] };
+export type Replacement = { readonly backup: Backup; readonly own: readonly InspectedCard[] };
 
 /** What a command proposes. The answer may take hours, so the boards are examined again after it. */
 export type Plan = Replacement & {

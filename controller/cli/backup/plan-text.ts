@@ -1,11 +1,11 @@
 /** What `restore` and `recover` print before they ask. */
 
-import { type Backup, type Card, type Loss, partitionsOf } from "../../../device/backup/index.ts";
+import { type Backup, type InspectedCard, type Loss, partitionsOf } from "../../../device/backup/index.ts";
 import { grouped, listed, shortened } from "../../base/words.ts";
 import type { Site } from "../../bench/setup/backup/site.ts";
 
 /** A card in one line. */
-export function cardText(card: Card): string {
+export function cardText(card: InspectedCard): string {
   if (card.kind === "blank") return `  ${card.name}: empty`;
   if (card.kind !== "used")
     return `  ${card.name}: ${card.kind === "damaged" ? "damaged" : "unreadable"} (${card.reason})`;

@@ -4,9 +4,9 @@ import { isDeepStrictEqual } from "node:util";
 import {
   type Backup,
   backupOfCards,
-  type Card,
   checkNoLeader,
   checkRecovery,
+  type InspectedCard,
   type Survey,
 } from "../../../device/backup/index.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
@@ -40,7 +40,7 @@ export async function recover(shell: Shell, paths: readonly string[], options: R
 /** Recovers from the site's own cards and these copies. @throws {BenchFailure} if it refuses */
 export async function recoverFrom(
   call: Call,
-  copies: readonly Card[],
+  copies: readonly InspectedCard[],
   unfinished: readonly Unfinished[] = [],
 ): Promise<void> {
   const { shell, site } = call;
@@ -66,7 +66,7 @@ export async function recoverFrom(
 async function readSurvivors(
   { site, options: { from } }: Call,
   survey: Survey,
-  copies: readonly Card[],
+  copies: readonly InspectedCard[],
   out: Pick<Stream, "write">,
 ): Promise<Replacement> {
   const own = await readSettled(foldersOf(site));
@@ -88,7 +88,7 @@ function isSamePlan(shown: Backup, present: Backup): boolean {
 }
 
 /** `--from`, unless it is mistyped: that must not hide a working majority. */
-function knownFrom({ site, options: { from = "" } }: Call, copies: readonly Card[]): string | undefined {
+function knownFrom({ site, options: { from = "" } }: Call, copies: readonly InspectedCard[]): string | undefined {
   const ofCopies = copies.flatMap((card) => (card.kind === "used" ? [card.name, card.boot.board] : []));
   const names = [...foldersOf(site).map(({ board }) => board), ...ofCopies];
   return [from, plainWord(from)].find((name) => names.includes(name));

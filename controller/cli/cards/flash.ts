@@ -13,7 +13,7 @@ import { type DriveList, gigabytes, listDrives } from "../../bench/setup/cards/d
 import { awaitAutomount, unmount } from "../../bench/setup/cards/mounts.ts";
 import { userOf } from "../../bench/setup/cards/system.ts";
 import { openDrive, openImageFile, type Target } from "../../bench/setup/cards/target.ts";
-import { addFilesToCards, type Card, type CardResult, writeCards } from "../../bench/setup/cards/write-card.ts";
+import { addFilesToCards, type CardResult, type CardToWrite, writeCards } from "../../bench/setup/cards/write-card.ts";
 import { confirmsPlan } from "./confirm-plan.ts";
 import {
   type Destination,
@@ -110,7 +110,7 @@ async function write(
 ): Promise<readonly CardResult[]> {
   const { folder, node, founding, image } = plan;
   const authorizedKeys = [`${sshKeyOf(folder, controllerName).publicKey} adrift`, plan.ssh?.key ?? ""];
-  const cards = plan.cards.flatMap(({ board, founds, former }, at): readonly Card[] => {
+  const cards = plan.cards.flatMap(({ board, founds, former }, at): readonly CardToWrite[] => {
     const target = targets[at];
     if (target === undefined) return [];
     const ssh = { hostKey: sshKeyOf(folder, board.board).privateKey, authorizedKeys };

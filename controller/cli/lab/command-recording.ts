@@ -7,7 +7,7 @@ import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { LabFailure } from "../../course/grade.ts";
 import { raftLooks } from "../../course/labs/19-your-own-raft/raft-rules.ts";
 import type { Draft } from "../../course/trace/recording.ts";
-import type { Card, Trace, TracedTurn } from "../../course/trace/trace.ts";
+import type { Trace, TracedMachine, TracedTurn } from "../../course/trace/trace.ts";
 import { WorldRecording } from "../../course/trace/world-recording.ts";
 import { printsOf } from "./command-diagnosis.ts";
 import type { CommandHistory } from "./command-steps.ts";
@@ -66,7 +66,7 @@ export class CommandRecording extends WorldRecording {
 export function traceOfStart(failure: LabFailure): Trace {
   const { problem, prints, place = null } = failure;
   const turn: TracedTurn = { node: "n0", input: "start", sent: [], saved: [], error: errorOf(failure) };
-  const cards: readonly Card[] = [{ name: turn.node, kind: "board", ...stoppedCard }];
+  const cards: readonly TracedMachine[] = [{ name: turn.node, kind: "board", ...stoppedCard }];
   const step = { text: "n0 starts.", place, isMoment: true, cards, sides: [], messages: [], prints, atUs: 0, turn };
   return { steps: [step], panels: [], problem, processes: "virtual time" };
 }

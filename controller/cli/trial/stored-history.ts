@@ -26,7 +26,7 @@ import { answerProblem } from "../../tester/workload/workload.ts";
 import type { Job } from "../checker.ts";
 import { workloadSettingsOf } from "./settings.ts";
 
-type Trial = ReturnType<typeof readTrial>;
+type ReadTrial = ReturnType<typeof readTrial>;
 type JudgeEvents = (read: AnyHistory) => AnyVerdict;
 
 const stored = { isStored: true } as const;
@@ -81,7 +81,7 @@ function doubted<Part extends Pick<Judged, "verdict" | "reason">>(part: Part): P
 function judgeCalls(
   calls: readonly CallLine[],
   job: Job,
-  trial: Trial | undefined,
+  trial: ReadTrial | undefined,
   judgeEvents: JudgeEvents,
 ): AnyVerdict {
   const name = trial?.workload ?? (job.modelPath === undefined ? likeliestWorkload(calls) : "model");

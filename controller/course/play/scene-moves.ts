@@ -2,7 +2,7 @@
 
 import type { Body } from "../../../device/node/index.ts";
 import type { Message } from "../../../device/raft/types.ts";
-import type { Scene } from "../scenes/scene.ts";
+import type { RaftScene } from "../scenes/scene.ts";
 import type { Action, Play } from "../trace/play.ts";
 import { MessageIds } from "../trace/tape.ts";
 
@@ -10,7 +10,7 @@ import { MessageIds } from "../trace/tape.ts";
 const clocks = { atMs: 0, clockMs: 0 };
 
 /** The run of a scene so far. */
-export function playOf({ ids, seed, firstLogs, actions }: Scene): Play {
+export function playOf({ ids, seed, firstLogs, actions }: RaftScene): Play {
   const messageIds = new MessageIds();
   const sent = new Map<Message, string>();
   for (const id of ids) messageIds.restart(id);

@@ -7,7 +7,7 @@ import type { Host } from "../../../sim/nodes/node-host.ts";
 import type { Learner } from "../learner.ts";
 import { callText, Stop } from "../scenes/caller.ts";
 import { cardOfRaft, raftLabel, savedOn } from "../scenes/raft-recordings.ts";
-import { problemOfError, type Scene, startElection } from "../scenes/scene.ts";
+import { problemOfError, type RaftScene, startElection } from "../scenes/scene.ts";
 import { playgroundOf } from "../scenes/tracing.ts";
 import type { Play } from "../trace/play.ts";
 import type { Recording } from "../trace/recording.ts";
@@ -29,7 +29,7 @@ export type SceneByHand = {
 };
 
 /** The rules of one run of a new scene. */
-export function sceneRules(learner: Learner, scene: Scene, byHand: SceneByHand): Rules {
+export function sceneRules(learner: Learner, scene: RaftScene, byHand: SceneByHand): Rules {
   const { cluster, ids } = scene;
   let problem: string | null = null;
 
@@ -92,7 +92,7 @@ export function sceneRules(learner: Learner, scene: Scene, byHand: SceneByHand):
 /** If a check's run is traced, repeats it by moves, so that it can be taken over. */
 export function replayOf(
   learner: Learner,
-  scene: Scene,
+  scene: RaftScene,
   rulesOf: (learner: Learner, play: Play) => Rules,
 ): Recording | undefined {
   if (learner.tracedLines === undefined) return undefined;
@@ -117,7 +117,7 @@ export function withResultsShown<Given extends object>({ journal }: Learner, giv
 }
 
 /** Carries out a person's request. Returns `false` for a write that is refused. */
-function carryOut(scene: Scene, id: string, { type, value, us, isSlow, afterTerm = 0 }: Body): boolean {
+function carryOut(scene: RaftScene, id: string, { type, value, us, isSlow, afterTerm = 0 }: Body): boolean {
   const { cluster, ids } = scene;
   const board = cluster.board(id);
   const { role, term, leader } = board.raft;

@@ -13,7 +13,7 @@ import { valueText } from "../../check/raft/commands.ts";
 import { ReportedLog } from "../../tester/analysis/reported-log.ts";
 import { savedMismatch } from "../diagnosis/saved-mismatch.ts";
 import { excerptOf, lined, Recording, sidesWithout } from "../trace/recording.ts";
-import type { Card, TracedMessage } from "../trace/trace.ts";
+import type { TracedMachine, TracedMessage } from "../trace/trace.ts";
 import type { Looks } from "../trace/world-recording.ts";
 
 type RaftState = { role: string; term: number; votedFor: string | null; commitIndex: number };
@@ -21,7 +21,7 @@ type RaftState = { role: string; term: number; votedFor: string | null; commitIn
 const cellsMax = 12;
 
 /** An entry without a text shows its term. */
-function cardOf(state: RaftState, terms: readonly number[], textAt: (index: number) => string): Partial<Card> {
+function cardOf(state: RaftState, terms: readonly number[], textAt: (index: number) => string): Partial<TracedMachine> {
   const { role, term, votedFor, commitIndex } = state;
   const log = terms.slice(-cellsMax).map((tone, at, shown) => {
     const index = terms.length - shown.length + at + 1;
@@ -40,7 +40,7 @@ function cardOf(state: RaftState, terms: readonly number[], textAt: (index: numb
 }
 
 /** The card of a node that runs Adrift's Raft. */
-export function cardOfRaft(raft: Raft, commitIndex = raft.commitIndex): Partial<Card> {
+export function cardOfRaft(raft: Raft, commitIndex = raft.commitIndex): Partial<TracedMachine> {
   const terms = Array.from({ length: raft.lastIndex }, (_, at) => raft.termAt(at + 1) ?? 0);
   return cardOf({ role: raft.role, term: raft.term, votedFor: raft.votedFor, commitIndex }, terms, (index) => {
     const entry = raft.entryAt(index);
@@ -120,7 +120,7 @@ type Reported = Omit<RaftState, "commitIndex"> & {
 export function reportedLooks(ids: readonly string[]): Looks {
   const nodes = new Map<string, Reported>();
   let read = 0;
-  const reportedCard = (world: NodeWorld, id: string, events = world.log.length): Partial<Card> => {
+  const reportedCard = (world: NodeWorld, id: string, events = world.log.length): Partial<TracedMachine> => {
     for (const event of world.log.slice(read, events)) follow(nodes, event);
     read = events;
     const node = nodes.get(id);

@@ -26,7 +26,7 @@ import { ifTraced } from "./tracing.ts";
 export type Logs = readonly (readonly number[])[];
 
 /** Some boards, and the story of what happened to them. */
-export class Scene {
+export class RaftScene {
   readonly cluster: Cluster;
   readonly ids: readonly string[];
   readonly firstLogs: Logs;
@@ -162,7 +162,7 @@ export class Scene {
 const roundsMax = 100;
 
 /** Returns the problem that `action` finds. With broken rules, Raft itself may throw, which also counts. */
-export function play(learner: Learner, scene: Scene, action: () => string | null): string | null {
+export function play(learner: Learner, scene: RaftScene, action: () => string | null): string | null {
   beat();
   learner.journal.clear();
   scene.recording = ifTraced(learner, () => new ClusterRecording(scene.cluster, scene.ids));
@@ -178,7 +178,7 @@ export function play(learner: Learner, scene: Scene, action: () => string | null
 }
 
 /** The problem of a scene in which Raft itself has thrown. */
-export function problemOfError({ problem }: Scene, error: unknown): string {
+export function problemOfError({ problem }: RaftScene, error: unknown): string {
   if (error instanceof InvariantViolation)
     return problem ?? `A node stops, because "${error.invariant}" does not hold.`;
   return problem ?? `A node stops: ${messageOf(error)}`;
@@ -191,7 +191,7 @@ export function startElection(cluster: Cluster, id: string, leader: string, term
 
 /** Adds a stop to a run, after the message that has led to it. Returns the problem. */
 export function endWithStop(
-  run: Pick<Scene, "cluster" | "story"> & Partial<Pick<Scene, "recording">>,
+  run: Pick<RaftScene, "cluster" | "story"> & Partial<Pick<RaftScene, "recording">>,
   stop: Stop,
 ): string {
   const { cluster, story, recording } = run;
@@ -207,7 +207,7 @@ export function endWithStop(
 
 /** Describes a problem for the learner. `null` if there is none. */
 export function failureOfScene(
-  { story, logs, recording }: Pick<Scene, "story" | "logs" | "recording">,
+  { story, logs, recording }: Pick<RaftScene, "story" | "logs" | "recording">,
   problem: string | null,
   found: string,
   again: Json,
@@ -222,10 +222,10 @@ export function failureOfSeed(
   learner: Learner,
   testedRules: (id: string) => Rules,
   seed: string,
-  recordingOf = (scene: Scene): Failure["recording"] => scene.recording,
+  recordingOf = (scene: RaftScene): Failure["recording"] => scene.recording,
 ): Failure | null {
   const random = createRandom(seed);
-  const scene = new Scene(testedRules, [[], [], [], [], []], seed);
+  const scene = new RaftScene(testedRules, [[], [], [], [], []], seed);
   const problem = play(learner, scene, () => {
     for (let step = 0; step < stepsOfRun; step += 1) {
       disturb(scene.cluster, random, random.pick(scene.ids));

@@ -11,7 +11,7 @@ import type { Rules } from "../play/rules.ts";
 import type { Violation } from "../trace/marks.ts";
 import type { Play } from "../trace/play.ts";
 import { excerptOf, lined, Recording } from "../trace/recording.ts";
-import type { Card, Trace } from "../trace/trace.ts";
+import type { Trace, TracedMachine } from "../trace/trace.ts";
 import { type Looks, WorldRecording, type WorldRecordingSettings } from "../trace/world-recording.ts";
 
 /** More do not fit on the table. */
@@ -127,7 +127,7 @@ export function worldRecordingOf(learner: Learner, settings: WorldRecordingSetti
 
 /** Cards that show what the nodes answer to `request`. */
 export function cardOfView(request: Body | null | undefined) {
-  return (world: NodeWorld, id: string): Partial<Card> => {
+  return (world: NodeWorld, id: string): Partial<TracedMachine> => {
     const { messages, ...view } = (request && world.peek(id, request)) ?? {};
     if (Array.isArray(messages))
       return lined("has delivered", excerptOf(messages).replace(/^\[|\]$/g, "") || "nothing");

@@ -2,7 +2,7 @@
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { listed, shortened } from "../../base/words.ts";
-import type { Card, Print, Trace, TracedMessage, TracedTurn, TraceStep } from "./trace.ts";
+import type { Print, Trace, TracedMachine, TracedMessage, TracedTurn, TraceStep } from "./trace.ts";
 
 /** A longer run loses the messages in its middle. */
 const kept = { first: 200, last: 1_000, printsOfStep: 50 };
@@ -20,7 +20,7 @@ export class Recording {
   place: string | null = null;
   protected readonly steps: Draft[] = [];
   readonly #panels: TraceStep[] = [];
-  #cards: readonly Card[];
+  #cards: readonly TracedMachine[];
   /** The prints that wait for the next step; `null` unless `holdPrints` was called since the latest one. */
   #held: readonly Print[] | null = null;
   /** Once set, only the verdict follows. */
@@ -30,7 +30,7 @@ export class Recording {
     this.#cards = boards.map((name) => ({ name, kind: "board" }));
   }
 
-  get cards(): readonly Card[] {
+  get cards(): readonly TracedMachine[] {
     return this.#cards;
   }
 
@@ -40,13 +40,13 @@ export class Recording {
   }
 
   /** Changes a card for the following steps. An unknown name is a client's. */
-  set(name: string, change: Partial<Card> = {}): void {
+  set(name: string, change: Partial<TracedMachine> = {}): void {
     if (!this.#cards.some((card) => card.name === name)) this.#cards = [...this.#cards, { name, kind: "client" }];
     this.#cards = changed(this.#cards, name, change);
   }
 
   /** Changes a card from the step on that has caused the change. */
-  amend(name: string, change: Partial<Card>, cause: TraceStep): void {
+  amend(name: string, change: Partial<TracedMachine>, cause: TraceStep): void {
     this.set(name, change);
     for (const step of this.steps.slice(this.steps.lastIndexOf(cause))) step.cards = changed(step.cards, name, change);
   }
@@ -127,7 +127,7 @@ export class Recording {
     const rooms = this.#cards.map(({ name, kind }, at) => {
       return { name, kind, length: Math.max(0, ...steps.map(({ cards }) => cards[at]?.lines?.length ?? 0)) };
     });
-    const padded = (cards: readonly Card[]) =>
+    const padded = (cards: readonly TracedMachine[]) =>
       rooms.map(({ length, ...card }, at) => {
         const lines = Array.from({ length }, (_, line) => cards[at]?.lines?.[line] ?? { text: "" });
         return { ...card, ...cards[at], lines };
@@ -166,12 +166,16 @@ export class Recording {
 }
 
 /** The same cards, with a change to the one that has this name. */
-function changed(cards: readonly Card[], name: string, change: Partial<Card>): readonly Card[] {
+function changed(
+  cards: readonly TracedMachine[],
+  name: string,
+  change: Partial<TracedMachine>,
+): readonly TracedMachine[] {
   return cards.map((card) => (card.name === name ? { ...card, ...change } : card));
 }
 
 /** The part of a card that shows these lines. */
-export function lined(...texts: readonly string[]): Partial<Card> {
+export function lined(...texts: readonly string[]): Partial<TracedMachine> {
   return { lines: texts.slice(0, 5).map((text) => ({ text: shortened(text, lengthMax.line) })) };
 }
 

@@ -26,7 +26,7 @@ export type TraceStep = {
   /** Whether it is one of the moments of the story. */
   readonly isMoment: boolean;
   /** The machines after the step. Every step has the same ones. */
-  readonly cards: readonly Card[];
+  readonly cards: readonly TracedMachine[];
   /** The groups of boards that reach each other. */
   readonly sides: readonly (readonly string[])[];
   /** Those that arrive or are lost in this step, and the latest of those that are on their way. */
@@ -93,7 +93,7 @@ export type Print = {
 };
 
 /** The fields of the cluster view's `Machine` that traces use, and `state`: what the machine has saved or holds. */
-export type Card = {
+export type TracedMachine = {
   readonly name: string;
   readonly kind: "board" | "client";
   readonly isSoftware?: boolean;

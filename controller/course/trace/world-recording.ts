@@ -19,12 +19,12 @@ import { upToViolation, type Violation, withCauses, withRoutine, withWaiting } f
 import type { Play } from "./play.ts";
 import { type Draft, excerptOf, lengthMax, lined, Recording, sidesWithout } from "./recording.ts";
 import { movesMax, Tape } from "./tape.ts";
-import type { Card, Trace, TracedMessage, TracedTurn, TraceStep } from "./trace.ts";
+import type { Trace, TracedMachine, TracedMessage, TracedTurn, TraceStep } from "./trace.ts";
 
 /** How a protocol's nodes, clients and messages are shown. */
 export type Looks = {
   /** What a running node's card shows after a turn or, in real time, after this many events of the log. */
-  readonly cardOf?: (world: NodeWorld, id: string, events?: number) => Partial<Card>;
+  readonly cardOf?: (world: NodeWorld, id: string, events?: number) => Partial<TracedMachine>;
   /** A turn's `mismatch`. Called after `cardOf`. */
   readonly mismatchOf?: (id: string, saved: Json) => string | undefined;
   /** The part of a saved state that is shown. Default: all. */
@@ -343,7 +343,7 @@ export class WorldRecording extends Recording implements Witness {
   }
 
   /** Shows the result of a turn from its step on. Other turns may have begun before its state was durable. */
-  #changeFrom(step: Draft, name: string, change: Partial<Card>): void {
+  #changeFrom(step: Draft, name: string, change: Partial<TracedMachine>): void {
     const before = step.cards.find((card) => card.name === name);
     if (JSON.stringify({ ...before, ...change }) === JSON.stringify(before)) return;
     step.isMoment = true;

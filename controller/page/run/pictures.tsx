@@ -1,7 +1,7 @@
 /** The two pictures of a run: the cluster at one step, and the diagram of its past. */
 
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { Card } from "../../course/trace/trace.ts";
+import type { TracedMachine } from "../../course/trace/trace.ts";
 import { Diagram } from "../diagram/diagram.tsx";
 import { reducedMotion } from "../tab/reduced-motion.ts";
 import { Table, type TableProps } from "../table/table.tsx";
@@ -57,7 +57,7 @@ function disputedEntry(problem: string): number | undefined {
 }
 
 /** A card shows the end of its log. To show an earlier entry, all that follow it share one cell. */
-function withLogUpTo(index: number, card: Card): Card {
+function withLogUpTo(index: number, card: TracedMachine): TracedMachine {
   const { log = [] } = card;
   const kept = log.filter((cell) => cell.index <= index);
   const later = log.length - kept.length;
@@ -65,7 +65,7 @@ function withLogUpTo(index: number, card: Card): Card {
   return { ...card, log: [...kept, { index: index + 1, text: `${later} more`, state: "open" }] };
 }
 
-function titled(card: Card) {
+function titled(card: TracedMachine) {
   return card.look === "off" ? { ...card, title: `${card.name} is down` } : card;
 }
 

@@ -1,6 +1,6 @@
 /** A run of nodes as a space-time diagram. Its axis keeps the order of the steps, but not their durations. */
 
-import type { Card, TracedMessage, TraceStep } from "../../course/trace/trace.ts";
+import type { TracedMachine, TracedMessage, TraceStep } from "../../course/trace/trace.ts";
 import type { Arrow, Band, DiagramData, Emphasis, Mark } from "../diagram/model.ts";
 import { foldAt, type Span } from "./folding.ts";
 
@@ -187,7 +187,7 @@ function deedOf({ turn, place, notes = [] }: TraceStep): string | undefined {
 
 type State = Pick<Band, "look" | "label" | "tone"> | null;
 
-function bandsOf(steps: readonly TimedStep[], row: string, stateOf: (card: Card, step: TraceStep) => State) {
+function bandsOf(steps: readonly TimedStep[], row: string, stateOf: (card: TracedMachine, step: TraceStep) => State) {
   const changes: { readonly time: number; readonly state: State }[] = [];
   for (const step of steps) {
     const card = step.cards.find(({ name }) => name === row);
@@ -199,7 +199,7 @@ function bandsOf(steps: readonly TimedStep[], row: string, stateOf: (card: Card,
   );
 }
 
-function roleOf({ look, role, dial, tone = 0 }: Card): State {
+function roleOf({ look, role, dial, tone = 0 }: TracedMachine): State {
   if (look === "off") return { look: "down", label: "down" };
   if (role === undefined) return null;
   const label = dial === undefined ? role.text : `${role.text}, term ${dial.text}`;
@@ -209,7 +209,7 @@ function roleOf({ look, role, dial, tone = 0 }: Card): State {
 }
 
 /** A node is cut off if its side has no majority. */
-function cutOf({ name }: Card, { sides, cards }: TraceStep): State {
+function cutOf({ name }: TracedMachine, { sides, cards }: TraceStep): State {
   const side = sides.find((each) => each.includes(name));
   const nodes = cards.filter(({ kind }) => kind === "board");
   return side !== undefined && 2 * side.length <= nodes.length ? { look: "cut", label: "cut off" } : null;

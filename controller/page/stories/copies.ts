@@ -1,17 +1,18 @@
 /** The first story: from one board with one value to a leader and a majority, one thing at a time. */
 
 import { boardLogAt } from "../tab/log-view/state.ts";
-import type { Scene } from "./scene.ts";
+import type { FilmSearch } from "./scene.ts";
 import type { Story } from "./story.ts";
 
 const second = 1_000_000;
 /** The board that is switched off, and later cut off. */
 const unlucky = "pi-2";
 
-const xOn = ({ film, nowUs }: Scene, board: string): string | undefined =>
+const xOn = ({ film, nowUs }: FilmSearch, board: string): string | undefined =>
   boardLogAt(film, board, nowUs).values.get("x");
-const holders = (run: Scene, value: string): readonly string[] => run.boards.filter((name) => xOn(run, name) === value);
-const isAnswered = ({ film, nowUs }: Scene, start: string): boolean =>
+const holders = (run: FilmSearch, value: string): readonly string[] =>
+  run.boards.filter((name) => xOn(run, name) === value);
+const isAnswered = ({ film, nowUs }: FilmSearch, start: string): boolean =>
   [...film.operations].some(
     ({ text, outcome, toUs }) => text.startsWith(start) && outcome === "ok" && (toUs ?? 0) <= nowUs,
   );

@@ -1,6 +1,6 @@
 /** The story of an election: heartbeats, timers, a cut, terms, votes, and the return of the old leader. */
 
-import { required, type Scene } from "./scene.ts";
+import { type FilmSearch, required } from "./scene.ts";
 import type { Story } from "./story.ts";
 
 const cutUs = 2_000_000;
@@ -8,16 +8,16 @@ const healUs = 3_000_000;
 const old = "pi-3";
 const threeHeartbeatsUs = 160_000;
 
-const others = (run: Scene): readonly string[] => run.boards.filter((name) => name !== old);
+const others = (run: FilmSearch): readonly string[] => run.boards.filter((name) => name !== old);
 /** Three heartbeats later, just before the next ones arrive. */
-const amidHeartbeats = (run: Scene): number =>
+const amidHeartbeats = (run: FilmSearch): number =>
   run.at(run.nowUs + threeHeartbeatsUs - 40_000).nextMessage({ kind: "heartbeat", from: old }).sentUs - 4_500;
-const hasCandidate = (run: Scene): boolean => others(run).some((name) => run.board(name).state === "candidate");
-const timeoutUs = (run: Scene): number => run.at(cutUs).when(hasCandidate);
-const electedUs = (run: Scene): number =>
+const hasCandidate = (run: FilmSearch): boolean => others(run).some((name) => run.board(name).state === "candidate");
+const timeoutUs = (run: FilmSearch): number => run.at(cutUs).when(hasCandidate);
+const electedUs = (run: FilmSearch): number =>
   run.at(cutUs).when((now) => now.boardsThatAre("leader").some((name) => name !== old));
 /** The board whose timer runs out first. */
-const first = (run: Scene): string =>
+const first = (run: FilmSearch): string =>
   required(
     run
       .at(timeoutUs(run))
@@ -26,11 +26,11 @@ const first = (run: Scene): string =>
     "candidate",
   );
 /** The boards whose yes has reached it. */
-const supporters = (run: Scene): readonly string[] =>
+const supporters = (run: FilmSearch): readonly string[] =>
   run
     .messages({ kind: "vote", to: first(run), isGranted: true, fate: "arrived" }, cutUs)
     .flatMap(({ from, endUs }) => (endUs <= run.nowUs ? [from] : []));
-const follow = (run: Scene, leader: string, boards: readonly string[]): boolean =>
+const follow = (run: FilmSearch, leader: string, boards: readonly string[]): boolean =>
   boards.every((name) => name === leader || run.board(name).words === `follows ${leader}`);
 
 export const election: Story = {

@@ -4,7 +4,7 @@
  */
 
 import { are, areLogsSettled, boardsWithX, committers, entriesOf, holders, indexOf } from "./log-facts.ts";
-import { required, type Scene } from "./scene.ts";
+import { type FilmSearch, required } from "./scene.ts";
 import type { Cue, Story, StoryRun } from "./story.ts";
 
 const old = "x = 2";
@@ -62,17 +62,17 @@ const readersDisagree: Cue = {
 };
 
 /** The boards that have an entry of this term. */
-function holdersOfTerm(scene: Scene, term: number): readonly string[] {
+function holdersOfTerm(scene: FilmSearch, term: number): readonly string[] {
   return scene.boards.filter((board) => entriesOf(scene, board).some((entry) => entry.term === term));
 }
 
 /** The last moment before the trunk is cut again. */
-function beforeSecondCut(run: Scene): number {
+function beforeSecondCut(run: FilmSearch): number {
   return run.at(run.when((now) => holders(now, old).length === 4)).nextAct("cut").atUs - 1;
 }
 
 /** Whether a board of the large side has won a term after pi-1's second one. */
-function hasFourthLeader(now: Scene): boolean {
+function hasFourthLeader(now: FilmSearch): boolean {
   return now.boardsThatAre("leader").some((board) => now.board(board).term > 3);
 }
 

@@ -1,6 +1,6 @@
 /** The story “A partial partition”: one board reaches two that cannot reach each other. */
 
-import type { Scene } from "./scene.ts";
+import type { FilmSearch } from "./scene.ts";
 import type { Story, StoryRun } from "./story.ts";
 
 const cutUs = 1_000_000;
@@ -14,7 +14,7 @@ function withoutTrunk(paper: boolean): StoryRun {
   return { bench: "bridge", experiment: "quiet", paper, seed: 1, untilUs: endUs, acts };
 }
 
-const stillLeads = (run: Scene): boolean => run.leader === "pi-1" && run.board("pi-1").term === 1;
+const stillLeads = (run: FilmSearch): boolean => run.leader === "pi-1" && run.board("pi-1").term === 1;
 
 export const partial: Story = {
   runs: { paper: withoutTrunk(true), extended: withoutTrunk(false) },

@@ -1,6 +1,6 @@
 /** The story “Pre-vote”: the same cuts in the paper's Raft, and with the two extensions that real systems add. */
 
-import type { Scene } from "./scene.ts";
+import type { FilmSearch } from "./scene.ts";
 import type { Story, StoryRun } from "./story.ts";
 
 const cutUs = 2_000_000;
@@ -19,17 +19,18 @@ function cutOff(target: string, paper: boolean): StoryRun {
   return { bench: "three-boards", experiment: "quiet", paper, seed: 1, untilUs: endUs, acts };
 }
 
-const stillLeads = (run: Scene): boolean => run.board(leader).state === "leader" && run.board(leader).term === 1;
-const deposedUs = (run: Scene): number => run.at(healUs).when((now) => !stillLeads(now));
-const electedUs = (run: Scene): number => run.at(deposedUs(run)).when((now) => now.boardsThatAre("leader").length > 0);
-const leaderlessMs = (run: Scene): number => Math.round((electedUs(run) - deposedUs(run)) / 1_000);
+const stillLeads = (run: FilmSearch): boolean => run.board(leader).state === "leader" && run.board(leader).term === 1;
+const deposedUs = (run: FilmSearch): number => run.at(healUs).when((now) => !stillLeads(now));
+const electedUs = (run: FilmSearch): number =>
+  run.at(deposedUs(run)).when((now) => now.boardsThatAre("leader").length > 0);
+const leaderlessMs = (run: FilmSearch): number => Math.round((electedUs(run) - deposedUs(run)) / 1_000);
 const wholeUs = endUs - cutUs + 400_000;
 
 const onReturn = {
   question: `${follower} is about to return. ${leader} and pi-2 have worked well all the time. What happens to ${leader}?`,
   choices: [
     { text: "It goes on leading", happens: stillLeads },
-    { text: "It has to step down", happens: (run: Scene) => !stillLeads(run) },
+    { text: "It has to step down", happens: (run: FilmSearch) => !stillLeads(run) },
   ],
 } as const;
 

@@ -3,7 +3,7 @@
 import { endOfFetch } from "../film/fetches.ts";
 import { messageAt } from "../film/film-message.ts";
 import { areLogsSettled, boardsWithX, committers, holders, indexOf } from "./log-facts.ts";
-import { type NamedMessage, required, type Scene } from "./scene.ts";
+import { type FilmSearch, type NamedMessage, required } from "./scene.ts";
 import type { Story, StoryRun } from "./story.ts";
 
 const written = "x = 1";
@@ -23,23 +23,23 @@ const either: StoryRun = {
 /** Three heartbeat intervals. */
 const quietUs = 160_000;
 
-function writtenUs(now: Scene): number {
+function writtenUs(now: FilmSearch): number {
   return now.at(0).nextAct("writeAt").atUs;
 }
 
 /** How long the leader kept the fetch of pi-2 that it answered last. */
-function parkedUs(now: Scene): number {
+function parkedUs(now: FilmSearch): number {
   const { row, endUs } = required(now.messages({ ...fetches, from: "pi-2" }).at(-2), "answered fetch of pi-2");
   return endOfFetch(now.film, messageAt(now.film, row)).atUs - endUs;
 }
 
 /** The last fetch that pi-2 has sent. */
-function lastFetch(now: Scene): NamedMessage {
+function lastFetch(now: FilmSearch): NamedMessage {
   return required(now.messages({ ...fetches, from: "pi-2" }).at(-1), "fetch of pi-2");
 }
 
 /** The followers' messages that report the written entry, and have arrived. */
-function reports(now: Scene): readonly NamedMessage[] {
+function reports(now: FilmSearch): readonly NamedMessage[] {
   return now.messages({ to: "pi-1", number: indexOf(now, written) }).filter(({ endUs }) => endUs <= now.nowUs);
 }
 

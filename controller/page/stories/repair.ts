@@ -2,7 +2,7 @@
 
 import { overwrittenForUs } from "../tab/log-view/state.ts";
 import { are, areLogsSettled, committers, holders } from "./log-facts.ts";
-import type { Scene } from "./scene.ts";
+import type { FilmSearch } from "./scene.ts";
 import type { Story } from "./story.ts";
 
 const stale = "x = 2";
@@ -10,18 +10,18 @@ const request = { kind: "append", from: "pi-3", to: "pi-1", isReply: false, fate
 const reply = { kind: "append", from: "pi-1", to: "pi-3", isReply: true } as const;
 
 /** Whether a board's entries have exactly these terms. */
-function hasTerms(now: Scene, board: string, ...terms: readonly number[]): boolean {
+function hasTerms(now: FilmSearch, board: string, ...terms: readonly number[]): boolean {
   return now.log(board).terms.join() === terms.join();
 }
 
 /** The entry that the leader's latest append to pi-1 names as the previous one. */
-function previousIndex(now: Scene): number | undefined {
+function previousIndex(now: FilmSearch): number | undefined {
   const append = now.messages(request).at(-1);
   return append && append.number - append.entries;
 }
 
 /** The last moment before pi-1 handles the next append. */
-function beforeCheck(run: Scene): number {
+function beforeCheck(run: FilmSearch): number {
   return run.nextMessage(request).endUs - 1;
 }
 

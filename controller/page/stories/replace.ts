@@ -2,14 +2,15 @@
 
 import { boardLogAt } from "../tab/log-view/state.ts";
 import { are, boardsWithX, committers, holders, indexOf } from "./log-facts.ts";
-import type { Scene } from "./scene.ts";
+import type { FilmSearch } from "./scene.ts";
 import type { Story } from "./story.ts";
 
 /** As in `new-card.yaml`. */
 const [failsUs, returnsUs] = [2_000_000, 3_000_000];
 const [asLearner, asVoter] = ["2 voters, 1 learner", "3 voters"];
 
-const hasSnapshot = ({ film, nowUs }: Scene, board: string): boolean => boardLogAt(film, board, nowUs).snapshot > 0;
+const hasSnapshot = ({ film, nowUs }: FilmSearch, board: string): boolean =>
+  boardLogAt(film, board, nowUs).snapshot > 0;
 
 export const replace: Story = {
   runs: {

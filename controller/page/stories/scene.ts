@@ -16,7 +16,7 @@ export type NamedMessage = Omit<FilmMessage, "from" | "to"> & { readonly from: s
 export type Answered = FilmOperation & { readonly toUs: number };
 
 /** Boards are given by their names. Every search throws if the run has no such thing. */
-export class Scene {
+export class FilmSearch {
   readonly branch: Branch;
   readonly film: Film;
   readonly nowUs: number;
@@ -30,13 +30,13 @@ export class Scene {
   }
 
   /** The same run at another moment. */
-  at(atUs: number): Scene {
-    return new Scene(this.branch, atUs, this.#beside);
+  at(atUs: number): FilmSearch {
+    return new FilmSearch(this.branch, atUs, this.#beside);
   }
 
   /** The second run of the step, at the same moment. */
-  get beside(): Scene {
-    return new Scene(required(this.#beside, "run beside it"), this.nowUs, this.branch);
+  get beside(): FilmSearch {
+    return new FilmSearch(required(this.#beside, "run beside it"), this.nowUs, this.branch);
   }
 
   get boards(): readonly string[] {
@@ -62,7 +62,7 @@ export class Scene {
   }
 
   /** The first moment from now on at which a condition on boards, logs, cables, answers or a service's events holds. */
-  when(holds: (scene: Scene) => boolean): number {
+  when(holds: (scene: FilmSearch) => boolean): number {
     const { summary, logs, operations, serviceEvents } = this.film;
     const changes = [
       this.nowUs,

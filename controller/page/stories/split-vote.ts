@@ -3,7 +3,7 @@
 import type { Act } from "../../experiment/acts.ts";
 import { timerAt } from "../tab/bench/timer.ts";
 import { are } from "./log-facts.ts";
-import { required, type Scene } from "./scene.ts";
+import { type FilmSearch, required } from "./scene.ts";
 import type { Story, StoryRun } from "./story.ts";
 
 const offUs = 2_000_000;
@@ -26,13 +26,14 @@ function tied(times: number): StoryRun {
   return { bench: "five-boards", experiment: "quiet", paper: true, seed: 308, untilUs: 4_000_000, acts };
 }
 
-const votersOf = (run: Scene, to: string, term: number): readonly string[] =>
+const votersOf = (run: FilmSearch, to: string, term: number): readonly string[] =>
   run.messages({ kind: "vote", to, term, isGranted: true, fate: "arrived" }).map(({ from }) => from);
-const isTie = (run: Scene, term: number): boolean => rivals.every((name) => votersOf(run, name, term).length === 1);
-const hasLeader = (run: Scene): boolean => run.boardsThatAre("leader").length > 0;
-const inTerm3 = (run: Scene): readonly string[] => four.filter((name) => run.board(name).term === 3);
-const retryUs = (run: Scene): number => run.at(tieUs).when((now) => inTerm3(now).length > 0);
-const first = (run: Scene): string => required(inTerm3(run.at(retryUs(run)))[0], "candidate in term 3");
+const isTie = (run: FilmSearch, term: number): boolean =>
+  rivals.every((name) => votersOf(run, name, term).length === 1);
+const hasLeader = (run: FilmSearch): boolean => run.boardsThatAre("leader").length > 0;
+const inTerm3 = (run: FilmSearch): readonly string[] => four.filter((name) => run.board(name).term === 3);
+const retryUs = (run: FilmSearch): number => run.at(tieUs).when((now) => inTerm3(now).length > 0);
+const first = (run: FilmSearch): string => required(inTerm3(run.at(retryUs(run)))[0], "candidate in term 3");
 
 export const splitVote: Story = {
   runs: { drawn: tied(1), same: tied(4) },

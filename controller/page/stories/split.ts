@@ -2,7 +2,7 @@
 
 import { overwrittenForUs } from "../tab/log-view/state.ts";
 import { are, areLogsSettled, boardsWithX, committers, entriesOf, holders, indexOf } from "./log-facts.ts";
-import type { Scene } from "./scene.ts";
+import type { FilmSearch } from "./scene.ts";
 import type { Story } from "./story.ts";
 
 const [lost, kept] = ["x = 2", "x = 3"];
@@ -10,7 +10,7 @@ const two = ["pi-1", "pi-2"];
 const three = ["pi-3", "pi-4", "pi-5"];
 
 /** The fewest boards that two majorities have in common. */
-function sharedMin({ boards: { length } }: Scene): number {
+function sharedMin({ boards: { length } }: FilmSearch): number {
   return 2 * (Math.floor(length / 2) + 1) - length;
 }
 

@@ -5,7 +5,7 @@ import type { MessageKind } from "../film/film.ts";
 import type { RunAddress } from "../tab/address.ts";
 import type { CardPart } from "../tab/bench/raft-card.ts";
 import type { ServiceTable } from "../tab/services/service-table.ts";
-import type { Scene } from "./scene.ts";
+import type { FilmSearch } from "./scene.ts";
 
 export type Story = {
   /** By names that only the steps use. */
@@ -27,13 +27,13 @@ export type StoryRun = Pick<RunAddress, "bench" | "experiment" | "seed"> &
  * and the moment must be within two seconds of it. Each cue costs one more simulation.
  */
 export type Cue = {
-  readonly at: (before: Scene) => number;
+  readonly at: (before: FilmSearch) => number;
   /** In chronological order. Each happens at that moment, or `afterUs` later. */
   readonly acts: readonly (Omit<Act, "atUs"> & { readonly afterUs?: number })[];
 };
 
 /** A value, or a function that finds it in the run at the step's moment. */
-export type Found<Value> = Value | ((scene: Scene) => Value);
+export type Found<Value> = Value | ((scene: FilmSearch) => Value);
 
 /**
  * What a picture can show. `table`: the present, with the named parts on its cards. `client` puts the reader on it. `rows`: the past,
@@ -47,19 +47,19 @@ export type Step = {
   /** A few words for the list of steps. They must not give a prediction's answer away. */
   readonly title: string;
   readonly run?: string;
-  /** A second run, whose rows stand below those of the first. `Scene.beside` has its facts. */
+  /** A second run, whose rows stand below those of the first. `FilmSearch.beside` has its facts. */
   readonly beside?: string;
   /**
    * Finds the step's moment. `before` is at the moment of the step before, or at 0 after a change of the run. By default, the
    * moment stays.
    */
-  readonly at?: (before: Scene) => number;
+  readonly at?: (before: FilmSearch) => number;
   /** Where playing starts. By default at the moment of the step before; after a change of the run, nothing plays. */
-  readonly from?: (scene: Scene) => number;
+  readonly from?: (scene: FilmSearch) => number;
   /** One or two sentences. */
   readonly text: Found<string>;
   /** What the text states and does not read from the run, by a few words each. All must be true. */
-  readonly claims?: (scene: Scene) => Readonly<Record<string, boolean>>;
+  readonly claims?: (scene: FilmSearch) => Readonly<Record<string, boolean>>;
   readonly show?: readonly Part[];
   /** How much time the rows show. By default a little more than was played. */
   readonly spanUs?: Found<number>;
@@ -88,5 +88,5 @@ export type Step = {
 export type Prediction = {
   readonly question: Found<string>;
   /** Exactly one of them happens, judged at the step's moment. */
-  readonly choices: readonly { readonly text: Found<string>; readonly happens: (scene: Scene) => boolean }[];
+  readonly choices: readonly { readonly text: Found<string>; readonly happens: (scene: FilmSearch) => boolean }[];
 };

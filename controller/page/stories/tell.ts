@@ -14,7 +14,7 @@ import { boardFlights, type MessageFilter, withPreviousEntry } from "../tab/trav
 import { clientFlights } from "../tab/travel/client-flights.ts";
 import type { Flight } from "../tab/travel/flight.ts";
 import type { RunDescription } from "../worker/protocol.ts";
-import { required, Scene } from "./scene.ts";
+import { FilmSearch, required } from "./scene.ts";
 import { assertClaims, predictionOf, type StepWords } from "./step-words.ts";
 import type { Cue, Found, Part, Step, Story, StoryRun } from "./story.ts";
 
@@ -75,7 +75,7 @@ async function withCues(first: RunDescription, cues: readonly Cue[], simulate: S
   let run = first;
   for (const { at, acts } of cues) {
     const lastUs = run.acts.at(-1)?.atUs ?? 0;
-    const atUs = at(new Scene(await simulate(run, lastUs + cueRangeUs), lastUs));
+    const atUs = at(new FilmSearch(await simulate(run, lastUs + cueRangeUs), lastUs));
     run = { ...run, acts: [...run.acts, ...acts.map(({ afterUs = 0, ...act }) => ({ ...act, atUs: atUs + afterUs }))] };
   }
   return run;
@@ -92,7 +92,7 @@ function tellStep(
     step.run === undefined ? (last?.branch ?? branchOf([...branches.keys()][0] ?? "")) : branchOf(step.run);
   const beside = step.beside === undefined ? null : branchOf(step.beside);
   const lastUs = last?.branch === branch ? last.atUs : null;
-  const before = new Scene(branch, lastUs ?? 0, beside);
+  const before = new FilmSearch(branch, lastUs ?? 0, beside);
   const scene = before.at(Math.round(step.at?.(before) ?? before.nowUs));
   const atUs = scene.nowUs;
   for (const { film } of [branch, beside ?? branch]) {
@@ -156,18 +156,22 @@ function filterOf({ messages, hidesReplies, hidesRoles }: Step, show: readonly P
   };
 }
 
-function actOf({ prompt, button }: NonNullable<Step["act"]>, start: Scene, scene: Scene): NonNullable<ToldStep["act"]> {
+function actOf(
+  { prompt, button }: NonNullable<Step["act"]>,
+  start: FilmSearch,
+  scene: FilmSearch,
+): NonNullable<ToldStep["act"]> {
   const act = start.nextAct();
   required(act.atUs <= scene.nowUs || null, "act in this step");
   return { ...act, prompt: find(prompt, scene), button: find(button, scene) };
 }
 
-function findPrediction({ predict }: Step, scene: Scene): ToldStep["predict"] {
+function findPrediction({ predict }: Step, scene: FilmSearch): ToldStep["predict"] {
   if (predict === undefined) return null;
   const choices = predict.choices.map(({ text, happens }) => [find(text, scene), happens(scene)] as const);
   return predictionOf(find(predict.question, scene), choices);
 }
 
-function find<Value extends string | number | readonly unknown[]>(found: Found<Value>, scene: Scene): Value {
+function find<Value extends string | number | readonly unknown[]>(found: Found<Value>, scene: FilmSearch): Value {
   return typeof found === "function" ? found(scene) : found;
 }

@@ -2,7 +2,7 @@
 
 import { type Random, shuffled } from "../../../device/random.ts";
 import type { NodeFaultKind } from "../workload/trial-result.ts";
-import { type Group, type Moment, type Scene, type Shape, shapesOf } from "./scenes.ts";
+import { type FaultGroup, type Group, type Moment, type Shape, shapesOf } from "./scenes.ts";
 
 /** How often each choice has led to a fault that began. The runs of one command share it. */
 export type Tried = Map<string, number>;
@@ -40,7 +40,7 @@ const gapLimits = { countMin: 4, countMax: 8, stepUsMax: 350_000 } as const;
 const sinceLoopKey = "scenes since a crash loop";
 
 /** Counts the fault at this place of a scene. */
-export function noteTried(tried: Tried, scene: Scene, place: number): void {
+export function noteTried(tried: Tried, scene: FaultGroup, place: number): void {
   const [before, shape] = [scene[place - 1], scene[place]];
   if (shape === undefined) return;
   // Counted as turns of their kind, repeats would displace its other scenes.
@@ -55,7 +55,7 @@ export function noteTried(tried: Tried, scene: Scene, place: number): void {
 }
 
 /** A fault, and up to two more, each at a moment of the one before it. */
-export function drawScene(drawing: Drawing): Scene {
+export function drawScene(drawing: Drawing): FaultGroup {
   const { kinds, random, hasAllFaults, sparesMajority } = drawing;
   const first = drawShape(
     leastTried(drawing, kinds, (kind) => [kind, weightOf(kind)]),
@@ -70,7 +70,7 @@ export function drawScene(drawing: Drawing): Scene {
 }
 
 /** A majority or all nodes stop again and again. `null` unless that is due, and possible with these kinds. */
-export function drawCrashLoop(drawing: Drawing): Scene | null {
+export function drawCrashLoop(drawing: Drawing): FaultGroup | null {
   const { kinds, tried } = drawing;
   const shapes = kinds
     .filter((kind) => restartingKinds.includes(kind))
@@ -86,7 +86,7 @@ export function drawCrashLoop(drawing: Drawing): Scene | null {
 }
 
 /** A fault, followed by repeats of `repeated`. */
-export function withRepeats(first: Shape, repeated: Shape, drawing: Drawing): Scene {
+export function withRepeats(first: Shape, repeated: Shape, drawing: Drawing): FaultGroup {
   const { down } = crashLoop;
   let end = first.during?.[1] ?? 1;
   const repeats = drawGaps(drawing).map((gap): Shape => {
@@ -187,7 +187,7 @@ function timed(shape: Shape, from: number, { random, hasAllFaults }: Drawing, to
   };
 }
 
-function onOneNode(scene: Scene, random: Random): Scene {
+function onOneNode(scene: FaultGroup, random: Random): FaultGroup {
   if (scene.length === 1 || scene.some((shape) => !("of" in shape) && shape.kind !== "noise")) return scene.slice(0, 1);
   const of = random.pick<Group>(["leader", "follower"]);
   return scene.map((shape) => ("of" in shape ? { ...shape, of, keepsCast: true } : shape));

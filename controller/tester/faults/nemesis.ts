@@ -13,7 +13,7 @@ import { noteTried, type Tried } from "./exploration.ts";
 import { type EndPeriod, FaultRecord } from "./fault-record.ts";
 import type { FaultChange, FaultPlan, TrialView } from "./plan.ts";
 import { assumedTried, firstCalm, scenesInOrder, turnOf } from "./scene-order.ts";
-import type { Moment, Scene, Shape } from "./scenes.ts";
+import type { FaultGroup, Moment, Shape } from "./scenes.ts";
 import { type Awaited, ServiceWatch } from "./service-watch.ts";
 
 type PlannedChange = {
@@ -42,7 +42,7 @@ export class Nemesis implements FaultPlan {
   readonly #random: Random;
   readonly #tried: Tried;
   readonly #watch: ServiceWatch;
-  readonly #scenes: Iterator<Scene, undefined>;
+  readonly #scenes: Iterator<FaultGroup, undefined>;
   /** All nodes. The first one stands in for a leader that is not known, and then moves to the end. */
   readonly #standIns: string[];
   #victim: string | null = null;

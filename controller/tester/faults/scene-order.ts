@@ -12,7 +12,7 @@ import {
   type Tried,
   withRepeats,
 } from "./exploration.ts";
-import { adapterShapes, openingScenes, type Scene, scenesOf } from "./scenes.ts";
+import { adapterShapes, type FaultGroup, openingScenes, scenesOf } from "./scenes.ts";
 
 type DrawingOf = (kinds: readonly NodeFaultKind[]) => Drawing;
 
@@ -27,7 +27,7 @@ export function* scenesInOrder(
   kinds: readonly NodeFaultKind[],
   tried: Tried,
   timesOf: () => Pick<Drawing, "recovery" | "startUp">,
-): Generator<Scene, undefined> {
+): Generator<FaultGroup, undefined> {
   const { seed, storedFormat, hasAllFaults = false, sparesMajority = false, faults } = settings;
   if (kinds.length === 0) return;
   const isSingleNode = settings.bench.boards.length === 1;
@@ -56,7 +56,11 @@ export function* scenesInOrder(
 }
 
 /** With all faults, the fixed scenes repeat their power cut. A crash loop follows the first repetition, and a further fault each other. */
-function* opening(settings: TrialSettings, kinds: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<Scene> {
+function* opening(
+  settings: TrialSettings,
+  kinds: readonly NodeFaultKind[],
+  drawingOf: DrawingOf,
+): Iterable<FaultGroup> {
   let isLoopDue = !predates(8, settings);
   for (const scene of fixedScenes(settings, kinds)) {
     const drawing = drawingOf(kinds.filter((kind) => kind !== "lie"));
@@ -71,7 +75,7 @@ function* opening(settings: TrialSettings, kinds: readonly NodeFaultKind[], draw
 }
 
 /** Even a short run should have every kind that the user has named. */
-function* onceEach(named: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<Scene> {
+function* onceEach(named: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<FaultGroup> {
   const left = new Set(named);
   while (left.size > 0) {
     const scene = drawScene(drawingOf([...left]));
@@ -98,7 +102,7 @@ export function assumedTried(settings: TrialSettings, kinds: readonly NodeFaultK
 export const firstCalm = 0.5;
 
 /** A scene's length with the calm time after it, in intervals. */
-export function turnOf(scene: Scene, { hasAllFaults }: TrialSettings): number {
+export function turnOf(scene: FaultGroup, { hasAllFaults }: TrialSettings): number {
   const length = Math.max(0, ...scene.map(({ during }) => during?.[1] ?? 1));
   return hasAllFaults === true ? length + 0.25 : Math.max(1, length) + 1;
 }
@@ -107,7 +111,7 @@ export function turnOf(scene: Scene, { hasAllFaults }: TrialSettings): number {
 function* fixedScenes(
   { faults, hasAllFaults, seed, storedFormat }: TrialSettings,
   kinds: readonly NodeFaultKind[],
-): Generator<Scene, undefined> {
+): Generator<FaultGroup, undefined> {
   const decks = rotated(kinds, seed - 1).map((kind) => {
     const [first = [], ...rest] = scenesOf(kind, kinds);
     return { kind, first, scenes: [first, ...rotated(rest, seed - 1)] };
@@ -120,7 +124,7 @@ function* fixedScenes(
     const offered = kinds.flatMap((kind) => adapterShapes(kind).slice(0, 1));
     for (const scene of possible.filter(({ length }) => length > 0)) {
       yield scene;
-      yield* offered.splice(0, 1).map((shape): Scene => [{ ...shape, during: [0, 0.3] }]);
+      yield* offered.splice(0, 1).map((shape): FaultGroup => [{ ...shape, during: [0, 0.3] }]);
     }
   }
   const rounds = hasAllFaults === true ? 0 : Math.max(...decks.map(({ scenes }) => scenes.length));

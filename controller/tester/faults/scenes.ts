@@ -49,7 +49,7 @@ export type Shape = Timing &
   );
 
 /** Faults that overlap, or follow each other closely. */
-export type Scene = readonly Shape[];
+export type FaultGroup = readonly Shape[];
 
 const minute = 60_000_000;
 
@@ -110,7 +110,7 @@ export function adapterShapes(kind: NodeFaultKind): readonly Shape[] {
 }
 
 /** The old leader's lease does not end by its wall clock, while the others elect a new leader. */
-function stretchedLease(of: Group): Scene {
+function stretchedLease(of: Group): FaultGroup {
   return [
     { kind: "partition", of, awaitsFailover: true },
     { kind: "clock-jump", of: "leader", byUs: -minute, during: [0.02, 1] },
@@ -118,27 +118,27 @@ function stretchedLease(of: Group): Scene {
 }
 
 /** The old leader returns to a majority that has restarted, and must remember what it has promised. */
-const restartBehindCut: Scene = [
+const restartBehindCut: FaultGroup = [
   { kind: "partition", of: "leader's minority" },
   { kind: "crash", of: "followers' majority", during: [0.95, 1], writesFrom: 0.85 },
 ];
 
 /** Nodes that have missed writes return just when a leader is needed. */
-const staleCandidates: Scene = [
+const staleCandidates: FaultGroup = [
   { kind: "partition", of: "followers' minority", during: [0, 0.5] },
   { kind: "crash", of: "leader", during: [0.5, 0.8] },
 ];
 
 /** Only a restart shows what a full disk has not stored. */
-const crashOnFullDisk: Scene = [
+const crashOnFullDisk: FaultGroup = [
   { kind: "disk-full", of: "all", during: [0, 0.7] },
   { kind: "crash", of: "all", during: [0.6, 0.7] },
 ];
 
-const blackout: Scene = [{ kind: "power-cut", of: "all", during: [0, 0.2], writesFrom: 0 }];
+const blackout: FaultGroup = [{ kind: "power-cut", of: "all", during: [0, 0.2], writesFrom: 0 }];
 
 /** The beginning of `--nemesis all` with seed 1. What a power cut shows depends on its moment, so there are several. */
-export const openingScenes: readonly Scene[] = [
+export const openingScenes: readonly FaultGroup[] = [
   stretchedLease("leader's minority"),
   blackout,
   [noise(5, 50, 40, 500)],
@@ -159,7 +159,7 @@ export const openingScenes: readonly Scene[] = [
 ];
 
 /** The scenes for the turns of one kind. Those with a second kind need that among `kinds`. */
-export function scenesOf(kind: NodeFaultKind, kinds: readonly NodeFaultKind[]): readonly Scene[] {
+export function scenesOf(kind: NodeFaultKind, kinds: readonly NodeFaultKind[]): readonly FaultGroup[] {
   const combined = [stretchedLease("leader"), restartBehindCut, staleCandidates, crashOnFullDisk].filter(
     (scene) => scene.at(-1)?.kind === kind && scene.every((shape) => kinds.includes(shape.kind)),
   );

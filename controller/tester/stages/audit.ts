@@ -4,7 +4,7 @@ import type { Body } from "../../../device/node/message.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { ClusterView } from "./cluster-view.ts";
-import { type Asked, type Scene, succeed, until, type Waiting } from "./progress.ts";
+import { type Asked, type StageContext, succeed, until, type Waiting } from "./progress.ts";
 
 /** What an audit needs of the director. `calls` are those that have ended so far. */
 export type Auditor = {
@@ -17,7 +17,7 @@ export type Auditor = {
 const patience = { election: 12, reads: 4 };
 
 /** Lets these nodes lead in turn, and reads each key there. No node restarts, which would repair its store. @throws {Stall} */
-export function* audit(scene: Scene, nodes: readonly string[], { calls, ask, note }: Auditor): Waiting {
+export function* audit(scene: StageContext, nodes: readonly string[], { calls, ask, note }: Auditor): Waiting {
   const { world, network, view } = scene;
   // A node can win only with the whole log. A write would replace a wrong value.
   if (network.isDisturbed || (yield* succeed(scene, "read")) === undefined) return;
@@ -37,7 +37,10 @@ export function* audit(scene: Scene, nodes: readonly string[], { calls, ask, not
   }
 }
 
-function* electAmong({ world, network, view }: Scene, favoured: ReadonlySet<string>): Waiting<string | undefined> {
+function* electAmong(
+  { world, network, view }: StageContext,
+  favoured: ReadonlySet<string>,
+): Waiting<string | undefined> {
   const winner = () => [...favoured].find((node) => node === view.leaderOf(network.majority()));
   network.loses = (flight) => helpsOthers(flight, favoured, view);
   yield* until(

@@ -4,7 +4,7 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { count, grouped } from "../../base/words.ts";
 import { rules } from "../../check/raft/rules.ts";
 import { isClient } from "../analysis/trial-costs.ts";
-import { agree, type Scene, Stall, until, type Waiting } from "./progress.ts";
+import { agree, type StageContext, Stall, until, type Waiting } from "./progress.ts";
 
 const roundTripsMax = 20;
 /** How many committed entries may follow a node's snapshot. */
@@ -15,7 +15,7 @@ const savedLengthMax = { base: 10_000, perClient: 200 };
 const compactionTimeouts = 10;
 
 /** Like `agree`, and limits the round trips that each of these nodes needs. @throws {Stall} */
-export function* rejoin(scene: Scene, nodes: readonly string[]): Waiting {
+export function* rejoin(scene: StageContext, nodes: readonly string[]): Waiting {
   const sinceUs = scene.world.nowUs;
   yield* agree(scene);
   const { world, network, view } = scene;
@@ -31,7 +31,7 @@ export function* rejoin(scene: Scene, nodes: readonly string[]): Waiting {
 }
 
 /** Like `agree`, and then demands short logs and small saved states. @throws {Stall} */
-export function* staySmall(scene: Scene): Waiting {
+export function* staySmall(scene: StageContext): Waiting {
   const { world, network, view } = scene;
   if (network.isDisturbed) return;
   yield* agree(scene);
@@ -52,7 +52,7 @@ export function* staySmall(scene: Scene): Waiting {
  * The round trips up to the follower's last change of its log. Each begins after the previous one has ended, so messages
  * that travel together count once. A message that the leader only repeats, such as a heartbeat, begins none.
  */
-function roundTrips({ world, view }: Scene, leader: string, follower: string, sinceUs: number): number {
+function roundTrips({ world, view }: StageContext, leader: string, follower: string, sinceUs: number): number {
   const bodies = new Set<string>();
   let [from, to, readyUs, legs] = [leader, follower, sinceUs, 0];
   for (const event of world.log) {
@@ -66,7 +66,7 @@ function roundTrips({ world, view }: Scene, leader: string, follower: string, si
   return Math.ceil(legs / 2);
 }
 
-function excessOf({ world, view }: Scene, node: string): string | null {
+function excessOf({ world, view }: StageContext, node: string): string | null {
   const { commitIndex, snapshotIndex } = view.of(node);
   if (commitIndex - snapshotIndex > uncompactedMax) {
     const snapshot = snapshotIndex === 0 ? "has reported no snapshot" : `its snapshot ends at entry ${snapshotIndex}`;

@@ -33,7 +33,7 @@ import {
   electDespite,
   pause,
   requestText,
-  type Scene,
+  type StageContext,
   Stall,
   succeed,
   until,
@@ -67,7 +67,7 @@ export class Director {
   readonly faults: Fault[] = [];
   readonly #stageCase: StageCase;
   readonly #parts: DirectorParts;
-  readonly #scene: Scene;
+  readonly #scene: StageContext;
   readonly #sessions: Sessions;
   /** Whether the step before the current one was `lose`. */
   #losesAnswers = false;
@@ -99,7 +99,8 @@ export class Director {
     this.#hasPatientClients = stageCase.stage === "hostile" || isLaterStage(stageCase.stage);
     this.#cast = bench.boards.map(({ name }) => name);
     const network = new StageNetwork(world, bench, random);
-    const ask: Scene["ask"] = (node, type, patienceUs) => this.#ask(node, this.#requestOf(type), true, patienceUs);
+    const ask: StageContext["ask"] = (node, type, patienceUs) =>
+      this.#ask(node, this.#requestOf(type), true, patienceUs);
     this.#scene = { world, network, view: new ClusterView(), extraTimeouts: 0, ask };
     this.#sessions = new Sessions(this.#scene, { ...parts, note: (text) => this.#note(text), wake: () => this.wake() });
   }

@@ -17,7 +17,7 @@ export type Waiting<Result = void> = Generator<number, Result, void>;
 export type Asked = { call: Call | null };
 
 /** What the steps act on. */
-export type Scene = {
+export type StageContext = {
   readonly world: NodeWorld;
   readonly network: StageNetwork;
   readonly view: ClusterView;
@@ -67,7 +67,7 @@ export function* pause(world: NodeWorld, us: number): Waiting {
 }
 
 /** Waits for a leader of the majority. Returns `undefined` if a fault prevents one. @throws {Stall} */
-export function* elect(scene: Scene): Waiting<string | undefined> {
+export function* elect(scene: StageContext): Waiting<string | undefined> {
   const { world, network, view } = scene;
   const nodes = network.majority();
   if (nodes.length === 0) return undefined;
@@ -83,7 +83,7 @@ export function* elect(scene: Scene): Waiting<string | undefined> {
 }
 
 /** Waits for a leader, while `distract` keeps sending what must not restart an election timer. @throws {Stall} */
-export function* electDespite(scene: Scene, distraction: string, distract: () => void): Waiting {
+export function* electDespite(scene: StageContext, distraction: string, distract: () => void): Waiting {
   const { world, network, view } = scene;
   const nodes = network.majority();
   if (nodes.length === 0 || network.isDisturbed) return;
@@ -100,7 +100,7 @@ export function* electDespite(scene: Scene, distraction: string, distract: () =>
 }
 
 /** Waits until the majority has followed one leader for a while. @throws {Stall} */
-export function* calm(scene: Scene): Waiting {
+export function* calm(scene: StageContext): Waiting {
   const { world, network, view } = scene;
   const sinceUs = world.nowUs;
   while ((yield* elect(scene)) !== undefined && !network.isDisturbed) {
@@ -117,7 +117,7 @@ export function* calm(scene: Scene): Waiting {
 }
 
 /** Asks the majority's leader until it succeeds. Returns that leader, or `undefined` if a fault prevents it. @throws {Stall} */
-export function* succeed(scene: Scene, type: "write" | "read"): Waiting<string | undefined> {
+export function* succeed(scene: StageContext, type: "write" | "read"): Waiting<string | undefined> {
   const { world, network, view } = scene;
   const sinceUs = world.nowUs;
   for (let leader = yield* elect(scene); leader !== undefined; leader = yield* elect(scene)) {
@@ -137,7 +137,7 @@ export function* succeed(scene: Scene, type: "write" | "read"): Waiting<string |
 }
 
 /** Writes a value, and waits until all nodes of the majority have committed it. @throws {Stall} */
-export function* agree(scene: Scene): Waiting {
+export function* agree(scene: StageContext): Waiting {
   const { world, network, view } = scene;
   const nodes = network.majority();
   const sinceUs = world.nowUs;
@@ -172,14 +172,14 @@ export function requestText(body: Body): string {
 }
 
 /** How long a step waits for progress. */
-export function limitUsOf({ network, view: { timeoutUs }, extraTimeouts }: Scene): number {
+export function limitUsOf({ network, view: { timeoutUs }, extraTimeouts }: StageContext): number {
   if (network.isDisturbed) return hopeTimeouts * timeoutUs;
   return Math.max(patience.usMin, (patience.timeouts + extraTimeouts) * timeoutUs);
 }
 
 /** The failure of a majority that has not made progress. */
 export function stall(
-  scene: Scene,
+  scene: StageContext,
   property: RaftProperty,
   what: string,
   rule: string,

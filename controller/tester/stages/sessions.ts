@@ -14,7 +14,7 @@ import {
   limitUsOf,
   pause,
   requestText,
-  type Scene,
+  type StageContext,
   stall,
   until,
   type Waiting,
@@ -44,7 +44,7 @@ const requestEveryUs = 1_000;
 
 /** All such clients of one run. However often a request is sent, it is one call. */
 export class Sessions {
-  readonly #scene: Scene;
+  readonly #scene: StageContext;
   readonly #parts: SessionParts;
   /** By client. */
   readonly #latest = new Map<string, Request>();
@@ -54,7 +54,7 @@ export class Sessions {
   /** By key: the last value that was requested. */
   readonly #values = new Map<number, number>();
 
-  constructor(scene: Scene, parts: SessionParts) {
+  constructor(scene: StageContext, parts: SessionParts) {
     this.#scene = scene;
     this.#parts = parts;
   }

@@ -37,7 +37,7 @@ const newEntriesMin = 50;
 
 /** Checks a healed cluster. Demands nothing of one in which a board has no vote, or that does not settle. */
 export function demandSurvivalOfBadCard(world: World, card: BadCard): LivenessFailure | null {
-  const trial = new Trial(world, card);
+  const trial = new BadCardCheck(world, card);
   const unmet = trial.begin() ? trial.run() : null;
   if (unmet === null) return null;
   const detail = `${card.files.name} of one board: ${card.harm}; ${describe(world)}`;
@@ -50,7 +50,7 @@ function waitsForOwner({ replica }: SimBoard): boolean {
   return replica?.waiting.doubtedBy?.length === 1 && stamp !== undefined && stamp.saved > stamp.started;
 }
 
-class Trial {
+class BadCardCheck {
   readonly #world: World;
   readonly #card: BadCard;
   readonly #random: Random;

@@ -69,9 +69,9 @@ function start(replication: "push" | "pull", mode: CacheSettings["mode"] = "majo
   return { world, first, second, third, leaders, handovers, sent, replies, count, expectNoLoss, awaitHandover };
 }
 
-type Scene = ReturnType<typeof start>;
+type Scenario = ReturnType<typeof start>;
 
-const obstacles: Readonly<Record<string, (scene: Scene) => void>> = {
+const obstacles: Readonly<Record<string, (scene: Scenario) => void>> = {
   "its messages to a board are lost": ({ world, second, third }) => world.network.setWithheld(second, third, true),
   "a board's messages to it are lost": ({ world, second, third }) => world.network.setWithheld(third, second, true),
   "its card is slow": ({ world, second }) => world.board(second).disk.setWriteDelay(120_000),

@@ -15,8 +15,8 @@ export type Algorithms = {
 };
 
 /** Requests that are under way. `answered` resolves with the agent's first message, and never if there is none. */
-export type Trial<Result = unknown> = { readonly answered: Promise<void>; readonly ended: Promise<Result> };
-type StartTrial = (algorithms: Algorithms, signal: AbortSignal) => Trial;
+export type SnmpAttempt<Result = unknown> = { readonly answered: Promise<void>; readonly ended: Promise<Result> };
+type StartTrial = (algorithms: Algorithms, signal: AbortSignal) => SnmpAttempt;
 
 /** In the order in which they are tried. Requests without privacy are sent only if the bench's file asks for that. */
 export const hashes = ["sha256", "sha1", "sha512", "md5", "sha384", "sha224"] as const;
@@ -85,7 +85,7 @@ async function search(pairs: readonly Algorithms[], start: StartTrial, signal: A
   const failed: { readonly pair: Algorithms; readonly error: SnmpFailure }[] = [];
   const trials: Promise<void>[] = [];
 
-  async function follow(pair: Algorithms, { ended }: Trial): Promise<void> {
+  async function follow(pair: Algorithms, { ended }: SnmpAttempt): Promise<void> {
     try {
       await ended;
       working.push(pair);

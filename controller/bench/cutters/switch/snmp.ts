@@ -13,7 +13,7 @@ import { patient } from "../../../base/patience.ts";
 import { splitAddress } from "../../cluster/access.ts";
 import { CutterFailure } from "../cutter.ts";
 import { untilAborted } from "../deadline.ts";
-import { type Algorithms, findAlgorithms, settingsText, type Trial, userWith } from "./snmp-algorithms.ts";
+import { type Algorithms, findAlgorithms, type SnmpAttempt, settingsText, userWith } from "./snmp-algorithms.ts";
 import { type Login, SnmpFailure } from "./snmp-failure.ts";
 import { readSecrets, type Secrets } from "./switch-password.ts";
 
@@ -69,7 +69,7 @@ export async function prepareSnmpAgent(management: SwitchManagement, folder: str
     pair: Algorithms | null,
     signal: AbortSignal,
     use: (session: SnmpSession) => Promise<Result>,
-  ): Trial<Result> {
+  ): SnmpAttempt<Result> {
     const socket = createSocket(isIP(ipAddress) === 6 ? "udp6" : "udp4");
     const session = openSession(socket, { ipAddress, port }, login, pair);
     let hasAnswered = false;

@@ -1,7 +1,7 @@
 /** Finds the replacements of `install.ts` that were interrupted, reads the data that they leave valid, and ends them. */
 
 import {
-  type Card,
+  type InspectedCard,
   type ReplacementStep,
   recordsFolder,
   type Settlement,
@@ -56,9 +56,9 @@ async function stepOf(folder: BoardFolder, id: string): Promise<ReplacementStep>
 export async function readSettled(
   folders: readonly BoardFolder[],
   names: readonly string[] = cardFolders,
-): Promise<readonly Card[]> {
+): Promise<readonly InspectedCard[]> {
   const unfinished = await findUnfinished(folders);
-  const cards: Card[] = [];
+  const cards: InspectedCard[] = [];
   for (const folder of folders) {
     const own = unfinished.find(({ affected }) => affected.includes(folder));
     const holder = own && (own.settlement === "complete" ? incomingPrefix : asidePrefix) + own.id;

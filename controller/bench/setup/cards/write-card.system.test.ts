@@ -15,7 +15,7 @@ import {
   textOn,
 } from "./stock-card.fixture.ts";
 import { openDrive, type Target } from "./target.ts";
-import { addFiles, type Card, writeCards } from "./write-card.ts";
+import { addFiles, type CardToWrite, writeCards } from "./write-card.ts";
 
 let folder: string;
 let image: ImageFile;
@@ -44,7 +44,7 @@ async function makeCard(name: string, change: (target: Target) => Partial<Target
   const target = await openDrive(path);
   targets.push(target);
   let ready = false;
-  const card: Card = {
+  const card: CardToWrite = {
     target: { ...target, ...change(target) },
     filesFor: () => [
       { path: "adrift/board.mjs", content: program },

@@ -17,7 +17,7 @@ import { readSystem, type StockSystem } from "./system.ts";
 import type { Target } from "./target.ts";
 
 /** A card to write. */
-export type Card = {
+export type CardToWrite = {
   readonly target: Target;
   /** The board's files for the boot partition of this system. */
   readonly filesFor: (system: StockSystem) => readonly CardFile[];
@@ -43,12 +43,12 @@ const unflushedBytesMax = 32 << 20;
  * @throws {UserError} if the image proves damaged: then none of the cards is usable
  */
 export async function writeCards(
-  cards: readonly Card[],
+  cards: readonly CardToWrite[],
   image: ImageFile,
   onProgress: CardProgress,
 ): Promise<readonly CardResult[]> {
-  const failures = new Map<Card, UserError>();
-  const onEach = async (act: (card: Card) => Promise<void>): Promise<void> => {
+  const failures = new Map<CardToWrite, UserError>();
+  const onEach = async (act: (card: CardToWrite) => Promise<void>): Promise<void> => {
     const remaining = cards.filter((card) => !failures.has(card));
     const attempts = remaining.map(async (card) => {
       const failure = await failureOf(act(card));
@@ -99,7 +99,7 @@ export async function writeCards(
 }
 
 /** Like `addFiles`, for several cards in parallel. A card that fails does not stop the others. */
-export function addFilesToCards(cards: readonly Card[]): Promise<readonly CardResult[]> {
+export function addFilesToCards(cards: readonly CardToWrite[]): Promise<readonly CardResult[]> {
   return Promise.all(cards.map(async (card) => ({ target: card.target, failure: await failureOf(addFiles(card)) })));
 }
 
@@ -112,7 +112,7 @@ function failureOf(work: Promise<void>): Promise<UserError | null> {
 }
 
 /** Adds a board's files to a card that has a system. Nothing else on it changes. @throws {UserError} */
-export async function addFiles({ target, filesFor, onErased, onReady }: Card): Promise<void> {
+export async function addFiles({ target, filesFor, onErased, onReady }: CardToWrite): Promise<void> {
   const boot = bootOf(target, findBootPartition(await readFirstSector(target), target.name));
   const system = await readSystem(boot);
   const files = filesFor(system);

@@ -10,7 +10,7 @@ import { replayOf, withResultsShown } from "../../play/scene-rules.ts";
 import { Caller } from "../../scenes/caller.ts";
 import { findingOf, type LongCase, withLongCases } from "../../scenes/long-case.ts";
 import { readBoolean } from "../../scenes/results.ts";
-import { boardsOf, failureOfScene, failureOfSeed, play, Scene } from "../../scenes/scene.ts";
+import { boardsOf, failureOfScene, failureOfSeed, play, RaftScene } from "../../scenes/scene.ts";
 import type { Play } from "../../trace/play.ts";
 import {
   completeLogElections,
@@ -29,8 +29,8 @@ const { isConsistent: _consistent, ...optionalRules } = rules;
 
 type Scenario = {
   readonly logs: readonly (readonly number[])[];
-  /** Returns what is wrong, apart from what `Scene` finds. */
-  readonly play: (scene: Scene) => string | null;
+  /** Returns what is wrong, apart from what `RaftScene` finds. */
+  readonly play: (scene: RaftScene) => string | null;
 };
 
 const empty = [[], [], []];
@@ -129,7 +129,7 @@ const smallCheck: Check = {
     return { summary: `holds in all ${tried}`, failure: null };
   },
   repeat(learner, again) {
-    const recordingOf = (scene: Scene) => replayOf(learner, scene, byHand);
+    const recordingOf = (scene: RaftScene) => replayOf(learner, scene, byHand);
     if (typeof again === "string") return failureOfSeed(learner, (id) => rulesOf(learner, id), again, recordingOf);
     if (typeof again === "object") {
       const failure = electionCheck.repeat(completed(learner), Object(again).election);
@@ -137,7 +137,7 @@ const smallCheck: Check = {
     }
     const scenario = scenarios[Number(again)];
     if (scenario === undefined) return null;
-    const scene = new Scene((id) => rulesOf(learner, id), scenario.logs);
+    const scene = new RaftScene((id) => rulesOf(learner, id), scenario.logs);
     const problem = play(learner, scene, () => {
       const own = scenario.play(scene);
       return scene.problem ?? own;

@@ -14,7 +14,15 @@ import { replayOf, sceneRules, withResultsShown } from "../../play/scene-rules.t
 import { Caller, orStop, Stop } from "../../scenes/caller.ts";
 import { findingOf, type LongCase, withLongCases } from "../../scenes/long-case.ts";
 import { numberReader, readBoolean } from "../../scenes/results.ts";
-import { boardsOf, endWithStop, failureOfSeed, type Logs, Scene, startElection, termsOf } from "../../scenes/scene.ts";
+import {
+  boardsOf,
+  endWithStop,
+  failureOfSeed,
+  type Logs,
+  RaftScene,
+  startElection,
+  termsOf,
+} from "../../scenes/scene.ts";
 import type { Play } from "../../trace/play.ts";
 
 /** An election in which some boards become candidates in the same term. */
@@ -38,12 +46,12 @@ export function voteCheck(elections: readonly Election[], isComplete: boolean): 
   const byHand = (learner: Learner, play: Play) =>
     playRules(learner, play, (id) => withResultsShown(learner, rulesOf(learner, id, isComplete)));
   function repeat(learner: Learner, again: Json): Failure | null {
-    const recordingOf = (scene: Scene) => replayOf(learner, scene, byHand);
+    const recordingOf = (scene: RaftScene) => replayOf(learner, scene, byHand);
     if (typeof again === "string") return failureOfSeed(learner, rulesFor(learner), again, recordingOf);
     const election = elections[Number(again)];
     if (election === undefined) return null;
     const logs = election.logs.map((log) => log ?? []);
-    const scene = new Scene(rulesFor(learner), logs);
+    const scene = new RaftScene(rulesFor(learner), logs);
     const failure = failureOf(learner, scene, election, again);
     return failure && { ...failure, recording: recordingOf(scene) };
   }
@@ -69,7 +77,7 @@ const usualElection: Omit<Play, "seed"> = {
 /** The rules for playing by hand. The entries that a majority has at the start count as committed. */
 export function playRules(learner: Learner, { ids, given, seed }: Play, tested: (id: string) => Rules): PlayRules {
   const logs = given as Logs;
-  const scene = new Scene(tested, logs, String(seed));
+  const scene = new RaftScene(tested, logs, String(seed));
   const { cluster } = scene;
   const isShared = (term: number, at: number) => 2 * logs.filter((log) => log[at] === term).length > logs.length;
   const committedAt = (id: string) => termsOf(cluster.raft(id)).filter(isShared).length;
@@ -190,7 +198,7 @@ function subsetsOf(ids: readonly string[]): readonly (readonly string[])[] {
   });
 }
 
-function failureOf(learner: Learner, { cluster, ids }: Scene, election: Election, again: Json): Failure | null {
+function failureOf(learner: Learner, { cluster, ids }: RaftScene, election: Election, again: Json): Failure | null {
   beat();
   learner.journal.clear();
   const { logs, winner } = election;

@@ -6,7 +6,7 @@ import type { Check } from "../../check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../../learner.ts";
 import { Caller } from "../../scenes/caller.ts";
 import { valueText } from "../../scenes/results.ts";
-import { failureOfScene, play, Scene } from "../../scenes/scene.ts";
+import { failureOfScene, play, RaftScene } from "../../scenes/scene.ts";
 import type { Bench } from "../../types.ts";
 
 const faultsMax = 6;
@@ -46,7 +46,7 @@ export const figure8Check: Check = {
 
 /** Runs the learner's schedule, then heals all cables and delivers all messages. `dropped` is a value lost before it was applied. */
 function runSchedule(learner: Learner, tested: Rules) {
-  const scene = new Scene(() => tested, [[], [], [], [], []]);
+  const scene = new RaftScene(() => tested, [[], [], [], [], []]);
   const { cluster } = scene;
   let faults = 0;
   const written: { value: string; index: number; term: number }[] = [];
@@ -128,7 +128,7 @@ function runSchedule(learner: Learner, tested: Rules) {
 }
 
 /** In a traced run, each call leaves a panel with the logs after it. */
-function withPanels(bench: Bench, scene: Scene, learner: Learner): Bench {
+function withPanels(bench: Bench, scene: RaftScene, learner: Learner): Bench {
   const { recording, story } = scene;
   if (recording === undefined) return bench;
   const shown =
@@ -152,7 +152,7 @@ function withPanels(bench: Bench, scene: Scene, learner: Learner): Bench {
  * Delivers an append that follows the entries which both logs share, and its answer. Raft's own appends would move several
  * entries at once. Returns the index of the entry that the follower has stored, if any.
  */
-function append({ cluster }: Scene, from: string, to: string, hasEntry: boolean): number | null {
+function append({ cluster }: RaftScene, from: string, to: string, hasEntry: boolean): number | null {
   const [leader, follower] = [cluster.raft(from), cluster.raft(to)];
   if (leader.role !== "leader") return null;
   let prevIndex = leader.lastIndex;

@@ -4,7 +4,7 @@ import { type Rules, replicationOf, rules } from "../../../../device/raft/index.
 import type { Fetch, Message } from "../../../../device/raft/types.ts";
 import { count, listed } from "../../../base/words.ts";
 import type { LogRow } from "../../../experiment/report/figure.ts";
-import { Scene, termsOf } from "../../scenes/scene.ts";
+import { RaftScene, termsOf } from "../../scenes/scene.ts";
 
 /** The rules that the learner writes. */
 export type CommitRules = {
@@ -17,7 +17,7 @@ export type CommitRules = {
 const messagesMax = 500;
 
 export class PullScene {
-  readonly scene: Scene;
+  readonly scene: RaftScene;
   /** The first problem, after which no message is delivered. */
   problem: string | null = null;
   /** The fetch that is being delivered, since the core passes its rules only a part of it. */
@@ -29,7 +29,7 @@ export class PullScene {
 
   /** @param commitRules Called at each start of a board. */
   constructor(commitRules: (id: string) => CommitRules, logs: readonly (readonly number[])[], seed = "") {
-    this.scene = new Scene((id) => this.#rulesWith(commitRules(id)), logs, seed, "pull");
+    this.scene = new RaftScene((id) => this.#rulesWith(commitRules(id)), logs, seed, "pull");
   }
 
   /** An election as one step of the story. Drops the fetches with which the voters were looking for a leader. */

@@ -7,7 +7,7 @@ import { functionOf, type Learner } from "../../learner.ts";
 import { handlersFrom, learnersProgram } from "../../learners-program.ts";
 import type { Rules } from "../../play/rules.ts";
 import { excerptOf, lined } from "../../trace/recording.ts";
-import type { Card } from "../../trace/trace.ts";
+import type { TracedMachine } from "../../trace/trace.ts";
 
 /** The learner's node, which reports its decisions to `onDecision`. */
 export function decisionProgram(learner: Learner, onDecision: (id: string, value: unknown) => void): Program {
@@ -40,7 +40,7 @@ export class Decisions {
 /** The rules of one run. */
 export function decisionRules(learner: Learner): Rules {
   const decisions = new Decisions();
-  const roles = new Map<string, NonNullable<Card["role"]>>();
+  const roles = new Map<string, NonNullable<TracedMachine["role"]>>();
   let problem: string | null = null;
   let starts = 0;
   const program = decisionProgram(learner, (id, value) => {
@@ -76,7 +76,7 @@ export function decisionRules(learner: Learner): Rules {
 }
 
 /** The part of a card that shows the first fields of a saved state. */
-export function savedLines(saved: Json): Partial<Card> {
+export function savedLines(saved: Json): Partial<TracedMachine> {
   const fields = Object.entries(typeof saved === "object" && !Array.isArray(saved) ? (saved ?? {}) : { saved });
   return lined(...fields.slice(0, 3).map(([name, value]) => `${name}: ${valuesOf(value)}`));
 }

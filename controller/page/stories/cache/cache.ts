@@ -5,7 +5,7 @@ import { count } from "../../../base/words.ts";
 import { formatWait } from "../../tab/services/answers.ts";
 import { cacheAt } from "../../tab/services/cache/state.ts";
 import { cacheTable } from "../../tab/services/cache/table.ts";
-import type { Scene } from "../scene.ts";
+import type { FilmSearch } from "../scene.ts";
 import { answersOf, eventsOf, hasFailed, isWaiting, lastOf, lostOf, nextOf } from "../services.ts";
 import type { Prediction, Step, Story, StoryRun } from "../story.ts";
 
@@ -128,7 +128,7 @@ export const cache: Story = {
 };
 
 function nextIncrement(question: string): Prediction {
-  const isAnswered = (now: Scene): boolean => lastOf(now, "add", c1).fromUs > now.at(0).nextAct("cut").atUs;
+  const isAnswered = (now: FilmSearch): boolean => lastOf(now, "add", c1).fromUs > now.at(0).nextAct("cut").atUs;
   return {
     question,
     choices: [
@@ -139,31 +139,31 @@ function nextIncrement(question: string): Prediction {
   };
 }
 
-function cacheOf(scene: Scene) {
+function cacheOf(scene: FilmSearch) {
   return cacheAt(scene.film, eventsOf<CacheEvent>(scene, "cache"), scene.nowUs);
 }
 
-function lostIncrements(scene: Scene) {
+function lostIncrements(scene: FilmSearch) {
   return cacheOf(scene).increments.filter(({ fate }) => fate === "lost");
 }
 
 /** When pi-1 next commits an entry. */
-function copiedUs(run: Scene): number {
+function copiedUs(run: FilmSearch): number {
   const { committed } = run.log("pi-1");
   return run.when((now) => now.log("pi-1").committed > committed);
 }
 
-function isCopiedFirst(now: Scene): boolean {
+function isCopiedFirst(now: FilmSearch): boolean {
   const { fromUs, toUs } = lastOf(now, "add", c1);
   return copiedUs(now.at(fromUs)) <= toUs;
 }
 
 /** Whether pi-1 has answered the latest count before. */
-function isRepeated(now: Scene): boolean {
+function isRepeated(now: FilmSearch): boolean {
   return lastOf(now, "add").result <= lastOf(now, "add", { board: "pi-1" }).result;
 }
 
 /** When c1 first gets an answer from another board. */
-function returnUs(run: Scene): number {
+function returnUs(run: FilmSearch): number {
   return run.when((now) => lastOf(now, "add", c1).board !== "pi-1");
 }

@@ -4,7 +4,7 @@ import { shortToken } from "../../../experiment/services/coordination/holders.ts
 import { type CoordinationEvent, stateAfter, timeLeftAt } from "../../../experiment/services/coordination/state.ts";
 import { type Contender, locksOf, writesUntil } from "../../tab/services/coordination/lock-state.ts";
 import { lockTable } from "../../tab/services/coordination/table.ts";
-import { required, type Scene } from "../scene.ts";
+import { type FilmSearch, required } from "../scene.ts";
 import { eventsOf } from "../services.ts";
 import type { Story, StoryRun } from "../story.ts";
 
@@ -134,42 +134,42 @@ export const lock: Story = {
   ],
 };
 
-function allEvents(scene: Scene): readonly CoordinationEvent[] {
+function allEvents(scene: FilmSearch): readonly CoordinationEvent[] {
   return eventsOf<CoordinationEvent>(scene, "coordination");
 }
 
-function clientOf(scene: Scene, name: string): Contender | undefined {
+function clientOf(scene: FilmSearch, name: string): Contender | undefined {
   const state = stateAfter(allEvents(scene).filter(({ atUs }) => atUs <= scene.nowUs));
   return locksOf(state)[0]?.find(({ client }) => client === name);
 }
 
-function sessionOf(scene: Scene, client: string) {
+function sessionOf(scene: FilmSearch, client: string) {
   return required(clientOf(scene, client)?.session, `session of ${client}`);
 }
 
-function tokenOf(scene: Scene, client: string): number {
+function tokenOf(scene: FilmSearch, client: string): number {
   return shortToken(required(clientOf(scene, client)?.claim, `token of ${client}`).token);
 }
 
-function writesOf(scene: Scene) {
+function writesOf(scene: FilmSearch) {
   return writesUntil(scene.film, allEvents(scene), scene.nowUs);
 }
 
-function numberOf(scene: Scene): number | undefined {
+function numberOf(scene: FilmSearch): number | undefined {
   return writesOf(scene).findLast(({ outcome }) => outcome === "accepted")?.value;
 }
 
-function secondHolderUs(run: Scene): number {
+function secondHolderUs(run: FilmSearch): number {
   return run.when((now) => clientOf(now, "c2")?.claim?.belief === "holds");
 }
 
 /** When the first write after the sleep is answered and applied. */
-function lateWriteUs(run: Scene): number {
+function lateWriteUs(run: FilmSearch): number {
   return copiedUs(run.at(run.at(run.nextAct("resume").atUs).nextAnswer("cas").toUs));
 }
 
 /** When both boards that stay awake have applied the last write. */
-function copiedUs(run: Scene): number {
+function copiedUs(run: FilmSearch): number {
   const entry = required(run.lastAnswer("cas").entry, "entry of the last write");
   return run.when((now) => ["pi-2", "pi-3"].every((board) => now.log(board).committed >= entry));
 }

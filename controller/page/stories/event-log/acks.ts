@@ -4,7 +4,7 @@ import type { EventLogEvent } from "../../../../sim/services/event-log/events.ts
 import { count } from "../../../base/words.ts";
 import { EventLogState, type PartitionNow } from "../../tab/services/event-log/state.ts";
 import { eventLogTable } from "../../tab/services/event-log/table.ts";
-import { required, type Scene } from "../scene.ts";
+import { type FilmSearch, required } from "../scene.ts";
 import { answersOf, eventsOf, hasFailed, isWaiting, lastOf, lostOf, nextOf } from "../services.ts";
 import type { Prediction, Story, StoryRun } from "../story.ts";
 
@@ -159,53 +159,53 @@ function nextRecord(question: string): Prediction {
 }
 
 /** The acknowledgement of c1's first record after the cut. */
-function afterCut(scene: Scene) {
+function afterCut(scene: FilmSearch) {
   return nextOf(scene.at(scene.at(0).nextAct("cut").atUs), "send", c1);
 }
 
-function findPartition(scene: Scene): PartitionNow | undefined {
+function findPartition(scene: FilmSearch): PartitionNow | undefined {
   const [partition] = new EventLogState()
     .moveTo(eventsOf<EventLogEvent>(scene, "event-log"), scene.nowUs, scene.film)
     .partitions.values();
   return partition;
 }
 
-function partitionOf(scene: Scene): PartitionNow {
+function partitionOf(scene: FilmSearch): PartitionNow {
   return required(findPartition(scene), "partition");
 }
 
-function leaderOf(scene: Scene): string | null {
+function leaderOf(scene: FilmSearch): string | null {
   return partitionOf(scene).roles.leader;
 }
 
-function endOf(scene: Scene, board: string): number {
+function endOf(scene: FilmSearch, board: string): number {
   return partitionOf(scene).logs.get(board)?.endOffset ?? 0;
 }
 
 /** Whether every log ends at the high watermark. */
-function isEven(scene: Scene): boolean {
+function isEven(scene: FilmSearch): boolean {
   const partition = findPartition(scene);
   return scene.boards.every((board) => partition?.logs.get(board)?.endOffset === (partition?.highWatermark ?? -1));
 }
 
 /** Whether all records are copied and acknowledged. */
-function isAtRest(scene: Scene): boolean {
+function isAtRest(scene: FilmSearch): boolean {
   return isEven(scene) && scene.waiting.length === 0;
 }
 
 /** Whether pi-1 has deleted records, and is in sync again. */
-function hasReturned(scene: Scene): boolean {
+function hasReturned(scene: FilmSearch): boolean {
   const { removals, roles } = partitionOf(scene);
   return removals[0]?.board === "pi-1" && roles.isr.includes("pi-1") && isEven(scene);
 }
 
-function deletedOf(scene: Scene): number {
+function deletedOf(scene: FilmSearch): number {
   const { fromOffset, toOffset } = required(partitionOf(scene).removals[0], "removal");
   return toOffset - fromOffset;
 }
 
 /** How many of pi-1's records the leader lacks. */
-function doomedOf(scene: Scene): number {
+function doomedOf(scene: FilmSearch): number {
   const partition = partitionOf(scene);
   const log = required(partition.logs.get("pi-1"), "log of pi-1");
   return log.endOffset - partition.sharedEndOf(log);

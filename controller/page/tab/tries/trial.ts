@@ -2,7 +2,7 @@
 
 import { signal } from "@preact/signals-core";
 import { listed } from "../../../base/words.ts";
-import { Scene } from "../../stories/scene.ts";
+import { FilmSearch } from "../../stories/scene.ts";
 import { usualAddress } from "../address.ts";
 import type { Engine } from "../engine.ts";
 import { findRun } from "../found-run.ts";
@@ -19,7 +19,7 @@ const patienceSeconds = 9;
 /** How long the learner sees the effect of a wrong cut. */
 const mistakeMs = 3_000;
 
-export class Trial {
+export class ExerciseRun {
   readonly player: Player;
   readonly shown = signal(loading);
   /** The learner's prediction, or that the last act has missed the goal. Reset by each act. */
@@ -33,7 +33,7 @@ export class Trial {
   /** The real time since the last act. */
   #playedMs = 0;
   /** Where the present goal began. */
-  #outset: { readonly run: Scene["branch"]["run"]; readonly atUs: number } | null = null;
+  #outset: { readonly run: FilmSearch["branch"]["run"]; readonly atUs: number } | null = null;
 
   constructor(plan: Try, engine: Engine, ready: Ready) {
     this.#plan = plan;
@@ -66,7 +66,7 @@ export class Trial {
     if (branch.run.acts.length !== this.#acts) this.#play("");
     this.#acts = branch.run.acts.length;
     if (this.shown.value !== loading) player.tick(elapsedMs);
-    const now = new Scene(branch, player.nowUs.value);
+    const now = new FilmSearch(branch, player.nowUs.value);
     const { place } = this.shown.value;
     const goal = this.#plan.goals[place];
     const acts = branch.run.acts.slice(this.#outset?.run.acts.length);
@@ -85,7 +85,7 @@ export class Trial {
     this.player.isPlaying.value = true;
   }
 
-  #noteWrongCuts(names: readonly string[], hint: string, now: Scene): void {
+  #noteWrongCuts(names: readonly string[], hint: string, now: FilmSearch): void {
     const isStuck = now.boards.every((name) => now.board(name).isCutOff);
     const effect = isStuck
       ? "Your cuts left too few boards connected to choose a leader."
@@ -107,7 +107,7 @@ export class Trial {
     this.note.value = note;
   }
 
-  #noteMiss({ hint = "", progress }: Goal, now: Scene): void {
+  #noteMiss({ hint = "", progress }: Goal, now: FilmSearch): void {
     const passedUs = now.nowUs - this.#sinceUs;
     if (progress && passedUs > 0) this.note.value = progress(now);
     if (this.#plan.hasBars) this.note.value = passedUs === 0 ? "" : "Not this one. Compare its bar with the writes.";
@@ -116,7 +116,7 @@ export class Trial {
     if (!progress) this.#undo(`That had no lasting effect. Time is turned back. ${hint}`);
   }
 
-  #show(place: number, now: Scene): void {
+  #show(place: number, now: FilmSearch): void {
     const { task = this.#plan.lesson, choices } = this.#plan.goals[place] ?? {};
     if (this.shown.value.choices.length < 2) this.note.value = "";
     this.#sinceUs = now.nowUs;

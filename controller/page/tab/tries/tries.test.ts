@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { pathOf } from "../../../course/syllabus/course.ts";
 import { readCourse } from "../../../course/syllabus/read-course.ts";
-import { Scene } from "../../stories/scene.ts";
+import { FilmSearch } from "../../stories/scene.ts";
 import { ready } from "../../stories/stories.fixture.ts";
 import { usualAddress } from "../address.ts";
 import { findRun } from "../found-run.ts";
@@ -16,13 +16,13 @@ test.each(names.filter((name) => name !== "overlap" && name in tries))(
   (name) => {
     const { goals, speed = 62_500, ...plan } = tries[name];
     let { run } = findRun({ ...usualAddress, ...plan.run }, ready);
-    let now = new Scene(filmed(run, plan.atUs), plan.atUs);
+    let now = new FilmSearch(filmed(run, plan.atUs), plan.atUs);
     for (const [place, { isReached, choices }] of goals.entries()) {
       const atUs = now.nowUs;
       const playOn = () => {
         const branch = filmed(run, atUs + 9 * speed);
         const stepUs = name === "votes" ? 200 : speed / 50;
-        return Array.from({ length: (9 * speed) / stepUs }, (_, at) => new Scene(branch, atUs + at * stepUs)).find(
+        return Array.from({ length: (9 * speed) / stepUs }, (_, at) => new FilmSearch(branch, atUs + at * stepUs)).find(
           isReached,
         );
       };
@@ -48,7 +48,7 @@ test.each(names.filter((name) => name !== "overlap" && name in tries))(
 
 test("of the overlapping operations, exactly one reaches each goal", () => {
   const { run, atUs, goals } = tries.overlap;
-  const start = new Scene(filmed(findRun({ ...usualAddress, ...run }, ready).run, 2 * atUs), atUs);
+  const start = new FilmSearch(filmed(findRun({ ...usualAddress, ...run }, ready).run, 2 * atUs), atUs);
   const bars = start.film.operations.between(atUs, 2 * atUs);
   expect(goals[0].isReached(start)).toBe(false);
   const right = goals.map(({ isReached }) => bars.filter(({ toUs }) => isReached(start.at(toUs))));

@@ -1,7 +1,7 @@
 /** The exercises in the cluster view. Time stands still until the learner acts, and then runs until the goal is reached. */
 
 import type { Act } from "../../../experiment/acts.ts";
-import type { Scene } from "../../stories/scene.ts";
+import type { FilmSearch } from "../../stories/scene.ts";
 import type { RunAddress } from "../address.ts";
 import type { CardPart } from "../bench/raft-card.ts";
 
@@ -9,14 +9,14 @@ import type { CardPart } from "../bench/raft-card.ts";
 export type Choice = { readonly label: string; readonly act?: Omit<Act, "atUs">; readonly mutant?: string };
 
 export type Goal = {
-  readonly task: string | ((now: Scene) => string);
+  readonly task: string | ((now: FilmSearch) => string);
   /** A goal without buttons is reached in the picture. */
-  readonly choices?: (now: Scene) => readonly Choice[];
+  readonly choices?: (now: FilmSearch) => readonly Choice[];
   /** For a goal that needs pi-1's cable and no other: what to do after a miss, which is undone. */
   readonly hint?: string;
   /** For a goal that needs several acts: what is still missing. */
-  readonly progress?: (now: Scene) => string;
-  isReached(now: Scene): boolean;
+  readonly progress?: (now: FilmSearch) => string;
+  isReached(now: FilmSearch): boolean;
 };
 
 export type Try = {
@@ -42,7 +42,7 @@ const ofElections = ["roles", "terms", "timers", "votes"] as const;
 const ofLeader = "Cut only the cable of the leader, pi-1.";
 const ofReturn = "Click the gap in pi-1's cable.";
 const write: Choice = { label: "Write x = 2 at pi-1", act: { name: "writeAt", target: "pi-1.x=2" } };
-const read = ({ leader }: Scene): readonly Choice[] => [
+const read = ({ leader }: FilmSearch): readonly Choice[] => [
   { label: `Read x at ${leader}`, act: { name: "readAt", target: `${leader}.x` } },
 ];
 
@@ -236,12 +236,12 @@ export const tries: { readonly [Name in string]?: Try } = {
   },
 };
 
-function ended({ film, nowUs }: Scene) {
+function ended({ film, nowUs }: FilmSearch) {
   return film.operations.between(0, nowUs).filter(({ toUs }) => toUs !== null && toUs <= nowUs);
 }
 
 /** Whether the read that ends now returns the value of a write that it overlaps; `null` if there is no such pair. */
-function readsNewValue({ film, nowUs }: Scene): boolean | null {
+function readsNewValue({ film, nowUs }: FilmSearch): boolean | null {
   const chosen = [...film.operations].find(({ toUs, text }) => toUs === nowUs && text.startsWith("read"));
   const writes = film.operations.between(chosen?.fromUs ?? nowUs, nowUs).filter(({ text }) => text.startsWith("write"));
   if (chosen === undefined || writes.length === 0) return null;
@@ -249,26 +249,26 @@ function readsNewValue({ film, nowUs }: Scene): boolean | null {
 }
 
 /** Whether pi-1 is cut off, and another leader has committed its first entry. */
-function isReplaced(now: Scene): boolean {
+function isReplaced(now: FilmSearch): boolean {
   const isAhead = (name: string): boolean => now.log(name).committed > now.log("pi-1").committed;
   return now.board("pi-1").isCutOff && now.boardsThatAre("leader").some(isAhead);
 }
 
-function hasRead(now: Scene): boolean {
+function hasRead(now: FilmSearch): boolean {
   return ended(now).some(({ text, outcome }) => text.startsWith("read") && outcome === "ok");
 }
 
 /** Whether the latest accepted write is this client's. */
-function hasWritten(now: Scene, client: string): boolean {
+function hasWritten(now: FilmSearch, client: string): boolean {
   return ended(now).findLast(({ text, outcome }) => text.startsWith("cas") && outcome === "ok")?.client === client;
 }
 
 /** Whether answers are lost, and all clients have found a leader again. */
-function hasLost({ film, nowUs, waiting }: Scene): boolean {
+function hasLost({ film, nowUs, waiting }: FilmSearch): boolean {
   return film.lostAt(nowUs) > 1 && waiting.length === 0;
 }
 
 /** Whether all cables have been whole for long enough to bring a board up to date. */
-function hasReturned({ film, nowUs }: Scene): boolean {
+function hasReturned({ film, nowUs }: FilmSearch): boolean {
   return film.summary.outages.every(({ toUs }) => toUs !== null && nowUs - toUs > 2_500_000);
 }

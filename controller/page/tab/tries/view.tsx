@@ -11,11 +11,11 @@ import { serviceAt } from "../services/shown-service.ts";
 import type { ScreenProps } from "../start/screen.tsx";
 import { StepFrame } from "../step/frame.tsx";
 import { Overlaps } from "./overlaps.tsx";
-import { Trial } from "./trial.ts";
+import { ExerciseRun } from "./trial.ts";
 import type { Try } from "./tries.ts";
 
 export function TryView({ step, plan, ...page }: ScreenProps & { readonly step: CourseStep; readonly plan: Try }) {
-  const trial = useMemo(() => new Trial(plan, page.player.engine, page.ready), [plan]);
+  const trial = useMemo(() => new ExerciseRun(plan, page.player.engine, page.ready), [plan]);
   const { player } = trial;
   const { place, text, choices } = trial.shown.value;
   const isDone = place === plan.goals.length;
