@@ -8,7 +8,7 @@ export CI=true
 gate=(static quick demo gate-computing gate-waiting gate-alone)
 rest=(alone clusters slow-boards guests waiting computing thorough recommended-node newest-node newest-preload campaign tester)
 
-# Tests whose result can depend on the version of Node: those of rooms that use its processes, sockets and files, and the test
+# Tests whose result can depend on the version of Node: those of modules that use its processes, sockets and files, and the test
 # that each version runs a seed in the same way. Campaigns and labs run on the newest Node in the part `thorough`.
 node_dependent=(
   device/{board,broker,mqtt} test/ sim/determinism

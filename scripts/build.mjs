@@ -1,4 +1,4 @@
-// Builds the published package: the JavaScript of every room, the files that it reads (benches, experiments, schemas) at their
+// Builds the published package: the JavaScript of the source, the files that it reads (benches, experiments, schemas) at their
 // paths in the source, and the bundles of the board, the broker, the web page and a few clients.
 // `node scripts/build.mjs FOLDER` writes the package's files to another folder.
 import { execFileSync } from "node:child_process";
@@ -19,8 +19,8 @@ execFileSync(process.execPath, [compiler, "-p", join(root, "scripts/tsconfig.bui
   stdio: "inherit",
 });
 removeUnusedDeclarations();
-for (const room of ["device", "hardware", "sim", "controller"]) {
-  cpSync(join(root, room), join(dist, room), { recursive: true, filter: isReadAtRunTime });
+for (const top of ["device", "hardware", "sim", "controller"]) {
+  cpSync(join(root, top), join(dist, top), { recursive: true, filter: isReadAtRunTime });
 }
 for (const documents of ["docs/labs", "docs/guide/own-node", "docs/guide/real-servers"]) {
   cpSync(join(root, documents), join(dist, documents), { recursive: true, filter: isForUsers });
@@ -46,7 +46,7 @@ function removeUnusedDeclarations() {
   }
 }
 
-/** @param {string} path a file or folder of a room */
+/** @param {string} path a file or folder of the source */
 function isReadAtRunTime(path) {
   if (statSync(path).isDirectory()) return !/page\/(?:tab|labs)$/.test(path);
   if (!isForUsers(path)) return false;
@@ -58,7 +58,7 @@ function isForUsers(path) {
   return !/^tsconfig\.|\.fixture\./.test(basename(path));
 }
 
-/** @param {string} path a file of a room */
+/** @param {string} path a file of the source */
 function isOfCard(path) {
   return /hardware\/image\/(build\/.*|[^/]+\.(sh|service|conf|rules|link))$/.test(path);
 }

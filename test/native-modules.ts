@@ -9,7 +9,7 @@
 import { readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { Plugin } from "vitest/config";
-import { compile, compiledPath, findSources, rooms } from "../controller/base/compile.mjs";
+import { compile, compiledPath, findSources, topFolders } from "../controller/base/compile.mjs";
 
 /** The plugin for Vitest. In watch mode it does nothing, because Vitest must see all modules to watch them. */
 export function nativeModules(): Plugin {
@@ -19,7 +19,7 @@ export function nativeModules(): Plugin {
     enforce: "pre",
     async configureVitest({ vitest }) {
       if (vitest.config.watch || modules.size > 0) return;
-      for (const source of findSources([...rooms, "scripts/lint", "site", "test"]))
+      for (const source of findSources([...topFolders, "scripts/lint", "site", "test"]))
         if (!hasInlineSnapshots(source)) modules.add(source);
       await compile([...modules]);
     },

@@ -7,8 +7,8 @@ import { describe, expect, test } from "vitest";
 const linesMax = 500;
 const sourcesMax = 30;
 
-/** Rooms in which every export must have a docstring. */
-const documentedRooms = [
+/** Modules in which every export must have a docstring. */
+const documentedModules = [
   "device/raft/",
   "device/machine/",
   "device/storage/",
@@ -153,8 +153,10 @@ describe("house rules", () => {
     expect(unfinished.map(({ path }) => path)).toEqual([]);
   });
 
-  test("every export in these rooms has a docstring", () => {
-    const read = code.filter(({ path }) => documentedRooms.some((room) => path.startsWith(room)) && !isTest(path));
+  test("every export in these modules has a docstring", () => {
+    const read = code.filter(
+      ({ path }) => documentedModules.some((module) => path.startsWith(module)) && !isTest(path),
+    );
     expect(read.flatMap(undocumentedExports)).toEqual([]);
   });
 });

@@ -18,7 +18,7 @@ import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
 /** The top folders with the product's sources. */
-export const rooms = ["device", "hardware", "sim", "controller"];
+export const topFolders = ["device", "hardware", "sim", "controller"];
 
 /**
  * Imports the first module of a process or thread: from its TypeScript in a checkout, from its JavaScript in the package.
@@ -28,7 +28,7 @@ export const rooms = ["device", "hardware", "sim", "controller"];
 export async function importSource(source) {
   if (!existsSync(source)) return await import(source.href.replace(/\.ts$/, ".js"));
   try {
-    await compile(findSources(rooms).filter((path) => !/\.(?:test|suite|fixture)\.ts$|\.tsx$/.test(path)));
+    await compile(findSources(topFolders).filter((path) => !/\.(?:test|suite|fixture)\.ts$|\.tsx$/.test(path)));
   } catch (error) {
     // esbuild has printed each syntax error with its line.
     if (error.errors !== undefined) process.exit(70);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeEach, describe, expect, test } from "vitest";
 import { temporaryFolder } from "../../test/folders.fixture.ts";
-import { rooms } from "./compile.mjs";
+import { topFolders } from "./compile.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -18,7 +18,7 @@ describe("given a checkout whose command prints a word from another module", () 
   beforeEach(() => {
     folder = temporaryFolder();
     checkout = join(folder, "checkout");
-    for (const made of [...rooms, "controller/cli", "node_modules"])
+    for (const made of [...topFolders, "controller/cli", "node_modules"])
       mkdirSync(join(checkout, made), { recursive: true });
     for (const file of [
       "bin",

@@ -1,4 +1,4 @@
-/** Advice that depends on the operating system. It is in this room because the client library needs it too. */
+/** Advice that depends on the operating system. It is in this module because the client library needs it too. */
 
 import { existsSync, readFileSync, statfsSync, statSync } from "node:fs";
 import { shellWord } from "../printable.ts";

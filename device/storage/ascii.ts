@@ -34,7 +34,7 @@ function notAscii(text: string): RangeError {
   return new RangeError(`Only ASCII text can be stored, and this is not: ${text.slice(0, 80)}`);
 }
 
-/** Declared here because this room uses neither Node's nor the browser's types. */
+/** Declared here because this module uses neither Node's nor the browser's types. */
 declare class TextDecoder {
   constructor(label: string);
   decode(bytes: Uint8Array): string;

@@ -12,19 +12,19 @@ import { firstSeeds, print, wholeNumber } from "./options.ts";
 import { measureReach } from "./reach.ts";
 import { excerpt, measuredFolders, sourcesOf } from "./source.ts";
 
-const rooms = ["raft", "replica", "storage"];
+const modules = ["raft", "replica", "storage"];
 const options = program
   .name("npm run fuzz:mutation --")
   .option("--sample <count>", "the number of changes", wholeNumber, 150)
   .option("--sample-seed <seed>", "selects the sample", wholeNumber, 1)
-  .addOption(new Option("--rooms <names...>", "the rooms of device/ to change").choices(rooms).default(rooms))
+  .addOption(new Option("--modules <names...>", "the modules of device/ to change").choices(modules).default(modules))
   .option("--only <names...>", "instead of a sample: the changes with these names, or at these places (FILE:LINE)")
   .option("--seeds <count>", "the number of seeds for each change", wholeNumber, 300)
   .option("--cores <count>", "the number of changes that run at a time", wholeNumber, availableParallelism())
   .parse()
-  .opts<{ rooms: string[]; sample: number; sampleSeed: number; only?: string[]; seeds: number; cores: number }>();
+  .opts<{ modules: string[]; sample: number; sampleSeed: number; only?: string[]; seeds: number; cores: number }>();
 
-const sources = sourcesOf(measuredFolders.filter((folder) => options.rooms.includes(folder.split("/")[1] ?? "")));
+const sources = sourcesOf(measuredFolders.filter((folder) => options.modules.includes(folder.split("/")[1] ?? "")));
 const changes = (await Promise.all(sources.map(changesOf))).flat();
 const chosen = options.only?.flatMap(changesNamed) ?? sampleOf(changes, options.sample, options.sampleSeed);
 // Hostile seeds are the cheapest.

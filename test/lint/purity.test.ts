@@ -87,20 +87,20 @@ test("given two files that import each other, then the linter rejects both", () 
   }
 });
 
-describe("the linter and the pure rooms", () => {
+describe("the linter and the pure modules", () => {
   test.each(pureFiles)("given %s, when it uses the time of day, then the linter rejects it", (file) => {
     expect(complaintsAbout(file, "lint/style/noRestrictedGlobals")).toHaveLength(1);
   });
 
-  test.each(Object.keys(impure))("given a pure room, when it uses %s, then the linter rejects it", (name) => {
+  test.each(Object.keys(impure))("given a pure module, when it uses %s, then the linter rejects it", (name) => {
     expect(purityComplaintsAbout(snippetFile(name)), impure[name]).not.toEqual([]);
   });
 
-  test.each(Object.keys(pure))("given a pure room, when it uses %s, then the linter accepts it", (name) => {
+  test.each(Object.keys(pure))("given a pure module, when it uses %s, then the linter accepts it", (name) => {
     expect(purityComplaintsAbout(snippetFile(name)), pure[name]).toEqual([]);
   });
 
-  test("given a test in a pure room, then it may use everything", () => {
+  test("given a test in a pure module, then it may use everything", () => {
     for (const name of Object.keys(impure)) {
       expect(purityComplaintsAbout(snippetFile(name).replace(".ts", ".test.ts")), impure[name]).toEqual([]);
     }

@@ -58,7 +58,7 @@ export type EmulatedCard = {
 
 /** The settings of a qemu bench. */
 export type QemuSettings = Pick<BenchSettings, "bench" | "raft" | "protocols" | "log" | "isInterrupted"> & {
-  /** Writes a card with the code of `adrift flash`, which this room may not import. */
+  /** Writes a card with the code of `adrift flash`, which this layer may not import. */
   readonly writeCard: (card: EmulatedCard) => Promise<void>;
   /** The machine that QEMU emulates for a board. Default: `virt`. */
   readonly modelOf?: (board: NodeName) => Model;
