@@ -10,7 +10,7 @@ import { sourceImports } from "./source-imports.fixture.ts";
 
 test.each([
   ["device/raft/raft.ts", "device/raft/deeper/log.ts"],
-  ["device/raft/raft.ts", "device/json.ts"],
+  ["device/storage/log.ts", "device/json.ts"],
   ["device/storage/log.ts", "device/raft/types.ts"],
   ["device/raft/raft.test.ts", "device/board/board.ts"],
   ["sim/harness.ts", "sim/cluster/world.ts"],
