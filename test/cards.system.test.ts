@@ -9,7 +9,7 @@ import { startAdrift } from "../controller/base/adrift-process.fixture.ts";
 import { endOf } from "../controller/base/command.fixture.ts";
 import { reservePort } from "../controller/bench/local/ports.ts";
 import { findPrograms } from "../controller/bench/local/programs.ts";
-import { readUpFile } from "../controller/cli/local/up-file.ts";
+import { readUpFile } from "../controller/bench/local/up-file.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 

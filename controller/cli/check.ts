@@ -5,6 +5,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import type { Json } from "../../device/json.ts";
 import { thousandsDoubtOfValue } from "../../device/spelling/thousands.ts";
 import { commandText } from "../base/command-text.ts";
+import { unreadable } from "../base/named-files.ts";
 import { painter } from "../base/paint.ts";
 import { createProgressBar, type ProgressBar } from "../base/progress.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
@@ -15,10 +16,9 @@ import type { SearchProgress } from "../check/linearizability/budget.ts";
 import { fifoQueueName } from "../check/queue/model.ts";
 import type { JunitSuite } from "../experiment/report/junit.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../experiment/report/text.ts";
+import { JunitFile } from "../runs/junit-file.ts";
 import { runFiles } from "../runs/run-folder.ts";
 import { Checker } from "./checker.ts";
-import { unreadable } from "./files.ts";
-import { JunitFile } from "./junit-file.ts";
 import { statusOf } from "./status.ts";
 
 /** The options of `adrift check`. */

@@ -259,7 +259,8 @@ export function createCommandLine(shell: Shell): CommandLine {
         return status;
       } catch (error) {
         const failure = explain(error, shell);
-        if (failure !== exitStatus.done) (await import("./junit-file.ts")).JunitFile.invalidate(shell.folder, args);
+        if (failure !== exitStatus.done)
+          (await import("../runs/junit-file.ts")).JunitFile.invalidate(shell.folder, args);
         return failure;
       } finally {
         atEnd.pop()?.();

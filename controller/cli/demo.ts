@@ -5,6 +5,7 @@ import { relative } from "node:path";
 import { ReadStream } from "node:tty";
 import type { Replication } from "../../hardware/model.ts";
 import { adrift } from "../base/invocation.ts";
+import { findBench } from "../base/named-files.ts";
 import { painter } from "../base/paint.ts";
 import type { ExitStatus, Shell } from "../base/shell.ts";
 import type { ConcludedRun } from "../experiment/analysis/conclude.ts";
@@ -14,7 +15,6 @@ import type { SimulatedRun } from "../experiment/run-result.ts";
 import { prepare } from "../runs/prepare.ts";
 import { addPageToReport } from "../runs/report-page.ts";
 import { simulateAndKeep } from "../runs/simulated.ts";
-import { findBench } from "./files.ts";
 import { pagePort } from "./options.ts";
 import { statusOf } from "./status.ts";
 

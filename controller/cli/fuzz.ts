@@ -6,12 +6,12 @@ import { mutantsFor } from "../../sim/mutants.ts";
 import { painter } from "../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../base/shell.ts";
 import { withFormerLosses } from "../experiment/report/former-fields.ts";
+import { findMutant, requireRule } from "../runs/mutant.ts";
 import { type CampaignListener, runCampaign } from "./campaign/campaign.ts";
 import { codeHash, mergeShards, partOf, shardField } from "./campaign/shards.ts";
 import { testMutants } from "./campaign/test-mutants.ts";
 import { type Campaign, campaignText, earlyFailureText, earlyStepsText, strengthText } from "./campaign/text.ts";
 import { watchCampaigns } from "./campaign/watch.ts";
-import { findMutant, requireRule } from "./mutant.ts";
 import type { Shard } from "./options.ts";
 
 /** The options of `adrift fuzz`. */

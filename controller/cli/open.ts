@@ -4,9 +4,13 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
 import type { RealKind } from "../base/bench.ts";
+import { openBrowser } from "../base/browser.ts";
+import { untilInterrupted } from "../base/interruption.ts";
+import { type BenchChoice, chooseBench, defaultBenchOf, findBench, unwritable } from "../base/named-files.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
 import { personAt, personAtAny } from "../bench/cutters/person.ts";
 import { portsFrom } from "../bench/local/ports.ts";
+import { enterNamespace, placeOfPage } from "../bench/netns/namespace.ts";
 import { offerBench } from "../bench/panel/offer.ts";
 import type { OpenedRun } from "../page/film/opened.ts";
 import { serveBenchPage } from "../page/live/live-page.ts";
@@ -20,10 +24,6 @@ import { openedTrialOf } from "../runs/opened-trial.ts";
 import { startBench } from "../runs/real-time.ts";
 import { runFiles } from "../runs/run-folder.ts";
 import { readFrom, readRunFolder, type StoredExperiment } from "../runs/stored-run.ts";
-import { openBrowser } from "./browser.ts";
-import { type BenchChoice, chooseBench, defaultBenchOf, findBench, unwritable } from "./files.ts";
-import { untilInterrupted } from "./interruption.ts";
-import { enterNamespace, placeOfPage } from "./namespace.ts";
 import { repeat } from "./replay.ts";
 
 /** The options of `adrift open`. */

@@ -6,6 +6,7 @@ import { messageOf } from "../../device/errors.ts";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { panelOf } from "../../hardware/panel.ts";
 import type { BenchKind } from "../base/bench.ts";
+import { chooseBench, findBenchHere } from "../base/named-files.ts";
 import type { TextFile } from "../base/ready.ts";
 import { loadSerialPort } from "../base/serial-library.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
@@ -19,7 +20,6 @@ import { realTime } from "../bench/time.ts";
 import { serveBenchPage } from "../page/live/live-page.ts";
 import { readFreeExperiment } from "../page/site.ts";
 import { startBench } from "../runs/real-time.ts";
-import { chooseBench, findBenchHere } from "./files.ts";
 import { announce } from "./open.ts";
 
 /** The options of `adrift panel`. */

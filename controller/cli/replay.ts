@@ -12,12 +12,12 @@ import type { RunEvent, SimulatedRecord, SimulatedRun } from "../experiment/run-
 import { Comparison, type Difference } from "../runs/comparison.ts";
 import { isDrawnDifferently } from "../runs/drawn-run.ts";
 import { inFormerWording } from "../runs/former-wording.ts";
+import { findMutant } from "../runs/mutant.ts";
 import { prepare } from "../runs/prepare.ts";
 import { runFiles } from "../runs/run-folder.ts";
 import { simulateWithProgress } from "../runs/simulated.ts";
 import { readRunFolder, type StoredExperiment } from "../runs/stored-run.ts";
 import { replaySchedule } from "./campaign/replay-schedule.ts";
-import { findMutant } from "./mutant.ts";
 import { comparisonWord, differenceText } from "./replay-text.ts";
 import type { ReplayOptions } from "./trial/replay.ts";
 

@@ -8,14 +8,14 @@ import { commandsIn, User } from "./user.fixture.ts";
 /** Their commands are mere examples, or need a certain rack, a fixed port or options that only the owner knows. */
 const files = [
   "controller/bench/local/init-cluster.ts",
-  "controller/cli/backup/call.ts",
+  "controller/bench/setup/restore/call.ts",
   "controller/cli/command-line.ts",
   "controller/cli/demo.ts",
   "controller/cli/lab/lab.ts",
   "controller/cli/local/ticker.ts",
-  "controller/cli/members/change.ts",
+  "controller/bench/setup/members/change.ts",
   "controller/cli/members/members.ts",
-  "controller/cli/members/plan.ts",
+  "controller/bench/setup/members/plan.ts",
   "controller/cli/services/event-log/commands.ts",
   "controller/bench/cluster/cards.ts",
   "controller/bench/cutters/leases/cutters.ts",

@@ -12,10 +12,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { askBench } from "../../controller/bench/local/control-client.ts";
+import { readPortAddresses, readUpFile, type UpFile } from "../../controller/bench/local/up-file.ts";
 import { realTime, waitUntil } from "../../controller/bench/time.ts";
 import { LoadProcess } from "../../controller/benchmark/load/load-process.ts";
 import { keys, valueBytes } from "../../controller/benchmark/measure.ts";
-import { readPortAddresses, readUpFile, type UpFile } from "../../controller/cli/local/up-file.ts";
 import { visits } from "./visitors.ts";
 
 const { values } = parseArgs({

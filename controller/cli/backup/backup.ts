@@ -12,9 +12,9 @@ import { count, grouped } from "../../base/words.ts";
 import { readBackupFile } from "../../bench/setup/backup/backup-file.ts";
 import { download } from "../../bench/setup/backup/download.ts";
 import { flushFolderOf } from "../../bench/setup/backup/folders.ts";
+import { missingPartitions, missingText } from "../../bench/setup/restore/plan-text.ts";
 import { findCluster, withClient } from "../client/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
-import { missingPartitions, missingText } from "./plan-text.ts";
 
 /** The options of the command line. */
 export type BackupOptions = ClientOptions & { readonly partial?: true };

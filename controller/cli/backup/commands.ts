@@ -2,11 +2,11 @@
 
 import { type Command, Option } from "commander";
 import type { Shell } from "../../base/shell.ts";
+import type { RestoreOptions } from "../../bench/setup/restore/find-site.ts";
 import { addOptions as addClientOptions } from "../client/commands.ts";
 import { folderOption, namesOption, repeatedOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BackupOptions } from "./backup.ts";
-import type { RestoreOptions } from "./find-site.ts";
 import { tokenOption } from "./token-option.ts";
 
 /** Adds these commands to the program. */
@@ -24,14 +24,14 @@ export function addBackupCommands(program: Command, shell: Shell, exitWith: Exit
     .argument("[backup...]", "a backup's file, copies of data folders, or a folder that contains such copies")
     .option("--partial", "restore the intact records of a damaged file, instead of failing")
     .action((paths: readonly string[], options: RestoreOptions) =>
-      exitWith(import("./restore.ts").then(({ restore }) => restore(shell, paths, options))),
+      exitWith(import("../../bench/setup/restore/restore.ts").then(({ restore }) => restore(shell, paths, options))),
     );
 
   addRestoreOptions(program.command("recover"))
     .description("continue from the boards that are left, when a majority has lost its data for good")
     .argument("[folders...]", "copies of the data folders of survivors on other machines")
     .action((paths: readonly string[], options: RestoreOptions) =>
-      exitWith(import("./recover.ts").then(({ recover }) => recover(shell, paths, options))),
+      exitWith(import("../../bench/setup/restore/recover.ts").then(({ recover }) => recover(shell, paths, options))),
     );
 }
 

@@ -10,9 +10,9 @@ import type { Job, SeedSummary, ShrunkFailure } from "../../experiment/fuzz/jobs
 import { WorkerPool } from "../../experiment/fuzz/pool.ts";
 import { cheapSeedsFirst, replicationOfMutant, replicationOfSeed } from "../../experiment/fuzz/seed.ts";
 import type { Failure } from "../../experiment/fuzz/seed-run.ts";
+import { isWorthMeasuring, measureStrength } from "../../experiment/fuzz/strength.ts";
 import { Tally } from "../../experiment/fuzz/totals.ts";
 import { keepSeed } from "./keep.ts";
-import { isWorthMeasuring, measureStrength } from "./strength.ts";
 import type { Campaign, FailedSeed, FailureReport, SeedResults } from "./text.ts";
 
 /** The seeds of a campaign. It ends after `seedsMax` seeds or after `durationMs`, whichever comes first. */

@@ -5,9 +5,9 @@ import { lawful } from "../../../sim/laws.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { count } from "../../base/words.ts";
 import { Comparison } from "../../runs/comparison.ts";
+import { findMutant } from "../../runs/mutant.ts";
 import { runFiles } from "../../runs/run-folder.ts";
 import type { StoredSchedule } from "../../runs/stored-run.ts";
-import { findMutant } from "../mutant.ts";
 import { comparisonWord, differenceText } from "../replay-text.ts";
 
 /** Repeats a schedule. Prints whether it is identical, and whether it still fails. */

@@ -8,9 +8,9 @@ import type { Paint } from "../../base/paint.ts";
 import { capitalized, count, grouped } from "../../base/words.ts";
 import { isHostileSeed } from "../../experiment/fuzz/seed.ts";
 import type { Failure } from "../../experiment/fuzz/seed-run.ts";
+import type { Strength } from "../../experiment/fuzz/strength.ts";
 import type { Totals } from "../../experiment/fuzz/totals.ts";
 import { outcomesText, wrapped } from "../../experiment/report/text.ts";
-import type { Strength } from "./strength.ts";
 
 /** What running the seeds has given, on one machine or on several. */
 export type SeedResults = {

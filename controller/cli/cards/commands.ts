@@ -2,10 +2,10 @@
 
 import type { Command } from "commander";
 import type { Shell } from "../../base/shell.ts";
+import type { FlashOptions } from "../../bench/setup/cards/flash-plan.ts";
 import { namesOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { AdoptOptions } from "./adopt.ts";
-import type { FlashOptions } from "./flash-plan.ts";
 import type { FlashRelayOptions } from "./flash-relay.ts";
 
 /** Adds these commands to the program. */

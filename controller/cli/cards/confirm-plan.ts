@@ -1,9 +1,9 @@
 /** Asks before `adrift flash` destroys data: on a drive, in an existing file, or because other boards' cards become invalid. */
 
+import { readAnswer } from "../../base/answer.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { signsOfDisk } from "../../bench/setup/cards/drive-checks.ts";
-import { readAnswer } from "../answer.ts";
-import { drivesOf, type FlashOptions, type FlashPlan } from "./flash-plan.ts";
+import { drivesOf, type FlashOptions, type FlashPlan } from "../../bench/setup/cards/flash-plan.ts";
 
 /** Whether the user accepts the plan. @throws {UserError} without an answer, or if `--yes` is not enough */
 export async function confirmsPlan({ err, input }: Shell, plan: FlashPlan, options: FlashOptions): Promise<boolean> {

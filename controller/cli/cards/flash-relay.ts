@@ -5,11 +5,11 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import * as z from "zod";
+import { readAnswer } from "../../base/answer.ts";
 import { commandText } from "../../base/command-text.ts";
 import { installCommands } from "../../base/packages.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { CutterFailure, type CutterIdentity } from "../../bench/cutters/cutter.ts";
-import { readAnswer } from "../answer.ts";
 
 /** The JSON document. `identity` is `null` if nothing was written. */
 type Report = {

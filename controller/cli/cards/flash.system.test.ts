@@ -9,6 +9,7 @@ import { lacks } from "../../../test/parts.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 import type { Drive } from "../../bench/setup/cards/drives.ts";
+import { planFlash } from "../../bench/setup/cards/flash-plan.ts";
 import {
   cloudInitFiles,
   makeStockImage,
@@ -16,7 +17,6 @@ import {
   skipsCards,
   textOn,
 } from "../../bench/setup/cards/stock-card.fixture.ts";
-import { planFlash } from "./flash-plan.ts";
 
 const benchText = `name: lab
 boards:

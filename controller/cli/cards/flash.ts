@@ -10,11 +10,6 @@ import { recordSshLogin, sshKeyOf } from "../../bench/keys/ssh-logins.ts";
 import { findPrograms } from "../../bench/local/programs.ts";
 import { boardFiles, type CardSettings } from "../../bench/setup/cards/board-files.ts";
 import { type DriveList, gigabytes, listDrives } from "../../bench/setup/cards/drives.ts";
-import { awaitAutomount, unmount } from "../../bench/setup/cards/mounts.ts";
-import { userOf } from "../../bench/setup/cards/system.ts";
-import { openDrive, openImageFile, type Target } from "../../bench/setup/cards/target.ts";
-import { addFilesToCards, type CardResult, type CardToWrite, writeCards } from "../../bench/setup/cards/write-card.ts";
-import { confirmsPlan } from "./confirm-plan.ts";
 import {
   type Destination,
   drivesOf,
@@ -22,7 +17,12 @@ import {
   type FlashPlan,
   planFlash,
   recheckDrives,
-} from "./flash-plan.ts";
+} from "../../bench/setup/cards/flash-plan.ts";
+import { awaitAutomount, unmount } from "../../bench/setup/cards/mounts.ts";
+import { userOf } from "../../bench/setup/cards/system.ts";
+import { openDrive, openImageFile, type Target } from "../../bench/setup/cards/target.ts";
+import { addFilesToCards, type CardResult, type CardToWrite, writeCards } from "../../bench/setup/cards/write-card.ts";
+import { confirmsPlan } from "./confirm-plan.ts";
 import { showPlan } from "./show-plan.ts";
 
 /** The command's access to this machine, which tests replace. */

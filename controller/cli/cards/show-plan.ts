@@ -7,8 +7,8 @@ import type { Founding } from "../../bench/setup/cards/card-record.ts";
 import { signsOfDisk } from "../../bench/setup/cards/drive-checks.ts";
 import { describeDrive } from "../../bench/setup/cards/drives.ts";
 import { changeSystem } from "../../bench/setup/cards/first-boot.ts";
+import type { FlashPlan, PlannedCard } from "../../bench/setup/cards/flash-plan.ts";
 import { settingFiles, titles, userOf } from "../../bench/setup/cards/system.ts";
-import type { FlashPlan, PlannedCard } from "./flash-plan.ts";
 
 /** What `first-boot.sh` does to Raspberry Pi OS. The boot partition does not show which of it matters to the card's owner. */
 const firstBoot = `At the first boot:

@@ -15,11 +15,11 @@ import { controllerName } from "../../../device/transport/topics.ts";
 import { initCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { adrift } from "../../base/invocation.ts";
+import { findBench } from "../../base/named-files.ts";
 import { UserError } from "../../base/shell.ts";
 import { type RunningCluster, rackBrokers } from "../../bench/cluster/access.ts";
-import { findBench } from "../files.ts";
-import { defaultKeyName } from "../local/client-with-keys.ts";
-import { readUpFile } from "../local/up-file.ts";
+import { defaultKeyName } from "../../bench/keys/client-with-keys.ts";
+import { readUpFile } from "../../bench/local/up-file.ts";
 import type { ClientOptions } from "./options.ts";
 
 /** The cluster that the options name, or else that of this folder. @throws {UserError} if there is none. */

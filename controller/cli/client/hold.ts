@@ -9,9 +9,9 @@ import {
   type Lock,
 } from "../../../device/mqtt/client.ts";
 import { BenchFailure } from "../../base/bench.ts";
+import { spawnGuarded } from "../../base/child/guarded-command.ts";
 import { exitStatus, type Shell } from "../../base/shell.ts";
 import { findCluster, withClient } from "./find-cluster.ts";
-import { spawnGuarded } from "./guarded-command.ts";
 import { type ClientOptions, fenceText } from "./options.ts";
 
 /** The options of these commands. `session` is the session's timeout in milliseconds. */

@@ -4,10 +4,10 @@ import { setTimeout as pause } from "node:timers/promises";
 import { ReadStream } from "node:tty";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { BoardTable } from "../../bench/cluster/board-table.ts";
-import { ChangeReporter } from "./change-reporter.ts";
+import { ChangeReporter } from "../../bench/running/change-reporter.ts";
+import { type Observers, startObservers } from "../../bench/running/observers.ts";
 import { changesInWords, type Display, jsonLines, liveTable } from "./display.ts";
 import { findCluster, withClient } from "./find-cluster.ts";
-import { type Observers, startObservers } from "./observers.ts";
 import type { ClientOptions } from "./options.ts";
 
 const pollEveryMs = 100;

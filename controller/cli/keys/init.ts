@@ -9,16 +9,16 @@ import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { commandWith } from "../../base/advice.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
+import { findBench, findBenchHere, unwritable } from "../../base/named-files.ts";
 import { painter } from "../../base/paint.ts";
 import { defaultBench } from "../../base/ready.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { createFile } from "../../base/whole-file.ts";
 import { count } from "../../base/words.ts";
+import { defaultKeyName } from "../../bench/keys/client-with-keys.ts";
+import { ignorePrivateFolders } from "../../bench/keys/git-ignore.ts";
 import { fillKeyFolder, type KeyFolderReport } from "../../bench/keys/key-folder.ts";
 import { rosterOf } from "../../bench/keys/roster.ts";
-import { findBench, findBenchHere, unwritable } from "../files.ts";
-import { defaultKeyName } from "../local/client-with-keys.ts";
-import { ignorePrivateFolders } from "./git-ignore.ts";
 
 /** The options of `adrift init`. */
 export type InitOptions = {

@@ -3,6 +3,7 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { LoopbackServer } from "../../../device/broker/loopback-server.ts";
+import { openBrowser } from "../../base/browser.ts";
 import type { Shell } from "../../base/shell.ts";
 import { portsFrom } from "../../bench/local/ports.ts";
 import type { LabFailure } from "../../course/grade.ts";
@@ -14,7 +15,6 @@ import { LabsFolder } from "../../course/work/labs-folder.ts";
 import type { Workspace } from "../../course/workspace.ts";
 import { servePage } from "../../page/server.ts";
 import type { SiteFile } from "../../page/site.ts";
-import { openBrowser } from "../browser.ts";
 import type { OpenOptions } from "../open.ts";
 import { findCommand } from "../trial/find-program.ts";
 import { recordCommand, silentFollower } from "./command-session.ts";

@@ -1,6 +1,7 @@
 /** `adrift lab`: predict, change the code, find out. */
 
 import { join } from "node:path";
+import { untilInterrupted } from "../../base/interruption.ts";
 import { adrift } from "../../base/invocation.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
@@ -15,7 +16,6 @@ import { courseText, textAfterLab } from "../../course/syllabus/course-text.ts";
 import { readCourse } from "../../course/syllabus/read-course.ts";
 import { readLabState, readProgress } from "../../course/syllabus/read-progress.ts";
 import { labsFolderName, Workspace } from "../../course/workspace.ts";
-import { untilInterrupted } from "../interruption.ts";
 import { type Execute, runOnBench } from "./bench-run.ts";
 import { gradeClass } from "./class.ts";
 import { CommandSession, silentFollower } from "./command-session.ts";

@@ -11,9 +11,9 @@ import { printable } from "../../../device/printable.ts";
 import { type Bench, type Broker, parseBench } from "../../../hardware/bench.ts";
 import { initCommand } from "../../base/advice.ts";
 import { commandText } from "../../base/command-text.ts";
+import { untilInterrupted } from "../../base/interruption.ts";
+import { findBenchHere, unwritable } from "../../base/named-files.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
-import { findBenchHere, unwritable } from "../files.ts";
-import { untilInterrupted } from "../interruption.ts";
 
 /** The options of `adrift broker`. */
 export type BrokerOptions = {

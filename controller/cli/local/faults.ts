@@ -7,8 +7,8 @@ import { listed } from "../../base/words.ts";
 import { defaultLedgerFolder } from "../../bench/cutters/leases/ledger.ts";
 import { personAt } from "../../bench/cutters/person.ts";
 import type { BenchState, ControlResult } from "../../bench/local/control-protocol.ts";
+import { askRunning, findRunning } from "../../bench/local/up-file.ts";
 import { parseGroups } from "../../experiment/file/target.ts";
-import { askRunning, findRunning } from "./up-file.ts";
 
 type JsonOption = { readonly json?: true };
 

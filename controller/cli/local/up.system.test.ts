@@ -7,7 +7,7 @@ import { lacks } from "../../../test/parts.fixture.ts";
 import { runAdriftSync, startAdrift } from "../../base/adrift-process.fixture.ts";
 import { askBench } from "../../bench/local/control-client.ts";
 import { reservePort } from "../../bench/local/ports.ts";
-import { readUpFile, type UpFile, upFilePath, type WrittenUpFile } from "./up-file.ts";
+import { readUpFile, type UpFile, upFilePath, type WrittenUpFile } from "../../bench/local/up-file.ts";
 
 const patience = { timeout: 60_000, interval: 20 };
 

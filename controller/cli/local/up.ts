@@ -8,25 +8,31 @@ import type { Replication } from "../../../hardware/model.ts";
 import { commandWith, initCommand } from "../../base/advice.ts";
 import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
 import { commandText } from "../../base/command-text.ts";
+import { untilInterrupted } from "../../base/interruption.ts";
 import { adrift } from "../../base/invocation.ts";
+import { findBenchHere } from "../../base/named-files.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { count, listed } from "../../base/words.ts";
+import { clientWithKeys, defaultKeyName } from "../../bench/keys/client-with-keys.ts";
 import { type Controllable, carryOutRequest } from "../../bench/local/control.ts";
 import { ControlServer, controlAddress } from "../../bench/local/control-server.ts";
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "../../bench/local/local-bench.ts";
 import { connectLocalBench } from "../../bench/local/open.ts";
 import { portsFrom } from "../../bench/local/ports.ts";
+import {
+  removeUpFile,
+  requireNoneRunning,
+  upFilePath,
+  type WrittenUpFile,
+  writeUpFile,
+} from "../../bench/local/up-file.ts";
 import { offerBench } from "../../bench/panel/offer.ts";
 import { servedProtocols, withAllProtocols, withProtocols } from "../../bench/protocol-ports.ts";
 import { type BenchPage, serveBenchPage } from "../../page/live/live-page.ts";
-import { findBenchHere } from "../files.ts";
-import { untilInterrupted } from "../interruption.ts";
 import { pagePort } from "../options.ts";
-import { clientWithKeys, defaultKeyName } from "./client-with-keys.ts";
 import { type ProtocolOptions, protocolsChosenBy } from "./protocol-options.ts";
 import { Ticker } from "./ticker.ts";
-import { removeUpFile, requireNoneRunning, upFilePath, type WrittenUpFile, writeUpFile } from "./up-file.ts";
 
 /** The options of `adrift up`. */
 export type UpOptions = ProtocolOptions & {

@@ -7,7 +7,7 @@ import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { endOf } from "../../base/command.fixture.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
 import { reservePort } from "../../bench/local/ports.ts";
-import { readPortAddresses } from "../local/up-file.ts";
+import { readPortAddresses } from "../../bench/local/up-file.ts";
 
 describe.skipIf(lacks("kcat"))("the only replica of a topic, on three boards", () => {
   const shell = createTestShell();

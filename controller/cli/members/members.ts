@@ -6,6 +6,7 @@ import { namesResolved } from "../../../device/mqtt/host-names.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { clientCommand, rackCommand } from "../../base/advice.ts";
+import { confirms } from "../../base/answer.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { patient } from "../../base/patience.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
@@ -17,12 +18,11 @@ import { onlineStatuses } from "../../bench/cluster/cards.ts";
 import { Operator } from "../../bench/cluster/operator.ts";
 import { toleranceOf, withSharedBrokers } from "../../bench/cluster/redundancy.ts";
 import { rackHosts } from "../../bench/cutters/hosts/command-host.ts";
-import { confirms } from "../answer.ts";
+import { type Change, planChange, surveyOf } from "../../bench/setup/members/change.ts";
+import { membersIn, votersText } from "../../bench/setup/members/plan.ts";
 import { findCluster, withClient } from "../client/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
 import { askOverview } from "../client/status.ts";
-import { type Change, planChange, surveyOf } from "./change.ts";
-import { membersIn, votersText } from "./plan.ts";
 
 /** The command's first argument. */
 export type MembersAction = "list" | Change["action"];

@@ -3,13 +3,13 @@
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import { adrift } from "../../base/invocation.ts";
+import { chooseBench, findBenchHere } from "../../base/named-files.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { capitalized } from "../../base/words.ts";
 import { completeGroups } from "../../bench/local/partition.ts";
 import { parseGroups, parseNames } from "../../experiment/file/target.ts";
 import { type Plan, plan, type Wish } from "../../experiment/planner/plan.ts";
-import { chooseBench, findBenchHere } from "../files.ts";
 import { planText } from "./plan-text.ts";
 
 /** The options of `adrift plan`. */

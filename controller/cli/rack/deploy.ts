@@ -4,7 +4,9 @@ import { dirname, resolve } from "node:path";
 import { ConnectError } from "../../../device/mqtt/client.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import type { Replication } from "../../../hardware/model.ts";
+import { confirms } from "../../base/answer.ts";
 import { BenchFailure } from "../../base/bench.ts";
+import { findBench } from "../../base/named-files.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { type RackAccess, rackAccess } from "../../bench/cluster/access.ts";
 import { type BoardStatuses, leaderOf, removedBoards } from "../../bench/cluster/agreement.ts";
@@ -19,8 +21,6 @@ import { type BoardOutcome, deploy, switchReplication } from "../../bench/setup/
 import { effectsOfRestart, inOrder, isLeader, whyNotWithout } from "../../bench/setup/deploy/order.ts";
 import { type Program, readProgram } from "../../bench/setup/deploy/program.ts";
 import { withSettingsOf } from "../../bench/setup/deploy/settings.ts";
-import { confirms } from "../answer.ts";
-import { findBench } from "../files.ts";
 
 /** The options of the command line. */
 export type DeployOptions = {

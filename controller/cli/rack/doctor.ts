@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { type Bench, parseBench, YamlFileError } from "../../../hardware/bench.ts";
 import { adrift } from "../../base/invocation.ts";
+import { chooseBench, findBench } from "../../base/named-files.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { version } from "../../base/version.ts";
@@ -14,12 +15,11 @@ import { judgeProblem } from "../../bench/setup/doctor/boards.ts";
 import { machineChecks, type RackChecks, rackChecks } from "../../bench/setup/doctor/checkup.ts";
 import { type Check, examine } from "../../bench/setup/doctor/examine.ts";
 import { type Finding, ok, wrong } from "../../bench/setup/doctor/finding.ts";
+import { checkReportFile, writeReportFile } from "../../bench/setup/doctor/report-file.ts";
 import { trialCuts } from "../../bench/setup/doctor/switch-power.ts";
 import { doctorText, tallyOf } from "../../bench/setup/doctor/text.ts";
 import { runningIn } from "../client/find-cluster.ts";
 import { askBoards } from "../client/status.ts";
-import { chooseBench, findBench } from "../files.ts";
-import { checkReportFile, writeReportFile } from "./report-file.ts";
 
 /** The options of `adrift doctor`. */
 export type DoctorOptions = {

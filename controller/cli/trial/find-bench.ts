@@ -3,10 +3,10 @@
 import { parseBench } from "../../../hardware/bench.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import type { RealKind } from "../../base/bench.ts";
+import { chooseBench, findBench } from "../../base/named-files.ts";
 import type { TextFile } from "../../base/ready.ts";
 import { UserError } from "../../base/shell.ts";
 import { meshBench, nodeBench } from "../../tester/node-bench.ts";
-import { chooseBench, findBench } from "../files.ts";
 
 const nodeCountDefault = 5;
 

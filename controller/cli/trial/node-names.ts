@@ -3,8 +3,8 @@
 import { resolve } from "node:path";
 import { controllerNode } from "../../../hardware/model.ts";
 import { meshOf } from "../../../sim/nodes/nodes.ts";
+import { readText } from "../../base/named-files.ts";
 import { UserError } from "../../base/shell.ts";
-import { readText } from "../files.ts";
 import { nodeCountMax, type TestOptions } from "./options.ts";
 
 /** A name is also that of a log file. */

@@ -6,6 +6,7 @@ import type { Bench } from "../../../hardware/model.ts";
 import { withPython3 } from "../../base/python-names.ts";
 import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
+import { enterNamespace } from "../../bench/netns/namespace.ts";
 import { systemProblems } from "../../bench/system-limits.ts";
 import { faultKinds, meansOnBoards, whyImpossible } from "../../experiment/fault-kinds.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
@@ -21,7 +22,6 @@ import type { Shipment } from "../../tester/boards/protocol.ts";
 import { packCommand } from "../../tester/boards/shipment.ts";
 import { trunksOf } from "../../tester/faults/cast.ts";
 import type { NodeFaultKind } from "../../tester/workload/trial-result.ts";
-import { enterNamespace } from "../namespace.ts";
 import type { RealNodeBench } from "./find-bench.ts";
 import { checkedWords, isModule } from "./find-program.ts";
 

@@ -3,9 +3,9 @@
 import { resolve } from "node:path";
 import type { TextFile } from "../../base/ready.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
+import { JunitFile } from "../../runs/junit-file.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
 import type { Workload } from "../../tester/workload/workload.ts";
-import { JunitFile } from "../junit-file.ts";
 import { findNodeBench, type NodeBench, requireCables } from "./find-bench.ts";
 import { findCommand, isModule } from "./find-program.ts";
 import { findWorkload, workloadNameOf } from "./find-workload.ts";

@@ -15,7 +15,7 @@ import { printable } from "../../../../device/printable.ts";
 import { suggestion } from "../../../../hardware/suggestion.ts";
 import { clientCommand } from "../../../base/advice.ts";
 import { alignedRows, count, listed } from "../../../base/words.ts";
-import type { EventLog, Group, Metadata, Ranges } from "./event-log.ts";
+import type { EventLog, Group, Metadata, Ranges } from "../../../bench/running/event-log/event-log.ts";
 import type { Action } from "./options.ts";
 
 /** The name of the topic or group, and for `create` the rest. A count of -1 selects the default. */

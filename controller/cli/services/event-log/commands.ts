@@ -4,11 +4,11 @@ import { Argument, type Command, InvalidArgumentError } from "commander";
 import { adrift } from "../../../base/invocation.ts";
 import type { Shell } from "../../../base/shell.ts";
 import { splitAddress } from "../../../bench/cluster/access.ts";
+import type { Address } from "../../../bench/running/event-log/ports.ts";
 import { addOptions } from "../../client/commands.ts";
 import { repeatedOption, wholeNumber } from "../../options.ts";
 import type { ExitWith } from "../../program.ts";
 import { type Action, actionNames, type TopicsOptions } from "./options.ts";
-import type { Address } from "./ports.ts";
 
 /** The cluster checks its own, lower limits. This one is that of the fields in a request. */
 const amountOption = wholeNumber(1, 32_767);

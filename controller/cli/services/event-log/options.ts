@@ -1,7 +1,7 @@
 /** The arguments of `adrift topics`, as they are parsed. */
 
+import type { Address } from "../../../bench/running/event-log/ports.ts";
 import type { ClientOptions } from "../../client/options.ts";
-import type { Address } from "./ports.ts";
 
 /** The choices for the first argument. */
 export const actionNames = ["list", "create", "describe", "delete", "groups", "lag"] as const;

@@ -5,7 +5,7 @@ import { lacks } from "../../../../test/parts.fixture.ts";
 import { startAdrift } from "../../../base/adrift-process.fixture.ts";
 import { createTestShell } from "../../../base/shell.fixture.ts";
 import { reservePort } from "../../../bench/local/ports.ts";
-import { readPortAddresses, readUpFile } from "../../local/up-file.ts";
+import { readPortAddresses, readUpFile } from "../../../bench/local/up-file.ts";
 
 describe.skipIf(lacks("kcat"))("adrift topics on three boards with keys", () => {
   const shell = createTestShell();

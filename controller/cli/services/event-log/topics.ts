@@ -12,16 +12,16 @@ import { benchCommand, clientCommand } from "../../../base/advice.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../../base/shell.ts";
 import { type RunningCluster, splitAddress } from "../../../bench/cluster/access.ts";
+import { readPortAddresses } from "../../../bench/local/up-file.ts";
 import { servedProtocols } from "../../../bench/protocol-ports.ts";
 import { rackAddresses } from "../../../bench/rack/ports.ts";
+import { EventLog } from "../../../bench/running/event-log/event-log.ts";
+import { type Address, Ports } from "../../../bench/running/event-log/ports.ts";
 import { findCluster, keysOf, withClient } from "../../client/find-cluster.ts";
 import { outcomeStatus } from "../../client/operate.ts";
 import { typedText } from "../../client/typed.ts";
-import { readPortAddresses } from "../../local/up-file.ts";
 import { actions, type Request } from "./actions.ts";
-import { EventLog } from "./event-log.ts";
 import type { Action, TopicsOptions } from "./options.ts";
-import { type Address, Ports } from "./ports.ts";
 
 /** Longer than any name of a topic or group, and short enough for a request. */
 const textLengthMax = 1_000;

@@ -1,13 +1,13 @@
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { afterEach, beforeEach, expect, inject, test, vi } from "vitest";
-import { parseBench } from "../../../hardware/bench.ts";
-import { readStored, unpack } from "../../../test/upgrades/stored.fixture.ts";
-import { namesIn } from "../../base/file-system.ts";
-import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
-import { readCard } from "../../bench/cluster/stopped-cards.ts";
-import { initCluster } from "../../bench/local/init-cluster.ts";
-import { LocalFolder } from "../../bench/setup/backup/folders.ts";
+import { parseBench } from "../../../../hardware/bench.ts";
+import { readStored, unpack } from "../../../../test/upgrades/stored.fixture.ts";
+import { namesIn } from "../../../base/file-system.ts";
+import { createTestShell, type TestShell } from "../../../base/shell.fixture.ts";
+import { readCard } from "../../cluster/stopped-cards.ts";
+import { initCluster } from "../../local/init-cluster.ts";
+import { LocalFolder } from "../backup/folders.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 /** The bench lacks pi-3, whose data is only set aside. */

@@ -1,9 +1,9 @@
 /** The messages with which `restore` and `recover` refuse. */
 
-import type { Refusal } from "../../../device/backup/index.ts";
-import { boardOf } from "../../../device/transport/message-codec.ts";
-import { BenchFailure } from "../../base/bench.ts";
-import { listed } from "../../base/words.ts";
+import type { Refusal } from "../../../../device/backup/index.ts";
+import { boardOf } from "../../../../device/transport/message-codec.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import { listed } from "../../../base/words.ts";
 
 const rejoinAdvice = "A board with an empty card rejoins by itself.";
 

@@ -2,12 +2,12 @@
 
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { readTextFileOrNull } from "../../../device/board/text-file.ts";
-import { messageOf } from "../../../device/errors.ts";
-import { type Shell, UserError } from "../../base/shell.ts";
-import { leaveToOwner, replaceFile } from "../../base/whole-file.ts";
-import { type Problem, problemReport, reportTitle } from "../../bench/setup/doctor/problem-report.ts";
-import { readUpFile } from "../local/up-file.ts";
+import { readTextFileOrNull } from "../../../../device/board/text-file.ts";
+import { messageOf } from "../../../../device/errors.ts";
+import { type Shell, UserError } from "../../../base/shell.ts";
+import { leaveToOwner, replaceFile } from "../../../base/whole-file.ts";
+import { readUpFile } from "../../local/up-file.ts";
+import { type Problem, problemReport, reportTitle } from "./problem-report.ts";
 
 /** Call it before the checks, which take time. @throws {UserError} if the report would replace anything but an older report */
 export function checkReportFile({ folder }: Shell, name: string): void {

@@ -2,15 +2,15 @@
 
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { chooseSurvivor, type InspectedCard } from "../../../device/backup/index.ts";
-import { plainWord } from "../../../device/spelling/words.ts";
-import { BenchFailure } from "../../base/bench.ts";
-import { namesIn } from "../../base/file-system.ts";
-import { type Stream, UserError } from "../../base/shell.ts";
-import { listed } from "../../base/words.ts";
-import { dataFoldersIn, LocalFolder } from "../../bench/setup/backup/folders.ts";
-import { idsIn } from "../../bench/setup/backup/install.ts";
-import { readSettled } from "../../bench/setup/backup/unfinished.ts";
+import { chooseSurvivor, type InspectedCard } from "../../../../device/backup/index.ts";
+import { plainWord } from "../../../../device/spelling/words.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import { namesIn } from "../../../base/file-system.ts";
+import { type Stream, UserError } from "../../../base/shell.ts";
+import { listed } from "../../../base/words.ts";
+import { dataFoldersIn, LocalFolder } from "../backup/folders.ts";
+import { idsIn } from "../backup/install.ts";
+import { readSettled } from "../backup/unfinished.ts";
 import { cardText } from "./plan-text.ts";
 
 /** Reads the cards in these data folders, or in the data folders directly inside them. */

@@ -3,27 +3,27 @@
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { readTextFile } from "../../../device/board/text-file.ts";
-import { printableLines } from "../../../device/printable.ts";
-import { type Bench, parseBench } from "../../../hardware/bench.ts";
-import { unknownName } from "../../../hardware/suggestion.ts";
-import { realPath } from "../../base/file-system.ts";
-import { UserError } from "../../base/shell.ts";
-import { capitalized } from "../../base/words.ts";
-import { checkAddresses } from "../../bench/setup/cards/addresses.ts";
-import { type BoardCard, boardCard } from "../../bench/setup/cards/board-card.ts";
-import { refuseWithoutNode } from "../../bench/setup/cards/board-files.ts";
-import { decideFounding, type Founding } from "../../bench/setup/cards/card-record.ts";
-import { refusalOf, signsOfDisk } from "../../bench/setup/cards/drive-checks.ts";
-import { type Drive, type DriveList, describeDrive, probeDrive } from "../../bench/setup/cards/drives.ts";
-import type { FormerBoard } from "../../bench/setup/cards/former-board.ts";
-import { type ImageFile, openImage } from "../../bench/setup/cards/image-file.ts";
-import { type NodeArchive, readNodeArchive } from "../../bench/setup/cards/node-archive.ts";
-import { checkOutFile } from "../../bench/setup/cards/out-file.ts";
-import type { StockSystem } from "../../bench/setup/cards/system.ts";
-import { runTool } from "../../bench/setup/cards/tools.ts";
-import { readDriveBoard, readDriveSystem } from "../../bench/setup/cards/write-card.ts";
-import { findBench, unreadable } from "../files.ts";
+import { readTextFile } from "../../../../device/board/text-file.ts";
+import { printableLines } from "../../../../device/printable.ts";
+import { type Bench, parseBench } from "../../../../hardware/bench.ts";
+import { unknownName } from "../../../../hardware/suggestion.ts";
+import { realPath } from "../../../base/file-system.ts";
+import { findBench, unreadable } from "../../../base/named-files.ts";
+import { UserError } from "../../../base/shell.ts";
+import { capitalized } from "../../../base/words.ts";
+import { checkAddresses } from "./addresses.ts";
+import { type BoardCard, boardCard } from "./board-card.ts";
+import { refuseWithoutNode } from "./board-files.ts";
+import { decideFounding, type Founding } from "./card-record.ts";
+import { refusalOf, signsOfDisk } from "./drive-checks.ts";
+import { type Drive, type DriveList, describeDrive, probeDrive } from "./drives.ts";
+import type { FormerBoard } from "./former-board.ts";
+import { type ImageFile, openImage } from "./image-file.ts";
+import { type NodeArchive, readNodeArchive } from "./node-archive.ts";
+import { checkOutFile } from "./out-file.ts";
+import type { StockSystem } from "./system.ts";
+import { runTool } from "./tools.ts";
+import { readDriveBoard, readDriveSystem } from "./write-card.ts";
 
 /** The options of `adrift flash`. */
 export type FlashOptions = {

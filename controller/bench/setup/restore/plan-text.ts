@@ -1,8 +1,8 @@
 /** What `restore` and `recover` print before they ask. */
 
-import { type Backup, type InspectedCard, type Loss, partitionsOf } from "../../../device/backup/index.ts";
-import { grouped, listed, shortened } from "../../base/words.ts";
-import type { Site } from "../../bench/setup/backup/site.ts";
+import { type Backup, type InspectedCard, type Loss, partitionsOf } from "../../../../device/backup/index.ts";
+import { grouped, listed, shortened } from "../../../base/words.ts";
+import type { Site } from "../backup/site.ts";
 
 /** A card in one line. */
 export function cardText(card: InspectedCard): string {

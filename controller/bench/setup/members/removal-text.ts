@@ -6,12 +6,12 @@ import {
   type Move,
   type RemovalObstacle,
   type RemovalPlan,
-} from "../../../device/departure/index.ts";
-import { groupBy } from "../../../device/lists.ts";
-import { boardOf } from "../../../device/transport/message-codec.ts";
-import type { Bench } from "../../../hardware/bench.ts";
-import { count, listed } from "../../base/words.ts";
-import { clusterStateOf, partitionsText } from "../../bench/cluster/redundancy.ts";
+} from "../../../../device/departure/index.ts";
+import { groupBy } from "../../../../device/lists.ts";
+import { boardOf } from "../../../../device/transport/message-codec.ts";
+import type { Bench } from "../../../../hardware/bench.ts";
+import { count, listed } from "../../../base/words.ts";
+import { clusterStateOf, partitionsText } from "../../cluster/redundancy.ts";
 import { boardsIn, type FullSurvey, inboxOf, noMajorityText, type Remarks } from "./plan.ts";
 
 /** What the operator must know before confirming. */

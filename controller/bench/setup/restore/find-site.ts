@@ -3,24 +3,24 @@
 import { existsSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { readBoardConfiguration } from "../../../device/board/configuration/read-configuration.ts";
-import { readTextFile } from "../../../device/board/text-file.ts";
-import { messageOf } from "../../../device/errors.ts";
-import { ConnectError, connect, type Keys } from "../../../device/mqtt/client.ts";
-import { parseBench } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../base/bench.ts";
-import { orElse, realPath, removePath } from "../../base/file-system.ts";
-import { adrift } from "../../base/invocation.ts";
-import { UserError } from "../../base/shell.ts";
-import { listed } from "../../base/words.ts";
-import { type RackAccess, rackAccess } from "../../bench/cluster/access.ts";
-import type { BoardStatuses } from "../../bench/cluster/agreement.ts";
-import { askStatus } from "../../bench/cluster/questions.ts";
-import { rackHosts } from "../../bench/cutters/hosts/command-host.ts";
-import { dataFoldersIn, LocalFolder } from "../../bench/setup/backup/folders.ts";
-import { openRackFolder } from "../../bench/setup/backup/rack-folder.ts";
-import type { BoardFolder, Site } from "../../bench/setup/backup/site.ts";
-import { findBench, findBenchHere } from "../files.ts";
+import { readBoardConfiguration } from "../../../../device/board/configuration/read-configuration.ts";
+import { readTextFile } from "../../../../device/board/text-file.ts";
+import { messageOf } from "../../../../device/errors.ts";
+import { ConnectError, connect, type Keys } from "../../../../device/mqtt/client.ts";
+import { parseBench } from "../../../../hardware/bench.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import { orElse, realPath, removePath } from "../../../base/file-system.ts";
+import { adrift } from "../../../base/invocation.ts";
+import { findBench, findBenchHere } from "../../../base/named-files.ts";
+import { UserError } from "../../../base/shell.ts";
+import { listed } from "../../../base/words.ts";
+import { type RackAccess, rackAccess } from "../../cluster/access.ts";
+import type { BoardStatuses } from "../../cluster/agreement.ts";
+import { askStatus } from "../../cluster/questions.ts";
+import { rackHosts } from "../../cutters/hosts/command-host.ts";
+import { dataFoldersIn, LocalFolder } from "../backup/folders.ts";
+import { openRackFolder } from "../backup/rack-folder.ts";
+import type { BoardFolder, Site } from "../backup/site.ts";
 
 /** The options of both commands. */
 export type RestoreOptions = {

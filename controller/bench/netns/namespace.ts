@@ -1,10 +1,10 @@
 /** Benches in network namespaces: the command continues in a namespace of its own, but its page is served outside. */
 
 import { createServer } from "node:net";
-import type { ListeningPlace } from "../../device/broker/loopback-server.ts";
-import type { BenchKind } from "../base/bench.ts";
-import { type ExitStatus, exitStatus } from "../base/shell.ts";
-import { listen, portsFrom } from "../bench/local/ports.ts";
+import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
+import type { BenchKind } from "../../base/bench.ts";
+import { type ExitStatus, exitStatus } from "../../base/shell.ts";
+import { listen, portsFrom } from "../local/ports.ts";
 
 /**
  * Continues this command in its own network namespace.
@@ -13,7 +13,7 @@ import { listen, portsFrom } from "../bench/local/ports.ts";
  * @returns the exit status of the inner process; `null` in the inner process, which must do the work
  */
 export async function enterNamespace(pagePort: number | null): Promise<ExitStatus | null> {
-  const { runInNamespace } = await import("../bench/netns/enter.ts");
+  const { runInNamespace } = await import("./enter.ts");
   const openServer = async () => {
     const server = createServer();
     await listen(server, await portsFrom(pagePort)());
@@ -27,6 +27,6 @@ export async function enterNamespace(pagePort: number | null): Promise<ExitStatu
 /** The place of the page of a bench. Call it once. */
 export async function placeOfPage(kind: BenchKind, port: number): Promise<ListeningPlace> {
   if (kind !== "netns") return await portsFrom(port)();
-  const { outerServer } = await import("../bench/netns/enter.ts");
+  const { outerServer } = await import("./enter.ts");
   return await outerServer();
 }

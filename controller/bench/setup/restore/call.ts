@@ -1,12 +1,12 @@
 /** One call of `restore` or `recover`: its boards, its question, and its last line. */
 
-import type { Survey } from "../../../device/backup/index.ts";
-import { commandWith, rackCommand } from "../../base/advice.ts";
-import { BenchFailure } from "../../base/bench.ts";
-import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
-import type { BoardStatuses } from "../../bench/cluster/agreement.ts";
-import type { Site } from "../../bench/setup/backup/site.ts";
-import { confirms } from "../answer.ts";
+import type { Survey } from "../../../../device/backup/index.ts";
+import { commandWith, rackCommand } from "../../../base/advice.ts";
+import { confirms } from "../../../base/answer.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import { type ExitStatus, exitStatus, type Shell } from "../../../base/shell.ts";
+import type { BoardStatuses } from "../../cluster/agreement.ts";
+import type { Site } from "../backup/site.ts";
 import { findSite, type RestoreOptions } from "./find-site.ts";
 
 /** What each step of either command needs. */

@@ -12,19 +12,19 @@ import {
   renew,
   restoreRules,
   type Survey,
-} from "../../../device/backup/index.ts";
-import { messageOf } from "../../../device/errors.ts";
-import { lineageFormat } from "../../../device/founding.ts";
-import { indexOfZxid } from "../../../device/machine/tree/node.ts";
-import { BenchFailure } from "../../base/bench.ts";
-import type { Interruption } from "../../base/shell.ts";
-import { grouped, listed } from "../../base/words.ts";
-import { emptyMachines } from "../../bench/setup/backup/backup-file.ts";
-import { stopIfRequested } from "../../bench/setup/backup/download.ts";
-import { asidePrefix, cardFolders, discardStaged, stage, switchOver } from "../../bench/setup/backup/install.ts";
-import { foldersOf, whileStopped } from "../../bench/setup/backup/site.ts";
-import type { Unfinished } from "../../bench/setup/backup/unfinished.ts";
-import { readUsedIndex, recordUsedIndex, usedIndexFile } from "../../bench/setup/backup/used-indexes.ts";
+} from "../../../../device/backup/index.ts";
+import { messageOf } from "../../../../device/errors.ts";
+import { lineageFormat } from "../../../../device/founding.ts";
+import { indexOfZxid } from "../../../../device/machine/tree/node.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import type { Interruption } from "../../../base/shell.ts";
+import { grouped, listed } from "../../../base/words.ts";
+import { emptyMachines } from "../backup/backup-file.ts";
+import { stopIfRequested } from "../backup/download.ts";
+import { asidePrefix, cardFolders, discardStaged, stage, switchOver } from "../backup/install.ts";
+import { foldersOf, whileStopped } from "../backup/site.ts";
+import type { Unfinished } from "../backup/unfinished.ts";
+import { readUsedIndex, recordUsedIndex, usedIndexFile } from "../backup/used-indexes.ts";
 import { type Call, mayProceed, nextStep } from "./call.ts";
 import { settleConfirmed } from "./interrupted.ts";
 import { planText } from "./plan-text.ts";

@@ -2,13 +2,13 @@
 
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
-import { type Backup, backupOfCards } from "../../../device/backup/index.ts";
-import { finishTask } from "../../../device/board/disk/finish-task.ts";
-import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
-import { grouped } from "../../base/words.ts";
-import { emptyMachines, readBackupFile } from "../../bench/setup/backup/backup-file.ts";
-import { foldersOf } from "../../bench/setup/backup/site.ts";
-import { readSettled } from "../../bench/setup/backup/unfinished.ts";
+import { type Backup, backupOfCards } from "../../../../device/backup/index.ts";
+import { finishTask } from "../../../../device/board/disk/finish-task.ts";
+import { type ExitStatus, type Shell, UserError } from "../../../base/shell.ts";
+import { grouped } from "../../../base/words.ts";
+import { emptyMachines, readBackupFile } from "../backup/backup-file.ts";
+import { foldersOf } from "../backup/site.ts";
+import { readSettled } from "../backup/unfinished.ts";
 import { type Call, runCall, surveyOf } from "./call.ts";
 import { choose, readCopies } from "./cards.ts";
 import type { RestoreOptions } from "./find-site.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { type TopicsCommand, TopicsMachine } from "../../../device/machine/topics/index.ts";
-import type { BoardStatus } from "../../../device/transport/envelope.ts";
-import { parseBench } from "../../../hardware/bench.ts";
+import { type TopicsCommand, TopicsMachine } from "../../../../device/machine/topics/index.ts";
+import type { BoardStatus } from "../../../../device/transport/envelope.ts";
+import { parseBench } from "../../../../hardware/bench.ts";
 import { type Change, planChange, surveyOf, watchCommitment } from "./change.ts";
 import { type FullSurvey, planAddition, votersText } from "./plan.ts";
 

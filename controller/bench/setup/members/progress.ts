@@ -1,9 +1,9 @@
 /** Shows how far a membership change has come, and measures how long it has been stuck. */
 
-import type { Move } from "../../../device/departure/index.ts";
-import { count, listed } from "../../base/words.ts";
-import type { BoardStatuses } from "../../bench/cluster/agreement.ts";
-import { partitionsText } from "../../bench/cluster/redundancy.ts";
+import type { Move } from "../../../../device/departure/index.ts";
+import { count, listed } from "../../../base/words.ts";
+import type { BoardStatuses } from "../../cluster/agreement.ts";
+import { partitionsText } from "../../cluster/redundancy.ts";
 
 const lineEveryMs = 2_000;
 

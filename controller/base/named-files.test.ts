@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { UserError } from "../base/shell.ts";
-import { chooseBench } from "./files.ts";
+import { chooseBench } from "./named-files.ts";
 
 describe("what --bench names", () => {
   test.each([

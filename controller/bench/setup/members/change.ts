@@ -10,17 +10,17 @@ import {
   planDeparture,
   type RemovalPlan,
   type RemovalState,
-} from "../../../device/departure/index.ts";
-import { boardOf } from "../../../device/transport/message-codec.ts";
-import { benchCommand, clientCommand } from "../../base/advice.ts";
-import { BenchFailure } from "../../base/bench.ts";
-import { patient } from "../../base/patience.ts";
-import { UserError } from "../../base/shell.ts";
-import { listed } from "../../base/words.ts";
-import { leaderOf } from "../../bench/cluster/agreement.ts";
-import type { Refusal } from "../../bench/cluster/operator.ts";
-import { askMetadata, clusterStateOf } from "../../bench/cluster/redundancy.ts";
-import type { DeployParts } from "../../bench/setup/deploy/deploy.ts";
+} from "../../../../device/departure/index.ts";
+import { boardOf } from "../../../../device/transport/message-codec.ts";
+import { benchCommand, clientCommand } from "../../../base/advice.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import { patient } from "../../../base/patience.ts";
+import { UserError } from "../../../base/shell.ts";
+import { listed } from "../../../base/words.ts";
+import { leaderOf } from "../../cluster/agreement.ts";
+import type { Refusal } from "../../cluster/operator.ts";
+import { askMetadata, clusterStateOf } from "../../cluster/redundancy.ts";
+import type { DeployParts } from "../deploy/deploy.ts";
 import { planIntroduction, type Rack } from "./introduction.ts";
 import {
   boardsIn,

@@ -7,15 +7,15 @@ import {
   forecast,
   type Metadata,
   type Tolerance,
-} from "../../../device/departure/index.ts";
-import type { BoardStatus } from "../../../device/transport/envelope.ts";
-import { boardOf } from "../../../device/transport/message-codec.ts";
-import type { Bench } from "../../../hardware/bench.ts";
-import { clientCommand } from "../../base/advice.ts";
-import { adrift } from "../../base/invocation.ts";
-import { count, listed } from "../../base/words.ts";
-import { type BoardStatuses, isInAgreement, removedBoards } from "../../bench/cluster/agreement.ts";
-import { type BenchTolerance, clusterStateOf, toleranceText } from "../../bench/cluster/redundancy.ts";
+} from "../../../../device/departure/index.ts";
+import type { BoardStatus } from "../../../../device/transport/envelope.ts";
+import { boardOf } from "../../../../device/transport/message-codec.ts";
+import type { Bench } from "../../../../hardware/bench.ts";
+import { clientCommand } from "../../../base/advice.ts";
+import { adrift } from "../../../base/invocation.ts";
+import { count, listed } from "../../../base/words.ts";
+import { type BoardStatuses, isInAgreement, removedBoards } from "../../cluster/agreement.ts";
+import { type BenchTolerance, clusterStateOf, toleranceText } from "../../cluster/redundancy.ts";
 
 /** The boards that answer now, and the one whose configuration counts. */
 export type Survey = { readonly statuses: BoardStatuses; readonly leader: BoardStatus };

@@ -1,11 +1,11 @@
 /** Reports an interrupted restore or recovery, and completes or abandons it after a new confirmation. */
 
-import { commandWith } from "../../base/advice.ts";
-import { BenchFailure } from "../../base/bench.ts";
-import { listed } from "../../base/words.ts";
-import { asidePrefix, discardStaged } from "../../bench/setup/backup/install.ts";
-import { foldersOf, whileStopped } from "../../bench/setup/backup/site.ts";
-import { findUnfinished, settle, type Unfinished } from "../../bench/setup/backup/unfinished.ts";
+import { commandWith } from "../../../base/advice.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import { listed } from "../../../base/words.ts";
+import { asidePrefix, discardStaged } from "../backup/install.ts";
+import { foldersOf, whileStopped } from "../backup/site.ts";
+import { findUnfinished, settle, type Unfinished } from "../backup/unfinished.ts";
 import { type Call, mayProceed, nextStep } from "./call.ts";
 
 /** Prints and returns the interrupted commands. */

@@ -1,15 +1,15 @@
 /** Adds new boards to the `board.yaml` of a rack's members, over SSH. */
 
-import type { Bench } from "../../../hardware/bench.ts";
-import { BenchFailure } from "../../base/bench.ts";
-import { UserError } from "../../base/shell.ts";
-import { listed } from "../../base/words.ts";
-import type { BrokerAddress } from "../../bench/cluster/access.ts";
-import type { Hosts } from "../../bench/cutters/hosts/command-host.ts";
-import { withBoards } from "../../bench/setup/deploy/address-book.ts";
-import { BoardProgram } from "../../bench/setup/deploy/board-program.ts";
-import { type DeployParts, deploy } from "../../bench/setup/deploy/deploy.ts";
-import { whyNotWithout } from "../../bench/setup/deploy/order.ts";
+import type { Bench } from "../../../../hardware/bench.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import { UserError } from "../../../base/shell.ts";
+import { listed } from "../../../base/words.ts";
+import type { BrokerAddress } from "../../cluster/access.ts";
+import type { Hosts } from "../../cutters/hosts/command-host.ts";
+import { withBoards } from "../deploy/address-book.ts";
+import { BoardProgram } from "../deploy/board-program.ts";
+import { type DeployParts, deploy } from "../deploy/deploy.ts";
+import { whyNotWithout } from "../deploy/order.ts";
 import { boardsIn, type Remarks, type Survey } from "./plan.ts";
 
 /** How to reach a rack's boards and brokers. */

@@ -8,16 +8,16 @@ import {
   checkRecovery,
   type InspectedCard,
   type Survey,
-} from "../../../device/backup/index.ts";
-import { finishTask } from "../../../device/board/disk/finish-task.ts";
-import { plainWord } from "../../../device/spelling/words.ts";
-import { boardOf } from "../../../device/transport/message-codec.ts";
-import { BenchFailure } from "../../base/bench.ts";
-import type { ExitStatus, Shell, Stream } from "../../base/shell.ts";
-import { grouped } from "../../base/words.ts";
-import { emptyMachines } from "../../bench/setup/backup/backup-file.ts";
-import { foldersOf, whileStopped } from "../../bench/setup/backup/site.ts";
-import { readSettled, type Unfinished } from "../../bench/setup/backup/unfinished.ts";
+} from "../../../../device/backup/index.ts";
+import { finishTask } from "../../../../device/board/disk/finish-task.ts";
+import { plainWord } from "../../../../device/spelling/words.ts";
+import { boardOf } from "../../../../device/transport/message-codec.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import type { ExitStatus, Shell, Stream } from "../../../base/shell.ts";
+import { grouped } from "../../../base/words.ts";
+import { emptyMachines } from "../backup/backup-file.ts";
+import { foldersOf, whileStopped } from "../backup/site.ts";
+import { readSettled, type Unfinished } from "../backup/unfinished.ts";
 import { type Call, runCall, surveyOf } from "./call.ts";
 import { choose, readCopies } from "./cards.ts";
 import type { RestoreOptions } from "./find-site.ts";
