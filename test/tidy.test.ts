@@ -36,12 +36,12 @@ const directWriters = [
   // They write only fixed text, or share the terminal with another process of Adrift.
   "controller/bench/netns/enter.ts",
   "controller/bench/netns/relays.ts",
-  "controller/cli/campaign/watch.ts",
+  "controller/runs/campaign/watch.ts",
   "controller/bench/cutters/leases/cut-healer.ts",
   "controller/bench/cutters/leases/cut-healer-duty.ts",
   "device/board/broker-main.ts",
   // The user's own command keeps the terminal, and a node's output is its protocol.
-  "controller/cli/client/hold.ts",
+  "controller/bench/running/hold.ts",
   "device/program/serve.ts",
   "controller/bench/agents/agent-process.ts",
   "controller/cli/lab/grader-process.ts",

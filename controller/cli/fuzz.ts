@@ -7,11 +7,11 @@ import { painter } from "../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../base/shell.ts";
 import { withFormerLosses } from "../experiment/report/former-fields.ts";
 import { findMutant, requireRule } from "../runs/mutant.ts";
-import { type CampaignListener, runCampaign } from "./campaign/campaign.ts";
-import { codeHash, mergeShards, partOf, shardField } from "./campaign/shards.ts";
+import { type CampaignListener, runCampaign } from "../runs/campaign/campaign.ts";
+import { codeHash, mergeShards, partOf, shardField } from "../runs/campaign/shards.ts";
 import { testMutants } from "./campaign/test-mutants.ts";
 import { type Campaign, campaignText, earlyFailureText, earlyStepsText, strengthText } from "./campaign/text.ts";
-import { watchCampaigns } from "./campaign/watch.ts";
+import { watchCampaigns } from "../runs/campaign/watch.ts";
 import type { Shard } from "./options.ts";
 
 /** The options of `adrift fuzz`. */

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { decisiveFolders } from "../../controller/cli/campaign/shards.ts";
+import { decisiveFolders } from "../../controller/runs/campaign/shards.ts";
 import { contains, folderOf, importProblem, layers, modules, sourceFolders } from "../../scripts/lint/modules.ts";
 import { temporaryFolder } from "../folders.fixture.ts";
 import { sourceImports } from "./source-imports.fixture.ts";

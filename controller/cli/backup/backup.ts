@@ -13,7 +13,7 @@ import { readBackupFile } from "../../bench/setup/backup/backup-file.ts";
 import { download } from "../../bench/setup/backup/download.ts";
 import { flushFolderOf } from "../../bench/setup/backup/folders.ts";
 import { missingPartitions, missingText } from "../../bench/setup/restore/plan-text.ts";
-import { findCluster, withClient } from "../client/find-cluster.ts";
+import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
 
 /** The options of the command line. */

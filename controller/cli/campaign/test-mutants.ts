@@ -14,8 +14,8 @@ import type { HuntResult } from "../../experiment/fuzz/jobs.ts";
 import { WorkerPool } from "../../experiment/fuzz/pool.ts";
 import { replicationOfMutant } from "../../experiment/fuzz/seed.ts";
 import { wrapped } from "../../experiment/report/text.ts";
-import { commandFor } from "./campaign.ts";
-import { keepSeed } from "./keep.ts";
+import { commandFor } from "../../runs/campaign/campaign.ts";
+import { keepSeed } from "../../runs/campaign/keep.ts";
 import { faultLines, runLines, withPull } from "./text.ts";
 
 /** Nearly all mutants are caught within this number of seeds. */

@@ -7,7 +7,7 @@ import type { ReadMode } from "../../../device/transport/protocol.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { asData } from "../../base/terminal.ts";
-import { findCluster, withClient } from "./find-cluster.ts";
+import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
 import type { ClientOptions } from "./options.ts";
 import { typedNumber, typedText, typedValue } from "./typed.ts";
 

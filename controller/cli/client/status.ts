@@ -15,7 +15,7 @@ import { drainProblem, type Problem, problemsOf } from "../../bench/cluster/prob
 import { askMetadata, toleranceOf, toleranceText } from "../../bench/cluster/redundancy.ts";
 import { mixedReplication } from "../../bench/cluster/replication.ts";
 import { isLeading, spaceOf, tableOf } from "./board-text.ts";
-import { findCluster, withClient } from "./find-cluster.ts";
+import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
 import type { ClientOptions } from "./options.ts";
 
 /** Retained statuses arrive immediately; this leaves time for boards that report a little later. */

@@ -7,7 +7,7 @@ import { clientCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { asData } from "../../base/terminal.ts";
-import { findCluster, withClient } from "./find-cluster.ts";
+import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
 import { execute, outcomeStatus } from "./operate.ts";
 import type { ClientOptions } from "./options.ts";
 import { typedText } from "./typed.ts";

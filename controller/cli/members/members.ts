@@ -20,7 +20,7 @@ import { toleranceOf, withSharedBrokers } from "../../bench/cluster/redundancy.t
 import { rackHosts } from "../../bench/cutters/hosts/command-host.ts";
 import { type Change, planChange, surveyOf } from "../../bench/setup/members/change.ts";
 import { membersIn, votersText } from "../../bench/setup/members/plan.ts";
-import { findCluster, withClient } from "../client/find-cluster.ts";
+import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
 import { askOverview } from "../client/status.ts";
 

@@ -18,7 +18,7 @@ import { type Finding, ok, wrong } from "../../bench/setup/doctor/finding.ts";
 import { checkReportFile, writeReportFile } from "../../bench/setup/doctor/report-file.ts";
 import { trialCuts } from "../../bench/setup/doctor/switch-power.ts";
 import { doctorText, tallyOf } from "../../bench/setup/doctor/text.ts";
-import { runningIn } from "../client/find-cluster.ts";
+import { runningIn } from "../../bench/running/find-cluster.ts";
 import { askBoards } from "../client/status.ts";
 
 /** The options of `adrift doctor`. */

@@ -6,7 +6,7 @@ import { clientCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { capitalized } from "../../base/words.ts";
-import { findCluster, withClient } from "../client/find-cluster.ts";
+import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
 
 /** The options of `adrift identify`. */

@@ -17,7 +17,7 @@ import { servedProtocols } from "../../../bench/protocol-ports.ts";
 import { rackAddresses } from "../../../bench/rack/ports.ts";
 import { EventLog } from "../../../bench/running/event-log/event-log.ts";
 import { type Address, Ports } from "../../../bench/running/event-log/ports.ts";
-import { findCluster, keysOf, withClient } from "../../client/find-cluster.ts";
+import { findCluster, keysOf, withClient } from "../../../bench/running/find-cluster.ts";
 import { outcomeStatus } from "../../client/operate.ts";
 import { typedText } from "../../client/typed.ts";
 import { actions, type Request } from "./actions.ts";

@@ -20,7 +20,7 @@ import { UserError } from "../../base/shell.ts";
 import { type RunningCluster, rackBrokers } from "../../bench/cluster/access.ts";
 import { defaultKeyName } from "../../bench/keys/client-with-keys.ts";
 import { readUpFile } from "../../bench/local/up-file.ts";
-import type { ClientOptions } from "./options.ts";
+import type { ClientOptions } from "../../cli/client/options.ts";
 
 /** The cluster that the options name, or else that of this folder. @throws {UserError} if there is none. */
 export async function findCluster(folder: string, options: ClientOptions): Promise<RunningCluster> {

@@ -10,9 +10,9 @@ import { unreadable } from "../../base/named-files.ts";
 import { UserError } from "../../base/shell.ts";
 import { listed, shortened } from "../../base/words.ts";
 import { addTotals } from "../../experiment/fuzz/totals.ts";
-import type { Shard } from "../options.ts";
+import type { Shard } from "../../cli/options.ts";
 import type { CampaignSettings } from "./campaign.ts";
-import type { SeedResults } from "./text.ts";
+import type { SeedResults } from "../../cli/campaign/text.ts";
 
 /** The seeds of a whole campaign, and whether it measures its strength. */
 export type WholeCampaign = Pick<CampaignSettings, "from" | "seedsMax" | "replication" | "measuresStrength">;

@@ -12,7 +12,7 @@ import { BenchFailure } from "../../base/bench.ts";
 import { spawnGuarded } from "../../base/child/guarded-command.ts";
 import { exitStatus, type Shell } from "../../base/shell.ts";
 import { findCluster, withClient } from "./find-cluster.ts";
-import { type ClientOptions, fenceText } from "./options.ts";
+import { type ClientOptions, fenceText } from "../../cli/client/options.ts";
 
 /** The options of these commands. `session` is the session's timeout in milliseconds. */
 export type HoldOptions = ClientOptions & { readonly session: number };
