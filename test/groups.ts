@@ -118,7 +118,12 @@ const rest: readonly Group[] = [
     minutesMax: 15,
     isThorough: true,
     files: [
-      ...system("sim/checks/cards/*", "controller/experiment/fuzz/*", "controller/cli/{damage,fuzz,campaign/campaign}"),
+      ...system(
+        "sim/checks/cards/*",
+        "controller/experiment/fuzz/*",
+        "controller/cli/{damage,fuzz}",
+        "controller/runs/campaign/campaign",
+      ),
       ...thoroughQuickTests(),
     ],
   },

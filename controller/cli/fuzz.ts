@@ -6,13 +6,13 @@ import { mutantsFor } from "../../sim/mutants.ts";
 import { painter } from "../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../base/shell.ts";
 import { withFormerLosses } from "../experiment/report/former-fields.ts";
-import { findMutant, requireRule } from "../runs/mutant.ts";
 import { type CampaignListener, runCampaign } from "../runs/campaign/campaign.ts";
-import { codeHash, mergeShards, partOf, shardField } from "../runs/campaign/shards.ts";
-import { testMutants } from "./campaign/test-mutants.ts";
-import { type Campaign, campaignText, earlyFailureText, earlyStepsText, strengthText } from "./campaign/text.ts";
+import type { Campaign } from "../runs/campaign/results.ts";
+import { codeHash, mergeShards, partOf, type Shard, shardField } from "../runs/campaign/shards.ts";
 import { watchCampaigns } from "../runs/campaign/watch.ts";
-import type { Shard } from "./options.ts";
+import { findMutant, requireRule } from "../runs/mutant.ts";
+import { testMutants } from "./campaign/test-mutants.ts";
+import { campaignText, earlyFailureText, earlyStepsText, strengthText } from "./campaign/text.ts";
 
 /** The options of `adrift fuzz`. */
 export type FuzzOptions = {

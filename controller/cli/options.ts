@@ -6,6 +6,7 @@ import { amountIn, type Unit } from "../../device/spelling/units.ts";
 import { characterAdvice, plainWord } from "../../device/spelling/words.ts";
 import type { Replication } from "../../hardware/model.ts";
 import { parseDurationUs } from "../../sim/kernel/duration.ts";
+import type { Shard } from "../runs/campaign/shards.ts";
 
 const minutesMax = 7 * 24 * 60;
 const leaseMsMax = 86_400_000;
@@ -137,9 +138,6 @@ export type RunOptions = {
 export function junitOption(): Option {
   return new Option("--junit <file>", "also write the verdict to this file as JUnit XML, for a CI server");
 }
-
-/** One of `count` parts of a campaign. `index` counts from 1. */
-export type Shard = { readonly index: number; readonly count: number };
 
 /** Parses `2/4`. */
 export function shardOption(text: string): Shard {

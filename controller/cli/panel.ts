@@ -1,33 +1,15 @@
 /** `adrift panel`: an Arduino's buttons, LEDs, knob and servo drive a bench, until Ctrl-C. */
 
-import { randomInt } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../device/errors.ts";
-import { type Bench, parseBench } from "../../hardware/bench.ts";
-import { panelOf } from "../../hardware/panel.ts";
-import type { BenchKind } from "../base/bench.ts";
+import { parseBench } from "../../hardware/bench.ts";
 import { chooseBench, findBenchHere } from "../base/named-files.ts";
-import type { TextFile } from "../base/ready.ts";
 import { loadSerialPort } from "../base/serial-library.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
-import { absentPerson } from "../bench/cutters/person.ts";
-import { portsFrom } from "../bench/local/ports.ts";
-import { attendPanel } from "../bench/panel/attend.ts";
-import { findOfferedBench, type OfferedBench } from "../bench/panel/offer.ts";
-import type { PanelBench } from "../bench/panel/panel-bench.ts";
-import { simulateInRealTime } from "../bench/simulated.ts";
-import { realTime } from "../bench/time.ts";
-import { serveBenchPage } from "../page/live/live-page.ts";
-import { readFreeExperiment } from "../page/site.ts";
-import { startBench } from "../runs/real-time.ts";
+import { runPanel } from "../runs/serve/panel.ts";
 import { announce } from "./open.ts";
 
 /** The options of `adrift panel`. */
 export type PanelOptions = { readonly bench?: string; readonly port: number; readonly browser: boolean };
-
-const lookEveryMs = 200;
-/** The kinds that start within seconds, in this process. */
-const ownKinds: readonly BenchKind[] = ["simulated", "local", "rack"];
 
 /** Drives the bench that another command runs in this folder or, while there is none, one of its own. */
 export async function panel(shell: Shell, serialPort: string | undefined, options: PanelOptions): Promise<ExitStatus> {
@@ -37,116 +19,15 @@ export async function panel(shell: Shell, serialPort: string | undefined, option
   await loadSerialPort().catch((error: unknown) => {
     throw new UserError(messageOf(error));
   });
-  const interruption = shell.noteInterruption();
-  const stop = new AbortController();
-  const timer = setInterval(() => interruption.isRequested && stop.abort(), lookEveryMs);
-  try {
-    await new PanelCommand({ shell, serialPort, options, kind, benchFile, bench, signal: stop.signal }).run();
-  } finally {
-    clearInterval(timer);
-  }
+  await runPanel({
+    shell,
+    serialPort,
+    kind,
+    benchFile,
+    bench,
+    isNamed: options.bench !== undefined,
+    port: options.port,
+    onServed: (port, isFirst) => announce(shell, port, options.browser && isFirst),
+  });
   return exitStatus.done;
-}
-
-type Settings = {
-  readonly shell: Shell;
-  readonly serialPort: string | undefined;
-  readonly options: PanelOptions;
-  readonly kind: BenchKind;
-  readonly benchFile: TextFile;
-  readonly bench: Bench;
-  /** Aborted by Ctrl-C. */
-  readonly signal: AbortSignal;
-};
-
-class PanelCommand {
-  readonly #settings: Settings;
-  #isFirstBench = true;
-
-  constructor(settings: Settings) {
-    this.#settings = settings;
-  }
-
-  async run(): Promise<void> {
-    const { options, kind, signal } = this.#settings;
-    for (; !signal.aborted; this.#isFirstBench = false) {
-      // A simulation in place of a bench that has ended would be mistaken for it. Other commands start the remaining kinds.
-      const startsOwn = ownKinds.includes(kind) && (options.bench !== undefined || this.#isFirstBench);
-      const offered = (await this.#findOffered()) ?? (startsOwn ? await this.#driveOwn() : await this.#awaitOffered());
-      if (offered !== null) await this.#follow(offered);
-    }
-  }
-
-  /** Drives a bench of this command, until another command offers one. Closing it frees the cutters for that command. */
-  async #driveOwn(): Promise<OfferedBench | null> {
-    const { shell, options, kind, bench, benchFile, signal } = this.#settings;
-    const experiment = readFreeExperiment();
-    const own =
-      kind === "simulated"
-        ? simulateInRealTime(bench, experiment, { seed: randomInt(1_000_000), time: realTime })
-        : await startBench({ kind, experiment, bench, benchFile }, absentPerson, shell);
-    const ended = new AbortController();
-    const looking = this.#lookForOffered(ended.signal).finally(() => ended.abort());
-    try {
-      const place = await portsFrom(options.port)();
-      const page = await serveBenchPage(own, { place, folder: shell.folder, hasClients: true, person: null });
-      this.#log(`The panel drives ${bench.name} (${kind}).`);
-      announce(shell, page.port, options.browser && this.#isFirstBench);
-      await this.#drive(page.panel, AbortSignal.any([signal, ended.signal])).finally(page.close);
-      return await looking;
-    } catch (error) {
-      ended.abort();
-      (await looking)?.close();
-      throw error;
-    } finally {
-      for (const leftover of (await own.close()).leftovers) shell.err.write(`${leftover}\n`);
-    }
-  }
-
-  async #follow(offered: OfferedBench): Promise<void> {
-    try {
-      const bench = await offered.open();
-      this.#log(`The panel drives ${bench.bench.name} (${offered.kind}), which another command runs in this folder.`);
-      await this.#drive(bench, offered.closed);
-    } catch (error) {
-      if (!offered.closed.aborted) throw error;
-    } finally {
-      offered.close();
-    }
-    if (!this.#settings.signal.aborted) this.#log("The other command has ended.");
-  }
-
-  #drive(driven: PanelBench, signal: AbortSignal): Promise<void> {
-    const { bench, serialPort } = this.#settings;
-    const wiring = panelOf({ ...driven.bench, panel: bench.panel ?? driven.bench.panel });
-    const wired = { ...wiring, serialPort: serialPort ?? wiring.serialPort };
-    return attendPanel(driven, wired, { time: realTime, signal, log: (sentence) => this.#log(sentence) });
-  }
-
-  #awaitOffered(): Promise<OfferedBench | null> {
-    this.#log('Waiting for a bench in this folder: start one with "up", or with "run" or "open" in real time.');
-    return this.#lookForOffered(this.#settings.signal);
-  }
-
-  async #lookForOffered(until: AbortSignal): Promise<OfferedBench | null> {
-    while (!until.aborted && !this.#settings.signal.aborted) {
-      const offered = await this.#findOffered();
-      if (offered !== null) return offered;
-      await sleep(lookEveryMs);
-    }
-    return null;
-  }
-
-  /** With `--bench`, only a bench of that kind counts. */
-  async #findOffered(): Promise<OfferedBench | null> {
-    const { shell, options, kind, signal } = this.#settings;
-    const offered = await findOfferedBench(shell.folder, signal);
-    if (options.bench === undefined || offered?.kind === kind) return offered;
-    offered?.close();
-    return null;
-  }
-
-  #log(sentence: string): void {
-    this.#settings.shell.out.write(`${sentence}\n`);
-  }
 }

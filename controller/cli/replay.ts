@@ -7,15 +7,11 @@ import { adrift, asCalled } from "../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
 import { version } from "../base/version.ts";
 import { seconds } from "../base/words.ts";
-import { runSeed } from "../experiment/fuzz/seed-run.ts";
-import type { RunEvent, SimulatedRecord, SimulatedRun } from "../experiment/run-result.ts";
-import { Comparison, type Difference } from "../runs/comparison.ts";
+import type { SimulatedRecord, SimulatedRun } from "../experiment/run-result.ts";
+import type { Difference } from "../runs/comparison.ts";
 import { isDrawnDifferently } from "../runs/drawn-run.ts";
-import { inFormerWording } from "../runs/former-wording.ts";
-import { findMutant } from "../runs/mutant.ts";
-import { prepare } from "../runs/prepare.ts";
+import { repeatAndCompare } from "../runs/repeat.ts";
 import { runFiles } from "../runs/run-folder.ts";
-import { simulateWithProgress } from "../runs/simulated.ts";
 import { readRunFolder, type StoredExperiment } from "../runs/stored-run.ts";
 import { replaySchedule } from "./campaign/replay-schedule.ts";
 import { comparisonWord, differenceText } from "./replay-text.ts";
@@ -37,16 +33,7 @@ export async function replay(
     throw new UserError(`--node is for runs of your own nodes, as \`${adrift} test\` makes them.`);
   if (stored.kind === "schedule") return replaySchedule(shell, stored, options);
   const kept = repeatable(stored);
-  const events = new Comparison(runFiles.events, kept.events);
-  const run = await repeat(kept, shell, (event) =>
-    events.add(JSON.stringify(event), JSON.stringify(inFormerWording(event))),
-  );
-  const history = new Comparison(runFiles.history, kept.history);
-  for (const event of run.history) history.add(JSON.stringify(event));
-  // The stored run may have been stopped, too: then its repetition ends at the same time.
-  const isInterrupted = run.interrupted && shell.noteInterruption().isRequested;
-  const differences = isInterrupted ? [] : [...history.finish(), ...events.finish()];
-  const isSame = differences.length === 0 && run.fingerprint === kept.record.fingerprint;
+  const { run, differences, isSame, isInterrupted } = await repeatAndCompare(kept, shell);
 
   const { seed, fingerprint } = kept.record;
   if (options.json === true) {
@@ -68,24 +55,6 @@ function repeatable(kept: StoredExperiment): StoredExperiment<SimulatedRecord> {
       `See its report.html. "${adrift} check ${commandText([join(kept.path, runFiles.history)])}" judges its history again, and ` +
       `"${printable(asCalled(record.commandLine))}" runs the experiment again. Without --bench, the simulator runs it, so that it can be repeated.`,
   );
-}
-
-/** Repeats the run, up to the interruption if it was interrupted. Never runs another scenario than that in its files. */
-export function repeat(
-  kept: StoredExperiment<SimulatedRecord>,
-  shell: Shell,
-  onEvent: (event: RunEvent) => void,
-): Promise<SimulatedRun> {
-  const { source, seed, interrupted, virtualUs, replication } = kept.record;
-  if (source.kind === "fuzz" && !isDrawnDifferently(kept)) {
-    const { onlyFaults, mutant } = source;
-    const laws = mutant === null ? {} : { laws: findMutant(mutant).laws };
-    return Promise.resolve(runSeed(seed, { onlyFaults, replication, onEvent, ...laws }).run);
-  }
-  const { experiment, bench } = prepare(kept.experiment, "simulated", () => kept.bench, { replication });
-  const mutant = typeof source.mutant === "string" ? findMutant(source.mutant) : undefined;
-  const simulation = { experiment, bench, settings: { seed }, mutant };
-  return simulateWithProgress(simulation, shell, onEvent, interrupted ? virtualUs : null);
 }
 
 function textOf(

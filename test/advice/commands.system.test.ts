@@ -65,8 +65,8 @@ test.each([
 
 test.each([
   ["replay latest", "[runs/stored-run.ts]"],
-  ["put x 1 --timeout 1m", "[cli/client/find-cluster.ts]"],
-  ["cut pi-1", "[cli/local/up-file.ts]"],
+  ["put x 1 --timeout 1m", "[bench/running/find-cluster.ts]"],
+  ["cut pi-1", "[bench/local/up-file.ts]"],
 ])("adrift %s succeeds after its advice %s", async (command) => {
   await user.follow(await user.type(command, 64));
   await user.type(command, 0);
@@ -86,7 +86,7 @@ test("a mutant that no client observes is caught by the advised campaign [cli/ru
   expect(await user.follow(message, "fuzz")).toMatch(/caught/i);
 });
 
-test("a caught mutant is shown again [cli/campaign/campaign.ts, cli/campaign/test-mutants.ts, cli/campaign/text.ts, report/html.ts]", async () => {
+test("a caught mutant is shown again [runs/campaign/campaign.ts, cli/campaign/test-mutants.ts, cli/campaign/text.ts, report/html.ts]", async () => {
   const message = await user.type("fuzz --mutant answers-before-commit --replication pull", 0);
   const report =
     user

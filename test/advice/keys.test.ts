@@ -39,7 +39,7 @@ describe.each(["my rack/lab.yaml", "my rack/bench.yaml", ...(inject("isThorough"
     });
 
     test.each([
-      ["no default client [cli/client/find-cluster.ts, device/mqtt/read-keys.ts]", lose(), status, /\.pem/],
+      ["no default client [bench/running/find-cluster.ts, device/mqtt/read-keys.ts]", lose(), status, /\.pem/],
       ["a new client", lose(), `${status} --as ben`, /\.pem/],
       ["a lost private key", lose("anna.key.pem"), `${status} --as anna`, /\.pem/],
       ["a lost certificate of the authority", lose("authority.pem"), `${status} --as anna`, /\.pem/],

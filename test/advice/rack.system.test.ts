@@ -78,7 +78,7 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
 
   test.each([
     ["topics", "[cli/services/event-log/actions.ts]"],
-    ["topics describe unheard-of", "[cli/services/event-log/actions.ts]"],
+    ["topics describe unheard-of", "[bench/running/event-log/lookup.ts]"],
     ["topics describe", "[cli/services/event-log/topics.ts]"],
     ["topics list orders", "[cli/services/event-log/topics.ts]"],
     ["tree set /a", "[cli/client/tree.ts]"],
@@ -135,7 +135,7 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
     expect(start()).toBe("");
   });
 
-  test("when the confirmation of a new topic is lost, then the advised command shows the topic [cli/services/event-log/event-log.ts]", async () => {
+  test("when the confirmation of a new topic is lost, then the advised command shows the topic [bench/running/event-log/event-log.ts]", async () => {
     withinCommand();
     const ports = {
       directory: async () => ({ board: { host: "pi-1", port: 9092 } }),
@@ -165,7 +165,7 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
     await user.follow(await user.type("open latest --export site", 64));
   });
 
-  test("when boards are off, then the advised status shows them [setup/doctor/boards.ts, cli/services/event-log/actions.ts, cli/services/event-log/event-log.ts]", async () => {
+  test("when boards are off, then the advised status shows them [setup/doctor/boards.ts, bench/running/event-log/lookup.ts, bench/running/event-log/event-log.ts]", async () => {
     await user.follow(await user.type(`status --bench ${rack.benchFile}`, 64));
     const closed = `topics create late --address 127.0.0.1:${await freePort()}`;
     const noPort = await until(() => client(closed, undefined, "3s"), /No board serves/);

@@ -201,3 +201,8 @@ export class BoardTable {
     return isRecent ? "online" : "silent";
   }
 }
+
+/** Whether a board is online, and leads a cluster that has not been replaced. */
+export function isLeading({ presence, status }: BoardRow): boolean {
+  return presence === "online" && status?.role === "leader" && status.replacedBy === undefined;
+}

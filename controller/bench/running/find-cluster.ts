@@ -17,13 +17,25 @@ import { BenchFailure } from "../../base/bench.ts";
 import { adrift } from "../../base/invocation.ts";
 import { findBench } from "../../base/named-files.ts";
 import { UserError } from "../../base/shell.ts";
-import { type RunningCluster, rackBrokers } from "../../bench/cluster/access.ts";
-import { defaultKeyName } from "../../bench/keys/client-with-keys.ts";
-import { readUpFile } from "../../bench/local/up-file.ts";
-import type { ClientOptions } from "../../cli/client/options.ts";
+import { type RunningCluster, rackBrokers } from "../cluster/access.ts";
+import { defaultKeyName } from "../keys/client-with-keys.ts";
+import { readUpFile } from "../local/up-file.ts";
+
+/** What names a cluster, and how to connect to it. */
+export type ClusterOptions = {
+  /** The brokers' addresses; empty for the cluster that runs in this folder. */
+  readonly broker: readonly string[];
+  /** The file of a rack's bench. */
+  readonly bench?: string;
+  readonly cluster?: string;
+  readonly keys?: string;
+  readonly as?: string;
+  /** In milliseconds. */
+  readonly timeout: number;
+};
 
 /** The cluster that the options name, or else that of this folder. @throws {UserError} if there is none. */
-export async function findCluster(folder: string, options: ClientOptions): Promise<RunningCluster> {
+export async function findCluster(folder: string, options: ClusterOptions): Promise<RunningCluster> {
   const { broker, cluster, bench, keys: given } = options;
   const keys = given === undefined ? null : resolve(folder, given);
   if (bench !== undefined) {
@@ -85,7 +97,7 @@ async function rackIn(base: string, given: string, keys: string | null): Promise
  */
 export async function withClient<Result>(
   target: RunningCluster,
-  { as, timeout }: ClientOptions,
+  { as, timeout }: ClusterOptions,
   use: (client: ConnectedClient) => Promise<Result>,
   settings: Pick<ConnectOptions, "name" | "retryAfterMs"> = {},
 ): Promise<Result> {

@@ -6,16 +6,16 @@ import {
   type ConnectedClient,
   type CoordinationSession,
   DefiniteError,
+  type Fence,
   type Lock,
 } from "../../../device/mqtt/client.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { spawnGuarded } from "../../base/child/guarded-command.ts";
 import { exitStatus, type Shell } from "../../base/shell.ts";
-import { findCluster, withClient } from "./find-cluster.ts";
-import { type ClientOptions, fenceText } from "../../cli/client/options.ts";
+import { type ClusterOptions, findCluster, withClient } from "./find-cluster.ts";
 
 /** The options of these commands. `session` is the session's timeout in milliseconds. */
-export type HoldOptions = ClientOptions & { readonly session: number };
+export type HoldOptions = ClusterOptions & { readonly session: number };
 
 /** What to run, and for which lock or election. */
 export type Held = {
@@ -150,4 +150,9 @@ function onEndSignals(handle: (signal: NodeJS.Signals) => void): () => void {
   return () => {
     for (const signal of signals) process.off(signal, handle);
   };
+}
+
+/** Writes a fence as the command gets it, and as `--fence` takes it: `PATH@TOKEN`. */
+function fenceText({ path, czxid }: Fence): string {
+  return `${path}@${czxid}`;
 }

@@ -1,30 +1,21 @@
 /** `adrift backup`: writes one verified file with the data of a running cluster. */
 
-import { existsSync, lstatSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { type Backup, partitionsOf } from "../../../device/backup/index.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { removePath } from "../../base/file-system.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
-import { publishNew, unfinishedPath } from "../../base/whole-file.ts";
 import { count, grouped } from "../../base/words.ts";
-import { readBackupFile } from "../../bench/setup/backup/backup-file.ts";
-import { download } from "../../bench/setup/backup/download.ts";
-import { flushFolderOf } from "../../bench/setup/backup/folders.ts";
+import { findCluster } from "../../bench/running/find-cluster.ts";
+import { requireFree, takeBackup } from "../../bench/setup/backup/take-backup.ts";
 import { missingPartitions, missingText } from "../../bench/setup/restore/plan-text.ts";
-import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
 
 /** The options of the command line. */
 export type BackupOptions = ClientOptions & { readonly partial?: true };
 
-/** The file has all values, whatever their ACLs permit. */
-const mode = 0o600;
-/** A failover may take several times as long as an answer. */
-const timeoutsMax = 4;
-
-/** Creates the file. It gets its name only when it is complete and verified. */
+/** Creates the file, and prints what it holds and lacks. */
 export async function backup(shell: Shell, file: string, options: BackupOptions): Promise<ExitStatus> {
   const path = resolve(shell.folder, file);
   requireFree(path);
@@ -33,25 +24,15 @@ export async function backup(shell: Shell, file: string, options: BackupOptions)
     throw new UserError(`Only the key of ${controllerName} may take a backup. Leave out --as.`);
   const target = await findCluster(shell.folder, options);
   const { cluster } = target;
-  const unfinished = unfinishedPath(path);
-  const settings = {
-    cluster,
-    path: unfinished,
-    patienceMs: timeoutsMax * options.timeout,
-    isPartial: options.partial === true,
-    interruption: shell.noteInterruption(),
+  const onStart = (): void => {
+    if (!options.json) shell.err.write(`Copying the state of ${cluster}, then its records, to ${file} …\n`);
   };
   try {
-    removePath(unfinished);
-    writeFileSync(unfinished, "", { mode, flag: "wx" });
-    if (!options.json) shell.err.write(`Copying the state of ${cluster}, then its records, to ${file} …\n`);
-    // On a slow link, early repetitions would only add to the queue.
-    const connection = { name: controllerName, retryAfterMs: options.timeout / 3 };
-    const damaged = await withClient(target, options, (client) => download({ ...settings, client }), connection);
-    const saved = readBackupFile(unfinished);
-    requireFree(path);
-    publishNew(unfinished, path, mode);
-    await flushFolderOf(path);
+    const { saved, damaged } = await takeBackup(target, path, {
+      ...options,
+      interruption: shell.noteInterruption(),
+      onStart,
+    });
     const [{ index }, bytes, partitions] = [saved.origin, statSync(path).size, saved.ends.size];
     const content = `${cluster} up to entry ${grouped(index)}, ${count(partitions, "partition")}, ${count(bytes, "byte")}`;
     const problems = { missing: missingPartitions(saved), lost: lostOffsets(saved), damaged };
@@ -65,17 +46,10 @@ export async function backup(shell: Shell, file: string, options: BackupOptions)
     return exitStatus.done;
   } catch (error) {
     throw error instanceof BenchFailure ? new BenchFailure(`${error.message}\n${file} was not written.`) : error;
-  } finally {
-    removePath(unfinished);
   }
 }
 
 function lostOffsets({ machines, losses }: Backup): readonly object[] {
   const titles = new Map(partitionsOf(machines).map(({ log, title }) => [log, title]));
   return losses.map(({ log, ...offsets }) => ({ partition: titles.get(log), ...offsets }));
-}
-
-function requireFree(path: string): void {
-  if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return;
-  throw new UserError(`${path} exists, and a backup never replaces anything. Choose another name.`);
 }

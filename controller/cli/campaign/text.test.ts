@@ -3,7 +3,8 @@ import { painter } from "../../base/paint.ts";
 import type { SeedSummary } from "../../experiment/fuzz/jobs.ts";
 import { cheapSeedsFirst } from "../../experiment/fuzz/seed.ts";
 import { Tally } from "../../experiment/fuzz/totals.ts";
-import { type Campaign, campaignText } from "./text.ts";
+import type { Campaign } from "../../runs/campaign/results.ts";
+import { campaignText } from "./text.ts";
 
 const summary = (seed: number): SeedSummary => ({
   kind: "seed",

@@ -8,10 +8,11 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "v
 import { lacks } from "../../../test/parts.fixture.ts";
 import { createTestShell, runInShell, type TestShell } from "../../base/shell.fixture.ts";
 import { type Drive, listDrives } from "../../bench/setup/cards/drives.ts";
+import type { FlashMachine } from "../../bench/setup/cards/flash.ts";
 import type { FlashOptions } from "../../bench/setup/cards/flash-plan.ts";
 import { bootStartBytes, cloudInitFiles, makeStockImage, textOn } from "../../bench/setup/cards/stock-card.fixture.ts";
 import { openDrive } from "../../bench/setup/cards/target.ts";
-import { type FlashMachine, flash } from "./flash.ts";
+import { flash } from "./flash.ts";
 
 let shell: TestShell;
 let path: string;

@@ -2,7 +2,7 @@
 
 import type { Colour, Paint } from "../../base/paint.ts";
 import { grouped, megabytesOf, paddedCells } from "../../base/words.ts";
-import type { BoardRow } from "../../bench/cluster/board-table.ts";
+import { type BoardRow, isLeading } from "../../bench/cluster/board-table.ts";
 
 type Cell = { readonly text: string; readonly colour?: Colour };
 
@@ -16,11 +16,6 @@ export function tableOf(boards: readonly BoardRow[], paint: Paint, columns: numb
   const texts = rows.map((row) => row.map(({ text }) => text));
   const padded = paddedCells(texts, (column) => numeric.has(headings[column] ?? ""));
   return rows.map((row, at) => lineOf(row, padded[at] ?? [], paint, columns));
-}
-
-/** Whether a board is online, and leads a cluster that has not been replaced. */
-export function isLeading({ presence, status }: BoardRow): boolean {
-  return presence === "online" && status?.role === "leader" && status.replacedBy === undefined;
 }
 
 /** How full the cluster is, according to its leader; `null` if no leader reports it. */

@@ -2,9 +2,9 @@
 
 import { Argument, type Command, Option } from "commander";
 import type { Shell } from "../../base/shell.ts";
+import type { HoldOptions } from "../../bench/running/hold.ts";
 import { repeatedOption, wholeOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
-import type { HoldOptions } from "../../bench/running/hold.ts";
 import type { TypedOperation } from "./operate.ts";
 import { type ClientOptions, durationOption, fenceOption } from "./options.ts";
 import type { TreeOptions } from "./tree.ts";
@@ -72,7 +72,9 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
     addHoldOptions(program.command(kind))
       .description(`run a command ${purpose}: adrift ${kind} NAME -- COMMAND`)
       .action((name: string, command: readonly string[], options: HoldOptions) =>
-        exitWith(import("../../bench/running/hold.ts").then(({ hold }) => hold(shell, { kind, name, command }, options))),
+        exitWith(
+          import("../../bench/running/hold.ts").then(({ hold }) => hold(shell, { kind, name, command }, options)),
+        ),
       );
   }
 

@@ -4,19 +4,11 @@ import { InvalidArgumentError } from "commander";
 import type { Fence } from "../../../device/mqtt/client.ts";
 import { parseDurationUs } from "../../../sim/kernel/duration.ts";
 import { adrift } from "../../base/invocation.ts";
+import type { ClusterOptions } from "../../bench/running/find-cluster.ts";
 import { invalidValue, unambiguous } from "../options.ts";
 
 /** The values of these options. */
-export type ClientOptions = {
-  /** The brokers' addresses; empty for the cluster that runs in this folder. */
-  readonly broker: readonly string[];
-  /** The file of a rack's bench. */
-  readonly bench?: string;
-  readonly cluster?: string;
-  readonly keys?: string;
-  readonly as?: string;
-  /** In milliseconds. */
-  readonly timeout: number;
+export type ClientOptions = ClusterOptions & {
   readonly json?: true;
   readonly text?: true;
   readonly fence?: Fence;
@@ -29,11 +21,6 @@ export function durationOption(text: string): number {
   const durationMs = parseDurationUs(unambiguous(text)) / 1_000;
   if (durationMs >= 1 && durationMs <= durationMsMax) return durationMs;
   throw invalidValue("It must be a time from 1ms to 10m, such as 500ms or 5s.", text);
-}
-
-/** Writes a fence as `adrift lock` passes it to its command: `PATH@TOKEN`. */
-export function fenceText({ path, czxid }: Fence): string {
-  return `${path}@${czxid}`;
 }
 
 /** Parses a fence. */

@@ -1,28 +1,19 @@
 /** `adrift status`: prints the status of the boards of a running cluster. */
 
-import { setTimeout as pause } from "node:timers/promises";
-import { drainingBoards, type Metadata } from "../../../device/departure/index.ts";
+import { drainingBoards } from "../../../device/departure/index.ts";
 import { appendTo } from "../../../device/lists.ts";
-import type { ConnectedClient } from "../../../device/mqtt/client.ts";
-import { namesResolved } from "../../../device/mqtt/host-names.ts";
 import { painter } from "../../base/paint.ts";
-import { patient } from "../../base/patience.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../bench/cluster/access.ts";
-import { type BoardRow, BoardTable } from "../../bench/cluster/board-table.ts";
+import { isLeading } from "../../bench/cluster/board-table.ts";
 import { onlineStatuses } from "../../bench/cluster/cards.ts";
 import { drainProblem, type Problem, problemsOf } from "../../bench/cluster/problems.ts";
-import { askMetadata, toleranceOf, toleranceText } from "../../bench/cluster/redundancy.ts";
+import { toleranceOf, toleranceText } from "../../bench/cluster/redundancy.ts";
 import { mixedReplication } from "../../bench/cluster/replication.ts";
-import { isLeading, spaceOf, tableOf } from "./board-text.ts";
-import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
+import { findCluster } from "../../bench/running/find-cluster.ts";
+import { askOverview, type Overview } from "../../bench/running/overview.ts";
+import { spaceOf, tableOf } from "./board-text.ts";
 import type { ClientOptions } from "./options.ts";
-
-/** Retained statuses arrive immediately; this leaves time for boards that report a little later. */
-const listenMs = 300;
-
-/** A running board answers within a few milliseconds. */
-const answerMsMax = 1_000;
 
 /** Prints the table. Exits with `done` if an online board leads, otherwise with `failed`. */
 export async function status(shell: Shell, options: ClientOptions): Promise<ExitStatus> {
@@ -30,31 +21,6 @@ export async function status(shell: Shell, options: ClientOptions): Promise<Exit
   const overview = await askOverview(cluster, options);
   print(overview, cluster, shell, options);
   return overview.rows.some(isLeading) ? exitStatus.done : exitStatus.failed;
-}
-
-/** The present status of each board. Throws as `withClient` does. */
-export function askBoards(cluster: RunningCluster, options: ClientOptions): Promise<readonly BoardRow[]> {
-  return withClient(cluster, options, (client) => rowsOf(client, cluster));
-}
-
-/** The boards, and the event log's metadata: `null` if no leader reports it. */
-export type Overview = { readonly rows: readonly BoardRow[]; readonly topics: Metadata | null };
-
-/** Like `askBoards`, with the metadata. */
-export function askOverview(cluster: RunningCluster, options: ClientOptions): Promise<Overview> {
-  return withClient(cluster, options, async (client) => {
-    const rows = await rowsOf(client, cluster);
-    const topics = rows.some(isLeading) ? await askMetadata({ query: (call) => client.submit(call) }) : null;
-    return { rows, topics: typeof topics === "string" ? null : topics };
-  });
-}
-
-async function rowsOf(client: ConnectedClient, cluster: RunningCluster): Promise<readonly BoardRow[]> {
-  const boards = new BoardTable({ client, ...cluster });
-  await namesResolved(cluster.brokers.map(({ url }) => url));
-  await pause(patient(listenMs));
-  await boards.ask(patient(answerMsMax));
-  return boards.rows();
 }
 
 function print(

@@ -5,9 +5,9 @@ import { ReadStream } from "node:tty";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { BoardTable } from "../../bench/cluster/board-table.ts";
 import { ChangeReporter } from "../../bench/running/change-reporter.ts";
+import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
 import { type Observers, startObservers } from "../../bench/running/observers.ts";
 import { changesInWords, type Display, jsonLines, liveTable } from "./display.ts";
-import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
 import type { ClientOptions } from "./options.ts";
 
 const pollEveryMs = 100;

@@ -1,8 +1,6 @@
 /** `adrift members`: lists, adds and removes the members of a running cluster. */
 
 import { drainingBoards } from "../../../device/departure/index.ts";
-import type { ConnectedClient } from "../../../device/mqtt/client.ts";
-import { namesResolved } from "../../../device/mqtt/host-names.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { clientCommand, rackCommand } from "../../base/advice.ts";
@@ -13,16 +11,14 @@ import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/s
 import { alignedRows } from "../../base/words.ts";
 import type { RunningCluster } from "../../bench/cluster/access.ts";
 import { leaderOf } from "../../bench/cluster/agreement.ts";
-import { BoardTable } from "../../bench/cluster/board-table.ts";
 import { onlineStatuses } from "../../bench/cluster/cards.ts";
-import { Operator } from "../../bench/cluster/operator.ts";
 import { toleranceOf, withSharedBrokers } from "../../bench/cluster/redundancy.ts";
-import { rackHosts } from "../../bench/cutters/hosts/command-host.ts";
+import { findCluster } from "../../bench/running/find-cluster.ts";
+import { askOverview } from "../../bench/running/overview.ts";
 import { type Change, planChange, surveyOf } from "../../bench/setup/members/change.ts";
+import { withChange } from "../../bench/setup/members/connect.ts";
 import { membersIn, votersText } from "../../bench/setup/members/plan.ts";
-import { findCluster, withClient } from "../../bench/running/find-cluster.ts";
 import type { ClientOptions } from "../client/options.ts";
-import { askOverview } from "../client/status.ts";
 
 /** The command's first argument. */
 export type MembersAction = "list" | Change["action"];
@@ -45,34 +41,9 @@ export async function members(
   if ((options.as ?? controllerName) !== controllerName) {
     throw new UserError(`Only the key of ${controllerName} may change the members. Leave out --as.`);
   }
-  const use = async (client: ConnectedClient) => {
-    const { brokers } = target;
-    const table = new BoardTable({ client, ...target });
-    const operator = new Operator(client, table);
-    await namesResolved(brokers.map(({ url }) => url));
-    const rack = target.rack?.bench.boards.some(({ address }) => address !== null)
-      ? { ...target.rack, brokers, hosts: rackHosts(target.rack.bench, target.rack.folder) }
-      : null;
-    const change: Change = {
-      action,
-      boards: [...new Set(named)],
-      rack,
-      cluster: {
-        statuses: () => table.ask(),
-        carryOut: (request) => operator.carryOut(request),
-        query: (call) => client.submit(call),
-      },
-      async submit(call) {
-        const outcome = await client.submit({ kind: "command", ...call });
-        return outcome.type === "ok" ? null : outcome.error;
-      },
-      formatOf: (board) => table.formatOf(board),
-      log: (sentence) => shell.err.write(`${sentence}\n`),
-      waitMs: options.wait,
-    };
-    return await changeMembers(shell, change, options).finally(() => rack?.hosts.close());
-  };
-  return await withClient(target, options, use, { name: controllerName });
+  const log = (sentence: string): void => shell.err.write(`${sentence}\n`);
+  const request = { action, boards: [...new Set(named)], log, waitMs: options.wait };
+  return await withChange(target, options, request, (change) => changeMembers(shell, change, options));
 }
 
 async function list({ out, err }: Shell, target: RunningCluster, options: MembersOptions): Promise<ExitStatus> {

@@ -1,9 +1,8 @@
 /** `adrift bench`: measures three boards on this machine, alone or beside another system. */
 
-import { mkdtempSync, statfsSync } from "node:fs";
+import { statfsSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join, relative } from "node:path";
-import { messageOf } from "../../../device/errors.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { terminal } from "../../base/terminal.ts";
@@ -11,7 +10,7 @@ import { version } from "../../base/version.ts";
 import { CleanupProcess } from "../../bench/local/cleanup-process.ts";
 import { type Layout, layouts, type PartName, type PeerName, partNames } from "../../benchmark/choices.ts";
 import type { OwnComparison } from "../../benchmark/comparison.ts";
-import type { NativeClient } from "../../benchmark/load/load-program.ts";
+import { buildClient } from "../../benchmark/load/build-client.ts";
 import { findPeer, type Peer } from "../../benchmark/peers.ts";
 import type { Row } from "../../benchmark/row.ts";
 import { type HistoryVerdict, hasRates, measureSpeed } from "../../benchmark/speed.ts";
@@ -118,23 +117,6 @@ function shapeOf({ layout, allLayouts }: BenchOptions, peer: Peer | OwnCompariso
     layouts: [...new Set<Layout>(layout ?? (allLayouts === true ? layouts : ["one-broker"]))],
     isWide: peer !== null && "measure" in peer,
   };
-}
-
-/** Compiles the load generator. If that fails, the command is `null`, and the note states the consequence. */
-async function buildClient(client: NativeClient, cleanup: CleanupProcess, onStep: (step: string) => void) {
-  onStep(`compiling a load generator with ${client.name}`);
-  const folder = mkdtempSync(join(tmpdir(), "adrift-load-"));
-  cleanup.remove(folder);
-  try {
-    return { command: await client.build(folder), note: `Rates and latencies are measured with ${client.name}.` };
-  } catch (error) {
-    const sentences = [
-      client.fallback,
-      `The load generator with ${client.name} could not be compiled (${messageOf(error)}).`,
-      `On Debian and Raspberry Pi OS, install what it needs with "apt install ${client.packages}".`,
-    ];
-    return { command: null, note: sentences.join(" ") };
-  }
 }
 
 function checkOptions({ check, only = [], vs }: BenchOptions, peer: Peer | OwnComparison): void {

@@ -13,7 +13,7 @@ import type { Failure } from "../../experiment/fuzz/seed-run.ts";
 import { isWorthMeasuring, measureStrength } from "../../experiment/fuzz/strength.ts";
 import { Tally } from "../../experiment/fuzz/totals.ts";
 import { keepSeed } from "./keep.ts";
-import type { Campaign, FailedSeed, FailureReport, SeedResults } from "../../cli/campaign/text.ts";
+import type { Campaign, FailedSeed, FailureReport, SeedResults } from "./results.ts";
 
 /** The seeds of a campaign. It ends after `seedsMax` seeds or after `durationMs`, whichever comes first. */
 export type CampaignSettings = {

@@ -10,9 +10,11 @@ import { unreadable } from "../../base/named-files.ts";
 import { UserError } from "../../base/shell.ts";
 import { listed, shortened } from "../../base/words.ts";
 import { addTotals } from "../../experiment/fuzz/totals.ts";
-import type { Shard } from "../../cli/options.ts";
 import type { CampaignSettings } from "./campaign.ts";
-import type { SeedResults } from "../../cli/campaign/text.ts";
+import type { SeedResults } from "./results.ts";
+
+/** One of `count` parts of a campaign. `index` counts from 1. */
+export type Shard = { readonly index: number; readonly count: number };
 
 /** The seeds of a whole campaign, and whether it measures its strength. */
 export type WholeCampaign = Pick<CampaignSettings, "from" | "seedsMax" | "replication" | "measuresStrength">;
@@ -107,7 +109,7 @@ export const decisiveFolders: readonly string[] = [
   "device",
   "hardware",
   "sim",
-  "controller/cli/campaign",
+  "controller/runs/campaign",
   "controller/experiment",
   "controller/check",
   "controller/base",

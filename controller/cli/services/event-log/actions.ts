@@ -1,6 +1,6 @@
 /** What each action of `adrift topics` asks, and its result as JSON and as text. */
 
-import { assignmentPayload, type RequestInput } from "../../../../device/gateway/kafka/codec/index.ts";
+import type { RequestInput } from "../../../../device/gateway/kafka/codec/index.ts";
 import { topicConfigs } from "../../../../device/gateway/kafka/requests/configs.ts";
 import type { Json } from "../../../../device/json.ts";
 import {
@@ -10,12 +10,11 @@ import {
   type Topic,
   type TopicsView,
 } from "../../../../device/machine/topics/index.ts";
-import { DefiniteError } from "../../../../device/mqtt/client.ts";
 import { printable } from "../../../../device/printable.ts";
-import { suggestion } from "../../../../hardware/suggestion.ts";
 import { clientCommand } from "../../../base/advice.ts";
 import { alignedRows, count, listed } from "../../../base/words.ts";
-import type { EventLog, Group, Metadata, Ranges } from "../../../bench/running/event-log/event-log.ts";
+import type { EventLog, Metadata, Ranges } from "../../../bench/running/event-log/event-log.ts";
+import { currentMetadata, groupsOf, lagOf, noLeader, topicNamed } from "../../../bench/running/event-log/lookup.ts";
 import type { Action } from "./options.ts";
 
 /** The name of the topic or group, and for `create` the rest. A count of -1 selects the default. */
@@ -106,25 +105,8 @@ async function groups(log: EventLog): Promise<Report> {
   return { result, lines, unknown: [] };
 }
 
-/** Reads the commits before the high watermarks, so that a lag is negative only if records were lost. */
 async function lag(log: EventLog, { name }: Request): Promise<Report> {
-  const known = (await groupsOf(log)).map((each) => each.name);
-  if (!known.includes(name)) throw notFound("group", name, known, "topics groups");
-  const group = await log.group(name);
-  const owned = ownersIn(group);
-  const names = [...new Set([...group.committed, ...owned].map((each) => each.name))].sort();
-  const found = await log.ranges(names);
-  const topics = names.flatMap((topic) => found.view.topicNamed(topic) ?? []);
-  const partitions = topics.flatMap(({ name: topic, partitions: all }) => {
-    const commits = group.committed.find((each) => each.name === topic)?.partitions ?? [];
-    return all.map((each, partition) => {
-      const committed = commits.find((commit) => commit.partition === partition && commit.offset >= 0)?.offset ?? null;
-      const highWatermark = found.ranges.get(each)?.highWatermark ?? null;
-      const behind = committed === null || highWatermark === null ? null : highWatermark - committed;
-      const client = owned.find((part) => part.name === topic && part.partitions.includes(partition))?.client ?? null;
-      return { topic, partition, committed, highWatermark, lag: behind, client };
-    });
-  });
+  const { group, topics, found, partitions } = await lagOf(log, name);
   const rows = partitions.map((each) => [
     each.topic,
     each.partition,
@@ -141,38 +123,6 @@ async function lag(log: EventLog, { name }: Request): Promise<Report> {
   return { result, lines, unknown: unknownRanges(topics, found) };
 }
 
-/** Sends no request to a port while the event log is unused, since the first one makes the boards register. */
-async function groupsOf(log: EventLog): Promise<{ readonly name: string; readonly state: string }[]> {
-  const { view } = await currentMetadata(log, "The groups could not be read.");
-  return view.boards.length === 0 ? [] : (await log.groups()).map(({ groupId, state }) => ({ name: groupId, state }));
-}
-
-/** The partitions of each member, by topic. Only a stable group of consumers has an assignment. */
-function ownersIn({ protocolType, members }: Group) {
-  return (protocolType === "consumer" ? members : []).flatMap(({ clientId: client, assignment }) =>
-    (assignmentPayload.decode(assignment)?.topics ?? []).map((each) => ({ ...each, client })),
-  );
-}
-
-async function currentMetadata(log: EventLog, failure: string): Promise<Metadata> {
-  const metadata = await log.metadata();
-  if (metadata.isOutdated) throw new DefiniteError(`${failure} ${noLeader()}`);
-  return metadata;
-}
-
-function topicNamed(name: string, { view, isOutdated }: Metadata): Topic {
-  const topic = view.topicNamed(name);
-  if (topic !== undefined) return topic;
-  if (isOutdated) throw new DefiniteError(`The topic could not be read. ${noLeader()}`);
-  const known = Array.from(view.topics(), (each) => each.name);
-  throw notFound("topic", name, known, "topics");
-}
-
-function notFound(what: string, name: string, known: readonly string[], command: string): DefiniteError {
-  const advice = suggestion(name, known) || ` "${clientCommand(...command.split(" "))}" lists them.`;
-  return new DefiniteError(`There is no ${what} "${name}".${advice}`);
-}
-
 function boardName(number: BoardNumber, view: TopicsView): string {
   return view.board(number)?.name ?? String(number);
 }
@@ -186,8 +136,6 @@ function belowMinIsr({ partitions, settings }: Topic): readonly string[] {
     `The ISR of ${partitionsText(numbers)} is below min.insync.replicas: acks=all is refused, and the high watermark stands still.`,
   ];
 }
-
-const noLeader = (): string => `No leader of Raft answers: check with "${clientCommand("status")}".`;
 
 function outdated({ isOutdated }: Metadata): readonly string[] {
   return isOutdated ? [`${noLeader()} This is one board's copy, which may be outdated.`] : [];

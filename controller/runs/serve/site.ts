@@ -1,0 +1,74 @@
+/** The page for stored runs, or for a new simulated one. */
+
+import { mkdirSync, writeFileSync } from "node:fs";
+import { dirname, join, resolve } from "node:path";
+import { parseBench } from "../../../hardware/bench.ts";
+import { type BenchChoice, findBench, unwritable } from "../../base/named-files.ts";
+import { type Shell, UserError } from "../../base/shell.ts";
+import type { OpenedRun } from "../../page/film/opened.ts";
+import { readFreeExperiment, readSite, type Site } from "../../page/site.ts";
+import { isDrawnDifferently } from "../drawn-run.ts";
+import { openedRunOf } from "../opened-run.ts";
+import { openedTrialOf } from "../opened-trial.ts";
+import { repeat } from "../repeat.ts";
+import { runFiles } from "../run-folder.ts";
+import { readFrom, readRunFolder, type StoredExperiment } from "../stored-run.ts";
+
+/** The page for these runs; `null` after Ctrl-C. A schedule of the core alone has no bench, so its report is the page. */
+export async function siteOf(runs: readonly string[], choice: BenchChoice, shell: Shell): Promise<Site | null> {
+  const stored: OpenedRun[] = [];
+  for (const run of runs) {
+    const kept = readRunFolder(run, shell.folder);
+    if (kept.kind === "schedule") {
+      if (runs.length > 1) throw new UserError(`${run} ran the core alone, so it cannot be compared: open it alone.`);
+      const content = readFrom(kept.path, runFiles.report);
+      return new Map([["index.html", { type: "text/html; charset=utf-8", content }]]);
+    }
+    const opened = kept.kind === "program" ? openedTrialOf(kept) : await openStored(kept, run, shell);
+    if (opened === null) return null;
+    stored.push(opened);
+  }
+  const [opened = newRunOn(choice, shell), beside = null] = stored;
+  return readSite(opened, beside);
+}
+
+/**
+ * A stored run; `null` after Ctrl-C. If this version of Adrift runs it differently, the page shows its records instead of
+ * repeating it.
+ */
+async function openStored(kept: StoredExperiment, given: string, shell: Shell): Promise<OpenedRun | null> {
+  const { record } = kept;
+  if (record.kind !== "simulated") return openedRunOf(kept);
+  const simulated = { ...kept, record };
+  const repeated = isDrawnDifferently(simulated) ? null : await repeat(simulated, shell, () => undefined);
+  if (shell.noteInterruption().isRequested) return null;
+  const isSame = repeated?.fingerprint === record.fingerprint;
+  if (!isSame) {
+    shell.err.write(
+      `${given}: this version of Adrift runs it differently. The page shows its records, without messages.\n`,
+    );
+  }
+  return openedRunOf(kept, isSame);
+}
+
+/** A new run on the bench that the user has named; `null` without one. */
+function newRunOn({ bench: given }: BenchChoice, { folder }: Shell): OpenedRun | null {
+  if (given === null) return null;
+  const { name, text } = findBench(given, folder);
+  const run = { bench: parseBench(text, name), experiment: readFreeExperiment(), seed: 1, mutant: null, acts: [] };
+  return { kind: "simulated", run, fingerprint: null };
+}
+
+/** Writes the page into the folder `given`, relative to `base`. */
+export function exportSite(site: Site, base: string, given: string): void {
+  const path = resolve(base, given);
+  try {
+    for (const [name, { content }] of site) {
+      const file = join(path, name);
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, content);
+    }
+  } catch (error) {
+    throw unwritable(given, error);
+  }
+}
