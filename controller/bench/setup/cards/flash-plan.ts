@@ -1,4 +1,4 @@
-/** Reads and checks the arguments of `adrift flash` before anything is written. */
+/** Plans the boards' cards, and checks all files and drives before anything is written. */
 
 import { homedir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
