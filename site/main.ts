@@ -3,7 +3,7 @@
 import { posix } from "node:path";
 import { Command } from "commander";
 import { openBrowser } from "../controller/base/browser.ts";
-import { portsFrom } from "../controller/bench/local/ports.ts";
+import { portsFrom } from "../controller/base/ports.ts";
 import { buildSite } from "./build.ts";
 import { root } from "./documents.ts";
 import { serveSite } from "./serve.ts";

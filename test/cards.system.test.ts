@@ -7,7 +7,7 @@ import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vi
 import { parse } from "yaml";
 import { startAdrift } from "../controller/base/adrift-process.fixture.ts";
 import { endOf } from "../controller/base/command.fixture.ts";
-import { reservePort } from "../controller/bench/local/ports.ts";
+import { reservePort } from "../controller/base/ports.ts";
 import { findPrograms } from "../controller/bench/local/programs.ts";
 import { readUpFile } from "../controller/bench/local/up-file.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";

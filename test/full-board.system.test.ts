@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { reservePort } from "../controller/bench/local/ports.ts";
+import { reservePort } from "../controller/base/ports.ts";
 import { findPrograms } from "../controller/bench/local/programs.ts";
 import { provision } from "../device/board/disk/data-folder.ts";
 import { connect } from "../device/mqtt/client.ts";

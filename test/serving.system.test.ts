@@ -7,7 +7,7 @@ import { connect as connectTcp, type Socket } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startAdrift } from "../controller/base/adrift-process.fixture.ts";
-import { reservePort } from "../controller/bench/local/ports.ts";
+import { reservePort } from "../controller/base/ports.ts";
 import { findPrograms } from "../controller/bench/local/programs.ts";
 import { connect } from "../device/mqtt/client.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";

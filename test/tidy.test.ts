@@ -44,9 +44,9 @@ const directWriters = [
   "controller/bench/running/hold.ts",
   "device/program/serve.ts",
   "controller/bench/agents/agent-process.ts",
-  "controller/cli/lab/grader-process.ts",
+  "controller/course/grader/grader-process.ts",
   // It names standard error only in the text of a learner's bundle.
-  "controller/tester/served-bundle.ts",
+  "controller/tester/program/served-bundle.ts",
 ];
 
 const usersOfMathRandom = [

@@ -3,8 +3,8 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { CleanupProcess } from "../bench/local/cleanup-process.ts";
-import { reservePort } from "../bench/local/ports.ts";
+import type { CleanupProcess } from "../base/child/cleanup-process.ts";
+import { reservePort } from "../base/ports.ts";
 import type { Contestant, Purpose } from "./contestant.ts";
 import { compile, type NativeClient } from "./load/load-program.ts";
 import { MemberProcess } from "./member-process.ts";

@@ -3,7 +3,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { openSync } from "node:fs";
-import type { CleanupProcess } from "../bench/local/cleanup-process.ts";
+import type { CleanupProcess } from "../base/child/cleanup-process.ts";
 
 /** The command of a member, and the file for its output. */
 export type MemberCommand = {

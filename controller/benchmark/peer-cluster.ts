@@ -4,7 +4,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { BenchFailure } from "../base/bench.ts";
-import { CleanupProcess } from "../bench/local/cleanup-process.ts";
+import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { type Contestant, until } from "./contestant.ts";
 import type { LoadTarget } from "./load/load-client.ts";
 import { LoadProcess } from "./load/load-process.ts";

@@ -2,7 +2,7 @@
 
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { CleanupProcess } from "../bench/local/cleanup-process.ts";
+import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { checkHistoryFile, type Verdict } from "../check/index.ts";
 import { startAdrift } from "./adrift-cluster.ts";
 import { type Layout, type PartName, partNames } from "./choices.ts";

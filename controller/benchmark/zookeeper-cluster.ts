@@ -3,8 +3,8 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { CleanupProcess } from "../bench/local/cleanup-process.ts";
-import { reservePort } from "../bench/local/ports.ts";
+import type { CleanupProcess } from "../base/child/cleanup-process.ts";
+import { reservePort } from "../base/ports.ts";
 import type { Contestant } from "./contestant.ts";
 import { compile, type NativeClient } from "./load/load-program.ts";
 import { MemberProcess } from "./member-process.ts";

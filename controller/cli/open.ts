@@ -6,7 +6,7 @@ import { openBrowser } from "../base/browser.ts";
 import { untilInterrupted } from "../base/interruption.ts";
 import { chooseBench, defaultBenchOf, findBench } from "../base/named-files.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
-import { portsFrom } from "../bench/local/ports.ts";
+import { portsFrom } from "../base/ports.ts";
 import { enterNamespace } from "../bench/netns/namespace.ts";
 import { servePage } from "../page/server.ts";
 import type { Site } from "../page/site.ts";

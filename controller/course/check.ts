@@ -3,9 +3,9 @@
 import type { Json } from "../../device/json.ts";
 import { count, ordinal } from "../base/words.ts";
 import type { Figure } from "../experiment/report/figure.ts";
-import type { Learner } from "./learner.ts";
 import type { Drawing } from "./narration/surprise-drawing.ts";
 import type { Rules } from "./play/rules.ts";
+import type { Learner } from "./script/learner.ts";
 import type { Play } from "./trace/play.ts";
 import type { Recording } from "./trace/recording.ts";
 import type { Trace } from "./trace/trace.ts";

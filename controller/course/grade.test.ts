@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { bundleOfLab } from "./bundle.ts";
 import { grade, trySeeds } from "./grade.ts";
 import { findLab } from "./lab-folders.ts";
 import { allChecks } from "./labs/checks.ts";
-import { loadLearner } from "./learner.ts";
 import { findingOf, withRandomSteps } from "./scenes/long-case.ts";
+import { bundleOfLab } from "./script/bundle.ts";
+import { loadLearner } from "./script/learner.ts";
 
 const map = '{"version":3,"sources":[],"names":[],"mappings":""}';
 

@@ -6,10 +6,10 @@ import { diagnose } from "./diagnosis/diagnose.ts";
 import { withSafetyNet } from "./diagnosis/safety-net.ts";
 import { beat } from "./judge/pulse.ts";
 import type { CheckName } from "./labs/checks.ts";
-import { type Bundle, errorText, type Learner, loadLearner, type Mistake } from "./learner.ts";
-import { createPlaceFinder, placeOfError } from "./places.ts";
+import { type Bundle, errorText, type Learner, loadLearner, type Mistake } from "./script/learner.ts";
+import { createPlaceFinder, placeOfError } from "./script/places.ts";
+import { findAsync, findWaiting } from "./script/waiting.ts";
 import type { Print } from "./trace/trace.ts";
-import { findAsync, findWaiting } from "./waiting.ts";
 
 /** The result of a learner's code. */
 export type Grade = {

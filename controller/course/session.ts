@@ -5,7 +5,7 @@ import { type Hint, hintsFor } from "./hint.ts";
 import type { AnswerTo, Job } from "./judge/jobs.ts";
 import type { LabCheck, LabDescription } from "./lab.ts";
 import type { CheckName } from "./labs/checks.ts";
-import type { Bundle, Mistake } from "./learner.ts";
+import type { Bundle, Mistake } from "./script/learner.ts";
 
 /** Where the learner works: a folder, or a browser tab. */
 export type Desk = {

@@ -1,7 +1,7 @@
 /** What `adrift lab` hands to the page for a program that the page cannot edit. */
 
 import type { LabFailure } from "./grade.ts";
-import type { Bundle } from "./learner.ts";
+import type { Bundle } from "./script/learner.ts";
 import type { Trace } from "./trace/trace.ts";
 
 /** The name under which the page fetches the run. It is never stored. */

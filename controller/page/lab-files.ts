@@ -1,10 +1,10 @@
 /** The labs, for the page. */
 
 import { posix } from "node:path";
-import { isExperiment } from "../course/experiment-bundle.ts";
 import { readLabs } from "../course/lab-folders.ts";
 import { readProgram } from "../course/lab-programs.ts";
 import { haveLargerCases } from "../course/labs/checks.ts";
+import { isExperiment } from "../course/script/experiment-bundle.ts";
 import { readInstructions } from "../course/steps/read-instructions.ts";
 import type { TabLab } from "./labs/tab-lab.ts";
 

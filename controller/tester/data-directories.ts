@@ -3,8 +3,8 @@
 import { mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import type { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { orElse, removePath } from "../base/file-system.ts";
-import type { CleanupProcess } from "../bench/local/cleanup-process.ts";
 import type { ProgramCommand } from "./program-process.ts";
 
 /** The data directories of one run. */

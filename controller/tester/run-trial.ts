@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Program } from "../../device/node/index.ts";
 import { hostOf } from "../../sim/nodes/node-host.ts";
-import type { CleanupProcess } from "../bench/local/cleanup-process.ts";
+import type { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { LogFile } from "../bench/local/log-file.ts";
 import { DataDirectories } from "./data-directories.ts";
 import { Abandoned, type StartHost, TrialDriver, type Watcher } from "./drive.ts";

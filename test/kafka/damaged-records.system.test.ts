@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { startAdrift } from "../../controller/base/adrift-process.fixture.ts";
 import { endOf } from "../../controller/base/command.fixture.ts";
-import { reservePort } from "../../controller/bench/local/ports.ts";
+import { reservePort } from "../../controller/base/ports.ts";
 import { useTemporaryFolder } from "../folders.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 

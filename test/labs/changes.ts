@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { parse } from "@babel/parser";
 import { traverseFast } from "@babel/types";
-import { isExperiment } from "../../controller/course/experiment-bundle.ts";
+import { isExperiment } from "../../controller/course/script/experiment-bundle.ts";
 import { type Change, changesOf, type Edit, named } from "../fuzz/changes.ts";
 import type { Source } from "../fuzz/source.ts";
 

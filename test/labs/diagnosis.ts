@@ -5,16 +5,16 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "@babel/parser";
 import { isLoop, type Node, traverseFast } from "@babel/types";
-import { bundle } from "../../controller/course/bundle.ts";
-import { isExperiment, secondRunFile } from "../../controller/course/experiment-bundle.ts";
 import type { LabFailure } from "../../controller/course/grade.ts";
 import type { Judge } from "../../controller/course/judge/judge.ts";
 import type { Lab } from "../../controller/course/lab.ts";
-import { gradeText, mistakeText, type Page } from "../../controller/course/lab-text.ts";
 import { realRunsFile } from "../../controller/course/labs/20-the-real-thing/real-servers.ts";
 import type { CheckName } from "../../controller/course/labs/checks.ts";
-import type { Bundle, Mistake } from "../../controller/course/learner.ts";
+import { bundle } from "../../controller/course/script/bundle.ts";
+import { isExperiment, secondRunFile } from "../../controller/course/script/experiment-bundle.ts";
+import type { Bundle, Mistake } from "../../controller/course/script/learner.ts";
 import type { Step } from "../../controller/course/steps/read-steps.ts";
+import { gradeText, mistakeText, type Page } from "../../controller/course/terminal/lab-text.ts";
 import { messageOf } from "../../device/errors.ts";
 
 /** What a learner gets after a save. */

@@ -2,8 +2,8 @@
 
 import { parse } from "@babel/parser";
 import { isFunction, isIdentifier, type Node, traverseFast } from "@babel/types";
-import { isExperiment } from "../../controller/course/experiment-bundle.ts";
 import type { Lab } from "../../controller/course/lab.ts";
+import { isExperiment } from "../../controller/course/script/experiment-bundle.ts";
 import { readSteps, type Step } from "../../controller/course/steps/read-steps.ts";
 import { type Change, type Edit, named, sampleOf } from "../fuzz/changes.ts";
 import { excerpt, placeOf, type Source, type Span } from "../fuzz/source.ts";

@@ -3,12 +3,12 @@
 import { copyFileSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CleanupProcess } from "../../controller/bench/local/cleanup-process.ts";
-import { findCommand } from "../../controller/cli/trial/find-program.ts";
+import { CleanupProcess } from "../../controller/base/child/cleanup-process.ts";
 import { allChecks } from "../../controller/course/labs/checks.ts";
-import { loadLearner } from "../../controller/course/learner.ts";
+import { loadLearner } from "../../controller/course/script/learner.ts";
 import { translate } from "../../controller/page/labs/translate.ts";
 import { judgeTrial } from "../../controller/tester/analysis/trial.ts";
+import { findCommand } from "../../controller/tester/program/find-program.ts";
 import { runTrial } from "../../controller/tester/run-trial.ts";
 import { stageSettings } from "../../controller/tester/stages/in-process.ts";
 import type { StageCase } from "../../controller/tester/workload/stages/schedule.ts";

@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { startAdrift } from "../../controller/base/adrift-process.fixture.ts";
-import { reservePort } from "../../controller/bench/local/ports.ts";
+import { reservePort } from "../../controller/base/ports.ts";
 import { namespaceFolder, parseNamespace } from "../../controller/bench/netns/names.ts";
 import { netnsParts } from "../../controller/bench/netns/requirements.fixture.ts";
 import { button, headline, lacksBrowser, launchBrowser, visit } from "../browser.fixture.ts";

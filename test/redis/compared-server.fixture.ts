@@ -4,7 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
-import { reservePort } from "../../controller/bench/local/ports.ts";
+import { reservePort } from "../../controller/base/ports.ts";
 import {
   encodeReply,
   encodeRequest,

@@ -10,7 +10,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { bundle, ownModule } from "../../controller/bench/agents/bundle.ts";
+import { bundle, ownModule } from "../../controller/base/child/bundle.ts";
 import type { EmulatedBoard } from "../../controller/bench/qemu/emulated-board.ts";
 import { machineFiles } from "../../controller/bench/qemu/models.ts";
 import { openQemuBench } from "../../controller/bench/qemu/open.ts";

@@ -4,10 +4,10 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { bundleOfLab } from "../../controller/course/bundle.ts";
 import { Judge } from "../../controller/course/judge/judge.ts";
 import type { Lab } from "../../controller/course/lab.ts";
 import { findLab } from "../../controller/course/lab-folders.ts";
+import { bundleOfLab } from "../../controller/course/script/bundle.ts";
 import { LabSession } from "../../controller/course/session.ts";
 
 /** Of each lab's wrong answers, so many are taken at even distances. */

@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePort } from "../../controller/bench/local/ports.ts";
+import { reservePort } from "../../controller/base/ports.ts";
 import { BoardRuntime } from "../../device/board/board-runtime.ts";
 import type { BoardConfiguration } from "../../device/board/configuration/configuration.ts";
 import { provision } from "../../device/board/disk/data-folder.ts";

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { reservePort } from "../../controller/bench/local/ports.ts";
+import { reservePort } from "../../controller/base/ports.ts";
 import { askWord } from "./programs.fixture.ts";
 
 /** A running server. */

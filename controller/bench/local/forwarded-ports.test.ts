@@ -6,9 +6,9 @@ import { kafka } from "../../../device/gateway/kafka/protocol.ts";
 import { zookeeper } from "../../../device/gateway/zookeeper/protocol.ts";
 import { usePatientClock } from "../../../device/mqtt/patient-clock.fixture.ts";
 import { parseBench } from "../../../hardware/bench.ts";
+import { listen } from "../../base/ports.ts";
 import { Cabling } from "./cabling.ts";
 import { placePorts } from "./forwarded-ports.ts";
-import { listen } from "./ports.ts";
 
 usePatientClock();
 

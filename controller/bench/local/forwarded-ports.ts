@@ -3,9 +3,9 @@
 import type { Advertised } from "../../../device/board/configuration/enabled-ports.ts";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import type { BoardAddress } from "../../base/bench.ts";
+import { portsFrom, reservePort } from "../../base/ports.ts";
 import { namesAddresses, type ServedProtocol, servedProtocols } from "../protocol-ports.ts";
 import type { Cabling } from "./cabling.ts";
-import { portsFrom, reservePort } from "./ports.ts";
 
 /** How to choose the ports. */
 export type ForwardedPortsSettings = {

@@ -2,8 +2,8 @@
 
 import { createServer, type Server, type Socket } from "node:net";
 import { BrokerConnections } from "../../../device/broker/broker-connections.ts";
+import { listen } from "../../base/ports.ts";
 import { type Directions, type EndName, Link } from "./link.ts";
-import { listen } from "./ports.ts";
 
 const listenAgainMs = 100;
 

@@ -6,13 +6,13 @@
 
 import { resolve } from "node:path";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
+import { CleanupProcess } from "../../base/child/cleanup-process.ts";
+import { portsFrom } from "../../base/ports.ts";
 import type { BrokerAddress } from "../cluster/access.ts";
 import { startCleanly } from "../start-cleanly.ts";
 import { type CableEvent, Cabling } from "./cabling.ts";
-import { CleanupProcess } from "./cleanup-process.ts";
 import { type ForwardedPorts, type ForwardedPortsSettings, placePorts } from "./forwarded-ports.ts";
 import { type ProcessMachines, startMachines } from "./machines.ts";
-import { portsFrom } from "./ports.ts";
 import type { HostLayout, MachineEvent, MachineSettings } from "./processes.ts";
 import { createRunFolder } from "./stale-benches.ts";
 

@@ -2,7 +2,7 @@
 
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { listen } from "./ports.ts";
+import { listen } from "../../base/ports.ts";
 
 /** One end of a connection, with the received text. */
 export type TestSocket = {

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import * as z from "zod/mini";
 import { isAlive, type ProcessIdentity } from "../../../device/board/disk/process-identity.ts";
 import { platform } from "../../../device/board/platform.ts";
-import type { CleanupProcess } from "./cleanup-process.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 
 /** The prefix of the temporary folders of benches. */
 const runFolderPrefix = "adrift-";

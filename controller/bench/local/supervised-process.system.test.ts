@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
-import { CleanupProcess } from "./cleanup-process.ts";
+import { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { LogFile } from "./log-file.ts";
 import { type ProcessChange, SupervisedProcess } from "./supervised-process.ts";
 

@@ -3,7 +3,7 @@
 import { type ChildProcess, type Serializable, spawn } from "node:child_process";
 import { platform } from "../../../device/board/platform.ts";
 import { isObject, type JsonObject } from "../../../device/json.ts";
-import type { CleanupProcess } from "./cleanup-process.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import type { LogFile } from "./log-file.ts";
 
 /** The settings of a process. */

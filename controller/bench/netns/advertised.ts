@@ -3,7 +3,7 @@
 import type { Advertised, Listener } from "../../../device/board/configuration/enabled-ports.ts";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import type { BoardAddress } from "../../base/bench.ts";
-import { reservePort } from "../local/ports.ts";
+import { reservePort } from "../../base/ports.ts";
 import { namesAddresses, type ServedProtocol, servedProtocols } from "../protocol-ports.ts";
 import { addressOf, type NetworkPlan } from "./plan-network.ts";
 

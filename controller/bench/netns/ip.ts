@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { text } from "node:stream/consumers";
 import { messageOf } from "../../../device/errors.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import type { CleanupProcess } from "../local/cleanup-process.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 
 /** Normally a command takes milliseconds. */
 const commandMsMax = 15_000;

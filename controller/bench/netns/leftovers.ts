@@ -7,7 +7,7 @@ import { existsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { isAlive, thisProcess } from "../../../device/board/disk/process-identity.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { CleanupProcess } from "../local/cleanup-process.ts";
+import { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { namespaceFolder, namespacePrefix, parseNamespace, type RunId } from "./names.ts";
 
 /** The run id of this process. */

@@ -3,8 +3,8 @@
 import { createServer } from "node:net";
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
 import type { BenchKind } from "../../base/bench.ts";
+import { listen, portsFrom } from "../../base/ports.ts";
 import { type ExitStatus, exitStatus } from "../../base/shell.ts";
-import { listen, portsFrom } from "../local/ports.ts";
 
 /**
  * Continues this command in its own network namespace.

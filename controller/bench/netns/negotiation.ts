@@ -6,7 +6,7 @@
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { NodeName } from "../../../hardware/bench.ts";
-import type { CleanupProcess } from "../local/cleanup-process.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { managingSwitch } from "./managed-bench.ts";
 import type { Network } from "./network.ts";
 import type { NetworkPlan, PlannedEnd } from "./plan-network.ts";

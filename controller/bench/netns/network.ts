@@ -1,7 +1,7 @@
 /** The network of a bench in the kernel: namespaces for machines, veth pairs for cables, bridges for switches. */
 
 import { controllerNode, type NodeName } from "../../../hardware/bench.ts";
-import type { CleanupProcess } from "../local/cleanup-process.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { Commands } from "./ip.ts";
 import { namespaceOf, type RunId } from "./names.ts";
 import {

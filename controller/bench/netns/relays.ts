@@ -9,9 +9,9 @@ import { fileURLToPath } from "node:url";
 import type { Listener } from "../../../device/board/configuration/enabled-ports.ts";
 import { type Board, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import type { BoardAddress } from "../../base/bench.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
+import { listen } from "../../base/ports.ts";
 import type { BrokerAddress } from "../cluster/access.ts";
-import type { CleanupProcess } from "../local/cleanup-process.ts";
-import { listen } from "../local/ports.ts";
 import { addressOf, type NetworkPlan } from "./plan-network.ts";
 
 const program = fileURLToPath(new URL("./relay-entry.mjs", import.meta.url));

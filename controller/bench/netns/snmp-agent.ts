@@ -8,7 +8,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { SwitchManagement } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import type { CleanupProcess } from "../local/cleanup-process.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { LogFile } from "../local/log-file.ts";
 import { type ProcessChange, SupervisedProcess } from "../local/supervised-process.ts";
 import { realTime, waitUntil } from "../time.ts";

@@ -10,7 +10,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { retryWhileBusySync } from "../../../device/board/disk/while-busy.mjs";
 import { BenchFailure } from "../../base/bench.ts";
-import type { CleanupProcess } from "../local/cleanup-process.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import type { AtEnd } from "../start-cleanly.ts";
 
 /** What the build of an image needs. */

@@ -9,6 +9,7 @@ import type { PortsConfiguration } from "../../../device/board/configuration/ena
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure, type Death, type ExperimentBench } from "../../base/bench.ts";
+import { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { UserError } from "../../base/shell.ts";
 import { count } from "../../base/words.ts";
 import type { RaftSettings } from "../../experiment/model.ts";
@@ -16,7 +17,6 @@ import type { BrokerAddress } from "../cluster/access.ts";
 import { createRunKeys } from "../keys/key-folder.ts";
 import { createBrokerProcess } from "../local/broker-process.ts";
 import { Cabling } from "../local/cabling.ts";
-import { CleanupProcess } from "../local/cleanup-process.ts";
 import { type ForwardedPorts, placePorts } from "../local/forwarded-ports.ts";
 import { placeBrokers } from "../local/local-bench.ts";
 import { LogFile } from "../local/log-file.ts";

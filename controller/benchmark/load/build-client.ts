@@ -4,7 +4,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "../../../device/errors.ts";
-import type { CleanupProcess } from "../../bench/local/cleanup-process.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import type { CommandLine, NativeClient } from "./load-program.ts";
 
 /** Compiles the load generator. If that fails, the command is `null`, and the note states the consequence. */

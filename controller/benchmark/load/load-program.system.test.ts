@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from "vitest";
-import { CleanupProcess } from "../../bench/local/cleanup-process.ts";
+import { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { startLoadProgram } from "./load-program.ts";
 
 function runWith(script: string) {

@@ -9,7 +9,7 @@ import { execFile, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { BenchFailure } from "../../base/bench.ts";
-import type { CleanupProcess } from "../../bench/local/cleanup-process.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import type { LoopResult, LoopSettings } from "./closed-loop.ts";
 import { Latencies } from "./latencies.ts";
 

@@ -4,10 +4,10 @@ import { crc32 } from "node:zlib";
 import AdmZip from "adm-zip";
 import { afterAll, expect, test } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
+import { csvOf } from "../../course/grader/grades.ts";
+import { findSubmissions } from "../../course/grader/submissions.ts";
 import { readLabs } from "../../course/lab-folders.ts";
 import { formatSavedWork } from "../../course/syllabus/saved-work.ts";
-import { csvOf } from "./grades.ts";
-import { findSubmissions } from "./submissions.ts";
 
 const { folder, adrift, remove } = createTestShell();
 afterAll(remove);

@@ -8,12 +8,12 @@ import { printable } from "../../../device/printable.ts";
 import { removePath } from "../../base/file-system.ts";
 import { type Paint, painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
+import { seedsMax } from "../../course/grader/grader.ts";
+import type { GradingOptions } from "../../course/grader/grader-setup.ts";
+import { csvOf, type Graded, gradedOf } from "../../course/grader/grades.ts";
+import { findSubmissions } from "../../course/grader/submissions.ts";
+import { judgeSubmissions } from "../../course/grader/verdicts.ts";
 import { readLabs } from "../../course/lab-folders.ts";
-import { seedsMax } from "./grader.ts";
-import type { GradingOptions } from "./grader-setup.ts";
-import { csvOf, type Graded, gradedOf } from "./grades.ts";
-import { findSubmissions } from "./submissions.ts";
-import { judgeSubmissions } from "./verdicts.ts";
 
 type ClassOptions = GradingOptions & { readonly json?: true; readonly csv?: string };
 

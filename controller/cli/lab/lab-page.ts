@@ -4,8 +4,9 @@ import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import type { LoopbackServer } from "../../../device/broker/loopback-server.ts";
 import { openBrowser } from "../../base/browser.ts";
+import { portsFrom } from "../../base/ports.ts";
 import type { Shell } from "../../base/shell.ts";
-import { portsFrom } from "../../bench/local/ports.ts";
+import { recordCommand, silentFollower } from "../../course/any-language/command-session.ts";
 import type { LabFailure } from "../../course/grade.ts";
 import type { Lab } from "../../course/lab.ts";
 import { isOwnFile } from "../../course/own-files.ts";
@@ -15,9 +16,8 @@ import { LabsFolder } from "../../course/work/labs-folder.ts";
 import type { Workspace } from "../../course/workspace.ts";
 import { servePage } from "../../page/server.ts";
 import type { SiteFile } from "../../page/site.ts";
+import { findCommand } from "../../tester/program/find-program.ts";
 import type { OpenOptions } from "../open.ts";
-import { findCommand } from "../trial/find-program.ts";
-import { recordCommand, silentFollower } from "./command-session.ts";
 
 /** Where the page is served, and whether a browser is opened. */
 export type PageOptions = Pick<OpenOptions, "port" | "browser">;

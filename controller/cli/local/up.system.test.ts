@@ -5,8 +5,8 @@ import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { temporaryFolder, useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { runAdriftSync, startAdrift } from "../../base/adrift-process.fixture.ts";
+import { reservePort } from "../../base/ports.ts";
 import { askBench } from "../../bench/local/control-client.ts";
-import { reservePort } from "../../bench/local/ports.ts";
 import { readUpFile, type UpFile, upFilePath, type WrittenUpFile } from "../../bench/local/up-file.ts";
 
 const patience = { timeout: 60_000, interval: 20 };

@@ -5,8 +5,8 @@ import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { endOf } from "../../base/command.fixture.ts";
+import { reservePort } from "../../base/ports.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
-import { reservePort } from "../../bench/local/ports.ts";
 import { readPortAddresses } from "../../bench/local/up-file.ts";
 
 describe.skipIf(lacks("kcat"))("the only replica of a topic, on three boards", () => {

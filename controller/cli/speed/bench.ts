@@ -7,7 +7,6 @@ import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { terminal } from "../../base/terminal.ts";
 import { version } from "../../base/version.ts";
-import { CleanupProcess } from "../../bench/local/cleanup-process.ts";
 import { type Layout, layouts, type PartName, type PeerName, partNames } from "../../benchmark/choices.ts";
 import type { OwnComparison } from "../../benchmark/comparison.ts";
 import { buildClient } from "../../benchmark/load/build-client.ts";

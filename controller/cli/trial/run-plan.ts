@@ -9,16 +9,16 @@ import { createProgressBar } from "../../base/progress.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
 import type { JunitFile } from "../../runs/junit-file.ts";
 import { trialSuite } from "../../runs/junit-suites.ts";
-import { keepTrial, openTrialFolder, openTrialJournal, type TrialInputs } from "../../runs/keep-trial.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
-import { runTrials, type TrialPlan, type TrialsWatcher } from "../../runs/trials.ts";
+import { keepFaults } from "../../runs/trial/faults-file.ts";
+import { keepTrial, openTrialFolder, openTrialJournal, type TrialInputs } from "../../runs/trial/keep-trial.ts";
 import { meshBench } from "../../tester/node-bench.ts";
 import { reportedText } from "../../tester/report/reported-text.ts";
 import { trialDocument } from "../../tester/report/trial-document.ts";
 import type { ReportedTrial } from "../../tester/report/trial-figures.ts";
 import { trialText } from "../../tester/report/trial-text.ts";
+import { runTrials, type TrialPlan, type TrialsWatcher } from "../../tester/trials.ts";
 import { statusOf } from "../status.ts";
-import { keepFaults } from "./faults-file.ts";
 import { repetitionOf } from "./stage.ts";
 
 /** How a plan is shown and stored. */

@@ -4,8 +4,8 @@ import type { Bench } from "../../../hardware/model.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
-import type { StagePlan } from "../../runs/stage-runs.ts";
 import { meshBench } from "../../tester/node-bench.ts";
+import type { StagePlan } from "../../tester/stages/stage-runs.ts";
 import type { TrialResult } from "../../tester/workload/trial-result.ts";
 import type { TestOptions } from "./options.ts";
 

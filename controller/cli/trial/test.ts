@@ -4,16 +4,16 @@ import { resolve } from "node:path";
 import type { TextFile } from "../../base/ready.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
 import { JunitFile } from "../../runs/junit-file.ts";
-import type { NodeProgramGiven, TrialPlan } from "../../runs/trials.ts";
+import { findWorkload, workloadNameOf } from "../../runs/trial/find-workload.ts";
+import type { ProgramWords } from "../../runs/trial/on-boards.ts";
+import { nodesOf, settingsOf } from "../../runs/trial/settings.ts";
+import { findNodeBench, type NodeBench, requireCables } from "../../tester/find-bench.ts";
+import { findCommand, isModule } from "../../tester/program/find-program.ts";
+import type { NodeProgramGiven, TrialPlan } from "../../tester/trials.ts";
 import type { Workload } from "../../tester/workload/workload.ts";
-import { findNodeBench, type NodeBench, requireCables } from "./find-bench.ts";
-import { findCommand, isModule } from "./find-program.ts";
-import { findWorkload, workloadNameOf } from "./find-workload.ts";
 import { nodeNamesOf } from "./node-names.ts";
-import type { ProgramWords } from "./on-boards.ts";
 import type { TestOptions } from "./options.ts";
 import { runPlan } from "./run-plan.ts";
-import { nodesOf, settingsOf } from "./settings.ts";
 import { stagePlanOf } from "./stage.ts";
 import { checkStrayOptions } from "./stray-options.ts";
 
@@ -60,7 +60,7 @@ export async function planFor(
   planOf: (program: NodeProgramGiven) => TrialPlan,
 ): Promise<TrialPlan | { readonly ended: ExitStatus }> {
   if (bench.kind === "simulated") return planOf(findProgram(given.folder, given.words, given.bin));
-  const { planOnBoards } = await import("./on-boards.ts");
+  const { planOnBoards } = await import("../../runs/trial/on-boards.ts");
   return planOnBoards(shell, bench, given, planOf);
 }
 

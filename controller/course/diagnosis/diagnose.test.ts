@@ -2,12 +2,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, test } from "vitest";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
-import { bundle } from "../bundle.ts";
 import { plainStory } from "../check.ts";
 import { checkOf, grade } from "../grade.ts";
 import { pulse, watchPulse } from "../judge/pulse.ts";
 import { allChecks } from "../labs/checks.ts";
 import { traceOf } from "../scenes/tracing.ts";
+import { bundle } from "../script/bundle.ts";
 import { shortenStory } from "./shorten-story.ts";
 
 const folder = useTemporaryFolder();

@@ -4,7 +4,7 @@ import { errorCodes } from "../../../device/node/index.ts";
 import { MissingHandler, TooManyTimers } from "../../../device/node/turns.ts";
 import { createRandom } from "../../../device/random.ts";
 import { type Check, type Failure, plainStory } from "../check.ts";
-import { type Learner, stopOf } from "../learner.ts";
+import { type Learner, stopOf } from "../script/learner.ts";
 import { chainTo, endsInHaste, roundOf, sentenceOf, stepsIntoStorm } from "./causes.ts";
 import type { Focus, Journal, NodeHistory, NodeStep, Origin, Sending } from "./journal.ts";
 import { Overrun } from "./mistakes.ts";

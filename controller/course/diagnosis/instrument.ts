@@ -1,7 +1,7 @@
 /** Inserts code into a learner's script, so that endless loops end and errors have a line. Lines stay where they are. */
 
 import { parser } from "@lezer/javascript";
-import { throwHook } from "../places.ts";
+import { throwHook } from "../script/places.ts";
 import { loopGuard } from "./limits.ts";
 
 type SyntaxNode = ReturnType<typeof parser.parse>["topNode"];

@@ -2,8 +2,8 @@
 
 import type { Json } from "../../../device/json.ts";
 import type { Check, Failure, Outcome } from "../check.ts";
-import { errorText, type Learner, LearnerMistake, stopOf } from "../learner.ts";
 import { recordingOf } from "../scenes/tracing.ts";
+import { errorText, type Learner, LearnerMistake, stopOf } from "../script/learner.ts";
 
 /** The case of such a failure is unknown, so all is repeated that was under way: the search, or a seed. */
 type Again = { readonly escapedFrom: "search" | number };

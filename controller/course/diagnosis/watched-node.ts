@@ -9,8 +9,8 @@ import {
   type Turns,
 } from "../../../device/node/index.ts";
 import { observer } from "../../../sim/nodes/node-host.ts";
-import { errorText, type Learner } from "../learner.ts";
-import { blameCallerOf } from "../places.ts";
+import { errorText, type Learner } from "../script/learner.ts";
+import { blameCallerOf } from "../script/places.ts";
 import { excerptOf } from "../trace/recording.ts";
 import type { NodeStep, Origin } from "./journal.ts";
 import { receivingText } from "./message-text.ts";

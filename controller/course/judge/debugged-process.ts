@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { joinParent } from "../../base/child/parent.mjs";
 import { allChecks } from "../labs/checks.ts";
-import { type Learner, loadLearner } from "../learner.ts";
-import { type Position, positionOf, scriptName } from "../places.ts";
+import { type Learner, loadLearner } from "../script/learner.ts";
+import { type Position, positionOf, scriptName } from "../script/places.ts";
 import type { DebuggedCase } from "./debugged-run.ts";
 
 const send = joinParent<"ready">();

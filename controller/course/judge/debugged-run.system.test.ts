@@ -7,8 +7,8 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { WebSocket } from "ws";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
-import { startLoop } from "../loop.fixture.ts";
-import { createPlaceFinder } from "../places.ts";
+import { createPlaceFinder } from "../script/places.ts";
+import { startLoop } from "../terminal/loop.fixture.ts";
 import { Judge } from "./judge.ts";
 
 const folder = useTemporaryFolder();

@@ -1,9 +1,9 @@
 /** A failing run that is repeated in a process of its own, where a debugger can stop it. */
 
 import { Child } from "../../base/child/child.ts";
-import { portsFrom } from "../../bench/local/ports.ts";
+import { portsFrom } from "../../base/ports.ts";
 import type { EarlierFailure } from "../grade.ts";
-import type { Bundle } from "../learner.ts";
+import type { Bundle } from "../script/learner.ts";
 import { startProcess } from "./processes.ts";
 
 /** What the process repeats. */

@@ -2,7 +2,7 @@
 
 import type { EarlierFailure, Grade, LabFailure, Trials } from "../grade.ts";
 import type { CheckName } from "../labs/checks.ts";
-import type { Bundle, Mistake } from "../learner.ts";
+import type { Bundle, Mistake } from "../script/learner.ts";
 import type { Play } from "../trace/play.ts";
 import type { Trace } from "../trace/trace.ts";
 

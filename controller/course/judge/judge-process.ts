@@ -3,8 +3,8 @@
 import { Worker } from "node:worker_threads";
 import { joinParent } from "../../base/child/parent.mjs";
 import { allChecks } from "../labs/checks.ts";
-import { useRealms } from "../learner.ts";
-import { scriptName } from "../places.ts";
+import { useRealms } from "../script/learner.ts";
+import { scriptName } from "../script/places.ts";
 import { answerTo } from "./answer.ts";
 import type { Job, JudgeMessage } from "./jobs.ts";
 import { watchPulse } from "./pulse.ts";

@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
-import { bundle } from "../bundle.ts";
 import { findLab } from "../lab-folders.ts";
+import { bundle } from "../script/bundle.ts";
 import { Judge } from "./judge.ts";
 
 const folder = useTemporaryFolder();

@@ -2,8 +2,8 @@
 
 import type { ChildProcess } from "node:child_process";
 import { Child } from "../../base/child/child.ts";
-import type { Bundle, Mistake } from "../learner.ts";
-import { createPlaceFinder, stackFramesMax } from "../places.ts";
+import type { Bundle, Mistake } from "../script/learner.ts";
+import { createPlaceFinder, stackFramesMax } from "../script/places.ts";
 import type { AnswerTo, Job, JudgeMessage, WatchdogReport } from "./jobs.ts";
 import { startProcess } from "./processes.ts";
 import { hardening } from "./realm.ts";

@@ -4,8 +4,8 @@ import { type ChildProcess, type StdioOptions, spawn } from "node:child_process"
 import { copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
+import { bundle, ownModule } from "../../base/child/bundle.ts";
 import { forkModule, parentEnvironment } from "../../base/child/child.ts";
-import { bundle, ownModule } from "../../bench/agents/bundle.ts";
 import { confine, inside, type View } from "./confinement.ts";
 
 const stdio: StdioOptions = ["ignore", "ignore", "ignore", "pipe", "ipc"];

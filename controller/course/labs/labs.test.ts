@@ -3,14 +3,14 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, test } from "vitest";
-import { bundleOfLab } from "../bundle.ts";
-import { isExperiment } from "../experiment-bundle.ts";
 import { type Grade, grade, type LabFailure, trySeeds } from "../grade.ts";
 import { hintsFor } from "../hint.ts";
 import type { Lab } from "../lab.ts";
 import { readLabs } from "../lab-folders.ts";
 import { readProgram } from "../lab-programs.ts";
-import type { Bundle, Mistake } from "../learner.ts";
+import { bundleOfLab } from "../script/bundle.ts";
+import { isExperiment } from "../script/experiment-bundle.ts";
+import type { Bundle, Mistake } from "../script/learner.ts";
 import type { CheckName } from "./checks.ts";
 import { allChecks } from "./checks.ts";
 

@@ -3,7 +3,7 @@
 import { capitalized, count } from "../../base/words.ts";
 import type { Sentence } from "../check.ts";
 import { sourceOf } from "../judge/border.ts";
-import { errorText, functionOf, type Learner, LearnerMistake, stopOf, withFunctions } from "../learner.ts";
+import { errorText, functionOf, type Learner, LearnerMistake, stopOf, withFunctions } from "../script/learner.ts";
 import { lined, type Recording } from "../trace/recording.ts";
 import type { TracedTurn } from "../trace/trace.ts";
 import { type Reader, valueText } from "./results.ts";

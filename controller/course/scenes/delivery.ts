@@ -3,7 +3,7 @@
 import type { Json } from "../../../device/json.ts";
 import type { Body } from "../../../device/node/index.ts";
 import type { Moment } from "../../../sim/nodes/surprises.ts";
-import type { Learner } from "../learner.ts";
+import type { Learner } from "../script/learner.ts";
 
 /** The messages that a node has delivered. */
 export class Delivery {

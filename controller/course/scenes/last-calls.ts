@@ -3,7 +3,7 @@
 import { count } from "../../base/words.ts";
 import { type Failure, plainStory } from "../check.ts";
 import type { Step } from "../diagnosis/journal.ts";
-import type { Learner } from "../learner.ts";
+import type { Learner } from "../script/learner.ts";
 import type { Recording } from "../trace/recording.ts";
 import type { Stop } from "./caller.ts";
 import { recordingOf } from "./tracing.ts";

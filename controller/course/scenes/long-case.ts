@@ -7,7 +7,7 @@ import type { Json } from "../../../device/json.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import { count } from "../../base/words.ts";
 import { type Check, type Failure, plainStory } from "../check.ts";
-import type { Learner } from "../learner.ts";
+import type { Learner } from "../script/learner.ts";
 import { orStop, Stop } from "./caller.ts";
 import { findingOfStop, withReplay } from "./last-calls.ts";
 

@@ -2,8 +2,8 @@
 
 import type { Json } from "../../../device/json.ts";
 import { grouped, shortened } from "../../base/words.ts";
-import { copyFromLearner, LearnerMistake } from "../learner.ts";
-import { printed } from "../printed.ts";
+import { copyFromLearner, LearnerMistake } from "../script/learner.ts";
+import { printed } from "../script/printed.ts";
 
 /** Converts the result of the function `name`. Throws a `LearnerMistake` if it is malformed. */
 export type Reader<Result> = (result: unknown, name: string) => Result;

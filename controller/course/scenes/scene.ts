@@ -16,7 +16,7 @@ import { createRandom, type Random } from "../../../device/random.ts";
 import { type LogRow, picturedLogs } from "../../experiment/report/figure.ts";
 import type { Failure, Sentence } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
-import type { Learner } from "../learner.ts";
+import type { Learner } from "../script/learner.ts";
 import type { TracedMessage } from "../trace/trace.ts";
 import { orStop, Stop } from "./caller.ts";
 import { ClusterRecording, tracedOf } from "./raft-recordings.ts";

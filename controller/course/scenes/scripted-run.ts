@@ -5,7 +5,7 @@ import { hostOf } from "../../../sim/nodes/node-host.ts";
 import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { type Call, type Judge, problemOf } from "../../../sim/nodes/surprises.ts";
 import { beat } from "../judge/pulse.ts";
-import type { Learner } from "../learner.ts";
+import type { Learner } from "../script/learner.ts";
 import type { WorldRecording } from "../trace/world-recording.ts";
 import { type Finding, findingOf, yearMs } from "./long-case.ts";
 import { worldRecordingOf } from "./tracing.ts";

@@ -15,11 +15,11 @@ import {
 } from "../../../sim/nodes/surprises.ts";
 import { listed, ordinal } from "../../base/words.ts";
 import { type Check, type Failure, plainStory, type Sentence } from "../check.ts";
-import type { Learner } from "../learner.ts";
-import { lineOfMessage } from "../learners-program.ts";
 import { surpriseDrawing } from "../narration/surprise-drawing.ts";
 import { type Narrator, searchText, surpriseStory } from "../narration/surprise-story.ts";
 import { type ByHand, smallRules } from "../play/small-rules.ts";
+import type { Learner } from "../script/learner.ts";
+import { lineOfMessage } from "../script/learners-program.ts";
 import type { WorldRecordingSettings } from "../trace/world-recording.ts";
 import { smallestOf } from "./long-case.ts";
 import { cardOfView, worldRecordingOf } from "./tracing.ts";

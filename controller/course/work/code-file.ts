@@ -10,7 +10,7 @@ import { readTextFile } from "../../../device/board/text-file.ts";
 import { errorCode } from "../../../device/errors.ts";
 import { parseJson } from "../../../device/json.ts";
 import { replaceFile } from "../../base/whole-file.ts";
-import { codeBytesMax } from "../bundle.ts";
+import { codeBytesMax } from "../script/bundle.ts";
 import { onDisk, type Reason, reasons, type Version, versionsAfter, withVersion } from "./versions.ts";
 
 /** `serial` grows with each change by one author. */

@@ -4,7 +4,7 @@ import { signal } from "@preact/signals-core";
 import { messageOf } from "../../../device/errors.ts";
 import type { Grade, LabFailure } from "../../course/grade.ts";
 import type { CheckName } from "../../course/labs/checks.ts";
-import type { Bundle, Mistake } from "../../course/learner.ts";
+import type { Bundle, Mistake } from "../../course/script/learner.ts";
 import { gradeAfterTrials, LabSession, type Result } from "../../course/session.ts";
 import type { Trace } from "../../course/trace/trace.ts";
 import type { Reason } from "../../course/work/versions.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { allChecks } from "../../course/labs/checks.ts";
-import { loadLearner } from "../../course/learner.ts";
 import { traceOf } from "../../course/scenes/tracing.ts";
+import { loadLearner } from "../../course/script/learner.ts";
 import { answerOf, bundleOf, playAtRandom } from "./playing.fixture.ts";
 
 const seeds = (length: number) => Array.from({ length }, (_, at) => at + 1);

@@ -1,7 +1,7 @@
 /** Runs a learner's script in the worker from a blob. With `eval`, WebKit's stack traces would have no lines. */
 
 import type { Evaluate } from "../../course/judge/border.ts";
-import { scriptName } from "../../course/places.ts";
+import { scriptName } from "../../course/script/places.ts";
 
 declare function importScripts(url: string): void;
 

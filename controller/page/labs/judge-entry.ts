@@ -7,8 +7,8 @@ import { answerTo } from "../../course/judge/answer.ts";
 import type { Job } from "../../course/judge/jobs.ts";
 import { watchPulse } from "../../course/judge/pulse.ts";
 import { browserChecks } from "../../course/labs/browser-checks.ts";
-import { useRealms } from "../../course/learner.ts";
-import { stackFramesMax } from "../../course/places.ts";
+import { useRealms } from "../../course/script/learner.ts";
+import { stackFramesMax } from "../../course/script/places.ts";
 import { canLoadBlobs, evaluateAsBlob } from "./blob-scripts.ts";
 import type { FromJudge } from "./tab-judge.ts";
 

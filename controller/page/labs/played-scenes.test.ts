@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { allChecks } from "../../course/labs/checks.ts";
-import { loadLearner } from "../../course/learner.ts";
 import { traceOf, traceOfPlay } from "../../course/scenes/tracing.ts";
+import { loadLearner } from "../../course/script/learner.ts";
 import { answerOf, bundleOf, playAtRandom } from "./playing.fixture.ts";
 
 const checks = { 4: allChecks.campaign, 5: allChecks["complete-log"], 13: allChecks["old-terms"] };

@@ -4,7 +4,7 @@ import { signal } from "@preact/signals-core";
 import { messageOf } from "../../../device/errors.ts";
 import type { LabFailure } from "../../course/grade.ts";
 import type { CheckName } from "../../course/labs/checks.ts";
-import type { Bundle, Mistake } from "../../course/learner.ts";
+import type { Bundle, Mistake } from "../../course/script/learner.ts";
 import { type Action, branchOf, type Play } from "../../course/trace/play.ts";
 import type { Trace } from "../../course/trace/trace.ts";
 import { TabJudge } from "./tab-judge.ts";

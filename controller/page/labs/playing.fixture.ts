@@ -3,9 +3,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { createRandom } from "../../../device/random.ts";
 import type { Check } from "../../course/check.ts";
-import { type Bundle, loadLearner } from "../../course/learner.ts";
 import { applyPatch } from "../../course/patch.ts";
 import { Playground } from "../../course/play/playground.ts";
+import { type Bundle, loadLearner } from "../../course/script/learner.ts";
 import type { Action, Choices, Play } from "../../course/trace/play.ts";
 import type { Trace } from "../../course/trace/trace.ts";
 import { readTabLabs } from "../lab-files.ts";

@@ -1,6 +1,6 @@
 /** A learner's desk in the tab. The browser keeps the code between two visits. */
 
-import type { Bundle, Mistake } from "../../course/learner.ts";
+import type { Bundle, Mistake } from "../../course/script/learner.ts";
 import type { Desk, Progress } from "../../course/session.ts";
 import { onDisk, type Reason } from "../../course/work/versions.ts";
 import { keep, readKept, stateOfStep } from "../tab/progress.ts";

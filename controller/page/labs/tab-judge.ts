@@ -1,7 +1,7 @@
 /** The page's side of the worker that runs learners' code. */
 
 import type { AnswerTo, Job, JudgeMessage } from "../../course/judge/jobs.ts";
-import type { Mistake } from "../../course/learner.ts";
+import type { Mistake } from "../../course/script/learner.ts";
 import { interrupted, type Judge } from "../../course/session.ts";
 
 /** What the worker sends. It beats when it begins a job, and then between calls of the learner's code. */

@@ -1,6 +1,6 @@
 /** The interface of the script that contains the editor and the compiler. It is loaded separately from the page. */
 
-import type { Bundle, Mistake } from "../../course/learner.ts";
+import type { Bundle, Mistake } from "../../course/script/learner.ts";
 
 export type LabTools = {
   /** Compiles a file, preserving line numbers. */

@@ -8,7 +8,7 @@ import type { BenchKind } from "../../base/bench.ts";
 import type { TextFile } from "../../base/ready.ts";
 import type { Shell } from "../../base/shell.ts";
 import { absentPerson } from "../../bench/cutters/person.ts";
-import { portsFrom } from "../../bench/local/ports.ts";
+import { portsFrom } from "../../base/ports.ts";
 import { attendPanel } from "../../bench/panel/attend.ts";
 import { findOfferedBench, type OfferedBench } from "../../bench/panel/offer.ts";
 import type { PanelBench } from "../../bench/panel/panel-bench.ts";

@@ -9,7 +9,7 @@ import type { OpenedRun } from "../../page/film/opened.ts";
 import { readFreeExperiment, readSite, type Site } from "../../page/site.ts";
 import { isDrawnDifferently } from "../drawn-run.ts";
 import { openedRunOf } from "../opened-run.ts";
-import { openedTrialOf } from "../opened-trial.ts";
+import { openedTrialOf } from "../trial/opened-trial.ts";
 import { repeat } from "../repeat.ts";
 import { runFiles } from "../run-folder.ts";
 import { readFrom, readRunFolder, type StoredExperiment } from "../stored-run.ts";

@@ -11,7 +11,7 @@ import { type Controllable, carryOutRequest } from "../../bench/local/control.ts
 import { ControlServer, controlAddress } from "../../bench/local/control-server.ts";
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "../../bench/local/local-bench.ts";
 import { connectLocalBench } from "../../bench/local/open.ts";
-import { portsFrom } from "../../bench/local/ports.ts";
+import { portsFrom } from "../../base/ports.ts";
 import { removeUpFile, upFilePath, type WrittenUpFile, writeUpFile } from "../../bench/local/up-file.ts";
 import { offerBench } from "../../bench/panel/offer.ts";
 import { servedProtocols } from "../../bench/protocol-ports.ts";

@@ -20,7 +20,7 @@ import type { MachineStall } from "../../experiment/run-result.ts";
 import { drawnKinds } from "../faults/nemesis.ts";
 import { StartUps } from "../faults/start-ups.ts";
 import { watchMachine } from "../machine-watch.ts";
-import { sitecustomize } from "../python.ts";
+import { sitecustomize } from "../program/python.ts";
 import type { TrialJournal, TrialTools } from "../run-trial.ts";
 import { NodeFailure, type TrialSettings } from "../trial-types.ts";
 import type { LogLine, TrialResult } from "../workload/trial-result.ts";

@@ -1,9 +1,9 @@
 /** Bundles the code that boards run for a trial, each into one file for a plain `node FILE`. */
 
 import { messageOf } from "../../../device/errors.ts";
+import { bundle, bundleAgent, ownModule } from "../../base/child/bundle.ts";
 import { UserError } from "../../base/shell.ts";
-import { bundle, bundleAgent, ownModule } from "../../bench/agents/bundle.ts";
-import { servedBundle } from "../served-bundle.ts";
+import { servedBundle } from "../program/served-bundle.ts";
 import type { Shipment } from "./protocol.ts";
 
 /** The program of the agent that runs a node. */

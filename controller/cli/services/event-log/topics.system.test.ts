@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { lacks } from "../../../../test/parts.fixture.ts";
 import { startAdrift } from "../../../base/adrift-process.fixture.ts";
+import { reservePort } from "../../../base/ports.ts";
 import { createTestShell } from "../../../base/shell.fixture.ts";
-import { reservePort } from "../../../bench/local/ports.ts";
 import { readPortAddresses, readUpFile } from "../../../bench/local/up-file.ts";
 
 describe.skipIf(lacks("kcat"))("adrift topics on three boards with keys", () => {

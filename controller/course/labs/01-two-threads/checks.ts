@@ -6,8 +6,8 @@ import { count, grouped, listed, ordinal } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
 import type { Check, Failure, Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import type { Learner } from "../../learner.ts";
 import { type Finding, type LongCase, withLongCases } from "../../scenes/long-case.ts";
+import type { Learner } from "../../script/learner.ts";
 import { Process, RunningThread, type TakenStep, threadNames } from "./threads.ts";
 
 /** More steps than an addition needs. A thread that busy-waits for the other one uses them all up. */

@@ -2,8 +2,8 @@
 
 import { count } from "../../../base/words.ts";
 import { isSealed, seal } from "../../judge/border.ts";
-import { LearnerMistake } from "../../learner.ts";
 import { valueText } from "../../scenes/results.ts";
+import { LearnerMistake } from "../../script/learner.ts";
 import type { Memory, Step } from "../../types.ts";
 
 /** What the threads share, and what the processor can do with it. */

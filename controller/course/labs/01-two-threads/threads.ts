@@ -1,10 +1,10 @@
 /** Runs the learner's threads of lab 1, one step at a time. */
 
 import { isSealed } from "../../judge/border.ts";
-import { functionOf, type Learner, LearnerMistake } from "../../learner.ts";
 import { Caller, lineOfFunction, orStop, Stop } from "../../scenes/caller.ts";
 import { isIterable, valueText } from "../../scenes/results.ts";
 import { recordingOf } from "../../scenes/tracing.ts";
+import { functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import { lined, type Recording } from "../../trace/recording.ts";
 import type { Memory, Step, Thread } from "../../types.ts";
 import { Processor } from "./processor.ts";

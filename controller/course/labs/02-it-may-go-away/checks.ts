@@ -7,12 +7,12 @@ import type { SmallCase, SmallRun, SurpriseKind } from "../../../../sim/nodes/su
 import { count } from "../../../base/words.ts";
 import type { Check } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import { functionOf, type Learner } from "../../learner.ts";
-import { handlersFrom, learnersProgram } from "../../learners-program.ts";
 import type { Narrator } from "../../narration/surprise-story.ts";
 import { type LongCase, sizesUpTo, withLongCases } from "../../scenes/long-case.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
+import { functionOf, type Learner } from "../../script/learner.ts";
+import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
 
 const ids = ["phone", "shop"];
 const cable = cableBetween("phone", "shop");

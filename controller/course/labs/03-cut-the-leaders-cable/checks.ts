@@ -12,7 +12,7 @@ import { faultSentence, healSentence } from "../../../experiment/report/fault-wo
 import { drawLanes } from "../../../experiment/report/lanes.ts";
 import { type Check, type Failure, plainStory, type Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import type { Learner } from "../../learner.ts";
+import type { Learner } from "../../script/learner.ts";
 import { drawGaps, gapOf, waitOf } from "./gap.ts";
 import type { LearnersExperiment } from "./learners-experiment.ts";
 

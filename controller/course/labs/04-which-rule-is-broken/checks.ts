@@ -3,7 +3,6 @@
 import { type Rules, rules } from "../../../../device/raft/index.ts";
 import { count, grouped, listed } from "../../../base/words.ts";
 import { type Check, firstFailure } from "../../check.ts";
-import type { Learner } from "../../learner.ts";
 import type { Rules as PlayRules } from "../../play/rules.ts";
 import { requestTo } from "../../play/scene-moves.ts";
 import { replayOf, withResultsShown } from "../../play/scene-rules.ts";
@@ -11,6 +10,7 @@ import { Caller } from "../../scenes/caller.ts";
 import { findingOf, type LongCase, withLongCases } from "../../scenes/long-case.ts";
 import { readBoolean } from "../../scenes/results.ts";
 import { boardsOf, failureOfScene, failureOfSeed, play, RaftScene } from "../../scenes/scene.ts";
+import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
 import {
   completeLogElections,

@@ -7,7 +7,6 @@ import { count, grouped, listed } from "../../../base/words.ts";
 import { picturedLogs } from "../../../experiment/report/figure.ts";
 import { type Check, type Failure, firstFailure, plainStory } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import type { Learner } from "../../learner.ts";
 import type { Rules as PlayRules } from "../../play/rules.ts";
 import { requestTo } from "../../play/scene-moves.ts";
 import { replayOf, sceneRules, withResultsShown } from "../../play/scene-rules.ts";
@@ -23,6 +22,7 @@ import {
   startElection,
   termsOf,
 } from "../../scenes/scene.ts";
+import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
 
 /** An election in which some boards become candidates in the same term. */

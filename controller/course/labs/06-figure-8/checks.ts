@@ -3,10 +3,10 @@
 import { type Rules, rules } from "../../../../device/raft/index.ts";
 import { count, listed } from "../../../base/words.ts";
 import type { Check } from "../../check.ts";
-import { functionOf, type Learner, LearnerMistake } from "../../learner.ts";
 import { Caller } from "../../scenes/caller.ts";
 import { valueText } from "../../scenes/results.ts";
 import { failureOfScene, play, RaftScene } from "../../scenes/scene.ts";
+import { functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import type { Bench } from "../../types.ts";
 
 const faultsMax = 6;

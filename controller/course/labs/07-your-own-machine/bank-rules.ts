@@ -3,9 +3,9 @@
 import type { Body, Handlers, Node } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import { count } from "../../../base/words.ts";
-import type { Learner } from "../../learner.ts";
 import type { Rules } from "../../play/rules.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
+import type { Learner } from "../../script/learner.ts";
 import type { Move, Play } from "../../trace/play.ts";
 import { lined } from "../../trace/recording.ts";
 import { MessageIds } from "../../trace/tape.ts";

@@ -6,7 +6,6 @@ import { createRandom } from "../../../../device/random.ts";
 import { shortened } from "../../../base/words.ts";
 import { reread } from "../../judge/border.ts";
 import { beat } from "../../judge/pulse.ts";
-import type { Learner } from "../../learner.ts";
 import { Caller, type Instance } from "../../scenes/caller.ts";
 import {
   ignoreResult,
@@ -17,6 +16,7 @@ import {
   valueText,
   wrongResult,
 } from "../../scenes/results.ts";
+import type { Learner } from "../../script/learner.ts";
 
 /** A command: money that a person deposits or, if it is negative, withdraws. */
 export type Payment = { readonly account: string; readonly amount: number };

@@ -4,9 +4,9 @@ import { count, grouped, ordinal, shortened } from "../../../base/words.ts";
 import { type FigureEvent, pictured } from "../../../experiment/report/figure.ts";
 import type { Check, Failure, Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import type { Learner } from "../../learner.ts";
 import { problemOfRun } from "../../scenes/caller.ts";
 import { findingOf, type LongCase, sizesUpTo, withLongCases } from "../../scenes/long-case.ts";
+import type { Learner } from "../../script/learner.ts";
 import {
   accountsOf,
   Bank,

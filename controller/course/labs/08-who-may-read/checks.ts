@@ -6,10 +6,10 @@ import { count, grouped } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
 import { type Check, type Failure, firstFailure, plainStory } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import type { Learner } from "../../learner.ts";
 import { Caller, orStop, Stop } from "../../scenes/caller.ts";
 import { numberReader } from "../../scenes/results.ts";
 import { recordingOf } from "../../scenes/tracing.ts";
+import type { Learner } from "../../script/learner.ts";
 import { lined, type Recording } from "../../trace/recording.ts";
 
 /** A worst case: the leader's clock runs as slow as `drift` allows, and the other clocks run as fast as it allows. */

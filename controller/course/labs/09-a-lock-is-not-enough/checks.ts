@@ -5,14 +5,14 @@ import type { Random } from "../../../../device/random.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../../sim/nodes/surprises.ts";
 import { count } from "../../../base/words.ts";
 import type { Check } from "../../check.ts";
-import { functionOf, type Learner, LearnerMistake, withFunctions } from "../../learner.ts";
-import { learnersProgram } from "../../learners-program.ts";
 import type { Deed, Narrator } from "../../narration/surprise-story.ts";
 import type { Offer, PlayedRun } from "../../play/rules.ts";
 import { type LongCase, sizesUpTo, withLongCases } from "../../scenes/long-case.ts";
 import { wrongResult } from "../../scenes/results.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
+import { functionOf, type Learner, LearnerMistake, withFunctions } from "../../script/learner.ts";
+import { learnersProgram } from "../../script/learners-program.ts";
 import { lined } from "../../trace/recording.ts";
 import type { Store } from "../../types.ts";
 

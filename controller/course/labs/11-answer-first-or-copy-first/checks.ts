@@ -5,10 +5,10 @@ import { createRandom } from "../../../../device/random.ts";
 import { count, grouped, seconds } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
 import { type Check, type Failure, firstFailure, plainStory } from "../../check.ts";
-import type { Learner } from "../../learner.ts";
 import { Caller } from "../../scenes/caller.ts";
 import { readBoolean } from "../../scenes/results.ts";
 import { recordingOf } from "../../scenes/tracing.ts";
+import type { Learner } from "../../script/learner.ts";
 import { lined, type Recording, sidesWithout } from "../../trace/recording.ts";
 import {
   roundUs,

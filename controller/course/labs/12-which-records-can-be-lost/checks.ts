@@ -2,10 +2,10 @@
 
 import { type Pictured, pictured, picturedLogs } from "../../../experiment/report/figure.ts";
 import { type Check, type Failure, plainStory } from "../../check.ts";
-import { type Learner, LearnerMistake } from "../../learner.ts";
 import { Caller, orStop, Stop } from "../../scenes/caller.ts";
 import { valueText } from "../../scenes/results.ts";
 import { recordingOf } from "../../scenes/tracing.ts";
+import { type Learner, LearnerMistake } from "../../script/learner.ts";
 import { lined, type Recording } from "../../trace/recording.ts";
 import type { Trace } from "../../trace/trace.ts";
 import type { LogBench } from "../../types.ts";

@@ -5,13 +5,13 @@ import { rules } from "../../../../device/raft/index.ts";
 import { createRandom, type Random } from "../../../../device/random.ts";
 import { count } from "../../../base/words.ts";
 import { type Check, type Failure, firstFailure } from "../../check.ts";
-import type { Learner } from "../../learner.ts";
 import type { Rules as PlayRules } from "../../play/rules.ts";
 import { replayOf, sceneRules, withResultsShown } from "../../play/scene-rules.ts";
 import { Caller } from "../../scenes/caller.ts";
 import { type Finding, findingOf, withLongCases } from "../../scenes/long-case.ts";
 import { numberReader, readBoolean } from "../../scenes/results.ts";
 import { boardsOf, failureOfScene, type Logs, play } from "../../scenes/scene.ts";
+import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
 import { type CommitRules, PullScene } from "./pull-scene.ts";
 

@@ -7,14 +7,14 @@ import type { SmallCase } from "../../../../sim/nodes/surprises.ts";
 import { count, listed } from "../../../base/words.ts";
 import type { BroadcastPromise } from "../../../check/workloads/orders.ts";
 import type { Check } from "../../check.ts";
-import { functionOf, type Learner } from "../../learner.ts";
-import { handlersFrom, learnersProgram, withHidden } from "../../learners-program.ts";
 import { broadcastOffers } from "../../play/small-rules.ts";
 import { Delivery, placeOfDelivery } from "../../scenes/delivery.ts";
 import { type LongCase, sizesUpTo, withFirstSeeds, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
+import { functionOf, type Learner } from "../../script/learner.ts";
+import { handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
 import { broadcastCase, broadcastJudge } from "./broadcast-cases.ts";
 import { broadcastNarrator } from "./broadcast-narrator.ts";
 

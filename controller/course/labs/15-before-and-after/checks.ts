@@ -8,8 +8,6 @@ import { count, ordinal } from "../../../base/words.ts";
 import { type EventsFigure, type FigureEvent, pictured } from "../../../experiment/report/figure.ts";
 import { type Check, type Failure, plainStory, type Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import { functionOf, type Learner, withFunctions } from "../../learner.ts";
-import { learnersProgram } from "../../learners-program.ts";
 import { askToSend, type Exchange, movesOf } from "../../play/exchanges.ts";
 import { broadcastOffers } from "../../play/small-rules.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
@@ -25,6 +23,8 @@ import {
 import { boardsOf } from "../../scenes/scene.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
+import { functionOf, type Learner, withFunctions } from "../../script/learner.ts";
+import { learnersProgram } from "../../script/learners-program.ts";
 import type { Letter } from "../../types.ts";
 import { broadcastCase, broadcastJudge } from "../14-tell-everybody/broadcast-cases.ts";
 import { broadcastNarrator } from "../14-tell-everybody/broadcast-narrator.ts";

@@ -2,10 +2,10 @@
 
 import type { Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
-import type { Learner } from "../../learner.ts";
 import { sendOffers } from "../../play/exchanges.ts";
 import type { Rules } from "../../play/rules.ts";
 import { boardsOf } from "../../scenes/scene.ts";
+import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
 import { lined } from "../../trace/recording.ts";
 import type { StampedEvent } from "./clock-runs.ts";

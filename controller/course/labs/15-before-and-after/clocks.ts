@@ -3,9 +3,9 @@
 import { isBefore, type Vector } from "../../../../device/algorithms/clock/index.ts";
 import type { Json } from "../../../../device/json.ts";
 import { createRandom } from "../../../../device/random.ts";
-import type { Learner } from "../../learner.ts";
 import { Caller, type Instance } from "../../scenes/caller.ts";
 import { type Reader, readJson, wrongResult } from "../../scenes/results.ts";
+import type { Learner } from "../../script/learner.ts";
 import { type CausalEvent, type ClockPromise, checkClocks, type StampedEvent } from "./clock-runs.ts";
 
 /** The clock of n2 is 2 s slow. One second passes between two messages. */

@@ -8,8 +8,6 @@ import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import type { Call, ClientRequest, SmallCase, SmallRun } from "../../../../sim/nodes/surprises.ts";
 import { count, listed } from "../../../base/words.ts";
 import type { Check } from "../../check.ts";
-import { functionOf, type Learner, LearnerMistake, withFunctions } from "../../learner.ts";
-import { learnersProgram, withLine } from "../../learners-program.ts";
 import type { Offer, PlayedRun } from "../../play/rules.ts";
 import { unusedText } from "../../play/small-rules.ts";
 import {
@@ -21,6 +19,8 @@ import {
 } from "../../scenes/long-case.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { type SearchedCase, surpriseCheck } from "../../scenes/surprise-check.ts";
+import { functionOf, type Learner, LearnerMistake, withFunctions } from "../../script/learner.ts";
+import { learnersProgram, withLine } from "../../script/learners-program.ts";
 import { excerptOf, lined } from "../../trace/recording.ts";
 import type { Copies, Copy, Register } from "../../types.ts";
 import { type RegisterPromise, readValue, registerCase, registerJudge } from "./register-cases.ts";

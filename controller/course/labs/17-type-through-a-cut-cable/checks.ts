@@ -6,7 +6,6 @@ import { count, ordinal } from "../../../base/words.ts";
 import { pictured } from "../../../experiment/report/figure.ts";
 import type { Check, Failure } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import type { Learner } from "../../learner.ts";
 import {
   type Finding,
   findingOf,
@@ -19,6 +18,7 @@ import {
   yearMs,
 } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
+import type { Learner } from "../../script/learner.ts";
 import { mergeRules, usualMerge } from "./merge-rules.ts";
 import {
   type Action,

@@ -2,11 +2,11 @@
 
 import type { Body, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
-import type { Learner } from "../../learner.ts";
 import { askToSend, movesOf, sendOffers } from "../../play/exchanges.ts";
 import type { Offer, PlayedRun, Rules } from "../../play/rules.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
 import { boardsOf } from "../../scenes/scene.ts";
+import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
 import { lined } from "../../trace/recording.ts";
 import * as copies from "./merge-run.ts";

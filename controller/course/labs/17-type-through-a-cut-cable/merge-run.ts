@@ -7,11 +7,11 @@ import { shortened } from "../../../base/words.ts";
 import type { EventsFigure, FigureEvent } from "../../../experiment/report/figure.ts";
 import type { Failure, Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import { copyFromLearner, type Learner } from "../../learner.ts";
 import { askToSend, type Exchange, movesOf } from "../../play/exchanges.ts";
 import { Caller, orStop, problemOfRun, Stop } from "../../scenes/caller.ts";
 import { ignoreResult, numberReader, type Reader, readItems, readJson, wrongResult } from "../../scenes/results.ts";
 import { boardsOf } from "../../scenes/scene.ts";
+import { copyFromLearner, type Learner } from "../../script/learner.ts";
 import type { Counter, List, Mergeable } from "../../types.ts";
 
 /** A person calls a method at a node, or `merge` with the name of the node whose copy arrives. */

@@ -16,8 +16,6 @@ import { count } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
 import { type Check, type Failure, plainStory } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import { functionOf, type Learner, withFunctions } from "../../learner.ts";
-import { learnersProgram } from "../../learners-program.ts";
 import type { Rules } from "../../play/rules.ts";
 import { Delivery } from "../../scenes/delivery.ts";
 import {
@@ -29,6 +27,8 @@ import {
   withUnusualTexts,
 } from "../../scenes/long-case.ts";
 import { cardOfView, worldRecordingOf } from "../../scenes/tracing.ts";
+import { functionOf, type Learner, withFunctions } from "../../script/learner.ts";
+import { learnersProgram } from "../../script/learners-program.ts";
 import type { Play } from "../../trace/play.ts";
 import type { Looks } from "../../trace/world-recording.ts";
 import type { Note, Teller } from "../../types.ts";

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { bundleOfLab } from "../../bundle.ts";
 import { grade } from "../../grade.ts";
 import { findLab } from "../../lab-folders.ts";
 import { readProgram } from "../../lab-programs.ts";
-import { gradeText } from "../../lab-text.ts";
-import { loadLearner } from "../../learner.ts";
+import { bundleOfLab } from "../../script/bundle.ts";
+import { loadLearner } from "../../script/learner.ts";
+import { gradeText } from "../../terminal/lab-text.ts";
 import { allChecks, type CheckName } from "../checks.ts";
 
 const lab = findLab("19");

@@ -20,10 +20,10 @@ import { type StageName, stageNames } from "../../../tester/workload/stages/name
 import type { StageCase } from "../../../tester/workload/stages/schedule.ts";
 import type { Check, Failure, Outcome } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import { functionOf, type Learner, LearnerMistake } from "../../learner.ts";
-import { handlersFrom, learnersProgram } from "../../learners-program.ts";
-import { blameCallerOf } from "../../places.ts";
 import { ifTraced, linesOf } from "../../scenes/tracing.ts";
+import { functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
+import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
+import { blameCallerOf } from "../../script/places.ts";
 import { raftRecording, raftRules } from "./raft-rules.ts";
 
 /** With its margin, the picture fits into a narrow terminal. */

@@ -8,7 +8,7 @@ import { simulateAndConclude } from "../../../experiment/analysis/whole-run.ts";
 import { drawLanes } from "../../../experiment/report/lanes.ts";
 import { type Check, type Outcome, plainStory } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import type { Learner } from "../../learner.ts";
+import type { Learner } from "../../script/learner.ts";
 import type { RealRun, ServerExperiment } from "./real-servers.ts";
 
 /** With its margin, the picture fits into 80 columns. */

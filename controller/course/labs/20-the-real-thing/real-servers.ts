@@ -2,13 +2,13 @@
 
 import { YamlDocument } from "../../../../device/spelling/yaml-document.ts";
 import { type Bench, parseBench } from "../../../../hardware/bench.ts";
-import { withPython3 } from "../../../base/python-names.ts";
+import { withPython3 } from "../../../base/child/python-names.ts";
 import type { VerdictName } from "../../../check/check.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import { problems } from "../../../experiment/feasibility/problems.ts";
 import type { Experiment, Target } from "../../../experiment/model.ts";
 import { parseProgramExperiment } from "../../../experiment/programs/program-experiment.ts";
-import type { Mistake } from "../../learner.ts";
+import type { Mistake } from "../../script/learner.ts";
 
 /** The name of the file with a list of `RealRun`, next to the experiment. */
 export const realRunsFile = "real-runs.json";

@@ -3,9 +3,9 @@
 import type { Json } from "../../../../device/json.ts";
 import type { Body, Node, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
-import { functionOf, type Learner } from "../../learner.ts";
-import { handlersFrom, learnersProgram } from "../../learners-program.ts";
 import type { Rules } from "../../play/rules.ts";
+import { functionOf, type Learner } from "../../script/learner.ts";
+import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
 import { excerptOf, lined } from "../../trace/recording.ts";
 import type { TracedMachine } from "../../trace/trace.ts";
 

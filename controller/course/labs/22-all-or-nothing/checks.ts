@@ -3,9 +3,9 @@
 import { createRandom, type Random } from "../../../../device/random.ts";
 import { count } from "../../../base/words.ts";
 import { type Check, type Failure, firstFailure } from "../../check.ts";
-import type { Learner } from "../../learner.ts";
 import { neededOf } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
+import type { Learner } from "../../script/learner.ts";
 import { transferRules } from "./transfer-nodes.ts";
 import { type TransferPlan as Plan, playTransfer, type TransferStep as Step } from "./transfer-run.ts";
 

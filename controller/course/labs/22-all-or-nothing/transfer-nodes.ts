@@ -3,9 +3,9 @@
 import type { Json } from "../../../../device/json.ts";
 import type { Handlers, Node, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
-import { copyFromLearner, functionOf, type Learner, LearnerMistake } from "../../learner.ts";
-import { handlersFrom, learnersProgram, withHidden } from "../../learners-program.ts";
 import type { Rules } from "../../play/rules.ts";
+import { copyFromLearner, functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
+import { handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
 import type { Play } from "../../trace/play.ts";
 import { lined } from "../../trace/recording.ts";
 import type { Looks } from "../../trace/world-recording.ts";

@@ -5,9 +5,9 @@ import { type Flight, NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { listed } from "../../../base/words.ts";
 import type { Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import { type Learner, stopText } from "../../learner.ts";
 import type { Finding } from "../../scenes/long-case.ts";
 import { worldRecordingOf } from "../../scenes/tracing.ts";
+import { type Learner, stopText } from "../../script/learner.ts";
 import * as nodes from "./transfer-nodes.ts";
 
 export type TransferStep =

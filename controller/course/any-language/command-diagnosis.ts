@@ -1,0 +1,123 @@
+/** Adds to the failure of a program in any language what its stage cannot see: prints, source lines, and causes. */
+
+import { sep } from "node:path";
+import { pathToFileURL } from "node:url";
+import { shortened } from "../../base/words.ts";
+import type { Failure } from "../../course/check.ts";
+import { chainTo, type Link, roundOf, sentenceOf } from "../../course/diagnosis/causes.ts";
+import { causesMax, type Diagnosis, withoutAdvice } from "../../course/diagnosis/diagnose.ts";
+import { printsMax } from "../../course/diagnosis/journal.ts";
+import { withNullCommandHint } from "../../course/labs/19-your-own-raft/checks.ts";
+import type { Transcript } from "../../tester/transcript.ts";
+import type { StageCase } from "../../tester/workload/stages/schedule.ts";
+import type { ProgramFailure, TrialResult } from "../../tester/workload/trial-result.ts";
+import type { Mistake } from "../script/learner.ts";
+import { type CommandStep, historyOf } from "./command-steps.ts";
+import { readTraceback } from "./traceback.ts";
+
+/** A lab folder at `path`, which a confined program sees as `folder`. */
+export type LabPaths = { readonly path: string; readonly folder: string };
+
+/** Why a node has stopped. `printed` has the lines of its last step, without a traceback. */
+type Stop = { readonly problem: string; readonly place: string | null; readonly printed: readonly string[] };
+
+const callersMax = 2;
+const lineLengthMax = 1_000;
+
+/** Explains the failure of a run. Never changes the verdict. */
+export function diagnoseRun(failure: Failure, result: TrialResult, transcript: Transcript, paths: LabPaths): Diagnosis {
+  const { steps, stop } = historyOf(transcript, result);
+  if (stop === null || result.failure === null) {
+    const explained = failure.isStorm === true ? withRound(failure, steps) : withUnhandled(failure, steps);
+    return { ...explained, ...printsOf(steps, transcript.droppedPrints) };
+  }
+  const { problem, place, printed } = readStop(stop.node, result.failure.message, stop.printed, paths);
+  const story = [...failure.story, { text: `${stop.node} ${stop.describe()}, and stops.`, place }];
+  return {
+    ...withCauses(
+      { ...withoutAdvice(failure), problem, place, story },
+      "What led to the last step",
+      chainTo(steps, stop, causesMax),
+    ),
+    ...printsOf(steps.with(steps.indexOf(stop), { ...stop, printed: [...printed] }), transcript.droppedPrints),
+  };
+}
+
+/** Explains a first node that did not get through its start. It is a `Mistake` unless the learner's code is known to have run. */
+export function diagnoseStart(
+  { message, lastErrors }: ProgramFailure,
+  again: StageCase,
+  paths: LabPaths,
+): Diagnosis | Mistake {
+  const node = "n0";
+  const { problem, place, printed } = readStop(node, message, lastErrors, paths);
+  const hasRun =
+    place === null ? message.includes("does not finish") : !/(?:Syntax|Indentation|Tab)Error/.test(problem);
+  if (!hasRun)
+    return { problem: message, place, ...(lastErrors.length > 0 && { output: withRelativePaths(lastErrors, paths) }) };
+  return {
+    problem,
+    place,
+    found: "at the start of the first node",
+    picture: [],
+    story: [{ text: `${node} starts, and stops.`, place }],
+    again,
+    prints: printed.map((text) => ({ node, step: "starts", stepNumber: 1, text })),
+    earlierPrints: 0,
+  };
+}
+
+function readStop(node: string, message: string, errorLines: readonly string[], paths: LabPaths): Stop {
+  const lines = withRelativePaths(errorLines, paths);
+  const traceback = message.startsWith(`${node} ended by itself`) ? readTraceback(lines, paths.path) : null;
+  if (traceback === null) return { problem: message.replace(/ Its last output.*/, ""), place: null, printed: lines };
+  const [place = null, ...callers] = new Set(traceback.places);
+  const calls = callers.length === 0 ? "" : ` (called from ${callers.slice(0, callersMax).join(", from ")})`;
+  const problem = `${node} stopped with an error: ${shortened(traceback.error, lineLengthMax)}${calls}`;
+  return { problem: withNullCommandHint(problem, lines.join("\n")), place, printed: lines.slice(0, -traceback.length) };
+}
+
+function withRound(failure: Failure, steps: readonly CommandStep[]): Failure {
+  const round = roundOf(steps);
+  const kind = round.some(({ step }) => step.timer !== null) ? "timers" : "messages";
+  const problem = `This is a storm of ${kind}. ${failure.problem}`;
+  return withCauses({ ...withoutAdvice(failure), problem }, "One round of what repeats", round);
+}
+
+/** A process may ignore a message on purpose, so `adrift.py` only warns of a missing handler. */
+function withUnhandled(failure: Failure, steps: readonly CommandStep[]): Failure {
+  for (const step of steps) {
+    const warning = step.printed.find((line) => line.startsWith(`${step.node} has no handler for `));
+    if (warning === undefined) continue;
+    const causes = {
+      title: "A message was ignored",
+      steps: [{ text: `${step.node} ${step.describe()}.`, place: null }],
+    };
+    return { ...failure, problem: `${failure.problem} ${warning}`, causes };
+  }
+  return failure;
+}
+
+/** The causes begin at the last timer, whose origin is unknown. */
+function withCauses(failure: Failure, title: string, links: readonly Link[]): Failure {
+  const steps = links
+    .slice(links.findLastIndex(({ step }) => step.timer !== null) + 1)
+    .map(({ origin }) => sentenceOf(origin));
+  return steps.length === 0 ? failure : { ...failure, causes: { title, steps } };
+}
+
+/** The last lines that these steps have printed. */
+export function printsOf(steps: readonly CommandStep[], dropped: number): Pick<Diagnosis, "prints" | "earlierPrints"> {
+  const all = steps.flatMap((step) => step.printed.map((line) => ({ step, line })));
+  const prints = all.slice(-printsMax).map(({ step, line }) => ({
+    node: step.node,
+    step: step.describe(),
+    stepNumber: step.number,
+    text: shortened(line, lineLengthMax),
+  }));
+  return { prints, earlierPrints: dropped + all.length - prints.length };
+}
+
+function withRelativePaths(lines: readonly string[], { folder }: LabPaths): readonly string[] {
+  return lines.map((line) => line.replaceAll(`${pathToFileURL(folder)}/`, "").replaceAll(folder + sep, ""));
+}

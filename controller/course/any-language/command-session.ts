@@ -1,0 +1,177 @@
+/** Labs 19 and 23 for a program in any language: runs their stages as `adrift test --stage` does. */
+
+import { z } from "zod";
+import { type Shell, UserError } from "../../base/shell.ts";
+import type { LabFailure } from "../../course/grade.ts";
+import { type Hint, hintsFor } from "../../course/hint.ts";
+import type { Lab } from "../../course/lab.ts";
+import { stageOf, stageOutcome } from "../../course/labs/19-your-own-raft/checks.ts";
+import { violationIn } from "../../course/labs/19-your-own-raft/raft-rules.ts";
+import type { CheckName } from "../../course/labs/checks.ts";
+import {
+  type Follower,
+  failureIn,
+  gradeStages,
+  progressAfter,
+  type Result,
+  type Session,
+} from "../../course/session.ts";
+import type { RecordedRun } from "../../course/terminal-run.ts";
+import type { Workspace } from "../../course/workspace.ts";
+import { findCommand } from "../../tester/program/find-program.ts";
+import type { ProgramCommand } from "../../tester/program-process.ts";
+import type { ReportedTrial } from "../../tester/report/trial-figures.ts";
+import { failureOf, stageSettings } from "../../tester/stages/in-process.ts";
+import type { StagePlan } from "../../tester/stages/stage-runs.ts";
+import { Transcript } from "../../tester/transcript.ts";
+import { runTrials } from "../../tester/trials.ts";
+import { stageNames } from "../../tester/workload/stages/names.ts";
+import type { Mistake } from "../script/learner.ts";
+import { diagnoseRun, diagnoseStart, type LabPaths } from "./command-diagnosis.ts";
+import { CommandRecording, traceOfStart } from "./command-recording.ts";
+import { historyOf } from "./command-steps.ts";
+
+/** A learner's program, and its folder. */
+export type LabCommand = LabPaths & { readonly command: ProgramCommand };
+
+/** The cases of a stage. Default: its own schedules. */
+type Cases = Pick<StagePlan, "firstSeed" | "runs" | "earlier" | "createWitness"> &
+  Partial<Pick<StagePlan, "nodes" | "schedule">>;
+
+const caseSchema = z.object({
+  stage: z.enum(stageNames),
+  seed: z.int(),
+  nodeCount: z.int().positive(),
+  schedule: z.string(),
+});
+
+/** The session of a learner whose program is a command. */
+export class CommandSession implements Session {
+  readonly #lab: Lab;
+  readonly #workspace: Workspace;
+  readonly #words: readonly string[];
+  readonly answerQuestion: Session["answerQuestion"];
+
+  /** @param example The session that runs the lab's own programs. */
+  constructor(lab: Lab, workspace: Workspace, words: readonly string[], example: Session) {
+    this.#lab = lab;
+    this.#workspace = workspace;
+    this.#words = words;
+    this.answerQuestion = () => example.answerQuestion();
+  }
+
+  async grade(follower: Follower): Promise<Result> {
+    const { earlier } = this.#workspace.progress;
+    const gradeOne = (check: CheckName) => this.#gradeStage(check, follower);
+    const result = await gradeStages(this.#lab, earlier, gradeOne, follower);
+    if ("results" in result) this.#workspace.progress = progressAfter(result.failure);
+    return result;
+  }
+
+  hintsFor(failure: LabFailure): readonly Hint[] {
+    return hintsFor(this.#lab, failure, "");
+  }
+
+  async #gradeStage(check: CheckName, follower: Follower): Promise<Result> {
+    const folder = this.#workspace.path;
+    const stored = caseSchema.safeParse(this.#workspace.progress.earlier?.again).data;
+    const cases = { firstSeed: 1, runs: 1, earlier: stored?.stage === stageOf(check) ? stored : undefined };
+    try {
+      const command = findCommand(undefined, this.#words, folder);
+      return (await gradeCommand({ command, folder, path: folder }, check, cases, follower)).result;
+    } catch (error) {
+      if (!(error instanceof UserError)) throw error;
+      return { problem: `${error.message}\n\nThe command runs in ${folder}.`, place: null };
+    }
+  }
+}
+
+/** Shows no progress, and cancels at Ctrl-C. */
+export function silentFollower(shell: Shell): Follower {
+  const interruption = shell.noteInterruption();
+  return { onProgress: () => undefined, isCancelled: () => interruption.isRequested };
+}
+
+/** Runs one stage. A program that cannot be loaded, or whose runs cannot be repeated, is a `Mistake`. */
+export async function gradeCommand(
+  { command, ...paths }: LabCommand,
+  check: CheckName,
+  cases: Cases,
+  follower: Follower,
+): Promise<{ readonly result: Result; readonly trial: ReportedTrial; readonly transcript: Transcript }> {
+  const { firstSeed, runs, earlier } = cases;
+  const stage = stageOf(check);
+  const calmCase = { stage, seed: firstSeed, nodeCount: 3, schedule: "none" };
+  const settings = stageSettings(calmCase, false);
+  let transcript = new Transcript();
+  const onTranscript = (last: Transcript) => {
+    transcript = last;
+  };
+  const plan = {
+    firstSeed,
+    runs,
+    settings,
+    demands: { ...settings, availability: null },
+    program: { kind: "command", command },
+    isReal: false,
+    stage: { name: stage, nodes: undefined, schedule: undefined, ...cases, onTranscript },
+  } as const;
+  const trial = await runTrials(plan, {
+    onRun: (run, of) => follower.onProgress(`${stage}, run ${run} of ${of}`),
+    onProgress: () => undefined,
+    isInterrupted: () => follower.isCancelled(),
+  });
+  const { failure, stage: record } = trial.result;
+  if (failure === null || record !== undefined)
+    return { trial, transcript, result: resultOf(check, trial, transcript, paths) };
+  const start = diagnoseStart(failure, earlier ?? calmCase, paths);
+  if (!("again" in start)) return { trial, transcript, result: start };
+  const results = [{ check, isPassed: false, summary: start.found }];
+  return { trial, transcript, result: { results, failure: { ...start, check } } };
+}
+
+/** Repeats the run of a failure, and records it. In real time, it may fail in another way, or not at all. */
+export async function recordCommand(command: LabCommand, shown: LabFailure, follower: Follower): Promise<RecordedRun> {
+  const { seed, nodeCount, schedule } = caseSchema.parse(shown.again);
+  const nodes = Array.from({ length: nodeCount }, (_, at) => `n${at}`);
+  let recording: CommandRecording | undefined;
+  const createWitness: Cases["createWitness"] = (isRealTime, repeated) => {
+    recording = new CommandRecording(nodes, isRealTime);
+    if (repeated !== undefined) recording.violation = violationIn({ ...repeated.judged, result: repeated.result });
+    return recording;
+  };
+  const cases = { firstSeed: seed, runs: 1, nodes, schedule, createWitness };
+  const { result, trial, transcript } = await gradeCommand(command, shown.check, cases, follower);
+  const failure = failureIn(result);
+  if (failure === null || trial.difference !== null) return { failure: shown, trace: null };
+  if (recording === undefined) return { failure, trace: traceOfStart(failure) };
+  recording.violation ??= violationIn({ ...trial.judged, result: trial.result });
+  const trace = recording.endWith(failure, historyOf(transcript, trial.result));
+  return { failure, trace: { ...trace, processes: trial.realTime === null ? "virtual time" : "real time" } };
+}
+
+function resultOf(check: CheckName, trial: ReportedTrial, transcript: Transcript, paths: LabPaths): Result {
+  const { result, judged, runs, realTime, difference } = trial;
+  if (difference !== null && result.failure === null) return unrepeatable(difference);
+  const stageCase = result.stage?.stageCase;
+  const found = stageCase === undefined ? null : failureOf({ stageCase, result, judged });
+  if (found === null && judged.verdict !== "valid") {
+    const reason = judged.promises.find(({ verdict }) => verdict !== "valid")?.reason ?? "";
+    return { problem: `The stage has no verdict. ${reason}`, place: null };
+  }
+  const { summary, failure } = stageOutcome(runs, found);
+  const results = [
+    { check, isPassed: failure === null, summary: realTime === null ? summary : `${summary}, in real time` },
+  ];
+  return { results, failure: failure && { ...diagnoseRun(failure, result, transcript, paths), check } };
+}
+
+function unrepeatable({ first, second }: NonNullable<ReportedTrial["difference"]>): Mistake {
+  return {
+    problem:
+      "Two runs with the same seed differ, so a failure could not be repeated. Does the program use a clock, randomness " +
+      "of its own, a thread, or the order of a map? These are the first events that differ:",
+    place: null,
+    output: [first, second].map((event) => event ?? "(the run has ended)"),
+  };
+}

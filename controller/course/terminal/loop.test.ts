@@ -1,0 +1,83 @@
+import { appendFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { temporaryFolder } from "../../../test/folders.fixture.ts";
+import { terminal } from "../../base/terminal.ts";
+import type { CheckName } from "../labs/checks.ts";
+import type { Judge, Result } from "../session.ts";
+import { startLoop } from "./loop.fixture.ts";
+
+/** Lab 19 after a session that ended at its second stage. The test gives the verdict of each check. */
+function restartAtSecondStage() {
+  const jobs = new Map<CheckName, (result: Result) => void>();
+  const judge = {
+    ask: ({ checks: [check] }: { checks: [CheckName] }) => new Promise((resolve) => jobs.set(check, resolve)),
+    interrupt() {
+      for (const resolve of jobs.values()) resolve({ problem: "The process crashed.", place: null });
+      jobs.clear();
+    },
+  };
+  const { workspace, loop, press, text } = startLoop("19", temporaryFolder(), judge as Judge);
+  workspace.progress = { isPassed: false, earlier: { check: "raft-replicate", again: null } };
+  onTestFinished(async () => {
+    press("q");
+    await loop;
+  });
+  const answer = async (check: CheckName, problem?: string) => {
+    await expect.poll(() => [...jobs.keys()]).toEqual([check]);
+    const failure = problem ? { check, problem, found: "", picture: [], story: [], prints: [], again: null } : null;
+    jobs.get(check)?.({ results: [{ check, isPassed: failure === null, summary: "" }], failure });
+    jobs.delete(check);
+  };
+  const shows = (pattern: RegExp) => expect.poll(() => text().split(terminal.clearScreen).at(-1)).toMatch(pattern);
+  return { workspace, press, answer, shows };
+}
+
+test("given a stage that still fails, then its failure and hints come first, and the earlier ticks follow", async () => {
+  const { press, answer, shows } = restartAtSecondStage();
+  await answer("raft-replicate", "A write is lost.");
+  await shows(/A write is lost.*· elect.*still running/s);
+  press("h");
+  await shows(/Hint 1/);
+  await answer("raft-elect");
+  await shows(/A write is lost.*✓ elect {2}✗ replicate(?!.*still running).*Hint 1/s);
+});
+
+test("given a failure, then the key that it names opens its run", async () => {
+  const { press, answer, shows } = restartAtSecondStage();
+  await answer("raft-replicate", "A write is lost.");
+  await shows(/Press p to step through this run/);
+  press("p");
+  await shows(/The run is at the page of raft-replicate/);
+});
+
+test.each(["A write is lost.", undefined])(
+  "given a change that breaks an earlier stage, then the result ends at that stage (later failure: %s)",
+  async (problem) => {
+    const { workspace, answer, shows } = restartAtSecondStage();
+    await answer("raft-replicate", problem);
+    await answer("raft-elect", "There is no leader.");
+    await shows(/There is no leader.*✗ elect {2}· replicate/s);
+    expect(workspace.progress.earlier?.check).toBe("raft-elect");
+  },
+);
+
+test("given a save while the earlier stages run, then the new code does not wait for them", async () => {
+  const { workspace, answer, shows } = restartAtSecondStage();
+  await answer("raft-replicate", "A write is lost.");
+  await shows(/A write is lost/);
+  appendFileSync(join(workspace.path, "raft.ts"), "\n");
+  await answer("raft-replicate", "A read is stale.");
+  await shows(/A read is stale/);
+});
+
+test("given the last hint, then the code of this step is shown on request, and the learner's file stays", async () => {
+  const failure = { check: "best-effort", problem: "", found: "", picture: [], story: [], prints: [], again: null };
+  const judge = { ask: () => Promise.resolve({ results: [], failure }), interrupt: () => undefined };
+  const { workspace, loop, press, text } = startLoop("14", temporaryFolder(), judge as Judge);
+  await expect.poll(text).toContain("h: a hint");
+  for (const key of "ahhhaq") press(key);
+  await loop;
+  expect(text()).toMatch(/Hint 2.*Model answer: best effort.*\n\+ +node\.send\(/s);
+  expect(workspace.source).toBe(workspace.start);
+});

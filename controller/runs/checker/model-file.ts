@@ -1,0 +1,58 @@
+/** `--model FILE`: runs a user's model, and reports its faults. */
+
+import { basename } from "node:path";
+import { createContext, Script } from "node:vm";
+import { stackOf } from "../../../device/errors.ts";
+import { objectOr } from "../../../device/json.ts";
+import { UserError } from "../../base/shell.ts";
+import { type AnyVerdict, judgeAny } from "../../check/any-verdict.ts";
+import type { AnyHistory } from "../../check/history/formats.ts";
+import { type CheckClock, checkLimits } from "../../check/linearizability/budget.ts";
+import { requireModel } from "../../check/own-model/guarded-model.ts";
+import { ModelError } from "../../check/own-model/model.ts";
+import { loadDefaultExport } from "../../tester/program/load-program.ts";
+import type { Job } from "./checker.ts";
+
+/** Time beside the search, for the largest history on a busy machine. */
+const graceMs = 60_000;
+const timerMsMax = 2 ** 31 - 1;
+
+/** Only a script can have a timeout. A test runs this one for each request. */
+const script = new Script("run()");
+const context = createContext();
+
+/** Returns the function that judges a history by the default export of a file. Both throw UserError if the model is at fault. */
+export async function loadModelFile(
+  path: string,
+  { name: historyName, question }: Job,
+  nowMs: CheckClock,
+): Promise<(read: AnyHistory) => AnyVerdict> {
+  const name = basename(path);
+  const model = await loadDefaultExport(path, name);
+  return (read) =>
+    runModel(name, checkTimeoutMs(question.timeLimitMs), () => {
+      requireModel(model);
+      return judgeAny(read, historyName, question, nowMs, model);
+    });
+}
+
+/** When a check with this time limit counts as endless. Equal times may need a second search. */
+export function checkTimeoutMs(timeLimitMs = checkLimits.durationMsMax): number {
+  return Math.min(2 * timeLimitMs + graceMs, timerMsMax);
+}
+
+/** Runs code of the model file `name`. @throws UserError for a `ModelError`, and after the timeout */
+export function runModel<Result>(name: string, timeoutMs: number, run: () => Result, task = "the check"): Result {
+  context["run"] = run;
+  try {
+    return script.runInContext(context, { timeout: timeoutMs, displayErrors: false });
+  } catch (error) {
+    // This error belongs to the other context, so it is no instance of `Error`.
+    if (objectOr(error)["code"] === "ERR_SCRIPT_EXECUTION_TIMEOUT") {
+      throw new UserError(`${name}: ${task} has run far past its time limit. Is there an endless loop in the model?`);
+    }
+    if (!(error instanceof ModelError)) throw error;
+    const line = stackOf(error.cause).split(`${name}:`)[1]?.match(/^\d+/)?.[0];
+    throw new UserError(`${name}${line === undefined ? "" : `:${line}`}: ${error.message}`);
+  }
+}

@@ -1,0 +1,74 @@
+/** Leaves the faults of a failing run of `--nemesis` in its folder, as an experiment. */
+
+import { writeFileSync } from "node:fs";
+import { join, relative, sep } from "node:path";
+import { Document } from "yaml";
+import { messageOf } from "../../../device/errors.ts";
+import { formatDurationUs } from "../../../sim/kernel/duration.ts";
+import { commandText } from "../../base/command-text.ts";
+import { adrift } from "../../base/invocation.ts";
+import type { Shell } from "../../base/shell.ts";
+import type { TestOptions } from "../../cli/trial/options.ts";
+import { recordedOptions } from "../../experiment/file/schema.ts";
+import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
+import { kindsTried } from "../../tester/analysis/trial-faults.ts";
+import type { ReportedTrial } from "../../tester/report/trial-figures.ts";
+import type { TrialPlan } from "../../tester/trials.ts";
+import type { DrawnEntry } from "../../tester/workload/trial-result.ts";
+
+type Test = Pick<TrialPlan, "settings"> & { readonly words: readonly string[]; readonly options: Partial<TestOptions> };
+
+/** Returns the command that runs the experiment; `null` if there is none. */
+export function keepFaults(shell: Shell, runFolder: string, trial: ReportedTrial, test: Test): string | null {
+  if (trial.judged.verdict !== "invalid" || (trial.result.drawn ?? []).length === 0) return null;
+  const { bench } = test.options;
+  const path = join(runFolder, "faults.yaml");
+  const name = relative(shell.folder, path);
+  const command = `${adrift} ${commandText(["run", name, ...(bench === undefined ? [] : ["--bench", bench])])}`;
+  const experiment = experimentText(trial, test, relative(runFolder, shell.folder).replaceAll(sep, "/"));
+  const text = `# The faults of a failing run. Delete lines of "faults" to find those that matter.\n# ${command}\n${experiment}`;
+  try {
+    writeFileSync(path, text);
+    // Some options have wider limits than an experiment.
+    parseProgramExperiment(text, name);
+    return command;
+  } catch (error) {
+    shell.err.write(`The faults of this run cannot be repeated as an experiment: ${messageOf(error)}\n`);
+    return null;
+  }
+}
+
+function experimentText({ result, seed }: ReportedTrial, { settings, words, options }: Test, folder: string): string {
+  const { bin, model, network, memoryLimit, startLimit, allowLostWrites } = options;
+  const kind = model === undefined ? options.workload : undefined;
+  const document = new Document();
+  const inOneLine = (value: unknown, comment?: string) =>
+    Object.assign(document.createNode(value, { flow: true }), { comment: comment && ` ${comment}` });
+  const tried = kindsTried(result);
+  const linesOf = (wanted: DrawnEntry["list"]) =>
+    result.drawn
+      ?.filter(
+        ({ list, kind }) => list === wanted && (kind === undefined || tried.has(kind) || result.failure !== null),
+      )
+      .map(({ fields, text }) => inOneLine(fields, text));
+  document.contents = document.createNode({
+    program: inOneLine(bin === undefined ? words : [/[/\\]/.test(bin) ? bin : `./${bin}`, ...words]),
+    folder,
+    model,
+    nodes: options.nodeCount ?? (options.nodeNames && inOneLine(options.nodeNames)),
+    ...{ network, memoryLimit, allowLostWrites },
+    startLimit: startLimit && `${startLimit}s`,
+    latency: options.latency ? `${options.latency}ms` : undefined,
+    duration: formatDurationUs(settings.durationUs),
+    seed,
+    workload: inOneLine({ kind, clients: settings.clientCount, operationsPerSecond: options.rate }),
+    faults: linesOf("faults"),
+    recorded: {
+      allFaults: settings.hasAllFaults,
+      ...Object.fromEntries(Object.entries(options).filter(([option]) => option in recordedOptions)),
+      leaders: linesOf("leaders"),
+      newKeys: linesOf("newKeys"),
+    },
+  });
+  return document.toString({ lineWidth: 0 });
+}

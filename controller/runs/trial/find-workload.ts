@@ -1,0 +1,65 @@
+/** Finds the workload of a test: a built-in one, or that of a model file. */
+
+import { existsSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import { isAsyncFunction, isGeneratorFunction } from "node:util/types";
+import { closest } from "../../../hardware/suggestion.ts";
+import { type Shell, UserError } from "../../base/shell.ts";
+import { requireModel } from "../../check/own-model/guarded-model.ts";
+import { ModelError } from "../../check/own-model/model.ts";
+import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
+import { loadModelExports } from "../../tester/program/load-program.ts";
+import { workloads } from "../../tester/workload/index.ts";
+import { type ModelFile, modelWorkload, type RunUserCode, rehearse } from "../../tester/workload/own-model.ts";
+import type { Workload } from "../../tester/workload/workload.ts";
+import { checkTimeoutMs, runModel } from "../checker/model-file.ts";
+
+/** What the options or an experiment select. `model` is a path, and takes precedence. */
+export type WorkloadChoice = { readonly workload: WorkloadName; readonly model?: string | undefined };
+
+/** Shorter than the limit of a file with a function, within which the generator runs. */
+const callMsMax = 5_000;
+const timeoutMsMax = 60_000;
+
+/** The name under which a run is stored. */
+export function workloadNameOf({ workload, model }: WorkloadChoice): WorkloadName | "model" {
+  return model === undefined ? workload : "model";
+}
+
+/** Runs the model file, if there is one. @throws {UserError} if that is at fault, as do the functions of its workload */
+export async function findWorkload(
+  { workload, model }: WorkloadChoice,
+  { folder, err }: Pick<Shell, "folder" | "err">,
+): Promise<Workload> {
+  if (model === undefined) return workloads[workload];
+  const path = resolve(folder, model);
+  if (!existsSync(path)) throw new UserError(`There is no model file ${path}. Give the path of a .js or .ts file.`);
+  const name = basename(path);
+  const exported = await loadModelExports(path, name, (text) => err.write(text));
+  const run: RunUserCode = (task, work) =>
+    task === "check" ? runModel(name, checkTimeoutMs(), work) : runModel(name, callMsMax, work, task);
+  const file = run("check", () => modelFileOf(exported));
+  rehearse(file, run);
+  return modelWorkload(file, run);
+}
+
+function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
+  const { default: model, generate, finalReads = () => [], timeoutMs = 1_000, ...others } = exported;
+  // A misspelt `finalReads` would hide lost data.
+  const misspelt = Object.keys(others).find((name) => closest(name, ["finalReads"]) !== null);
+  if (misspelt !== undefined && !("finalReads" in exported)) {
+    throw new ModelError(`It exports "${misspelt}". Did you mean "finalReads"?`);
+  }
+  requireFunction(generate, 'generate(random) { return { type: "get", key: random.between(0, 5) }; }');
+  requireFunction(finalReads, 'finalReads(calls) { return [{ type: "get", key: 0 }]; }');
+  requireModel(model);
+  if (typeof timeoutMs !== "number" || !Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > timeoutMsMax) {
+    throw new ModelError(`timeoutMs must be a whole number from 1 to ${timeoutMsMax}.`);
+  }
+  return { model, generate, finalReads, timeoutMs };
+}
+
+function requireFunction(value: unknown, example: string): asserts value is (...given: unknown[]) => unknown {
+  if (typeof value === "function" && !isAsyncFunction(value) && !isGeneratorFunction(value)) return;
+  throw new ModelError(`Beside the model, export a plain function, without async or *:\n  export function ${example}`);
+}

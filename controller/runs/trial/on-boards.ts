@@ -1,0 +1,113 @@
+/** Learners' nodes on the boards of a local or netns bench, or of a rack: what is checked before anything starts. */
+
+import { resolve } from "node:path";
+import { parseBench } from "../../../hardware/bench.ts";
+import type { Bench } from "../../../hardware/model.ts";
+import { withPython3 } from "../../base/child/python-names.ts";
+import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
+import { listed } from "../../base/words.ts";
+import { enterNamespace } from "../../bench/netns/namespace.ts";
+import { systemProblems } from "../../bench/system-limits.ts";
+import { faultKinds, meansOnBoards, whyImpossible } from "../../experiment/fault-kinds.ts";
+import { problemsOf } from "../../experiment/feasibility/problems.ts";
+import { cablesToPull } from "../../experiment/feasibility/rehearse.ts";
+import type { Fault, Target } from "../../experiment/model.ts";
+import { requirePerson } from "../../runs/real-time.ts";
+import { packModule } from "../../tester/boards/bundles.ts";
+import { directBench, networkProblem } from "../../tester/boards/network.ts";
+import type { Shipment } from "../../tester/boards/protocol.ts";
+import { packCommand } from "../../tester/boards/shipment.ts";
+import { trunksOf } from "../../tester/faults/cast.ts";
+import type { RealNodeBench } from "../../tester/find-bench.ts";
+import { checkedWords, isModule } from "../../tester/program/find-program.ts";
+import { tryInProcess } from "../../tester/program/function-file.ts";
+import type { ProgramOnBoards, TrialPlan } from "../../tester/trials.ts";
+import type { NodeFaultKind } from "../../tester/workload/trial-result.ts";
+import { type BoardBench, onBoards } from "./board-trials.ts";
+
+/** The program, as `--bin` and the arguments give it, and the folder in which it is looked up. */
+export type ProgramWords = {
+  readonly words: readonly string[];
+  readonly bin?: string | undefined;
+  readonly folder: string;
+};
+
+/**
+ * Moves a plan to the boards of a bench.
+ *
+ * @returns an exit status if the command has run in a network namespace of its own
+ * @throws {UserError} if the boards cannot run it
+ */
+export async function planOnBoards(
+  shell: Shell,
+  { kind, file: benchFile }: RealNodeBench,
+  given: ProgramWords,
+  planOf: (program: ProgramOnBoards) => TrialPlan,
+): Promise<TrialPlan | { readonly ended: ExitStatus }> {
+  const chosen = { kind, benchFile, bench: parseBench(benchFile.text, benchFile.name) };
+  const simulated = planOf(onBoards(await pack(given, kind === "netns"), chosen, shell));
+  const plan = { ...simulated, settings: { ...simulated.settings, bench: chosen.bench } };
+  const problem = plan.settings.network && networkProblem(kind, chosen.bench, benchFile.name);
+  if (problem) throw new UserError(problem);
+  checkFaults(plan, chosen);
+  const ended = kind === "netns" ? await enterNamespace(null) : null;
+  return ended === null ? plan : { ended };
+}
+
+async function pack({ words, bin, folder }: ProgramWords, sharesFiles: boolean): Promise<Shipment> {
+  const [name = ""] = words;
+  if (bin === undefined && isModule(words, folder)) {
+    // Reports an error in the file with its line.
+    await tryInProcess({ path: resolve(folder, name), name, folder }, async () => undefined);
+    return packModule(resolve(folder, name), name);
+  }
+  // An interpreter must be on the boards, which check that, and need not be on this machine.
+  return packCommand(withPython3(checkedWords(bin, words, folder)), folder, sharesFiles);
+}
+
+function checkFaults({ settings }: TrialPlan, { kind, bench: wired }: BoardBench): void {
+  const bench = settings.network === undefined ? wired : directBench(wired);
+  if (settings.latency.meanMs > 0)
+    throw new UserError(`The cables of a ${kind} bench have their own latency: give none.`);
+  const scheduled = settings.scheduled.map(({ fault }) => fault);
+  const hasNetwork = settings.network !== undefined;
+  const supported = Object.keys(faultKinds).filter((each) => meansOnBoards(each, hasNetwork) !== null);
+  const asked = [...settings.faults, ...scheduled.map(({ kind }) => kind)];
+  const refused = asked.find((each) => meansOnBoards(each, hasNetwork) === null);
+  if (refused !== undefined) {
+    const place = placeFor(refused, bench, scheduled.length > 0);
+    throw new UserError(
+      `For your own nodes, the fault "${refused}" needs ${place}. Boards support ${listed(supported)}.`,
+    );
+  }
+  const drawn = settings.hasAllFaults === true ? (["pause"] as const) : settings.faults;
+  const byAgents = settings.recorded ? ["split", "power-cut", ...(settings.recorded.allFaults ? ["one-way"] : [])] : [];
+  const faults = [
+    ...scheduled.filter(({ kind }) => !byAgents.includes(kind)),
+    ...drawn.flatMap((each) => possibleFaults(each, bench)),
+  ];
+  const [problem] = faults
+    .filter((fault) => meansOnBoards(fault.kind, hasNetwork) === "devices")
+    .flatMap((fault) => [...problemsOf(fault, bench, kind).messages, ...systemProblems(fault, kind)]);
+  if (problem !== undefined) throw new UserError(problem);
+  requirePerson(cablesToPull({ faults: faults.map((fault) => ({ fault })) }, bench, kind));
+}
+
+/** What `--nemesis` may ask of the bench's devices for one kind. */
+function possibleFaults(kind: NodeFaultKind, bench: Bench): readonly Fault[] {
+  const boards = bench.boards.map(({ name }) => name);
+  const named = (...names: readonly string[]): Target => ({ kind: "named", names });
+  if (kind === "partition") return [{ kind: "cut", target: named(...boards, ...trunksOf(bench)) }];
+  if (kind === "crash" || kind === "pause") return [{ kind, target: named(...boards) }];
+  if (kind !== "one-way") return [];
+  return boards.flatMap((board) =>
+    (["incoming", "outgoing"] as const).map((loses) => ({ kind, target: named(board), loses })),
+  );
+}
+
+/** Where a fault works that the boards refuse. */
+function placeFor(fault: string, bench: Bench, isInExperiment: boolean): string {
+  if (meansOnBoards(fault, true) === null) return "a simulated bench";
+  const isSimulated = whyImpossible(fault, { bench, isRealTime: false }, !isInExperiment) === null;
+  return `${isSimulated ? "a simulated bench, or " : ""}${isInExperiment ? '"network: true"' : "--network"}`;
+}

@@ -1,0 +1,63 @@
+/** Which files with a function may run in Adrift's own process. */
+
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
+import { tryProgram } from "../trial.fixture.ts";
+import { tryInProcess } from "./function-file.ts";
+
+const folder = useTemporaryFolder();
+let packages = 0;
+
+/** The verdict of an echo whose handler first runs a statement; `null` if it needs processes. */
+function verdictWith(statement: string, library = "export default 1;") {
+  const name = `library${++packages}`;
+  mkdirSync(join(folder, "node_modules", name), { recursive: true });
+  writeFileSync(join(folder, "node_modules", name, "main.mjs"), library);
+  const path = join(folder, "node.mjs");
+  writeFileSync(
+    path,
+    `import crypto from "node:crypto"; import fs from "node:fs"; import zlib from "node:zlib";
+    import library from "${name}/main.mjs";
+    export async function unused() { setTimeout(unused); }
+    export default () => ({ echo({ echo }) { ${statement}; return { echo }; } });`,
+  );
+  return tryInProcess({ path, name, folder }, async (program) => {
+    return (await tryProgram("echo", program, { durationUs: 100_000 })).verdict;
+  });
+}
+
+test.each([
+  '/* await */ library("async setTimeout")',
+  'crypto.randomBytes(4); crypto.randomUUID(); crypto.pbkdf2Sync("a", "b", 1, 4, "sha1")',
+  "new Promise(() => {})",
+  'zlib.gunzipSync(zlib.gzipSync("a")); fs.readdirSync(".")',
+  'process.stderr.write("", () => {})',
+])("%s is synchronous", async (statement) => {
+  expect(await verdictWith(statement, "export default (text) => text; export async function other() {}")).toBe("valid");
+});
+
+test.each([
+  "if (echo === null) setTimeout(library)",
+  "if (echo === null) library(async () => {})",
+  'Promise.resolve().then(() => Promise.reject(new Error("abandoned")))',
+  'fs.readFile("missing", (error) => { throw error; })',
+  'zlib.gzip("a", () => {})',
+  "crypto.randomBytes(4, () => {})",
+  "String(process.env.ADRIFT_DATA)",
+  "return new Promise(() => {})",
+  'Promise.reject(new Error("abandoned"))',
+  "process.nextTick(() => {})",
+  'queueMicrotask(() => {}); throw new Error("too early")',
+])("%s needs processes", async (statement) => {
+  expect(await verdictWith(statement)).toBeNull();
+});
+
+test.each([
+  "export default async () => {};",
+  "export default () => setTimeout(() => { throw new Error(); });",
+  "setInterval(() => { throw new Error(); }); export default () => {};",
+])("the package %s needs processes", async (library) => {
+  expect(await verdictWith("library()", library)).toBeNull();
+});

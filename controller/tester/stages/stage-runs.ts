@@ -1,0 +1,130 @@
+/** Runs a stage of a learner's Raft: its cases up to the first failure, and then the search for a smaller one. */
+
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import type { Program } from "../../../device/node/index.ts";
+import type { MessageLog, Witness } from "../../../sim/nodes/nodes.ts";
+import { logsIn } from "../../runs/run-folder.ts";
+import { judgeTrial } from "../analysis/trial.ts";
+import { runGuarded } from "../drive.ts";
+import { withGuard } from "../guarded.ts";
+import { type NodeProgram, runTrial, type TrialTools } from "../run-trial.ts";
+import { Transcript } from "../transcript.ts";
+import type { TrialSettings } from "../trial-types.ts";
+import type { StageName } from "../workload/stages/names.ts";
+import { casesOfStage, drawnCase } from "../workload/stages/plots.ts";
+import type { StageCase } from "../workload/stages/schedule.ts";
+import type { TrialResult } from "../workload/trial-result.ts";
+import { runInProcess, stageSettings } from "./in-process.ts";
+import { type SearchResult, type StageRun, search } from "./search.ts";
+
+/** A stage, and what the user has fixed of its cases. */
+export type StagePlan = Pick<TrialSettings, "storedFormat"> & {
+  readonly name: StageName;
+  /** Default: as many nodes as each schedule needs. */
+  readonly nodes: readonly string[] | undefined;
+  /** Replaces the stage's own schedules, and is not shrunk. */
+  readonly schedule: string | undefined;
+  readonly firstSeed: number;
+  /** The seeds for `schedule`; without one, 1 more than the random schedules after the stage's own. */
+  readonly runs: number;
+  /** The case of an earlier failure, which runs before all others. */
+  readonly earlier?: StageCase | undefined;
+  /** Receives the transcript of the run that is returned. */
+  readonly onTranscript?: (transcript: Transcript) => void;
+  /** Creates the witness of each run. `repeated` is the earlier run that this one repeats, if any. */
+  readonly createWitness?: (isRealTime: boolean, repeated?: StageRun) => Witness;
+};
+
+/** Follows the runs of a stage. */
+export type StageWatcher = { onRun(run: number, of: number): void; readonly onMessage?: MessageLog | undefined };
+
+const usualNodeCount = 3;
+/** The time for a failing run and the attempts to shrink it. None begins that would probably end later. */
+const shrinkMsMax = { virtual: 20_000, real: 60_000 };
+
+/** Runs a stage. In virtual time, the run that it returns is repeated unless that is costly, and `again` is the result. */
+export async function runStage(
+  plan: StagePlan,
+  program: NodeProgram,
+  tools: TrialTools,
+  watcher: StageWatcher,
+): Promise<SearchResult & { readonly again: TrialResult | null }> {
+  const isRealTime = program.kind === "command" && !program.keepsTurns;
+  const folder = tools.logFolder;
+  const logsOf = new WeakMap<StageRun, readonly (readonly [string, Buffer])[]>();
+  const transcripts = new WeakMap<StageRun, Transcript>();
+  const runCase = async (stageCase: StageCase, onMessage?: MessageLog, repeated?: StageRun): Promise<StageRun> => {
+    for (const log of logsIn(folder)) rmSync(log);
+    const settings = {
+      ...stageSettings(stageCase, isRealTime, plan.nodes),
+      storedFormat: plan.storedFormat,
+      onMessage,
+      ...(plan.createWitness && { witness: plan.createWitness(isRealTime, repeated) }),
+    };
+    const transcript = plan.onTranscript && new Transcript();
+    const result = await (program.kind === "module"
+      ? runModule(settings, program.program, tools)
+      : runTrial(settings, program, { ...tools, transcript }));
+    const run = { stageCase, result, judged: judgeTrial(result, { ...settings, availability: null }) };
+    if (transcript !== undefined) transcripts.set(run, transcript);
+    logsOf.set(
+      run,
+      logsIn(folder).map((log) => [log, readFileSync(log)]),
+    );
+    return run;
+  };
+  const cases = casesOf(plan, isRealTime);
+  let shrinkEndMs: number | null = null;
+  let lastRunMs = 0;
+  const mayContinue = () => {
+    shrinkEndMs ??= performance.now() - lastRunMs + shrinkMsMax[isRealTime ? "real" : "virtual"];
+    return plan.schedule === undefined && performance.now() + lastRunMs < shrinkEndMs && !tools.watcher.isInterrupted();
+  };
+  const searching = search(cases, { mayUseFewerNodes: plan.nodes === undefined, mayContinue });
+  let next = searching.next();
+  for (let number = 1; next.done !== true; number += 1) {
+    if (shrinkEndMs === null) watcher.onRun(number, cases.length);
+    const startedMs = performance.now();
+    const run = await runCase(next.value, isRealTime ? watcher.onMessage : undefined);
+    lastRunMs = performance.now() - startedMs;
+    next = searching.next(run);
+  }
+  const { run } = next.value;
+  const { interrupted, benchFailure, isCostly = false } = run.result;
+  const isCutShort = interrupted || benchFailure !== undefined || (run.judged.verdict === "invalid" && isCostly);
+  const again = isRealTime || isCutShort ? null : await runCase(run.stageCase, watcher.onMessage, run);
+  for (const log of logsIn(folder)) rmSync(log);
+  for (const [log, bytes] of logsOf.get(run) ?? []) writeFileSync(log, bytes);
+  plan.onTranscript?.(transcripts.get(run) ?? new Transcript());
+  return { ...next.value, again: again?.result ?? null };
+}
+
+/** A run in real time takes many seconds, so a stage is brief there. */
+function casesOf(
+  { name: stage, nodes, schedule, firstSeed, runs, earlier }: StagePlan,
+  isRealTime: boolean,
+): readonly StageCase[] {
+  const seeds = Array.from({ length: runs }, (_, run) => firstSeed + run);
+  if (schedule !== undefined) {
+    return seeds.map((seed) => ({ stage, seed, nodeCount: nodes?.length ?? usualNodeCount, schedule }));
+  }
+  return [
+    ...(earlier === undefined ? [] : [earlier]),
+    ...casesOfStage(stage, { firstSeed, nodeCount: nodes?.length, isBrief: isRealTime }),
+    ...seeds.slice(1).map((seed) => drawnCase(stage, seed, nodes?.length)),
+  ];
+}
+
+/** Runs a program as the labs do, so that a case has the same result in both. */
+async function runModule(settings: TrialSettings, program: Program, { watcher }: TrialTools): Promise<TrialResult> {
+  // Signals are handled between turns of the event loop.
+  await new Promise((resolve) => setImmediate(resolve));
+  watcher.onProgress(0);
+  let interrupted = watcher.isInterrupted();
+  const result = await withGuard((guard) =>
+    runInProcess(settings, program, (run, trial) => {
+      if (!runGuarded(guard, trial, run)) interrupted = true;
+    }),
+  );
+  return { ...result, interrupted };
+}

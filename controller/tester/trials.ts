@@ -1,0 +1,206 @@
+/** Runs trials of a learner's nodes with one seed after the other, until one fails. */
+
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { stringifyExact } from "../../device/node/exact-json.ts";
+import type { Program } from "../../device/node/index.ts";
+import type { MessageLog } from "../../sim/nodes/nodes.ts";
+import { CleanupProcess } from "../base/child/cleanup-process.ts";
+import { removePath } from "../base/file-system.ts";
+import { logsIn } from "../runs/run-folder.ts";
+import { judgeTrial, type TrialDemands } from "../tester/analysis/trial.ts";
+import { measureTrial } from "../tester/analysis/trial-costs.ts";
+import type { Watcher } from "../tester/drive.ts";
+import { findWhetherItKeepsTurns } from "../tester/probe.ts";
+import type { ProgramCommand } from "../tester/program-process.ts";
+import type { ReportedTrial } from "../tester/report/trial-figures.ts";
+import { type NodeProgram, runTrial, type TrialJournal, type TrialTools } from "../tester/run-trial.ts";
+import { NodeFailure, OutsideWorld, predates, type TrialSettings } from "../tester/trial-types.ts";
+import type { TrialResult } from "../tester/workload/trial-result.ts";
+import { type FunctionFile, tryInProcess, withCommand } from "./program/function-file.ts";
+import { loadProgram } from "./program/load-program.ts";
+import { runStage, type StagePlan } from "./stages/stage-runs.ts";
+
+/** What to run. */
+export type TrialPlan = {
+  readonly settings: Omit<TrialSettings, "seed" | "isRealTime">;
+  readonly demands: TrialDemands;
+  readonly program: NodeProgramGiven;
+  readonly firstSeed: number;
+  readonly runs: number;
+  /** Whether to use real time even if the program could keep virtual time. */
+  readonly isReal: boolean;
+  /** Replaces the load and the faults of `settings`. */
+  readonly stage?: StagePlan | undefined;
+};
+
+/** Runs one trial. */
+export type RunTrial = (settings: TrialSettings, tools: TrialTools) => Promise<TrialResult>;
+
+/** A program for the boards of a bench in real time. */
+export type ProgramOnBoards = {
+  readonly kind: "boards";
+  /** Why its runs are in real time, as part of a sentence. */
+  readonly where: string;
+  /** Starts the bench, does the work, and cleans up. */
+  use<Result>(watcher: TrialsWatcher, work: (run: RunTrial) => Promise<Result>): Promise<Result>;
+};
+
+/** A program that has not yet been probed for whether it acts in turns. */
+export type NodeProgramGiven =
+  | Omit<Extract<NodeProgram, { readonly kind: "command" }>, "keepsTurns">
+  | ({ readonly kind: "file" } & FunctionFile)
+  | ProgramOnBoards;
+
+/** Follows the runs. */
+export type TrialsWatcher = Watcher & {
+  onRun(run: number, of: number): void;
+  /** Called with each seed's run except the last. */
+  readonly onPassed?: ((trial: ReportedTrial) => void) | null;
+  onEnd?(finished: ReportedTrial, logFolder: string): void;
+  /** Called when a run on boards begins, with its outcome in case this process is killed. */
+  openJournal?(unfinished: ReportedTrial): TrialJournal | undefined;
+  /** Prints a text for the user while a run goes on. */
+  readonly write?: (text: string) => void;
+  readonly onMessage?: MessageLog | undefined;
+  readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
+};
+
+/** Runs trials, and returns the last one. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
+export async function runTrials(plan: TrialPlan, watcher: TrialsWatcher, logFolder?: string): Promise<ReportedTrial> {
+  const cleanup = new CleanupProcess();
+  const folder = logFolder ?? mkdtempSync(join(tmpdir(), "adrift-trial-"));
+  if (logFolder === undefined) cleanup.remove(folder);
+  const tools: TrialTools = { cleanup, logFolder: folder, watcher, onErrorLine: watcher.onErrorLine };
+  try {
+    const finished = await runInPossibleTime(plan, watcher, tools);
+    watcher.onEnd?.(finished, folder);
+    return finished;
+  } finally {
+    await cleanup.release();
+    if (logFolder === undefined) removePath(folder);
+  }
+}
+
+/** Uses virtual time if the program supports it. */
+async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools: TrialTools): Promise<ReportedTrial> {
+  const { program } = plan;
+  if (program.kind === "boards")
+    return program.use(watcher, (run) => runSeeds(plan, run, program.where, watcher, tools));
+  if (program.kind === "file") return runFile(plan, program, watcher, tools);
+  const real = (why: string) => runHere(plan, { ...program, keepsTurns: false }, why, watcher, tools);
+  if (plan.isReal) return real("--real was given");
+  try {
+    if (!(await findWhetherItKeepsTurns(program.command, plan.settings, tools))) {
+      return await real('the program does not answer "init" with "turns": true, as the libraries for Python and Go do');
+    }
+    return await runHere(plan, { ...program, keepsTurns: true }, null, watcher, tools);
+  } catch (error) {
+    if (error instanceof NodeFailure) {
+      const failure = { message: error.message, lastErrors: error.lastErrors };
+      return withoutRecords(plan.demands, plan.firstSeed, { failure });
+    }
+    if (!(error instanceof OutsideWorld)) throw error;
+    return real(error.message);
+  }
+}
+
+/** Runs a file with a function in this process, or as processes if it is asynchronous. */
+async function runFile(
+  plan: TrialPlan,
+  file: FunctionFile,
+  watcher: TrialsWatcher,
+  tools: TrialTools,
+): Promise<ReportedTrial> {
+  const inProcess = (program: Program) => runHere(plan, { kind: "module", program }, null, watcher, tools);
+  if (predates(8, plan.settings)) return inProcess(await loadProgram(file.path, file.name));
+  const asProcesses = (command: ProgramCommand) =>
+    runInPossibleTime({ ...plan, program: { kind: "command", command } }, watcher, tools);
+  return (await tryInProcess(file, inProcess)) ?? withCommand(file, tools.cleanup, asProcesses);
+}
+
+/** Runs the seeds or the stage on this machine. */
+async function runHere(
+  plan: TrialPlan,
+  program: NodeProgram,
+  realTime: string | null,
+  watcher: TrialsWatcher,
+  tools: TrialTools,
+): Promise<ReportedTrial> {
+  const { stage, demands } = plan;
+  if (stage === undefined)
+    return runSeeds(plan, (settings) => runTrial(settings, program, tools), realTime, watcher, tools);
+  const { storedFormat } = plan.settings;
+  const { run, runs, again } = await runStage({ ...stage, storedFormat }, program, tools, watcher);
+  const { result, judged, stageCase } = run;
+  const costs = measureTrial(result, demands.workload);
+  const difference = again === null ? null : firstDifference(result, again);
+  return { result, judged, costs, seed: stageCase.seed, runs, realTime, difference };
+}
+
+const killed = { interrupted: true, benchFailure: "The test was killed before its verdict, or is still running." };
+
+async function runSeeds(
+  { settings, demands, firstSeed, runs }: TrialPlan,
+  runOne: RunTrial,
+  realTime: string | null,
+  watcher: TrialsWatcher,
+  tools: TrialTools,
+): Promise<ReportedTrial> {
+  // A run in virtual time must follow from its seed alone.
+  const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
+  const run = (seed: number, onMessage?: MessageLog) => {
+    for (const log of logsIn(tools.logFolder)) rmSync(log);
+    const unfinished = { ...withoutRecords(demands, seed, killed), realTime, runs: seed - firstSeed + 1 };
+    const openJournal = () => watcher.openJournal?.(unfinished);
+    return runOne({ ...settings, seed, isRealTime: realTime !== null, onMessage, tried }, { ...tools, openJournal });
+  };
+  let difference: ReportedTrial["difference"] = null;
+  for (let number = 1; ; number += 1) {
+    watcher.onRun(number, runs);
+    const seed = firstSeed + number - 1;
+    const result = await run(seed, watcher.onMessage);
+    const judged = judgeTrial(result, demands);
+    const isCutShort = !isComplete(result) || (result.failure !== null && result.isCostly === true);
+    if (number === 1 && realTime === null && !isCutShort) difference = firstDifference(result, await run(seed));
+    const trial = { result, judged, seed, runs: number, realTime, difference };
+    const measured = () => ({ ...trial, costs: measureTrial(result, demands.workload) });
+    if (number === runs || judged.verdict !== "valid" || difference !== null) return measured();
+    watcher.onPassed?.(measured());
+  }
+}
+
+function isComplete({ interrupted, benchFailure }: TrialResult): boolean {
+  return !interrupted && benchFailure === undefined;
+}
+
+function firstDifference(one: TrialResult, other: TrialResult): ReportedTrial["difference"] {
+  if (one.fingerprint === other.fingerprint || !isComplete(other)) return null;
+  for (let at = 0; ; at += 1) {
+    const [first = null, second = null] = [one.events[at], other.events[at]].map((event) =>
+      event === undefined ? null : stringifyExact(event),
+    );
+    if (first !== second || first === null) return { first, second };
+  }
+}
+
+/** A trial that has recorded nothing. */
+function withoutRecords(demands: TrialDemands, seed: number, ending: Partial<TrialResult>): ReportedTrial {
+  const result: TrialResult = {
+    nodes: [],
+    beganAtUs: null,
+    calls: [],
+    unsentRequests: 0,
+    events: [],
+    faults: [],
+    failure: null,
+    interrupted: false,
+    lagUs: 0,
+    fingerprint: "",
+    ...ending,
+  };
+  const costs = measureTrial(result, demands.workload);
+  const judged = judgeTrial(result, demands);
+  return { result, judged, costs, seed, runs: 1, realTime: null, difference: null };
+}
