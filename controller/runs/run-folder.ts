@@ -9,7 +9,6 @@ import {
   existsSync,
   mkdirSync,
   openSync,
-  readdirSync,
   renameSync,
   rmSync,
   symlinkSync,
@@ -185,11 +184,6 @@ function createRunFolder(runs: string, name: string, startedAt: Date): string {
       if (errorCode(error) !== "EEXIST") throw error;
     }
   }
-}
-
-/** The paths of the nodes' logs in a folder. */
-export function logsIn(folder: string): readonly string[] {
-  return readdirSync(folder).flatMap((file) => (/\.log(?:\.before)?$/.test(file) ? [join(folder, file)] : []));
 }
 
 /** The name of the link to the latest run. */

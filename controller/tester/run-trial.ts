@@ -1,5 +1,6 @@
 /** Runs a trial with processes or with a program in this process, and returns what it recorded. */
 
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Program } from "../../device/node/index.ts";
@@ -121,4 +122,9 @@ export function inVirtualTime(command: ProgramCommand, run: Pick<TrialSettings, 
     ...command,
     environment: { ...command.environment, ...former, NODE_OPTIONS: `${options} ${require}`.trim() },
   };
+}
+
+/** The paths of the nodes' logs in a folder. */
+export function logsIn(folder: string): readonly string[] {
+  return readdirSync(folder).flatMap((file) => (/\.log(?:\.before)?$/.test(file) ? [join(folder, file)] : []));
 }

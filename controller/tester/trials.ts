@@ -8,7 +8,6 @@ import type { Program } from "../../device/node/index.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
-import { logsIn } from "../runs/run-folder.ts";
 import { judgeTrial, type TrialDemands } from "../tester/analysis/trial.ts";
 import { measureTrial } from "../tester/analysis/trial-costs.ts";
 import type { Watcher } from "../tester/drive.ts";
@@ -20,6 +19,7 @@ import { NodeFailure, OutsideWorld, predates, type TrialSettings } from "../test
 import type { TrialResult } from "../tester/workload/trial-result.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./program/function-file.ts";
 import { loadProgram } from "./program/load-program.ts";
+import { logsIn } from "./run-trial.ts";
 import { runStage, type StagePlan } from "./stages/stage-runs.ts";
 
 /** What to run. */

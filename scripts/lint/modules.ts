@@ -69,7 +69,7 @@ const controller: Rules = {
     "device",
   ],
   "controller/runs": [
-    ...inController("page", "tester", "bench", "experiment", "check", "base"),
+    ...inController("page", "course", "tester", "bench", "experiment", "check", "base"),
     "sim",
     "hardware",
     "device",
@@ -80,7 +80,7 @@ const controller: Rules = {
     "hardware",
     "device",
   ],
-  "controller/course": [...inController("tester", "bench", "experiment", "check", "base"), "sim", "hardware", "device"],
+  "controller/course": [...inController("tester", "experiment", "check", "base"), "sim", "hardware", "device"],
   "controller/tester": [...inController("bench", "experiment", "check", "base"), "sim", "hardware", "device"],
   "controller/benchmark": [...inController("bench", "check", "base"), "hardware", "device"],
   "controller/bench": [...inController("experiment", "base"), "sim", "hardware", "device"],

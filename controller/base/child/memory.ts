@@ -12,6 +12,12 @@ export function residentBytes(pid: number): number | null {
   }
 }
 
+/** The memory of a process by its `status` in `/proc`, in RAM or swapped out, without the libraries that it shares. */
+export function memoryKibIn(status: string): number {
+  const parts = status.matchAll(/^(?:RssAnon|RssShmem|VmSwap):\s+(\d+)/gm);
+  return Array.from(parts, ([, kib]) => Number(kib)).reduce((sum, kib) => sum + kib, 0);
+}
+
 /** Samples the memory of processes, and keeps the maximum of each. */
 export class MemoryWatch {
   readonly #most = new Map<string, number>();

@@ -6,7 +6,7 @@ import { open } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { text } from "node:stream/consumers";
 import type { Random } from "../../../device/random.ts";
-import type { FolderEntry } from "./files.ts";
+import type { FolderEntry } from "../../base/file-system.ts";
 import { type MountSpace, systemEnvironment } from "./mount-space.ts";
 import { type FileLoss, tearWrites } from "./torn-writes.ts";
 

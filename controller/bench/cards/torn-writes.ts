@@ -7,9 +7,8 @@ import { promisify } from "node:util";
 import { errorCode } from "../../../device/errors.ts";
 import { groupBy } from "../../../device/lists.ts";
 import type { Random } from "../../../device/random.ts";
-import { readBytes } from "../../base/file-system.ts";
+import { entriesIn, type FolderEntry, readBytes } from "../../base/file-system.ts";
 import { count } from "../../base/words.ts";
-import { entriesIn, type FolderEntry } from "./files.ts";
 import { systemEnvironment } from "./mount-space.ts";
 
 /** A disk writes a sector whole or not at all. */

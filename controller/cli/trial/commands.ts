@@ -5,6 +5,7 @@ import type { Shell } from "../../base/shell.ts";
 import { broadcastPromiseNames } from "../../check/workloads/orders.ts";
 import { topologyNames } from "../../experiment/programs/topology.ts";
 import { latencyDistributions, workloadNames, workloadPromises } from "../../experiment/programs/workload-names.ts";
+import type { TestOptions } from "../../runs/trial/test-options.ts";
 import { stageNames } from "../../tester/workload/stages/names.ts";
 import { nodeFaultKinds } from "../../tester/workload/trial-result.ts";
 import { countOption, junitOption, repeatedOption, seedOption, wholeNumber } from "../options.ts";
@@ -20,7 +21,6 @@ import {
   numberFrom,
   oneOf,
   scheduleOption,
-  type TestOptions,
 } from "./options.ts";
 
 const day = 86_400;

@@ -5,7 +5,8 @@ import { controllerNode } from "../../../hardware/model.ts";
 import { meshOf } from "../../../sim/nodes/nodes.ts";
 import { readText } from "../../base/named-files.ts";
 import { UserError } from "../../base/shell.ts";
-import { nodeCountMax, type TestOptions } from "./options.ts";
+import type { TestOptions } from "../../runs/trial/test-options.ts";
+import { nodeCountMax } from "./options.ts";
 
 /** A name is also that of a log file. */
 const namePattern = /^[a-z0-9][\w.-]{0,62}$/i;

@@ -18,6 +18,7 @@ import { runFiles } from "../../runs/run-folder.ts";
 import { requestScriptSchema, trialVerdictSchema } from "../../runs/schemas.ts";
 import { parseLines, readJson, type StoredTrial } from "../../runs/stored-run.ts";
 import { replayNode } from "../../runs/trial/replay-node.ts";
+import type { TestOptions } from "../../runs/trial/test-options.ts";
 import { DataDirectories } from "../../tester/data-directories.ts";
 import { findCommand, isModule } from "../../tester/program/find-program.ts";
 import { NodeFailure } from "../../tester/trial-types.ts";
@@ -27,7 +28,6 @@ import { scriptedWorkload } from "../../tester/workload/own-model.ts";
 import type { TrialResult } from "../../tester/workload/trial-result.ts";
 import type { Workload } from "../../tester/workload/workload.ts";
 import { comparisonWord, differenceText } from "../replay-text.ts";
-import type { TestOptions } from "./options.ts";
 import { planOfFile } from "./run-file.ts";
 import { findProgram, planOf } from "./test.ts";
 

@@ -3,13 +3,12 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { sourceEntry } from "../../base/child/child.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
-import { orElse, removePath } from "../../base/file-system.ts";
-import { entriesIn } from "../../bench/cards/files.ts";
+import { memoryKibIn } from "../../base/child/memory.ts";
+import { entriesIn, orElse, removePath } from "../../base/file-system.ts";
 import type { Trials } from "../../course/grade.ts";
 import { limits, type View } from "../../course/judge/confinement.ts";
 import type { Lab } from "../../course/lab.ts";
 import type { Result } from "../../course/session.ts";
-import { memoryKibIn } from "../../tester/boards/agent/workspace.ts";
 import { ProgramProcess } from "../../tester/program-process.ts";
 import { checkEveryMs } from "../../tester/time-limit.ts";
 import { NodeFailure } from "../../tester/trial-types.ts";

@@ -16,8 +16,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, isAbsolute, join, normalize } from "node:path";
-import { orElse } from "../../base/file-system.ts";
-import { entriesIn } from "../../bench/cards/files.ts";
+import { entriesIn, orElse } from "../../base/file-system.ts";
 import type { ProgramCommand } from "../../tester/program-process.ts";
 import { isWithin } from "../own-files.ts";
 

@@ -4,15 +4,13 @@ import { existsSync } from "node:fs";
 import { extname, join } from "node:path";
 import type { BuildFailure, BuildOptions, BuildResult, Plugin } from "esbuild";
 import { readTextFile } from "../../../device/board/text-file.ts";
+import { codeBytesMax } from "../../base/file-system.ts";
 import type { Lab } from "../lab.ts";
 import { readProgram } from "../lab-programs.ts";
 import { isOwnFile, labsFolderName } from "../own-files.ts";
 import { bundleExperiment, isExperiment } from "./experiment-bundle.ts";
 import type { Bundle, Mistake } from "./learner.ts";
 import { waitingMistake } from "./waiting.ts";
-
-/** The limit for a file in a learner's folder. */
-export const codeBytesMax = 16 << 20;
 
 /** By itself, esbuild reads only UTF-8, and files of any size. */
 const anyEncoding: Plugin = {

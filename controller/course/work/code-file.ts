@@ -9,8 +9,8 @@ import { z } from "zod";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import { errorCode } from "../../../device/errors.ts";
 import { parseJson } from "../../../device/json.ts";
+import { codeBytesMax } from "../../base/file-system.ts";
 import { replaceFile } from "../../base/whole-file.ts";
-import { codeBytesMax } from "../script/bundle.ts";
 import { onDisk, type Reason, reasons, type Version, versionsAfter, withVersion } from "./versions.ts";
 
 /** `serial` grows with each change by one author. */

@@ -8,13 +8,13 @@ import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
 import type { Shell } from "../../base/shell.ts";
-import type { TestOptions } from "../../cli/trial/options.ts";
 import { recordedOptions } from "../../experiment/file/schema.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { kindsTried } from "../../tester/analysis/trial-faults.ts";
 import type { ReportedTrial } from "../../tester/report/trial-figures.ts";
 import type { TrialPlan } from "../../tester/trials.ts";
 import type { DrawnEntry } from "../../tester/workload/trial-result.ts";
+import type { TestOptions } from "./test-options.ts";
 
 type Test = Pick<TrialPlan, "settings"> & { readonly words: readonly string[]; readonly options: Partial<TestOptions> };
 

@@ -3,11 +3,11 @@
 import type { TextFile } from "../../base/ready.ts";
 import { UserError } from "../../base/shell.ts";
 import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
-import type { TestOptions } from "../../cli/trial/options.ts";
 import type { ExperimentFile } from "../../experiment/file/schema.ts";
 import { benchOfNodes } from "../../tester/find-bench.ts";
 import type { Latency, TrialSettings } from "../../tester/trial-types.ts";
 import type { Workload, WorkloadSettings } from "../../tester/workload/workload.ts";
+import type { TestOptions } from "./test-options.ts";
 
 /** The settings of a trial, except for its seed. */
 export function settingsOf(

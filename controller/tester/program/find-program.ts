@@ -6,10 +6,9 @@ import { platform } from "../../../device/board/platform.ts";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import { pythonNames, withPython3 } from "../../base/child/python-names.ts";
 import { commandText } from "../../base/command-text.ts";
-import { readBytes } from "../../base/file-system.ts";
+import { codeBytesMax, readBytes } from "../../base/file-system.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
-import { codeBytesMax } from "../../course/script/bundle.ts";
 import type { ProgramCommand } from "../../tester/program-process.ts";
 import { findPython, sitecustomize, withPythonSettings } from "./python.ts";
 

@@ -3,11 +3,10 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Program } from "../../../device/node/index.ts";
 import type { MessageLog, Witness } from "../../../sim/nodes/nodes.ts";
-import { logsIn } from "../../runs/run-folder.ts";
 import { judgeTrial } from "../analysis/trial.ts";
 import { runGuarded } from "../drive.ts";
 import { withGuard } from "../guarded.ts";
-import { type NodeProgram, runTrial, type TrialTools } from "../run-trial.ts";
+import { logsIn, type NodeProgram, runTrial, type TrialTools } from "../run-trial.ts";
 import { Transcript } from "../transcript.ts";
 import type { TrialSettings } from "../trial-types.ts";
 import type { StageName } from "../workload/stages/names.ts";

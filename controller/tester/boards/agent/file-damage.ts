@@ -3,9 +3,8 @@
 import { closeSync, openSync, truncateSync, writeSync } from "node:fs";
 import { relative } from "node:path";
 import type { Random } from "../../../../device/random.ts";
-import { readBytes } from "../../../base/file-system.ts";
+import { newestFiles, readBytes } from "../../../base/file-system.ts";
 import { count } from "../../../base/words.ts";
-import { newestFiles } from "../../../bench/cards/files.ts";
 
 const cutBytesMax = 512;
 const blockBytes = 1 << 20;

@@ -15,8 +15,8 @@ import { totalmem } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { platform } from "../../../../device/board/platform.ts";
 import { messageOf } from "../../../../device/errors.ts";
-import { orElse } from "../../../base/file-system.ts";
-import { entriesIn } from "../../../bench/cards/files.ts";
+import { memoryKibIn } from "../../../base/child/memory.ts";
+import { entriesIn, orElse } from "../../../base/file-system.ts";
 import { LoopCard } from "../../../bench/cards/loop-card.ts";
 import { MountSpace } from "../../../bench/cards/mount-space.ts";
 import { needsPrepared } from "../../../experiment/fault-kinds.ts";
@@ -38,12 +38,6 @@ const serverLimits = { ...limits, filesMib: 1_024, files: 20_000 };
  */
 export function memoryMibMax(isOwnMachine: boolean, machineBytes: number): number {
   return isOwnMachine ? Math.floor(machineBytes / 3 / 2 ** 20) : 512;
-}
-
-/** The memory of a process by its `status` in `/proc`, in RAM or swapped out, without the libraries that it shares. */
-export function memoryKibIn(status: string): number {
-  const parts = status.matchAll(/^(?:RssAnon|RssShmem|VmSwap):\s+(\d+)/gm);
-  return Array.from(parts, ([, kib]) => Number(kib)).reduce((sum, kib) => sum + kib, 0);
 }
 
 /** A program meets its limit for files before its card is full. */
