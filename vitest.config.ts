@@ -1,10 +1,11 @@
 import { setFlagsFromString } from "node:v8";
-import { defineConfig } from "vitest/config";
+import { defineConfig, type UserWorkspaceConfig } from "vitest/config";
 import { nativeModules } from "./test/native-modules.ts";
+import { QuietReporter } from "./test/quiet-reporter.ts";
 
 declare module "vitest" {
   interface ProvidedContext {
-    /** Whether a test tries many cases, which takes longer: `vitest.system.config.ts` repeats the quick tests that ask. */
+    /** Whether a test tries many cases, which takes longer: `vitest.system.config.ts` repeats the tests that ask. */
     isThorough: boolean;
   }
 }
@@ -16,24 +17,33 @@ setFlagsFromString("--min-semi-space-size=16");
 // Later versions lack this flag, and wait longer by themselves before they optimize.
 if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=500000");
 
-/** The quick tests: everything except what spawns processes or installs packages (those are `*.system.test.ts`). */
+const usual = {
+  environment: "node",
+  setupFiles: "test/seed.ts",
+  provide: { isThorough: false },
+  pool: "threads",
+  // A worker loads each module once, not once for each test file. So a test must restore whatever it replaces.
+  isolate: false,
+  // One more than the cores of a small machine: many tests wait for something.
+  maxWorkers: 3,
+  // A deadline only ends what hangs: a test must also pass on a machine that is busy with other work.
+  expect: { poll: { timeout: 120_000 } },
+  testTimeout: 300_000,
+  hookTimeout: 300_000,
+} as const;
+
+const plugins = [nativeModules()];
+
+function project(name: string, files: string, ...except: readonly string[]): UserWorkspaceConfig {
+  const include = [`{device,hardware,sim,controller,test}/${files}`];
+  return { plugins, test: { ...usual, name, include, exclude: ["**/node_modules/**", "**/dist/**", ...except] } };
+}
+
+/** The tests that need only Node. `npm test` runs the quick ones, and `npm run test:slow` the campaigns and whole commands. */
 export default defineConfig({
-  plugins: [nativeModules()],
   test: {
-    environment: "node",
-    setupFiles: "test/seed.ts",
-    provide: { isThorough: false },
-    include: ["{device,hardware,sim,controller,test}/**/*.test.ts"],
-    exclude: ["**/node_modules/**", "**/dist/**", "**/*.system.test.ts"],
-    pool: "threads",
-    // A worker loads each module once, not once for each test file. So a test must restore whatever it replaces.
-    isolate: false,
-    // One more than the cores of a small machine: many tests wait for something.
-    maxWorkers: 3,
-    // A deadline only ends what hangs: a test must also pass on a machine that is busy with other work.
-    expect: { poll: { timeout: 120_000 } },
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
     passWithNoTests: false,
+    reporters: process.env["GITHUB_ACTIONS"] === "true" ? ["default", "github-actions"] : [new QuietReporter()],
+    projects: [project("quick", "**/*.test.ts", "**/*.{slow,system}.test.ts"), project("slow", "**/*.slow.test.ts")],
   },
 });

@@ -26,7 +26,7 @@ const usual = {
 
 const plugins = [nativeModules()];
 
-/** The slow tests: what a user does, with real processes, devices, files and an installed package. Each group is a project. */
+/** The system tests: what a user does, with real processes, devices, files and an installed package. Each group is a project. */
 export default defineConfig({
   test: {
     globalSetup: "controller/base/command.fixture.ts",

@@ -5,7 +5,7 @@ source .ci/install.sh
 export CI=true
 
 # A name that `run_part` does not list is a group of system tests in test/groups.ts.
-gate=(static quick demo gate-computing gate-waiting gate-alone)
+gate=(static quick slow demo gate-computing gate-waiting gate-alone)
 rest=(alone clusters slow-boards guests waiting computing thorough recommended-node newest-node newest-preload campaign tester)
 
 # Tests whose result can depend on the version of Node: those of modules that use its processes, sockets and files, and the test
@@ -36,12 +36,13 @@ run_part() {
       check npm run types
       ;;
     quick) tests with_node "$oldest_node" npm test -- ;;
+    slow) tests with_node "$oldest_node" npm run test:slow -- ;;
     demo)
       check npx adrift --help
       check npm start
       ;;
     recommended-node) tests with_node "$recommended_node" npm run test:system -- --project gate-alone ;;
-    newest-node) tests with_node "$newest_node" npm test -- "${node_dependent[@]}" ;;
+    newest-node) tests with_node "$newest_node" npx vitest run "${node_dependent[@]}" ;;
     newest-preload) tests with_node "$newest_node" npm run test:system -- virtual-time ;;
     # Simulations give the same results on every version of Node, and the newest one is the fastest.
     thorough) tests with_node "$newest_node" npm run test:system -- --project thorough ;;

@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { describe, expect, test } from "vitest";
+import { folderOf, modules } from "../scripts/lint/modules.ts";
 import { groups } from "./groups.ts";
 import { lacks } from "./parts.fixture.ts";
 
@@ -21,18 +22,23 @@ describe.skipIf(lacks("bash", "git", "jq"))("the scripts in .ci", () => {
   test("every test file is in the gate or in the rest, and no system test runs in two groups", () => {
     const parts = output(".ci/full", "--list").split("\n");
     const projects = groups.filter(({ name }) => parts.includes(name)).map(({ name }) => `--project=${name}`);
-    const slow = filesOf("--config=vitest.system.config.ts", ...projects);
-    const run = new Set([...filesOf(), ...slow]);
+    const system = filesOf("--config=vitest.system.config.ts", ...projects);
+    const run = new Set([...filesOf("--project=quick", "--project=slow"), ...system]);
     const written = output("git", "ls-files", "--cached", "--others", "--exclude-standard", "*.test.*", "*.spec.*");
     expect(written.split("\n").filter((path) => existsSync(path) && !run.has(path))).toEqual([]);
-    expect(slow.filter((path, at) => slow.indexOf(path) !== at)).toEqual([]);
+    expect(system.filter((path, at) => system.indexOf(path) !== at)).toEqual([]);
   });
 
-  test("the gate has the quick tests and all its groups, and no file has left them by a change of its name", () => {
+  test("the gate has the quick and slow tests and all its groups, and no file has left them by a change of its name", () => {
     const own = groups.filter(({ name }) => name.startsWith("gate-"));
     const parts = withParts(`echo -n "\${gate[*]}"`).stdout.split(" ");
-    expect(parts).toEqual(expect.arrayContaining(["static", "quick", ...own.map(({ name }) => name)]));
+    expect(parts).toEqual(expect.arrayContaining(["static", "quick", "slow", ...own.map(({ name }) => name)]));
     expect(own.flatMap(({ files }) => files).filter((path) => !existsSync(path))).toEqual([]);
+  });
+
+  test("every module has quick tests", () => {
+    const tested = filesOf("--project=quick").map((path) => folderOf(modules, path));
+    expect(Object.keys(modules).filter((module) => !tested.includes(module))).toEqual([]);
   });
 
   test.each([

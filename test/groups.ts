@@ -124,7 +124,7 @@ const rest: readonly Group[] = [
         "controller/cli/{damage,fuzz}",
         "controller/runs/campaign/campaign",
       ),
-      ...thoroughQuickTests(),
+      ...testsWithMoreCases(),
     ],
   },
   {
@@ -144,8 +144,8 @@ function system(...paths: readonly string[]): readonly string[] {
   return paths.map((path) => `${path}.system.test.ts`);
 }
 
-/** The quick tests that can try more cases. */
-function thoroughQuickTests(): readonly string[] {
+/** The quick and slow tests that can try more cases. */
+function testsWithMoreCases(): readonly string[] {
   return folders
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: "utf8" }).map((path) => `${folder}/${path}`))
     .filter((path) => path.endsWith(".test.ts") && readFileSync(path, "utf8").includes('inject("isThorough")'));

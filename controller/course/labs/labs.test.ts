@@ -1,4 +1,4 @@
-/** Tests every lab with right answers and with common mistakes, as mutants test Raft. The quick tests try only the model answer. */
+/** Tests every lab with right answers and with common mistakes, as mutants test Raft. The gate tries only the model answer. */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

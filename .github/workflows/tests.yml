@@ -1,4 +1,4 @@
-name: Quick tests
+name: Quick and slow tests
 
 on:
   push:
@@ -26,3 +26,4 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm test
+      - run: npm run test:slow
