@@ -52,7 +52,7 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
     expect(steps.at(-1)).toMatchObject({ program: readProgram(lab, `answer/${lab.file}`), fails: null });
   });
 
-  // `labs.test.ts` grades the model answer. Lab 23 takes as long as all others together.
+  // `labs.slow.test.ts` grades the model answer. Lab 23 takes as long as all others together.
   const isGraded = isThorough || lab.number !== 23;
   const unfinished = isGraded ? distinctSteps(steps).filter(({ fails }) => fails !== null) : [];
   test.each(unfinished)("given the work up to $page, $instruction, then $fails fails", async (step) => {
