@@ -6,7 +6,7 @@ import { Marked, Renderer } from "marked";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** The page also gets the source files and folders to which these documents link. Other such links become text. */
-const ofCourse = /^docs\/(guide\/|labs\/\d|architecture|divergence|reference\/algorithms)/;
+const ofCourse = /^device\/raft\/|^docs\/(guide\/|labs\/\d|architecture|divergence|reference\/algorithms)/;
 
 /**
  * Renders all that can be reached from the manual's index and the README.

@@ -14,7 +14,12 @@ import { barrierFinder } from "./page/barriers.ts";
 
 const folder = `${root}site/dist`;
 const base = "/courses/adrift/";
-const documents = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", ...["docs", "hardware", "sim"].flatMap(documentsIn)];
+const documents = [
+  "README.md",
+  "CHANGELOG.md",
+  "CONTRIBUTING.md",
+  ...["device", "docs", "hardware", "sim"].flatMap(documentsIn),
+];
 const firstResults = {
   "split brain": "glossary.html#split-brain",
   "CAP theorem": "glossary.html#cap-theorem",

@@ -15,7 +15,13 @@ export type Source = { readonly path: string; readonly text: string };
 export type Span = { readonly start: number; readonly end: number };
 
 /** The folders on which campaigns are measured. */
-export const measuredFolders = ["device/raft", "device/replica", "device/replica/cards", "device/storage"];
+export const measuredFolders = [
+  "device/raft",
+  "device/raft/more-rules",
+  "device/replica",
+  "device/replica/cards",
+  "device/storage",
+];
 
 /** The product code directly in these folders, without the texts of transcripts. */
 export function sourcesOf(folders: readonly string[]): readonly Source[] {
