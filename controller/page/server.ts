@@ -11,7 +11,7 @@ import {
   onlyReading,
   serveOnLoopback,
 } from "../../device/broker/loopback-server.ts";
-import { terminalRunFile } from "../course/terminal-run.ts";
+import { terminalRunFile } from "../course/terminal/terminal-run.ts";
 import { typeServiceFile } from "./editor/types/protocol.ts";
 import type { LiveFeed } from "./live/live-feed.ts";
 import type { Site } from "./site.ts";

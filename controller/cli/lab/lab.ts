@@ -21,7 +21,7 @@ import { labsFolderName, Workspace } from "../../course/workspace.ts";
 import { createRunWatch } from "../../runs/lab/second-run.ts";
 import { type Execute, runOnBench } from "./bench-run.ts";
 import { gradeClass } from "./class.ts";
-import { LabPage, type PageOptions } from "./lab-page.ts";
+import { LabPage, type PageOptions } from "../../runs/lab/lab-page.ts";
 import { listVersions, restoreVersion } from "./versions.ts";
 
 /** The options of `adrift lab`. */

@@ -22,7 +22,7 @@ import type { NodeProgramGiven, TrialPlan } from "../../tester/trials.ts";
 import { nodeFaultKinds } from "../../tester/workload/trial-result.ts";
 import type { Workload } from "../../tester/workload/workload.ts";
 import type { RunOptions } from "../options.ts";
-import { nodeNamesOf } from "./node-names.ts";
+import { nodeNamesOf } from "../../runs/trial/node-names.ts";
 import { runPlan } from "./run-plan.ts";
 import { planFor } from "./test.ts";
 

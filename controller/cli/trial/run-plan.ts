@@ -19,7 +19,7 @@ import type { ReportedTrial } from "../../tester/report/trial-figures.ts";
 import { trialText } from "../../tester/report/trial-text.ts";
 import { runTrials, type TrialPlan, type TrialsWatcher } from "../../tester/trials.ts";
 import { statusOf } from "../status.ts";
-import { repetitionOf } from "./stage.ts";
+import { repetitionOf } from "../../runs/trial/stage.ts";
 
 /** How a plan is shown and stored. */
 export type PlanOutput = Omit<TrialInputs, "startedAt"> & {

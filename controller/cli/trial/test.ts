@@ -12,9 +12,9 @@ import { findNodeBench, type NodeBench, requireCables } from "../../tester/find-
 import { findCommand, isModule } from "../../tester/program/find-program.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../tester/trials.ts";
 import type { Workload } from "../../tester/workload/workload.ts";
-import { nodeNamesOf } from "./node-names.ts";
+import { nodeNamesOf } from "../../runs/trial/node-names.ts";
 import { runPlan } from "./run-plan.ts";
-import { stagePlanOf } from "./stage.ts";
+import { stagePlanOf } from "../../runs/trial/stage.ts";
 import { checkStrayOptions } from "./stray-options.ts";
 
 /** Tests the program in `words`, or in `--bin`, and stores the last run. @param flags The names of all options */

@@ -16,7 +16,7 @@ import {
   type Result,
   type Session,
 } from "../../course/session.ts";
-import type { RecordedRun } from "../../course/terminal-run.ts";
+import type { RecordedRun } from "../terminal/terminal-run.ts";
 import type { Workspace } from "../../course/workspace.ts";
 import { findCommand } from "../../tester/program/find-program.ts";
 import type { ProgramCommand } from "../../tester/program-process.ts";

@@ -1,7 +1,7 @@
 /** The read-only files of a program, which follow the step that is shown. */
 
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { TerminalRun } from "../../../course/terminal-run.ts";
+import type { TerminalRun } from "../../../course/terminal/terminal-run.ts";
 import type { TraceStep } from "../../../course/trace/trace.ts";
 import { fileOf } from "../../run/place.tsx";
 import { exceptionOf, handlerOf } from "../screen/code-marks.ts";

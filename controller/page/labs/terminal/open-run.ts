@@ -1,6 +1,6 @@
 /** Fetches the run that `adrift lab` serves. */
 
-import { type TerminalRun, terminalRunFile } from "../../../course/terminal-run.ts";
+import { type TerminalRun, terminalRunFile } from "../../../course/terminal/terminal-run.ts";
 import { Player } from "../player.ts";
 import type { TabLab } from "../tab-lab.ts";
 import type { LabTools } from "../tools.ts";

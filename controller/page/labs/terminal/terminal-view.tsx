@@ -1,6 +1,6 @@
 /** A failing run of `adrift lab`, beside the files of a program that the page cannot edit. */
 
-import type { TerminalRun } from "../../../course/terminal-run.ts";
+import type { TerminalRun } from "../../../course/terminal/terminal-run.ts";
 import { hasNodes, noTrace, useCursor } from "../../run/cursor.ts";
 import { Diagnosis } from "../../run/diagnosis.tsx";
 import { GoToLine, Place } from "../../run/place.tsx";

@@ -10,14 +10,14 @@ import { recordCommand, silentFollower } from "../../course/any-language/command
 import type { LabFailure } from "../../course/grade.ts";
 import type { Lab } from "../../course/lab.ts";
 import { isOwnFile } from "../../course/own-files.ts";
-import { type TerminalRun, terminalRunFile } from "../../course/terminal-run.ts";
+import { type TerminalRun, terminalRunFile } from "../../course/terminal/terminal-run.ts";
 import { readText } from "../../course/work/code-file.ts";
 import { LabsFolder } from "../../course/work/labs-folder.ts";
 import type { Workspace } from "../../course/workspace.ts";
 import { servePage } from "../../page/server.ts";
 import type { SiteFile } from "../../page/site.ts";
 import { findCommand } from "../../tester/program/find-program.ts";
-import type { OpenOptions } from "../open.ts";
+import type { OpenOptions } from "../../cli/open.ts";
 
 /** Where the page is served, and whether a browser is opened. */
 export type PageOptions = Pick<OpenOptions, "port" | "browser">;

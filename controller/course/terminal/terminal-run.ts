@@ -1,8 +1,8 @@
 /** What `adrift lab` hands to the page for a program that the page cannot edit. */
 
-import type { LabFailure } from "./grade.ts";
-import type { Bundle } from "./script/learner.ts";
-import type { Trace } from "./trace/trace.ts";
+import type { LabFailure } from "../grade.ts";
+import type { Bundle } from "../script/learner.ts";
+import type { Trace } from "../trace/trace.ts";
 
 /** The name under which the page fetches the run. It is never stored. */
 export const terminalRunFile = "terminal-run.json";
