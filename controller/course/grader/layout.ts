@@ -11,39 +11,55 @@ export type Share = { readonly item: Item; readonly key: string; readonly name: 
 export function sharesOf(item: Item): readonly Share[] {
   if (item.kind !== "folder" || item.owner?.isCertain || item.name === labsFolderName) return [shareOf(item)];
   const items = item.items.filter((each) => !isPaperwork(each));
-  const owners = new Set(items.filter(isExported).map((each) => shareOf(each).key));
-  if (owners.size === 1 && items.every(({ owner }) => owner?.isCertain === false) && hasSeveralLearners(item))
-    return [ambiguous(item, "remove the numbers that look like Canvas's ids from the names")];
-  if (owners.size > 0) return items.flatMap(inClass);
-  if (item.owner !== null) return [hasSeveralLearners(item) ? ambiguous(item) : shareOf(item)];
+  if (items.some(isExported)) return sharesOfExport(item, items);
+  if (item.owner !== null) return [shareOfOneLearner(item)];
+  if (differ(items.filter(isNamedWork), authorOf)) return items.flatMap(inClass);
+  if (items.some(isNameless)) return [mayMixLearners(items) ? ambiguous(item) : shareOf(item)];
+  return sharesOfOneAuthor(item, items);
+}
 
-  const named = items.filter((each) => !isNameless(each));
-  const authors = new Set(named.filter(hasWork).map(authorOf));
-  if (authors.size > 1) return items.flatMap(inClass);
-  if (named.length < items.length) {
-    const saved = new Set(items.filter(({ kind }) => kind === "saved").map(authorOf));
-    const folders = new Set(items.filter((each) => each.kind === "folder" && hasWork(each)).map(stemOf));
-    const hasNamedFolder = named.some((each) => each.kind === "folder" && hasWork(each));
-    return [saved.size > 1 || folders.size > 1 || hasNamedFolder ? ambiguous(item) : shareOf(item)];
+/** A folder whose entries have a platform's names is a class, unless these names may be chance. */
+function sharesOfExport(folder: Item, items: readonly Item[]): readonly Share[] {
+  const hasOneOwner = !differ(items.filter(isExported), (each) => shareOf(each).key);
+  const mayBeChance = items.every(({ owner }) => owner?.isCertain === false);
+  if (hasOneOwner && mayBeChance && hasSeveralLearners(folder)) {
+    return [ambiguous(folder, "remove the numbers that look like Canvas's ids from the names")];
   }
+  return items.flatMap(inClass);
+}
 
+/** Whether the entries of a folder with nameless work may belong to more than one learner. */
+function mayMixLearners(items: readonly Item[]): boolean {
+  const saved = items.filter(({ kind }) => kind === "saved");
+  const folders = items.filter((each) => each.kind === "folder" && hasWork(each));
+  return differ(saved, authorOf) || differ(folders, stemOf) || folders.some(isNamedWork);
+}
+
+/** A folder with work under at most one name wraps a class, is a class in which the others have no work, or is one learner's. */
+function sharesOfOneAuthor(folder: Item, items: readonly Item[]): readonly Share[] {
   const candidates = items.filter(({ kind }) => kind !== "other");
   const [first] = candidates;
-  if (first === undefined) return [shareOf(item)];
+  if (first === undefined) return [shareOf(folder)];
+
   const inner = sharesOf(first);
-  const wrapsClass = inner.length > 1 || hasOwner(first);
-  if (candidates.length === 1 && wrapsClass) return inner;
-  if (/^class\b|submissions$/i.test(stemOf(item))) return items.flatMap(inClass);
-  // Notes and pictures are no sign of another learner, and nor is a report beside Adrift's own file.
-  const others = items.filter(({ name }) => /\.(?:pdf|docx?|odt|ts|py)$/i.test(name) && !/^adrift\b/.test(first.name));
-  if (new Set([...candidates, ...others].map(authorOf)).size > 1) {
-    const note = `${item.source} was read as a class. If it is one learner's work, grade the folder around it.`;
+  const wrapsClass = candidates.length === 1 && (inner.length > 1 || hasOwner(first));
+  if (wrapsClass) return inner;
+  if (isNamedLikeClass(folder)) return items.flatMap(inClass);
+
+  // A report beside Adrift's own file is no sign of another learner.
+  const documents = isNamedByAdrift(first) ? [] : items.filter(isReportOrCode);
+  if (differ([...candidates, ...documents], authorOf)) {
+    const note = `${folder.source} was read as a class. If it is one learner's work, grade the folder around it.`;
     return items.flatMap(inClass).map((share) => ({ note, ...share }));
   }
-  if (first.kind !== "folder") return [shareOf(item)];
-  if (inner[0]?.item.kind === "unreadable") return inner;
-  if (stemOf(first) === stemOf(item) || /^adrift\b/.test(first.name)) return [shareOf(item)];
-  return [{ ...shareOf(item), note: `It may also be a class whose only learner is ${stemOf(first)}.` }];
+  const wrapsUnreadable = first.kind === "folder" && inner[0]?.item.kind === "unreadable";
+  return wrapsUnreadable ? inner : [shareAround(folder, first)];
+}
+
+/** One learner's folder, with a note if the entry in it may have the learner's name. */
+function shareAround(folder: Item, entry: Item): Share {
+  if (entry.kind !== "folder" || stemOf(entry) === stemOf(folder) || isNamedByAdrift(entry)) return shareOf(folder);
+  return { ...shareOf(folder), note: `It may also be a class whose only learner is ${stemOf(entry)}.` };
 }
 
 /** An entry of a class is one learner's, unless it is a platform's export. */
@@ -54,7 +70,11 @@ function inClass(item: Item): readonly Share[] {
     return [
       { ...shareOf(item), name: stemOf(item), note: "Its owner is ambiguous. Move it into its learner's folder." },
     ];
-  return [hasSeveralLearners(item) ? ambiguous(item) : shareOf(item)];
+  return [shareOfOneLearner(item)];
+}
+
+function shareOfOneLearner(item: Item): Share {
+  return hasSeveralLearners(item) ? ambiguous(item) : shareOf(item);
 }
 
 function shareOf(item: Item): Share {
@@ -75,12 +95,12 @@ function hasSeveralLearners(item: Item): boolean {
   if (item.kind !== "folder" || item.name === labsFolderName) return false;
   const folders = item.items.filter((each) => each.kind === "folder" && !isNameless(each));
   const overlap = (a: Item, b: Item) => stemOf(a) !== stemOf(b) && labsOf(a).some((lab) => labsOf(b).includes(lab));
-  const entries = entriesOf(item).filter((each) => hasWork(each) && !isNameless(each));
+  const entries = entriesOf(item).filter(isNamedWork);
   const unsigned = entries.filter((each) => each.kind === "saved" && typedNameOf(each) === "");
   const typedNames = entriesOf(item).map((each) => typedNameOf(each).toLowerCase());
   return (
     new Set(typedNames.filter(Boolean)).size > 1 ||
-    new Set(unsigned.map(({ name }) => name.replace(/ ?\(\d+\)/, ""))).size > 1 ||
+    differ(unsigned, ({ name }) => name.replace(/ ?\(\d+\)/, "")) ||
     new Set(entries.filter(({ kind }) => kind === "folder").map(stemOf)).size > 1 ||
     folders.some((folder) => hasSeveralLearners(folder) || folders.some((other) => overlap(folder, other)))
   );
@@ -121,7 +141,16 @@ function labsOf(item: Item): readonly string[] {
   return "lab" in item ? [item.lab.name] : [];
 }
 
+/** Whether the items have more than one key. */
+function differ(items: readonly Item[], keyOf: (item: Item) => string): boolean {
+  return new Set(items.map(keyOf)).size > 1;
+}
+
 const hasWork = (item: Item) => labsOf(item).length > 0;
+const isNamedWork = (item: Item) => hasWork(item) && !isNameless(item);
+const isNamedByAdrift = ({ name }: Item) => /^adrift\b/.test(name);
+const isNamedLikeClass = (item: Item) => /^class\b|submissions$/i.test(stemOf(item));
+const isReportOrCode = ({ name }: Item) => /\.(?:pdf|docx?|odt|ts|py)$/i.test(name);
 const isExported = ({ owner, name }: Item) =>
   owner !== null && (owner.isCertain || !/\.(?:png|jpe?g|log)$/i.test(name));
 const stemOf = ({ name }: Item) => name.replace(/\.(?:zip|json|pdf|docx|rar|7z)$/i, "");
