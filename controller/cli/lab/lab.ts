@@ -18,10 +18,10 @@ import { openKeyboard } from "../../course/terminal/keyboard.ts";
 import { gradeText, mistakeText, type Page, paragraphs, questionText } from "../../course/terminal/lab-text.ts";
 import { runLoop } from "../../course/terminal/loop.ts";
 import { labsFolderName, Workspace } from "../../course/workspace.ts";
+import { LabPage, type PageOptions } from "../../runs/lab/lab-page.ts";
 import { createRunWatch } from "../../runs/lab/second-run.ts";
 import { type Execute, runOnBench } from "./bench-run.ts";
 import { gradeClass } from "./class.ts";
-import { LabPage, type PageOptions } from "../../runs/lab/lab-page.ts";
 import { listVersions, restoreVersion } from "./versions.ts";
 
 /** The options of `adrift lab`. */

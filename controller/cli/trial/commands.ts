@@ -5,7 +5,7 @@ import type { Shell } from "../../base/shell.ts";
 import { broadcastPromiseNames } from "../../check/workloads/orders.ts";
 import { topologyNames } from "../../experiment/programs/topology.ts";
 import { latencyDistributions, workloadNames, workloadPromises } from "../../experiment/programs/workload-names.ts";
-import type { TestOptions } from "../../runs/trial/test-options.ts";
+import { nodeCountMax, type TestOptions } from "../../runs/trial/test-options.ts";
 import { stageNames } from "../../tester/workload/stages/names.ts";
 import { nodeFaultKinds } from "../../tester/workload/trial-result.ts";
 import { countOption, junitOption, repeatedOption, seedOption, wholeNumber } from "../options.ts";
@@ -16,7 +16,6 @@ import {
   consistencyOption,
   defaultsOfAllFaults,
   faultsOption,
-  nodeCountMax,
   nodeNamesOption,
   numberFrom,
   oneOf,

@@ -7,16 +7,13 @@ import { closest } from "../../../hardware/suggestion.ts";
 import { listed } from "../../base/words.ts";
 import { type ConsistencyModel, consistencyModels, isConsistencyModel } from "../../check/isolation/levels.ts";
 import { adapterFaultName, adapterKind } from "../../experiment/programs/adapter-kinds.ts";
-import type { TestOptions } from "../../runs/trial/test-options.ts";
+import { nodeCountMax, type TestOptions } from "../../runs/trial/test-options.ts";
 import { parseSchedule } from "../../tester/workload/stages/schedule.ts";
 import { nodeFaultKinds } from "../../tester/workload/trial-result.ts";
 import { amountOf, invalidValue } from "../options.ts";
 
 /** The defaults with `--nemesis all`: time for each kind of fault, and requests in the moments that matter. */
 export const defaultsOfAllFaults = { timeLimit: 50, rate: 100, concurrency: "3n", nemesisInterval: 3 } as const;
-
-/** Limited, because each node is a process. */
-export const nodeCountMax = 100;
 
 /** Parses one of several names. */
 export function oneOf<Name extends string>(names: readonly Name[]): (text: string) => Name {

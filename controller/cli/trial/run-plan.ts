@@ -12,6 +12,7 @@ import { trialSuite } from "../../runs/junit-suites.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
 import { keepFaults } from "../../runs/trial/faults-file.ts";
 import { keepTrial, openTrialFolder, openTrialJournal, type TrialInputs } from "../../runs/trial/keep-trial.ts";
+import { repetitionOf } from "../../runs/trial/stage.ts";
 import { meshBench } from "../../tester/node-bench.ts";
 import { reportedText } from "../../tester/report/reported-text.ts";
 import { trialDocument } from "../../tester/report/trial-document.ts";
@@ -19,7 +20,6 @@ import type { ReportedTrial } from "../../tester/report/trial-figures.ts";
 import { trialText } from "../../tester/report/trial-text.ts";
 import { runTrials, type TrialPlan, type TrialsWatcher } from "../../tester/trials.ts";
 import { statusOf } from "../status.ts";
-import { repetitionOf } from "../../runs/trial/stage.ts";
 
 /** How a plan is shown and stored. */
 export type PlanOutput = Omit<TrialInputs, "startedAt"> & {

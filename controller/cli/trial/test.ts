@@ -1,20 +1,14 @@
 /** `adrift test`: runs a workload on a learner's nodes, and prints the verdict. */
 
-import { resolve } from "node:path";
-import type { TextFile } from "../../base/ready.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
 import { JunitFile } from "../../runs/junit-file.ts";
 import { findWorkload, workloadNameOf } from "../../runs/trial/find-workload.ts";
-import type { ProgramWords } from "../../runs/trial/on-boards.ts";
-import { nodesOf, settingsOf } from "../../runs/trial/settings.ts";
-import type { TestOptions } from "../../runs/trial/test-options.ts";
-import { findNodeBench, type NodeBench, requireCables } from "../../tester/find-bench.ts";
-import { findCommand, isModule } from "../../tester/program/find-program.ts";
-import type { NodeProgramGiven, TrialPlan } from "../../tester/trials.ts";
-import type { Workload } from "../../tester/workload/workload.ts";
 import { nodeNamesOf } from "../../runs/trial/node-names.ts";
+import { planFor, planOf } from "../../runs/trial/plan.ts";
+import { nodesOf } from "../../runs/trial/settings.ts";
+import type { TestOptions } from "../../runs/trial/test-options.ts";
+import { findNodeBench, requireCables } from "../../tester/find-bench.ts";
 import { runPlan } from "./run-plan.ts";
-import { stagePlanOf } from "../../runs/trial/stage.ts";
 import { checkStrayOptions } from "./stray-options.ts";
 
 /** Tests the program in `words`, or in `--bin`, and stores the last run. @param flags The names of all options */
@@ -50,45 +44,4 @@ export async function test(
     showsErrors,
     showsMessages,
   });
-}
-
-/** The plan for a program on any kind of bench; or the exit status, if the command has run in a network namespace. */
-export async function planFor(
-  shell: Shell,
-  bench: NodeBench,
-  given: ProgramWords,
-  planOf: (program: NodeProgramGiven) => TrialPlan,
-): Promise<TrialPlan | { readonly ended: ExitStatus }> {
-  if (bench.kind === "simulated") return planOf(findProgram(given.folder, given.words, given.bin));
-  const { planOnBoards } = await import("../../runs/trial/on-boards.ts");
-  return planOnBoards(shell, bench, given, planOf);
-}
-
-/** What to run for these options. */
-export function planOf(
-  program: NodeProgramGiven,
-  workload: Workload,
-  options: TestOptions,
-  bench: TextFile | null,
-  nodes = nodesOf(options),
-): TrialPlan {
-  const settings = settingsOf(workload, options, bench, nodes);
-  return {
-    settings,
-    demands: { ...settings, availability: options.availability ?? null },
-    program,
-    firstSeed: options.seed ?? 1,
-    runs: options.runs,
-    isReal: options.real === true,
-    stage: stagePlanOf(options, settings.bench),
-  };
-}
-
-/** The program in the arguments, or in `--bin`. */
-export function findProgram(folder: string, words: readonly string[], bin: string | undefined): NodeProgramGiven {
-  if (bin !== undefined || !isModule(words, folder)) {
-    return { kind: "command", command: findCommand(bin, words, folder) };
-  }
-  const [file = ""] = words;
-  return { kind: "file", path: resolve(folder, file), name: file, folder };
 }

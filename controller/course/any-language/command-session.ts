@@ -16,7 +16,6 @@ import {
   type Result,
   type Session,
 } from "../../course/session.ts";
-import type { RecordedRun } from "../terminal/terminal-run.ts";
 import type { Workspace } from "../../course/workspace.ts";
 import { findCommand } from "../../tester/program/find-program.ts";
 import type { ProgramCommand } from "../../tester/program-process.ts";
@@ -27,6 +26,7 @@ import { Transcript } from "../../tester/transcript.ts";
 import { runTrials } from "../../tester/trials.ts";
 import { stageNames } from "../../tester/workload/stages/names.ts";
 import type { Mistake } from "../script/learner.ts";
+import type { RecordedRun } from "../terminal/terminal-run.ts";
 import { diagnoseRun, diagnoseStart, type LabPaths } from "./command-diagnosis.ts";
 import { CommandRecording, traceOfStart } from "./command-recording.ts";
 import { historyOf } from "./command-steps.ts";

@@ -17,10 +17,9 @@ import type { Workspace } from "../../course/workspace.ts";
 import { servePage } from "../../page/server.ts";
 import type { SiteFile } from "../../page/site.ts";
 import { findCommand } from "../../tester/program/find-program.ts";
-import type { OpenOptions } from "../../cli/open.ts";
 
 /** Where the page is served, and whether a browser is opened. */
-export type PageOptions = Pick<OpenOptions, "port" | "browser">;
+export type PageOptions = { readonly port: number; readonly browser: boolean };
 
 const sourceBytesMax = 1_000_000;
 

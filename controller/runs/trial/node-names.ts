@@ -6,7 +6,7 @@ import { meshOf } from "../../../sim/nodes/nodes.ts";
 import { readText } from "../../base/named-files.ts";
 import { UserError } from "../../base/shell.ts";
 import type { TestOptions } from "../../runs/trial/test-options.ts";
-import { nodeCountMax } from "../../cli/trial/options.ts";
+import { nodeCountMax } from "./test-options.ts";
 
 /** A name is also that of a log file. */
 const namePattern = /^[a-z0-9][\w.-]{0,62}$/i;

@@ -1,6 +1,6 @@
 /** The options of `adrift test`, which are stored with its run. */
 
-import { type ConsistencyModel, consistencyModels } from "../../check/isolation/levels.ts";
+import type { ConsistencyModel } from "../../check/isolation/levels.ts";
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
 import type { TopologyName } from "../../experiment/programs/topology.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
@@ -52,3 +52,6 @@ export type TestOptions = {
   readonly json?: true;
   readonly junit?: string;
 };
+
+/** Limited, because each node is a process. */
+export const nodeCountMax = 100;
