@@ -24,10 +24,22 @@ async function start() {
   const source = new URL("../controller/cli/main.ts", import.meta.url);
   if (process.getBuiltinModule("node:fs").existsSync(source)) {
     const { importSource } = await import("../controller/base/compile.mjs");
-    await importSource(source);
+    await importSource(source, showProgress);
   } else {
     await import("../dist/controller/cli/main.js");
   }
+}
+
+/**
+ * Shows a long compilation in a terminal, as for the first command in a checkout.
+ *
+ * @param {number} done
+ * @param {number} total
+ */
+function showProgress(done, total) {
+  if (!process.stderr.isTTY || total < 100) return;
+  if (done < total) process.stderr.write(`Compiling sources: ${done} of ${total}\r`);
+  else process.stderr.clearLine(0);
 }
 
 /** Node would end with the status that means "valid". */

@@ -20,15 +20,20 @@ const root = fileURLToPath(new URL("../..", import.meta.url));
 /** The top folders with the product's sources. */
 export const topFolders = ["device", "hardware", "sim", "controller"];
 
+/** The time of one esbuild call grows with the square of its entry points. */
+const batchSize = 100;
+
 /**
  * Imports the first module of a process or thread: from its TypeScript in a checkout, from its JavaScript in the package.
  *
  * @param {URL} source the URL of the `.ts` file
+ * @param {Parameters<typeof compile>[1]} [onProgress]
  */
-export async function importSource(source) {
+export async function importSource(source, onProgress) {
   if (!existsSync(source)) return await import(source.href.replace(/\.ts$/, ".js"));
   try {
-    await compile(findSources(topFolders).filter((path) => !/\.(?:test|suite|fixture)\.ts$|\.tsx$/.test(path)));
+    const sources = findSources(topFolders).filter((path) => !/\.(?:test|suite|fixture)\.ts$|\.tsx$/.test(path));
+    await compile(sources, onProgress);
   } catch (error) {
     // esbuild has printed each syntax error with its line.
     if (error.errors !== undefined) process.exit(70);
@@ -66,17 +71,31 @@ export function compiledPath(source) {
  * Compiles the sources that have changed. Several processes may do so at once.
  *
  * @param {readonly string[]} sources
+ * @param {(done: number, total: number) => void} [onProgress] called for each batch of changed sources, and at the end
  */
-export async function compile(sources) {
+export async function compile(sources, onProgress) {
   const settings = [fileURLToPath(import.meta.url), join(root, "tsconfig.json"), join(root, "package.json")];
   const settingsMs = Math.max(...settings.map((file) => statSync(file).ctimeMs));
   // A module's modification time is the time of the last change that it includes.
   const outdated = sources
     .map((source) => ({ source, changedMs: Math.round(Math.max(settingsMs, statSync(source).ctimeMs)) }))
     .filter(({ source, changedMs }) => modifiedMs(compiledPath(source)) !== changedMs);
-  if (outdated.length === 0) return;
-  const outputs = await translate(outdated.map(({ source }) => source));
-  for (const { source, changedMs } of outdated) {
+  const total = outdated.length;
+  const compileRemaining = async () => {
+    while (outdated.length > 0) {
+      onProgress?.(total - outdated.length, total);
+      await compileBatch(outdated.splice(0, batchSize));
+    }
+  };
+  // esbuild translates one batch while Node writes the other.
+  await Promise.all([compileRemaining(), compileRemaining()]);
+  onProgress?.(total, total);
+}
+
+/** @param {readonly { source: string; changedMs: number }[]} batch */
+async function compileBatch(batch) {
+  const outputs = await translate(batch.map(({ source }) => source));
+  for (const { source, changedMs } of batch) {
     const module = compiledPath(source);
     mkdirSync(dirname(module), { recursive: true });
     for (const file of [`${module}.map`, module]) replace(file, outputs.get(file), new Date(changedMs));
@@ -88,7 +107,6 @@ export async function compile(sources) {
  * @returns {Promise<Map<string, Uint8Array>>} the modules and their source maps, by path
  */
 async function translate(sources) {
-  const { build } = await import("esbuild");
   const { outputFiles } = await build({
     absWorkingDir: root,
     entryPoints: sources.map((source) => ({ in: source, out: relative(root, source) })),
@@ -117,6 +135,23 @@ async function translate(sources) {
     ],
   });
   return new Map(outputFiles.map(({ path, contents }) => [path, contents]));
+}
+
+/**
+ * Calls esbuild with fewer garbage collections, which saves a quarter of its time. Other child processes, such as etcd,
+ * must not inherit that setting.
+ *
+ * @param {import("esbuild").BuildOptions} options
+ */
+async function build(options) {
+  const esbuild = await import("esbuild");
+  const { env } = process;
+  process.env = { GOGC: "800", ...env };
+  try {
+    return esbuild.build(options);
+  } finally {
+    process.env = env;
+  }
 }
 
 /** Code that gives a compiled module the `import.meta` of its source, beside which it looks for files. */
