@@ -5,6 +5,7 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { bundleLabsPage } from "./labs-page.mjs";
 import { bundlePage } from "./page.mjs";
 import { bundleChecker, bundleClients, bundlePrograms } from "./programs.mjs";
 import { bundleTypeService } from "./type-service.mjs";
@@ -29,6 +30,7 @@ await bundlePrograms(dist);
 await bundleClients(dist);
 await bundleChecker(dist);
 await bundlePage(join(dist, "page"));
+await bundleLabsPage(join(dist, "page"));
 await bundleTypeService(join(dist, "page"));
 if (folder !== resolve(root)) {
   for (const file of ["package.json", "bin"]) cpSync(join(root, file), join(folder, file), { recursive: true });

@@ -3,10 +3,9 @@
 import { readFileSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { setFlagsFromString } from "node:v8";
 import { build } from "esbuild";
-import subsetFont from "subset-font";
 import { licenceComment } from "./licences.mjs";
-import { renderManual } from "./manual.mjs";
 import { replace } from "./programs.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -48,34 +47,26 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
  * @returns {Promise<readonly { path: string; contents: Uint8Array }[]>} the files
  */
 export async function bundlePage(folder) {
+  const fontFile = join(folder, "font.woff2");
   const outputs = await Promise.all([
     bundle(folder, {
       tab: "controller/page/tab/main.tsx",
       worker: "controller/page/worker/entry.ts",
       "whole-worker": "controller/page/worker/whole-entry.ts",
-      editor: "controller/page/editor/entry.ts",
       page: "controller/page/tab/page.css",
       extras: "controller/page/tab/extras.css",
       stories: "controller/page/tab/stories/stories.css",
-      labs: "controller/page/labs/main.tsx",
-      "labs-judge": "controller/page/labs/judge-entry.ts",
-      "labs-tools": "controller/page/labs/tools-entry.ts",
       work: "controller/page/labs/store/entry.ts",
     }),
-    bundle(folder, { labs: "controller/page/labs/labs.css" }),
     bundle(
       folder,
       { extras: "controller/page/tab/extras-entry.tsx", stories: "controller/page/tab/stories/entry.tsx" },
       { plugins: [packagesOfPage] },
     ),
+    reduceFont(fontFile).then((contents) => ({ path: fontFile, contents })),
   ]);
   const files = [
     ...outputs.flat(),
-    ...Object.entries(renderManual()).map(([name, pages]) => ({
-      path: join(folder, `${name}.json`),
-      contents: Buffer.from(JSON.stringify(pages)),
-    })),
-    { path: join(folder, "font.woff2"), contents: await reduceFont(join(folder, "font.woff2")) },
     { path: join(folder, "font-license.txt"), contents: readFileSync(join(root, font, "LICENSE")) },
   ];
   for (const { path, contents } of files) replace(path, contents);
@@ -124,6 +115,9 @@ export async function bundle(folder, entryPoints, options = {}) {
 async function reduceFont(earlier) {
   const changedMs = Math.max(...["package.json", "scripts/page.mjs"].map((file) => statSync(join(root, file)).mtimeMs));
   if ((statSync(earlier, { throwIfNoEntry: false })?.mtimeMs ?? 0) > changedMs) return readFileSync(earlier);
+  // Optimizing this WebAssembly would take twice as long as running it once.
+  setFlagsFromString("--no-wasm-dynamic-tiering --no-wasm-tier-up");
+  const { default: subsetFont } = await import("subset-font");
   const whole = readFileSync(join(root, font, "files/atkinson-hyperlegible-next-latin-wght-normal.woff2"));
   const keepFeatures = ["kern", "tnum"];
   return await subsetFont(whole, characters, { targetFormat: "woff2", variationAxes: { wght: weights }, keepFeatures });

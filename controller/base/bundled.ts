@@ -32,7 +32,8 @@ export async function findBundle({ script, files, sources, folder }: Bundle): Pr
   // In a checkout that cannot be written, fail with an error that names the folder.
   mkdirSync(cache, { recursive: true });
   accessSync(cache, constants.W_OK);
-  await promisify(execFile)(process.execPath, [scriptFile, cache]);
+  // esbuild is faster with fewer garbage collections.
+  await promisify(execFile)(process.execPath, [scriptFile, cache], { env: { GOGC: "400", ...process.env } });
   return cache;
 }
 

@@ -39,6 +39,18 @@ export function createProgressBar(stream: Stream, what: string): ProgressBar {
   };
 }
 
+/** Shows a moving bar during work of unknown length, and returns the result. */
+export async function showWhile<Result>(stream: Stream, what: string, work: () => Promise<Result>): Promise<Result> {
+  const bar = createProgressBar(stream, what);
+  const timer = setInterval(() => bar.show(null, ""), showEveryMs);
+  try {
+    return await work();
+  } finally {
+    clearInterval(timer);
+    bar.clear();
+  }
+}
+
 function barOf(part: number | null, elapsedMs: number): string {
   if (part === null) {
     const place = Math.floor(elapsedMs / showEveryMs) % barWidth;

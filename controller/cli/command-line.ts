@@ -71,7 +71,9 @@ export function createCommandLine(shell: Shell): CommandLine {
     .option("--seed <number>", "the seed of the run, a whole number", seedOption, 1)
     .addOption(replicationOption("push"))
     .option("--open", "afterwards, serve the web page with this run until Ctrl-C (needs a terminal)")
-    .action((options: DemoOptions) => exitWith(import("./demo.ts").then(({ demo }) => demo(shell, options))));
+    .action((options: DemoOptions) =>
+      exitWith(import("./start-demo.ts").then(({ startDemo }) => startDemo(shell, options))),
+    );
 
   program
     .command("run")

@@ -7,11 +7,13 @@ import type { Replication } from "../../hardware/model.ts";
 import { adrift } from "../base/invocation.ts";
 import { findBench } from "../base/named-files.ts";
 import { painter } from "../base/paint.ts";
+import { showWhile } from "../base/progress.ts";
 import type { ExitStatus, Shell } from "../base/shell.ts";
 import type { ConcludedRun } from "../experiment/analysis/conclude.ts";
 import { runText } from "../experiment/report/run-text.ts";
 import { wrapped } from "../experiment/report/text.ts";
 import type { SimulatedRun } from "../experiment/run-result.ts";
+import { readSiteLazily } from "../page/site.ts";
 import { prepare } from "../runs/prepare.ts";
 import { addPageToReport } from "../runs/report-page.ts";
 import { simulateAndKeep } from "../runs/simulated.ts";
@@ -40,7 +42,7 @@ export async function demo(shell: Shell, options: DemoOptions): Promise<ExitStat
     ...closing(options.seed, kept),
   ];
   out.write(`${lines.join("\n")}\n`);
-  if (folder !== null) await addPageToReport(folder, shell);
+  if (folder !== null) await showWhile(shell.err, "building the page", () => addPageToReport(folder, shell));
   const isInteractive = shell.input instanceof ReadStream && out.isTerminal;
   if (options.open === true && !concluded.run.interrupted) {
     if (isInteractive) await openPage(concluded, shell);
@@ -51,12 +53,11 @@ export async function demo(shell: Shell, options: DemoOptions): Promise<ExitStat
 
 /** Opens the page's first screen, which links to the run, until Ctrl-C. */
 async function openPage({ experiment, bench, run }: ConcludedRun<SimulatedRun>, shell: Shell): Promise<void> {
-  const { serveUntilInterrupted } = await import("./open.ts");
-  const { readSite } = await import("../page/site.ts");
+  const { serveUntilInterrupted } = await import("./serve.ts");
   const description = { experiment, bench, seed: Number(run.seed), mutant: null, acts: [] };
   const opened = { kind: "simulated", run: description, fingerprint: run.fingerprint, isOnlyOffered: true } as const;
   shell.out.write("\n");
-  await serveUntilInterrupted(shell, await readSite(opened), { port: pagePort, browser: true });
+  await serveUntilInterrupted(shell, await readSiteLazily(opened), { port: pagePort, browser: true });
 }
 
 /** Wider lines are hard to read. */

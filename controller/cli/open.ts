@@ -2,17 +2,13 @@
 
 import { parseBench } from "../../hardware/bench.ts";
 import type { RealKind } from "../base/bench.ts";
-import { openBrowser } from "../base/browser.ts";
-import { untilInterrupted } from "../base/interruption.ts";
 import { chooseBench, defaultBenchOf, findBench } from "../base/named-files.ts";
-import { portsFrom } from "../base/ports.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
 import { enterNamespace } from "../bench/netns/namespace.ts";
-import { servePage } from "../page/server.ts";
-import type { Site } from "../page/site.ts";
 import { withTypeService } from "../page/type-service-file.ts";
 import { serveLiveBench } from "../runs/serve/live-bench.ts";
 import { exportSite, siteOf } from "../runs/serve/site.ts";
+import { announce, serveUntilInterrupted } from "./serve.ts";
 
 /** The options of `adrift open`. */
 export type OpenOptions = {
@@ -57,27 +53,4 @@ async function openLive(
   // A browser in the namespace would not reach the page.
   await serveLiveBench(shell, settings, port, (served) => announce(shell, served, browser && kind !== "netns"));
   return exitStatus.done;
-}
-
-/** Prints the address of the page, and opens it in a browser if that is wanted. */
-export function announce({ out }: Shell, port: number, browser: boolean): void {
-  const address = `http://127.0.0.1:${port}/`;
-  out.write(`The page is at ${address} until Ctrl-C.\n`);
-  if (browser && out.isTerminal) openBrowser(address);
-}
-
-/** Serves the page, and prints its address. */
-export async function serveUntilInterrupted(
-  shell: Shell,
-  site: Site,
-  { port, browser }: Pick<OpenOptions, "port" | "browser">,
-): Promise<void> {
-  const interruption = shell.noteInterruption();
-  const server = await servePage(site, await portsFrom(port)(), null, shell.folder);
-  try {
-    announce(shell, server.port, browser);
-    await untilInterrupted(interruption);
-  } finally {
-    await server.close();
-  }
 }

@@ -6,7 +6,7 @@ import { chooseBench, findBenchHere } from "../base/named-files.ts";
 import { loadSerialPort } from "../base/serial-library.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
 import { runPanel } from "../runs/serve/panel.ts";
-import { announce } from "./open.ts";
+import { announce } from "./serve.ts";
 
 /** The options of `adrift panel`. */
 export type PanelOptions = { readonly bench?: string; readonly port: number; readonly browser: boolean };

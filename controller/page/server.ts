@@ -14,7 +14,7 @@ import {
 import { terminalRunFile } from "../course/terminal/terminal-run.ts";
 import { typeServiceFile } from "./editor/types/protocol.ts";
 import type { LiveFeed } from "./live/live-feed.ts";
-import type { Site } from "./site.ts";
+import type { LazySite, Site } from "./site.ts";
 import { withTypeService } from "./type-service-file.ts";
 import type { WorkRoute } from "./work-route.ts";
 
@@ -59,23 +59,24 @@ const refused: HttpResponse = { status: 403, content: "Only Adrift's own page on
  * @param folder Where `my-labs` is; `null` leaves all work in the browser.
  */
 export function servePage(
-  site: Site,
+  site: LazySite,
   place: ListeningPlace,
   live: LiveFeed | null = null,
   folder: string | null = null,
 ): Promise<LoopbackServer> {
-  let wholeSite: Promise<Site> | undefined;
-  const siteWith = (name: string): Site | Promise<Site> => {
+  let typeService: Promise<Site> | undefined;
+  const siteWith = (name: string): LazySite | Promise<Site> => {
     if (name !== typeServiceFile) return site;
-    wholeSite ??= withTypeService(site);
-    return wholeSite;
+    typeService ??= withTypeService(new Map());
+    return typeService;
   };
   const respond = async (path: string, request: IncomingMessage): Promise<HttpResponse> => {
     const answer = live?.respond(path) ?? null;
     if (answer !== null) return { ...answer, headers: { ...headers, ...answer.headers } };
     const name = path === "/" ? "index.html" : path.slice(1);
     if (name === terminalRunFile && !isDirect(request)) return refused;
-    const file = (await siteWith(name)).get(name);
+    const source = await siteWith(name);
+    const file = await source.get(name);
     if (file === undefined) return { status: 404, headers, content: "There is no such file. The page is at /.\n" };
     const ownPolicy = name === judgeName ? { "content-security-policy": judgePolicy } : {};
     // The view of a live bench shows no progress, and reading the labs would delay the bench's traffic.

@@ -1,11 +1,8 @@
 /** The files of the page: for the server, and for an export. */
 
 import { readFileSync } from "node:fs";
-import { readFile } from "node:fs/promises";
-import { join } from "node:path";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { mutants } from "../../sim/mutants.ts";
-import { findBundle } from "../base/bundled.ts";
 import {
   readyBench,
   readyBenchNames,
@@ -16,38 +13,20 @@ import {
 import { readCourse } from "../course/syllabus/read-course.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { Experiment } from "../experiment/model.ts";
+import { readLabsBundle, readPageBundle, type Site, type SiteFile } from "./bundles.ts";
 import type { OpenedRun } from "./film/opened.ts";
 import { toPlainJson } from "./json.ts";
 import { startFile } from "./links.ts";
 import { sandboxBenches } from "./sandbox-benches.ts";
 import { readUnlisted } from "./stories/files.ts";
 
-/** A file of the page, with its media type. */
-export type SiteFile = { readonly type: string; readonly content: string | Uint8Array };
+export type { Site, SiteFile };
 
-/** The files of the page, by their names. They refer to each other by relative links. */
-export type Site = ReadonlyMap<string, SiteFile>;
+/** A site whose files may take time to read. */
+export type LazySite = { get(name: string): SiteFile | undefined | Promise<SiteFile | undefined> };
 
-const bundledTypes = {
-  "tab.js": "text/javascript; charset=utf-8",
-  "worker.js": "text/javascript; charset=utf-8",
-  "whole-worker.js": "text/javascript; charset=utf-8",
-  "extras.js": "text/javascript; charset=utf-8",
-  "stories.js": "text/javascript; charset=utf-8",
-  "editor.js": "text/javascript; charset=utf-8",
-  "labs.js": "text/javascript; charset=utf-8",
-  "labs-tools.js": "text/javascript; charset=utf-8",
-  "labs-judge.js": "text/javascript; charset=utf-8",
-  "work.js": "text/javascript; charset=utf-8",
-  "page.css": "text/css; charset=utf-8",
-  "extras.css": "text/css; charset=utf-8",
-  "stories.css": "text/css; charset=utf-8",
-  "labs.css": "text/css; charset=utf-8",
-  "manual.json": "application/json; charset=utf-8",
-  "sources.json": "application/json; charset=utf-8",
-  "font.woff2": "font/woff2",
-  "font-license.txt": "text/plain; charset=utf-8",
-} as const;
+/** The time that a browser gets to show the first screen, before the labs compete with it for the CPU. */
+const headStartMs = 3_000;
 
 /**
  * Reads all files.
@@ -56,11 +35,16 @@ const bundledTypes = {
  * @param beside The run to compare it with.
  */
 export async function readSite(opened: OpenedRun | null, beside: OpenedRun | null = null): Promise<Site> {
-  // Imported lazily: the lab checks are slow to load, and reports do not need them.
-  const { readTabLabs } = await import("./lab-files.ts");
+  const [page, labsBundle, { readTabLabs }] = await Promise.all([
+    readPage(opened, beside),
+    readLabsBundle(),
+    // Imported lazily: the lab checks are slow to load, and reports do not need them.
+    import("./lab-files.ts"),
+  ]);
   const labs = { type: "application/json; charset=utf-8", content: JSON.stringify(readTabLabs()) };
   return new Map([
-    ...(await readPage(opened, beside)),
+    ...page,
+    ...labsBundle,
     ...experimentFiles(),
     ...(opened?.kind === "live" ? [[startFile, htmlFile(indexPage(null, null))] as const] : []),
     ["labs.html", htmlFile(labsPage(opened?.kind === "live" ? startFile : "index.html"))],
@@ -68,18 +52,19 @@ export async function readSite(opened: OpenedRun | null, beside: OpenedRun | nul
   ]);
 }
 
+/** Reads the page now, and its labs and its editor a moment later, or at the first request for them. */
+export async function readSiteLazily(opened: OpenedRun): Promise<LazySite> {
+  const page = await readPage(opened);
+  let whole: Promise<Site> | undefined;
+  const readWhole = () => (whole ??= readSite(opened));
+  // A failure is reported to the request that needs the files.
+  setTimeout(() => readWhole().catch(() => undefined), headStartMs).unref();
+  return { get: async (name) => page.get(name) ?? (await readWhole()).get(name) };
+}
+
 /** Reads the files of the page itself, without those of its labs and its editor. */
 export async function readPage(opened: OpenedRun | null, beside: OpenedRun | null = null): Promise<Site> {
-  const folder = await findBundle({
-    script: "scripts/page.mjs",
-    files: Object.keys(bundledTypes),
-    sources: ["controller", "device", "docs", "hardware", "sim"],
-    folder: "page",
-  });
-  const bundled = Object.entries(bundledTypes).map(async ([name, type]): Promise<[string, SiteFile]> => {
-    return [name, { type, content: await readFile(join(folder, name)) }];
-  });
-  return new Map([["index.html", htmlFile(indexPage(opened, beside))], ...(await Promise.all(bundled))]);
+  return new Map([["index.html", htmlFile(indexPage(opened, beside))], ...(await readPageBundle())]);
 }
 
 function htmlFile(content: string): SiteFile {
@@ -146,8 +131,12 @@ export function readOffered(): { readonly benches: readonly Bench[]; readonly ex
   };
 }
 
+/** Cached, because it takes parsing every built-in bench and experiment. */
+let readyElement: string | undefined;
+
 function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
   const brokenRules = mutants.map(({ name, consequence, service }) => ({ name, consequence, service }));
+  readyElement ??= dataElement("ready", { ...readOffered(), unlisted: readUnlisted(), mutants: brokenRules });
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -158,7 +147,7 @@ function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
 <link rel="preload" href="font.woff2" as="font" type="font/woff2" crossorigin>
 <noscript>Adrift runs Raft in your browser, so it needs JavaScript.</noscript>
 <div id="page"></div>
-${dataElement("ready", { ...readOffered(), unlisted: readUnlisted(), mutants: brokenRules })}
+${readyElement}
 ${dataElement("course", readCourse())}
 ${opened === null ? "" : dataElement("opened", opened)}
 ${beside === null ? "" : dataElement("beside", beside)}

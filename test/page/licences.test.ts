@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import type { OpenedRun } from "../../controller/page/film/opened.ts";
 import { readSingleFile } from "../../controller/page/single-file.ts";
-import { readPage } from "../../controller/page/site.ts";
+import { readSite } from "../../controller/page/site.ts";
 
 /** The packages whose licence a text contains. */
 const licensed = (text: string) => text.match(/(?<=^== )\S+(?=[^=]*Permission)/gm);
 
 test("each script of the page contains the licences of its packages", async () => {
-  const files = await readPage(null);
+  const files = await readSite(null);
   const packages = { "tab.js": "preact", "editor.js": "@codemirror/view", "labs-tools.js": "sucrase" };
   for (const [script, name] of Object.entries(packages)) {
     expect(licensed(String(files.get(script)?.content))).toContain(name);

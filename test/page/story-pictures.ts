@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { storyLink } from "../../controller/page/links.ts";
 import { servePage } from "../../controller/page/server.ts";
-import { readPage } from "../../controller/page/site.ts";
+import { readSite } from "../../controller/page/site.ts";
 import { storyList } from "../../controller/page/stories/stories.fixture.ts";
 import { launchBrowser, visit } from "../browser.fixture.ts";
 import { walk } from "./story-walk.ts";
@@ -23,7 +23,7 @@ if (folder === undefined || chosen.length < ids.length) {
 }
 const viewports = [{ width: 1280, height: 720 }, ...(values.projector ? [] : [{ width: 390, height: 844 }])];
 
-const server = await servePage(await readPage(null), 0);
+const server = await servePage(await readSite(null), 0);
 const browser = await launchBrowser();
 const errors: string[] = [];
 try {
