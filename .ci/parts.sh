@@ -12,7 +12,7 @@ rest=(alone clusters slow-boards guests waiting computing thorough recommended-n
 # that each version runs a seed in the same way. Campaigns and labs run on the newest Node in the part `thorough`.
 node_dependent=(
   device/{board,broker,mqtt} test/ sim/determinism
-  controller/{bench/,benchmark,check/own-model/clock,cli,course/grader,runs,tester,page/live,page/server}
+  controller/{base/{child,ports},bench/,benchmark,check/own-model/clock,cli,course/grader,runs,tester,page/live,page/server}
 )
 
 run_parts() {

@@ -46,10 +46,10 @@ test.each([
   ["run own.yaml --open", "[cli/trial/run-file.ts]", () => user.type("run own.yaml", 0)],
   ["replay latest", "of a real run [cli/replay.ts]", storedWith({ kind: "local" })],
   ["replay latest", "of a changed run [cli/replay.ts]", storedWith({ fingerprint: "0123456789abcdef" })],
-  ["replay latest", "of real nodes [cli/trial/replay.ts]", trial("--real -- python3 echo.py")],
-  ["replay latest --node n0", "[cli/trial/replay.ts]", trial("echo.mjs")],
+  ["replay latest", "of real nodes [runs/trial/repeat.ts]", trial("--real -- python3 echo.py")],
+  ["replay latest --node n0", "[runs/trial/repeat.ts]", trial("echo.mjs")],
   ["test --leave-db-running", "[cli/trial/jepsen-options.ts]", trial("-- python3 echo.py")],
-  ["test", "[cli/trial/find-program.ts]", nothing],
+  ["test", "[tester/program/find-program.ts]", nothing],
   ["serve --host 0.0.0.0", "[cli/options.ts]", run],
   ["plan", "[cli/plan/plan.ts]", nothing],
   [
@@ -57,7 +57,7 @@ test.each([
     "[cli/plan/commands.ts]",
     () => user.write("bench.yaml", "boards: 5\ncutters: [{ name: broker, driver: broker }]\n"),
   ],
-  ["lab 99", "[labs/lab-folders.ts]", nothing],
+  ["lab 99", "[course/lab-folders.ts]", nothing],
 ])("adrift %s %s names commands that succeed", async (command, _, given) => {
   await given();
   await user.follow((await user.type(command)).replace(/^Usage:.*/, ""));

@@ -12,7 +12,7 @@ const forgetful = `import { raftOf } from ${JSON.stringify(fixture)};
 export default (node) => raftOf({})(Object.create(node, { saved: { value: null } }));
 `;
 
-test("a stage fails with exit status 1, and with a command that repeats the run [cli/trial/stage.ts]", async () => {
+test("a stage fails with exit status 1, and with a command that repeats the run [runs/trial/stage.ts]", async () => {
   writeFileSync(join(folder, "raft.js"), forgetful);
   const first = await adrift(["test", "--json", "--stage", "restart", "raft.js"]);
   const { verdict, violation, repeat, fingerprint } = JSON.parse(first.out);

@@ -46,7 +46,7 @@ test.each([
   expect(again.read("events.jsonl").split("\n")).toEqual(first.read("events.jsonl").split("\n"));
 });
 
-test("deleted faults do not happen, and the shorter run replays [cli/trial/faults-file.ts]", async () => {
+test("deleted faults do not happen, and the shorter run replays [runs/trial/faults-file.ts]", async () => {
   const { path, read, repeat, faults } = await run("test --nemesis crash --time-limit 2 copies.mjs");
   writeFileSync(join(path, "faults.yaml"), read("faults.yaml").replaceAll(/.*fault: crash.*\n/g, ""));
   expect(faults).not.toEqual([]);
