@@ -29,7 +29,7 @@ const files = [
   "controller/page/tab/start/chapters.tsx",
   "controller/page/tab/tools/editor.tsx",
   "controller/experiment/planner/suggestions.ts",
-  "controller/tester/boards/board-trial.ts",
+  "controller/tester/boards/remote-cluster.ts",
   "controller/runs/real-time.ts",
   "controller/bench/setup/backup/rack-folder.ts",
   "device/board/broker-main.ts",

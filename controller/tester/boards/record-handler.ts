@@ -1,0 +1,135 @@
+/** Passes the records of the boards' agents to the parts of a trial, and tracks each program's state and log. */
+
+import { appendFileSync } from "node:fs";
+import { join } from "node:path";
+import { isReport } from "../../../device/node/raft-reports.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import { shortened } from "../../base/words.ts";
+import { StartUps } from "../faults/start-ups.ts";
+import type { TrialTools } from "../run-trial.ts";
+import { NodeFailure } from "../trial-types.ts";
+import type { LogLine } from "../workload/trial-result.ts";
+import type { BoardClients } from "./board-clients.ts";
+import type { BoardFaults } from "./board-faults.ts";
+import { type BoardRecord, boardOf } from "./protocol.ts";
+import type { Recording } from "./recording.ts";
+
+/** Where the records go. */
+export type RecordHandlerParts = {
+  readonly names: readonly string[];
+  /** Whether the programs are servers with a network of their own. */
+  readonly hasNetwork: boolean;
+  readonly recording: Recording;
+  readonly clients: BoardClients;
+  readonly faults: BoardFaults;
+  readonly tools: Pick<TrialTools, "logFolder" | "onErrorLine">;
+  /** Called when a connection that carries the nodes' messages goes up or down. */
+  onDisturbance(): void;
+};
+
+/** The record handler of one trial. */
+export class RecordHandler {
+  readonly startUps = new StartUps();
+  readonly logLines: LogLine[] = [];
+  readonly #parts: RecordHandlerParts;
+  /** The nodes that have answered `init` at least once. */
+  readonly #ready = new Set<string>();
+  /** The nodes whose servers have ended because of their disks, and have not started since. */
+  readonly #resigned = new Set<string>();
+
+  constructor(parts: RecordHandlerParts) {
+    this.#parts = parts;
+  }
+
+  get haveAllStarted(): boolean {
+    return this.#ready.size === this.#parts.names.length;
+  }
+
+  hasResigned(node: string): boolean {
+    return this.#resigned.has(node);
+  }
+
+  /** Creates a node's log file, so that a silent program has one too. */
+  createLog(node: string): void {
+    this.#log(node, "");
+  }
+
+  /** Handles a record. @throws {NodeFailure} if the program has failed @throws {BenchFailure} if the bench has */
+  take(node: string, record: BoardRecord): void {
+    const { names, hasNetwork, recording, clients, faults, tools, onDisturbance } = this.#parts;
+    if (faults.adapters.take(node, record)) return;
+    const { atUs } = record;
+    if (record.kind === "starts") this.startUps.noteStart(node, atUs);
+    switch (record.kind) {
+      case "sent": {
+        const { id, by, message } = record;
+        if (isReport(message)) {
+          recording.reported(node, message, atUs);
+          return;
+        }
+        recording.sent(id, by, message, atUs);
+        if (boardOf(message.dest, names) === undefined) clients.receive(id, by, message);
+        return;
+      }
+      case "arrived":
+        recording.arrived(record.id, record);
+        return;
+      case "call":
+        clients.addCall(node, record.call);
+        return;
+      case "ready":
+        this.startUps.noteReady(node, atUs);
+        this.#ready.add(node);
+        this.#resigned.delete(node);
+        return;
+      case "acted":
+        if (record.fault !== null && record.spared !== null) faults.spare(record.fault, node, record.spared);
+        return;
+      case "off":
+        faults.noteOff(record.fault, atUs);
+        return;
+      case "resigns":
+        this.#resigned.add(node);
+        faults.log.remark(node, `the server ended by itself after ${record.cause}, as it may.`);
+        return;
+      case "error line":
+        this.#log(node, `${record.line}\n`);
+        this.logLines.push({ node, atUs, line: record.line });
+        tools.onErrorLine?.(node, record.line);
+        return;
+      case "fails":
+        // A server that is missing, or slow to start, is not wrong.
+        throw hasNetwork && (record.isLate === true || !this.#ready.has(node))
+          ? unstartedServer(node, record, this.logLines)
+          : new NodeFailure(record.failure.message, record.failure.lastErrors);
+      case "overrun":
+        throw new BenchFailure(record.reason);
+      case "connection":
+        if (!hasNetwork) onDisturbance();
+        return;
+      case "left":
+        return;
+      default:
+        recording.add({ kind: record.kind, atUs, node });
+    }
+  }
+
+  #log(node: string, text: string): void {
+    appendFileSync(join(this.#parts.tools.logFolder, `${node}.log`), text);
+  }
+}
+
+function unstartedServer(
+  node: string,
+  { failure, isLate }: Extract<BoardRecord, { kind: "fails" }>,
+  log: readonly LogLine[],
+): BenchFailure {
+  // The server's own output may have displaced this line of `adapter.py`.
+  const check = log.filter((each) => each.node === node && each.line.startsWith("is_ready() fails")).slice(-1);
+  const lastLines = [
+    ...new Set([...failure.lastErrors.slice(-3), ...check.map(({ line }) => shortened(line, 1_000))]),
+  ].join(" ");
+  const late = `${node} did not answer "init" in time. --start-limit, or startLimit in an experiment, gives it longer.`;
+  const what = isLate === true ? `${late}${lastLines && " Its last output:"}` : failure.message;
+  return new BenchFailure(`The server did not start: ${what} ${lastLines}`.trim());
+}
