@@ -23,13 +23,28 @@ export type Drawing = {
   readonly intervalUs: number;
 };
 
+/** What a fault hits: a group, or the form of a partition. Some kinds, such as noise, have no target. */
+type Target = Extract<Shape, { of: unknown }>["of"] | "none";
+
+/** How many turns a choice gets for each turn of an ordinary one. */
+const weights = {
+  ordinary: 1,
+  frequentKind: 3,
+  frequentKindInSequence: 9,
+  restartAfterRestart: 30,
+  duringRecoveryFromRestart: 20,
+  duringElection: 4,
+  togetherWithoutRestart: 4,
+  loopOfAllNodes: 4,
+} as const;
+
 /** Kinds whose effect depends much on their nodes and their moment get more turns. */
-const frequentKinds: readonly string[] = ["partition", "crash", "power-cut"];
-const restartingKinds: readonly string[] = ["crash", "power-cut"];
-const stoppingKinds: readonly string[] = [...restartingKinds, "pause"];
-const deposingKinds: readonly string[] = [...stoppingKinds, "partition"];
-const leadersSide: readonly string[] = ["leader", "leader's minority"];
-const majorities: readonly string[] = ["all", "leader's majority", "followers' majority"];
+const frequentKinds: readonly NodeFaultKind[] = ["partition", "crash", "power-cut"];
+const restartingKinds: readonly NodeFaultKind[] = ["crash", "power-cut"];
+const stoppingKinds: readonly NodeFaultKind[] = [...restartingKinds, "pause"];
+const deposingKinds: readonly NodeFaultKind[] = [...stoppingKinds, "partition"];
+const leadersSide: readonly Group[] = ["leader", "leader's minority"];
+const majorities: readonly Group[] = ["all", "leader's majority", "followers' majority"];
 const overlapping: readonly Moment[] = ["together", "midway", "ending"];
 /** How long before a majority stops the clients begin to write keys of their own, in intervals. */
 const writesBefore = 0.05;
@@ -57,10 +72,8 @@ export function noteTried(tried: Tried, scene: FaultGroup, place: number): void 
 /** A fault, and up to two more, each at a moment of the one before it. */
 export function drawScene(drawing: Drawing): FaultGroup {
   const { kinds, random, hasAllFaults, sparesMajority } = drawing;
-  const first = drawShape(
-    leastTried(drawing, kinds, (kind) => [kind, weightOf(kind)]),
-    drawing,
-  );
+  const firstKind = leastTried(drawing, kinds, (kind) => [kind, kindWeight(kind)]);
+  const first = drawShape(firstKind, drawing);
   const scene = [timed(first, hasAllFaults ? writesBefore : 0, drawing)];
   for (let more = random.pick(hasAllFaults ? [0, 1, 1, 2, 2] : [0, 1]); more > 0; more -= 1) {
     scene.push(drawFollowing(scene.at(-1) ?? first, drawing));
@@ -75,9 +88,9 @@ export function drawCrashLoop(drawing: Drawing): FaultGroup | null {
   const shapes = kinds
     .filter((kind) => restartingKinds.includes(kind))
     .flatMap(shapesOf)
-    .filter((shape) => majorities.includes(groupOf(shape)));
+    .filter((shape) => hits(shape, majorities));
   if (shapes.length === 0 || (tried.get(sinceLoopKey) ?? 0) < crashLoop.scenesBetween) return null;
-  const shape = leastTried(drawing, shapes, (each) => [loopKey(each), groupOf(each) === "all" ? 4 : 1]);
+  const shape = leastTried(drawing, shapes, (each) => [loopKey(each), loopWeight(each)]);
   return withRepeats(
     { ...shape, during: [writesBefore, writesBefore + crashLoop.down], writesFrom: 0 },
     shape,
@@ -115,48 +128,48 @@ function drawGaps({ random, startUp, intervalUs }: Drawing): readonly number[] {
 /** With all faults, every second one of a kind has its most revealing nodes: a lost write shows only if no node has kept it. */
 function drawShape(kind: NodeFaultKind, drawing: Drawing): Shape {
   const { tried, hasAllFaults, isSingleNode } = drawing;
-  const groups = restartingKinds.includes(kind) || isSingleNode ? ["all"] : leadersSide;
-  const revealing = shapesOf(kind).filter((shape) => groups.includes(groupOf(shape)));
+  const groups: readonly Group[] = restartingKinds.includes(kind) || isSingleNode ? ["all"] : leadersSide;
+  const revealing = shapesOf(kind).filter((shape) => hits(shape, groups));
   const isTheirTurn = isSingleNode || (hasAllFaults && (tried.get(kind) ?? 0) % 2 === 0);
-  return leastTried(drawing, isTheirTurn && revealing.length > 0 ? revealing : shapesOf(kind), (shape) => [
-    shapeKey(shape),
-    1,
-  ]);
+  const shapes = isTheirTurn && revealing.length > 0 ? revealing : shapesOf(kind);
+  return leastTried(drawing, shapes, (shape) => [shapeKey(shape), weights.ordinary]);
 }
 
 /** A further fault, at a moment of the one before it. */
 export function drawFollowing(before: Shape, drawing: Drawing): Shape {
   const { kinds, random } = drawing;
-  const restarts = restartingKinds.includes(before.kind);
-  // While all nodes are down, none is left to stop.
-  const isVoid = (kind: string): boolean => restarts && groupOf(before) === "all" && stoppingKinds.includes(kind);
-  const others = kinds.filter((kind) => kind !== before.kind && !isVoid(kind));
-  const moments: readonly Moment[] = [
-    ...(others.length > 0 ? overlapping : []),
-    ...(deposes(before) ? (["election"] as const) : []),
-    ...(deposingKinds.includes(before.kind) ? (["recovery", "service"] as const) : []),
-    ...(isVoid(before.kind) ? [] : (["handover"] as const)),
-  ];
-  const moment = leastTried(drawing, moments, (each) => [
-    momentKey(before, each),
-    restarts && each === "recovery" ? 20 : each === "election" || (!restarts && each === "together") ? 4 : 1,
-  ]);
-  const overlaps = overlapping.includes(moment);
-  const kind = leastTried(drawing, overlaps ? others : kinds, (each) => [
+  const others = kinds.filter((kind) => kind !== before.kind && !isVoidDuring(before, kind));
+  const moments = momentsOf(before, others.length > 0);
+  const moment = leastTried(drawing, moments, (each) => [momentKey(before, each), momentWeight(before, each)]);
+  const kind = leastTried(drawing, overlapping.includes(moment) ? others : kinds, (each) => [
     pairKey(before, moment, each),
-    overlaps ? 1 : restarts && restartingKinds.includes(each) ? 30 : weightOf(each) ** 2,
+    pairWeight(before, moment, each),
   ]);
   const drawn = drawShape(kind, drawing);
   const aim = aimOf(before, moment, random);
-  const aimed = shapesOf(kind).filter((each) => groupOf(each) === aim);
+  const aimed = shapesOf(kind).filter((each) => targetOf(each) === aim);
   return placed({ ...(aimed.length > 0 ? random.pick(aimed) : drawn), moment }, before, drawing);
 }
 
-/** The group that a further fault should hit; `null` for any. Nodes that are starting, or were just elected, have work half done. */
-function aimOf(before: Shape, moment: Moment, random: Random): string | null {
+/** The moments of a fault at which a further one can begin. */
+function momentsOf(before: Shape, canOverlap: boolean): readonly Moment[] {
+  const moments = canOverlap ? [...overlapping] : [];
+  if (deposes(before)) moments.push("election");
+  if (deposingKinds.includes(before.kind)) moments.push("recovery", "service");
+  if (!isVoidDuring(before, before.kind)) moments.push("handover");
+  return moments;
+}
+
+/** While all nodes are down, none is left to stop. */
+function isVoidDuring(before: Shape, kind: NodeFaultKind): boolean {
+  return restartingKinds.includes(before.kind) && targetOf(before) === "all" && stoppingKinds.includes(kind);
+}
+
+/** The target of a further fault; `null` for any. Nodes that are starting, or were just elected, have work half done. */
+function aimOf(before: Shape, moment: Moment, random: Random): Target | null {
   if (moment === "election") return random.chance(2, 3) ? "leader" : null;
-  if (restartingKinds.includes(before.kind)) return moment === "recovery" ? groupOf(before) : null;
-  return random.chance(1, 3) ? groupOf(before) : null;
+  if (restartingKinds.includes(before.kind)) return moment === "recovery" ? targetOf(before) : null;
+  return random.chance(1, 3) ? targetOf(before) : null;
 }
 
 function placed(shape: Shape & { readonly moment: Moment }, { during = [0, 1] }: Shape, drawing: Drawing): Shape {
@@ -176,7 +189,7 @@ function placed(shape: Shape & { readonly moment: Moment }, { during = [0, 1] }:
 
 /** Draws a fault's length. Clients learn nothing while a majority is down, and a node falls far behind only in a long fault. */
 function timed(shape: Shape, from: number, { random, hasAllFaults }: Drawing, toMin = from): Shape {
-  const stopsService = restartingKinds.includes(shape.kind) && majorities.includes(groupOf(shape));
+  const stopsService = restartingKinds.includes(shape.kind) && hits(shape, majorities);
   const length = hasAllFaults ? random.pick(stopsService ? [0.05, 0.2] : [0.15, 0.3, 0.5, 0.5, 0.8, 1.6]) : 1;
   const hasWrites = stopsService && (shape.moment === undefined || shape.moment === "ending");
   return {
@@ -206,16 +219,37 @@ function leastTried<Option>(
   return rated.reduce((least, each) => (each.turns < least.turns ? each : least)).option;
 }
 
-function weightOf(kind: string): number {
-  return frequentKinds.includes(kind) ? 3 : 1;
+function kindWeight(kind: NodeFaultKind): number {
+  return frequentKinds.includes(kind) ? weights.frequentKind : weights.ordinary;
 }
 
-function groupOf(shape: Shape): string {
-  return "of" in shape ? shape.of : "";
+function loopWeight(shape: Shape): number {
+  return targetOf(shape) === "all" ? weights.loopOfAllNodes : weights.ordinary;
+}
+
+function momentWeight(before: Shape, moment: Moment): number {
+  const restarts = restartingKinds.includes(before.kind);
+  if (moment === "recovery" && restarts) return weights.duringRecoveryFromRestart;
+  if (moment === "together" && !restarts) return weights.togetherWithoutRestart;
+  return moment === "election" ? weights.duringElection : weights.ordinary;
+}
+
+function pairWeight(before: Shape, moment: Moment, kind: NodeFaultKind): number {
+  if (overlapping.includes(moment)) return weights.ordinary;
+  if (restartingKinds.includes(before.kind) && restartingKinds.includes(kind)) return weights.restartAfterRestart;
+  return frequentKinds.includes(kind) ? weights.frequentKindInSequence : weights.ordinary;
+}
+
+function targetOf(shape: Shape): Target {
+  return "of" in shape ? shape.of : "none";
+}
+
+function hits(shape: Shape, groups: readonly Group[]): boolean {
+  return "of" in shape && groups.some((group) => group === shape.of);
 }
 
 function deposes(shape: Shape): boolean {
-  return deposingKinds.includes(shape.kind) && leadersSide.includes(groupOf(shape));
+  return deposingKinds.includes(shape.kind) && hits(shape, leadersSide);
 }
 
 function shapeKey({ during, awaitsFailover, writesFrom, moment, keepsCast, ...shape }: Shape): string {
@@ -223,14 +257,14 @@ function shapeKey({ during, awaitsFailover, writesFrom, moment, keepsCast, ...sh
 }
 
 function loopKey(shape: Shape): string {
-  return `loop of ${shape.kind} of ${groupOf(shape)}`;
+  return `loop of ${shape.kind} of ${targetOf(shape)}`;
 }
 
 function momentKey({ kind }: Shape, moment: Moment): string {
   return `${moment} of ${kind}`;
 }
 
-function pairKey(before: Shape, moment: Moment, kind: string): string {
+function pairKey(before: Shape, moment: Moment, kind: NodeFaultKind): string {
   return overlapping.includes(moment)
     ? [before.kind, kind].sort().join(" with ")
     : `${kind} at ${momentKey(before, moment)}`;
