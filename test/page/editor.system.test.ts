@@ -28,7 +28,7 @@ describe.skipIf(lacksBrowser)("the editor of the labs", () => {
     await page.route("**/labs-types.js", (route) => route.abort());
     await page.goto(addressOf("labs.html#14"));
     await write(page, 'const greeting = "hel" + "lo";\nthrow new Error(greeting);\n');
-    await page.getByText("Error: hello").first().waitFor();
+    await page.getByText("cannot be loaded: hello").first().waitFor();
     await page.keyboard.type("gree");
     await page.getByRole("option", { name: "greeting" }).waitFor();
   });

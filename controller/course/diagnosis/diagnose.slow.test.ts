@@ -41,7 +41,7 @@ describe.each(["best-effort", "raft-elect", "paxos-one-value", "transfer-votes"]
     ["node.reply(body, {});", /without a request/],
     ["for (let at = 0; at < 3; ) for (const id of node.ids) id;", /Does this loop end/],
     ["ping(body, request);", /call stack/],
-    ['throw new Error("" + node.send);', /Error: \[function\]$/],
+    ['throw new Error("" + node.send);', /an error: \[function\]$/],
   ])("the slip %s has its node, message, line and run", async (handler, problem) => {
     const failure = await failureOf(check, handler);
     expect(failure).toMatchObject({ check, problem: expect.stringMatching(problem), place: "own.ts:4" });

@@ -81,11 +81,11 @@ export function stopOf(
   };
 }
 
-/** Anything that code can throw, as text of bounded length. */
+/** Anything that code can throw, as text of bounded length. Of the names of errors, the plain `Error` is left out. */
 export function errorText(error: unknown): string {
   const text = printed([error instanceof LearnerMistake || error instanceof Misuse ? error.message : error]);
   // WebKit quotes the whole call, with the code that Adrift has inserted into it.
-  return text.replace(/ is not a function\. \(In '.*/s, " is not a function");
+  return text.replace(/^Error: (?=.)/, "").replace(/ is not a function\. \(In '.*/s, " is not a function");
 }
 
 /** Indirect eval, which sees only globals. */

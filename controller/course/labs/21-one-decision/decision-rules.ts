@@ -26,10 +26,10 @@ export class Decisions {
   /** Notes a decision. Returns it in words, with what is wrong with it; `null` if it is nothing new. */
   add(id: string, value: unknown): { readonly text: string; readonly problem: string | null } | null {
     if (this.proposed.has(value) && this.byNode.get(id) === value) return null;
-    const text = `${id} decides ${value === undefined ? value : excerptOf(value)}`;
+    const text = `${id} decides ${decisionText(value)}`;
     const other = [...this.byNode].find(([, decided]) => decided !== value);
     this.byNode.set(id, value);
-    const conflict = other === undefined ? null : `${text}, but ${other[0]} has decided ${excerptOf(other[1])}.`;
+    const conflict = other === undefined ? null : `${text}, but ${other[0]} has decided ${decisionText(other[1])}.`;
     return {
       text: `${text}.`,
       problem: this.proposed.has(value) ? conflict : `${text}, which no client has proposed.`,
@@ -47,7 +47,7 @@ export function decisionRules(learner: Learner): Rules {
     const decision = decisions.add(id, value);
     if (decision === null) return;
     problem ??= decision.problem;
-    roles.set(id, { text: `decided ${excerptOf(value)}`, look: problem === null ? "strong" : "wrong" });
+    roles.set(id, { text: `decided ${decisionText(value)}`, look: problem === null ? "strong" : "wrong" });
     learner.journal.recording?.tell(decision.text, [], learner.lineOf());
   });
   const startHost = hostOf(learnersProgram(learner, program));
@@ -94,4 +94,9 @@ function valuesOf(given: unknown): string {
   const parts = Object.values(given).map(valuesOf);
   const isProposal = "ballot" in given && "value" in given && parts.length === 2;
   return isProposal ? `${valuesOf(given.value)} in ${valuesOf(given.ballot)}` : parts.join(" ");
+}
+
+/** JSON would show a missing value as `null`. */
+function decisionText(value: unknown): string {
+  return value === undefined ? "undefined" : excerptOf(value);
 }
