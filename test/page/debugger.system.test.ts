@@ -95,6 +95,28 @@ describe.skipIf(lacksBrowser)("a lab as a debugger", () => {
     await settled(page, "all that this lab asks for");
   });
 
+  test("given more requests than fit in a row, then a button offers them, and an order can be lost by hand", async () => {
+    const page = await openLab(11, readProgram(findLab("11"), "answer/leader.ts"), "all that this lab asks for");
+    await button(page, "Take over here").click();
+    await settled(page, "You are in control");
+    await button(page, "Pull cable").click();
+    await button(page, "Plug in all cables").first().waitFor();
+    expect(await button(page, "1 order").count()).toBe(0);
+    await button(page, "Send a request…").click();
+    await button(page, "1 order").click();
+    await page.getByText('n1 receives "1 order"').waitFor();
+    expect(await button(page, "Send a request…").getAttribute("aria-expanded")).toBe("false");
+
+    await replaceCode(page, "export const mayAnswer = () => true;");
+    await settled(page, "Your code still fails");
+    await button(page, "n2").click();
+    await button(page, "start election").click();
+    await page.getByText('n2 receives "start election"').waitFor();
+    await button(page, "Let it run").click();
+    await settled(page, "1 answered order is gone");
+    await expectOneScreen(page);
+  });
+
   test("72 columns fit, the divider follows pointer and keys and survives a reload, and a phone does not scroll sideways", async () => {
     const page = await openLab(14, `${"/".repeat(72)}\n${tell.replace("deliver(message);", "")}`, "never delivered");
     const excess = (selector: string) => page.locator(selector).evaluate((each) => each.scrollWidth - each.clientWidth);

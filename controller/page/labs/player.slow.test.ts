@@ -44,6 +44,18 @@ test.each(playable)("lab $number has an ordinary run, and no action accuses its 
     expect(playAtRandom(allChecks[check], bundle, seed, 120).problem, `seed ${seed}`).toBeUndefined();
 });
 
+test.each([19, 23])("lab %i: random play changes leaders and commits writes, and does not accuse the answer", (lab) => {
+  const { check } = playable.find(({ number }) => number === lab);
+  for (const seed of [1, 3]) {
+    const { steps, problem } = playAtRandom(allChecks[check], bundleOf(answerOf(lab)), seed, 120, undefined, 12);
+    const leaders = steps.flatMap(({ cards }) => cards.filter(({ look }) => look === "strong").map(({ name }) => name));
+    const commits = steps.flatMap(({ messages }) => messages.filter(({ content }) => content?.includes("write_ok")));
+    expect(problem).toBeUndefined();
+    expect(new Set(leaders).size).toBe(3);
+    expect(commits.length).toBeGreaterThan(2);
+  }
+});
+
 test.each(playable)("lab $number has an ordinary run for each earlier check too", async ({ number }) => {
   for (const { check } of labs.find((lab) => lab.number === number).checks.slice(0, -1))
     expect((await open(answerOf(number), check)).trace().choices, check).toBeDefined();
@@ -71,6 +83,7 @@ test.each([
 );
 
 test.each([
+  [11, "risks-one-order", "no-lost-order", "ask n1 order,delay n2,delay n3,crash n1,ask n2,run", /1 answered order/],
   [19, "votes-twice", "raft-elect", "timer n0,timer n1,deliver n2,deliver n2", /n2 votes for n1 in term 1/],
   [19, "reads-locally", "raft-split", "timer n0,run,pull n0,timer n1,run,ask n1 write,run,ask n0 read", /linearizable/],
   [21, "keeps-its-own-value", "paxos-one-value", "pull n3,ask n1 A,run,plug n3,ask n3 B,run", /n3 decides "B", but/],
@@ -130,6 +143,14 @@ test("given a check that judges only the end of a run, then the trace still ends
   const { trace } = await open(answerOf(9, "wrong/refuses-equal-tokens.ts"), "fenced", { isGraded: true });
   expect(trace().problem).toMatch(/^The store refused/);
   expect(trace().steps.at(-1).notes.join()).toContain("store refuses");
+});
+
+test.each([
+  ["decide()", "decided undefined", "n1 decides undefined, which no client has proposed."],
+  ['throw new Error("not yet")', "threw", "n1 stopped with an error: not yet"],
+])("given `%s`, then the node shows %j, and the diagnosis agrees", async (body, role, problem) => {
+  const { trace } = await open(`export default (node, decide) => ({ propose() { ${body}; } });`, "paxos-one-value");
+  expect([trace().steps.at(-1).cards[0].role.text, trace().problem]).toEqual([role, problem]);
 });
 
 const pinging = `export default (node) => ({

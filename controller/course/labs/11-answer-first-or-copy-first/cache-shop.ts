@@ -22,7 +22,7 @@ export type Rule = (write: Write) => boolean;
 /** The load and the fault of a run. */
 export type ShopCase = {
   readonly seed: number;
-  /** The number of visits that arrive together, once in each round. Each fourth round begins with an order. */
+  /** The number of visits that arrive together, once in each round. */
   readonly visits: number;
   /** The number of rounds before the cut, and after it. */
   readonly roundsBefore: number;
@@ -39,10 +39,19 @@ export type Sent = {
 };
 
 /** What a run shows. `lost`: the answered writes that `successor`, the next leader, does not have. */
-export type ShopRun = { readonly sent: readonly Sent[]; readonly lost: readonly Sent[]; readonly successor: string };
+export type ShopRun = {
+  readonly sent: readonly Sent[];
+  readonly lost: readonly Sent[];
+  readonly successor: string;
+  /** The number of writes that n1 applied before it stepped down. */
+  readonly applied: number;
+};
 
 /** A run that ended early, because the rule failed. */
 export type StoppedRun = { readonly sent: readonly Sent[]; readonly stop: Stop };
+
+/** The most visits that arrive together. */
+export const visitsMax = 15;
 
 /** Long enough to copy a round's writes before the next one. */
 export const roundUs = 40_000;
@@ -65,13 +74,18 @@ export function runReference(rule: Rule, shopCase: ShopCase): ShopRun {
   return sendLoad(new Shop(() => rule, shopCase.seed), shopCase, []);
 }
 
+/** Whether this round begins with an order. */
+export function hasOrder(round: number): boolean {
+  return round % 4 === 0;
+}
+
 function sendLoad(shop: Shop, { visits, roundsBefore, roundsAfter }: ShopCase, sent: Sent[]): ShopRun {
   // The first board that gets a request stands first in the election.
   shop.call("n1", ["DBSIZE"]);
   for (let round = 0; round < roundsBefore + roundsAfter; round += 1) {
     if (round === roundsBefore) shop.cut("n1");
     const isBeforeCut = round < roundsBefore;
-    if (round % 4 === 0) sent.push(shop.increment("orders", isBeforeCut));
+    if (hasOrder(round)) sent.push(shop.increment("orders", isBeforeCut));
     shop.pass(headStartUs);
     for (let each = 0; each < visits; each += 1) sent.push(shop.increment("visits", isBeforeCut));
     // The pause lets all writes get their answers before the cut.
@@ -79,7 +93,8 @@ function sendLoad(shop: Shop, { visits, roundsBefore, roundsAfter }: ShopCase, s
   }
   const [keptVisits, keptOrders] = [shop.call("n2", ["MGET", "visits", "orders"])].flat();
   const kept = { visits: Number(keptVisits), orders: Number(keptOrders) };
-  return { sent, lost: sent.filter(({ key, value }) => value > kept[key]), successor: shop.leader };
+  const lost = sent.filter(({ key, value }) => value > kept[key]);
+  return { sent, lost, successor: shop.leader, applied: shop.applied };
 }
 
 type Connection = (request: Request, onReply: (reply: Reply | undefined) => void) => void;
@@ -87,6 +102,8 @@ type Connection = (request: Request, onReply: (reply: Reply | undefined) => void
 class Shop {
   /** The board that began to lead the cache last. */
   leader = "";
+  /** The number of writes that leaders have applied. */
+  applied = 0;
   readonly #world: World;
   #connect: ServiceWorld["connect"] | undefined;
   /** The connections to n1 without an open request. As in a client's pool, a request that finds none opens another. */
@@ -183,9 +200,11 @@ class Shop {
               elected: () => {
                 this.leader = host.board;
               },
-              executed({ requests, ownChanges, changes }) {
+              executed: ({ requests, ownChanges, changes }) => {
                 const key = requests[0]?.[1];
-                if (ownChanges > 0 && (key === "visits" || key === "orders")) keys.set(changes, key);
+                if (ownChanges === 0 || (key !== "visits" && key !== "orders")) return;
+                keys.set(changes, key);
+                this.applied += 1;
               },
             },
           },

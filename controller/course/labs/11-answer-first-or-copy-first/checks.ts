@@ -2,14 +2,16 @@
 
 import type { Json } from "../../../../device/json.ts";
 import { createRandom } from "../../../../device/random.ts";
-import { count, grouped, seconds } from "../../../base/words.ts";
+import { count, seconds } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
 import { type Check, type Failure, firstFailure, plainStory } from "../../check.ts";
 import { Caller } from "../../scenes/caller.ts";
 import { readBoolean } from "../../scenes/results.ts";
-import { recordingOf } from "../../scenes/tracing.ts";
+import { playgroundOf } from "../../scenes/tracing.ts";
 import type { Learner } from "../../script/learner.ts";
-import { lined, type Recording, sidesWithout } from "../../trace/recording.ts";
+import { branchOf, type Play } from "../../trace/play.ts";
+import type { Recording } from "../../trace/recording.ts";
+import { cachePlay, cacheRules } from "./cache-rules.ts";
 import {
   roundUs,
   runReference,
@@ -18,12 +20,12 @@ import {
   type ShopCase,
   type ShopRun,
   type StoppedRun,
+  visitsMax,
 } from "./cache-shop.ts";
+import { ordersIn, ordersLost, tooManyLost } from "./losses.ts";
 
-const lostMax = 20;
 /** Above the way to the leader and back, and below the time of a copy. */
 const waitUsMax = 3_000;
-const visitsMax = 15;
 
 const usual: ShopCase = { seed: 1, visits: visitsMax, roundsBefore: 4, roundsAfter: 25 };
 
@@ -41,8 +43,7 @@ const judges = {
   "few-lost"({ sent, lost }: ShopRun) {
     const waiting = sent.find(({ isBeforeCut, value }) => isBeforeCut && value === 0);
     if (waiting !== undefined) return `A write to "${waiting.key}" never gets an answer, although it has been copied.`;
-    if (lost.length <= lostMax) return null;
-    return `${grouped(lost.length)} answered writes are gone: only n1 had them. The shop can afford to lose ${lostMax}.`;
+    return tooManyLost(lost, "n1");
   },
   "quick-answers"({ sent }: ShopRun) {
     if (waitUsOf(sent) <= waitUsMax) return null;
@@ -51,29 +52,28 @@ const judges = {
     const which = slow > 0.9 * visits.length ? "Nearly all" : `${slow} of ${visits.length}`;
     return `${which} visits before the cut waited for a copy, and took more than ${waitUsMax / 1_000} ms. Only 1 visit in 10 may be that slow.`;
   },
-  "no-lost-order"({ lost }: ShopRun) {
-    const orders = ordersIn(lost);
-    if (orders === 0) return null;
-    return `${count(orders, "answered order")} ${orders === 1 ? "is" : "are"} gone: n1 did not wait for a copy.`;
-  },
+  "no-lost-order": ({ lost }: ShopRun) => ordersLost(lost, "n1"),
 };
 
 /** The check of one promise. */
 export function cacheCheck(promise: keyof typeof judges): Check {
   const repeat = (learner: Learner, again: Json): Failure | null => {
     const shopCase = again as ShopCase;
-    const recording = recordingOf(learner, ["n1", "n2", "n3"]);
     const run = runOf(learner, shopCase);
-    if ("stop" in run) return failureOfStop(recording, shopCase, run);
-    if (recording !== undefined) record(recording, shopCase, run);
+    if ("stop" in run) return failureOfStop(learner, shopCase, run);
     const problem = judges[promise](run);
     if (problem === null) return null;
     const story = plainStory(storyOf(shopCase, run));
+    const isLoss = [tooManyLost, ordersLost].some((judge) => judge(run.lost, "n1") === problem);
+    // Late answers are judged before the cut. The picture of slow visits ends while they wait for their copy.
+    const play = cachePlay(isLoss ? shopCase : { ...shopCase, roundsAfter: 0 }, run);
+    const shown = promise === "quick-answers" ? branchOf(play, play.moves.length - 1) : play;
+    const recording = replay(learner, shown, isLoss ? problem : null);
     return { problem, found: "the same case as before", ...tableOf(shopCase, run), story, recording, again };
   };
   return {
     repeat,
-    usualCase: usual,
+    playing: { usual: cachePlay({ ...usual, roundsBefore: 1, roundsAfter: 0 }), rulesOf: cacheRules },
     runAgain: (learner, again) => runRule(learner, again as ShopCase),
     search(learner) {
       const failed = firstFailure(cases, "case", (each) => repeat(learner, each));
@@ -107,17 +107,12 @@ function runRule(learner: Learner, shopCase: ShopCase): ShopRun | StoppedRun {
   return runShop((board) => new Caller(learner, board).exported("mayAnswer", readBoolean), shopCase);
 }
 
-function failureOfStop(recording: Recording | undefined, again: ShopCase, { sent, stop }: StoppedRun): Failure {
+function failureOfStop(learner: Learner, again: ShopCase, { sent, stop }: StoppedRun): Failure {
   const isCut = sent.some(({ isBeforeCut }) => !isBeforeCut);
-  const writes = count(sent.length, "write");
-  const load = loadText(again.visits);
-  const progress = `${isCut ? "n1's cable is cut. " : ""}The shop has sent ${writes} so far.`;
-  const story = [...plainStory([load, progress])];
-  recording?.set("shop");
-  recording?.tell(load);
-  if (recording !== undefined && isCut) recording.sides = sidesWithout(["n1"]);
-  recording?.tell(progress, [{ from: "shop", to: "n1", label: writes }]);
-  const problem = stop.end({ story, recording });
+  const progress = `${isCut ? "n1's cable is cut. " : ""}The shop has sent ${count(sent.length, "write")} so far.`;
+  const story = [...plainStory([loadText(again.visits), progress])];
+  const problem = stop.end({ story });
+  const recording = replay(learner, cachePlay(again), problem);
   return { problem, found: "the same case as before", picture: [], story, recording, again };
 }
 
@@ -135,30 +130,12 @@ function storyOf({ visits, roundsAfter }: ShopCase, { sent, successor }: ShopRun
   ];
 }
 
-/** Shows the writes before the cut as one message, and those after it as another. */
-function record(recording: Recording, shopCase: ShopCase, run: ShopRun): void {
-  const [begins = "", cut = "", takeover = ""] = storyOf(shopCase, run);
-  const copied = run.sent.filter(({ isBeforeCut }) => isBeforeCut);
-  const isAnswered = ({ value }: Sent) => value > 0;
-  for (const [text, all] of [
-    [begins, copied],
-    [cut, run.sent],
-  ] as const) {
-    const writes = all === copied ? all : all.slice(copied.length);
-    if (all !== copied) recording.sides = sidesWithout(["n1"]);
-    recording.set("n1", { look: "strong", ...lined(`got ${count(all.length, "write")}`) });
-    recording.tell(text, [{ from: "shop", to: "n1", label: count(writes.length, "write") }]);
-    for (const to of ["n2", "n3"]) {
-      recording.set(to, lined(`has ${count(copied.length, "write")}`));
-      recording.pass({ from: "n1", to, label: "copies", ...(all !== copied && { loss: "cut" }) });
-    }
-    const answers = writes.filter(isAnswered).length;
-    recording.set("shop", lined(count(all.filter(isAnswered).length, "answer")));
-    if (answers > 0) recording.pass({ from: "n1", to: "shop", label: count(answers, "answer") });
-  }
-  recording.set("n1", { look: "plain" });
-  recording.set(run.successor, { look: "strong" });
-  recording.tell(takeover);
+/** If the run is traced, repeats it on the small cache. It is not shown unless it ends with `problem` there. */
+function replay(learner: Learner, play: Play, problem: string | null): Recording | undefined {
+  if (learner.tracedLines === undefined) return undefined;
+  learner.journal.clear();
+  const playground = playgroundOf(learner, cacheRules(learner), play);
+  return playground.problem === problem ? playground.recording : undefined;
 }
 
 /** The figures of a run, below those of the two simple rules in the same case. */
@@ -185,10 +162,6 @@ function visitsBeforeCut(sent: readonly Sent[]): readonly Sent[] {
 function waitUsOf(sent: readonly Sent[]): number {
   const waitsUs = visitsBeforeCut(sent).map(({ waitUs }) => waitUs);
   return waitsUs.sort((one, other) => one - other)[Math.ceil(0.9 * waitsUs.length) - 1] ?? 0;
-}
-
-function ordersIn(writes: readonly Sent[]): number {
-  return writes.filter(({ key }) => key === "orders").length;
 }
 
 function milliseconds(us: number): string {
