@@ -1,7 +1,8 @@
 /** Advice about keys and brokers leads to success, wherever the bench's file is. */
 
+import { cpSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, inject, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, inject, test } from "vitest";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { usePatientClock } from "../../device/mqtt/patient-clock.fixture.ts";
 import { User } from "./user.fixture.ts";
@@ -33,9 +34,15 @@ describe.each(["my rack/lab.yaml", "my rack/bench.yaml", ...(inject("isThorough"
     const endIn = (name: string, days: number) => () => user.expireIn(key(""), name, days);
     const status = "status --timeout 1ms";
 
+    const owner = new User();
+    beforeAll(async () => {
+      owner.write(file, await rack());
+      await owner.type(`init --bench '${file}' --keys '${key("")}' --client anna`, 0);
+    });
+    afterAll(() => owner.leave());
     beforeEach(async () => {
+      cpSync(owner.shell.folder, user.shell.folder, { recursive: true });
       user.write(file, await rack());
-      await user.type(`init --bench '${file}' --keys '${key("")}' --client anna`, 0);
     });
 
     test.each([
