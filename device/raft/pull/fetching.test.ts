@@ -102,7 +102,7 @@ describe("lost, repeated and late messages", () => {
     cluster.elect("a");
     cluster.heal();
     cluster.heartbeat("a");
-    while (cluster.messages({ type: "fetchDiverged" }).length === 0) cluster.deliver();
+    while (cluster.queue.length > 0 && cluster.messages({ type: "fetchDiverged" }).length === 0) cluster.deliver();
     const diverged = theOne(cluster, { type: "fetchDiverged" });
     cluster.deliver({ to: "c" });
     expect([matchOf(cluster, "c"), cluster.raft("c").commitIndex]).toEqual([0, 0]);
