@@ -10,7 +10,7 @@ import { entryPoints, libraryPage } from "./entry-points.ts";
 type Item = DefaultTheme.SidebarItem;
 
 /** The index names these only as a whole. */
-const collections = ["docs/labs", "docs/decisions"];
+const collections = ["docs/labs", "docs/decisions", "docs/reference/commands", "docs/reference/files"];
 const labs = labsOf(readCourse());
 
 export function readSidebar(): Item[] {
@@ -25,7 +25,7 @@ export function readSidebar(): Item[] {
 function itemOf(text: string, path: string): Item {
   const item = path.endsWith(".md") ? { text, link: `/${addressOf(path)}` } : { text };
   if (path === libraryPage) return { ...item, items: entryPoints.map(({ name, page }) => itemOf(name, page)) };
-  const folder = path.replace("/README.md", "");
+  const folder = path.replace(/(?:\/README)?\.md$/, "");
   if (!collections.includes(folder)) return item;
   const members = documentsIn(folder)
     .filter((each) => each !== path)

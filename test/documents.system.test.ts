@@ -11,6 +11,7 @@ import { parseBench } from "../hardware/bench.ts";
 import {
   type Block,
   blocksOf,
+  commandSections,
   commandsInText,
   commandsOf,
   endlessCommands,
@@ -95,8 +96,7 @@ describe("the examples of all documents, in order", () => {
 });
 
 describe("commands with --json", () => {
-  const sections = readDocument("docs/reference/commands.md").text.split(/^## /m);
-  for (const text of [...sections, readDocument("docs/reference/own-nodes.md").text]) {
+  for (const text of [...commandSections(), readDocument("docs/reference/own-nodes.md").text]) {
     const blocks = blocksOf({ path: "commands.md", text });
     for (const block of blocks) {
       const fields = fieldsPrintedBy(block);

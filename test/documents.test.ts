@@ -5,6 +5,7 @@ import { targetWords } from "../controller/experiment/file/target.ts";
 import { descriptions } from "../device/gateway/redis/connections/table.ts";
 import { rules } from "../device/raft/index.ts";
 import {
+  commandSections,
   demoPicture,
   firstCells,
   generatedPart,
@@ -21,8 +22,6 @@ import {
 import { faultTables } from "./fault-tables.ts";
 
 const documents = readDocuments();
-const files = readDocument("docs/reference/files.md");
-const commands = readDocument("docs/reference/commands.md");
 const ownNodes = readDocument("docs/reference/own-nodes.md");
 const invariants = readDocument("docs/reference/invariants.md");
 
@@ -89,11 +88,12 @@ describe("the documents agree with the code", () => {
 describe("the reference of files agrees with the schemas", () => {
   const bench = schemaOf("hardware/bench.schema.json");
   const experiment = schemaOf("controller/experiment/experiment.schema.json");
-  const [, benchPart = "", experimentPart = ""] = files.text.split(/^## /m);
-  const [fieldsPart = ""] = experimentPart.split(/^### /m);
+  const page = (name: string): string => readDocument(`docs/reference/files/${name}.md`).text;
+  const experimentPart = ["experiment", "workloads", "faults"].map(page).join("\n");
+  const [fieldsPart = ""] = experimentPart.split(/^## /m);
 
   test("bench.yaml and experiment.yaml have these fields", () => {
-    expect(firstCells(benchPart, "field")).toEqual(fieldsOf(bench));
+    expect(firstCells(page("bench"), "field")).toEqual(fieldsOf(bench));
     expect(firstCells(fieldsPart, "field")).toEqual(fieldsOf(experiment));
     expect(firstCells(experimentPart, "`workload`")).toEqual(fieldsOf(experiment.properties?.["workload"]));
     expect(firstCells(experimentPart, "`raft`")).toEqual(fieldsOf(experiment.properties?.["raft"]));
@@ -120,16 +120,13 @@ describe("the reference of files agrees with the schemas", () => {
 
 describe("the reference of commands agrees with the command", () => {
   /** Similar commands share a section. */
-  const sections = commands.text
-    .split(/^## /m)
-    .slice(1)
-    .map((text) => ({ names: text.slice(0, text.indexOf("\n")).split(", "), text }));
+  const sections = commandSections().map((text) => ({ names: text.slice(0, text.indexOf("\n")).split(", "), text }));
 
   test("each command has a section, and a row in the index", async () => {
     const { out } = await runCommand("npx adrift --help", folder);
     const [, list = ""] = out.split("Commands:");
     const names = Array.from(list.matchAll(/^ {2}(\w+) [[<]/gm), ([, name]) => name).filter((name) => name !== "help");
-    expect(sections.flatMap((section) => section.names)).toEqual(names);
+    expect(sections.flatMap((section) => section.names).sort()).toEqual(names.sort());
     expect(firstCells(readDocument("docs/README.md").text, "command")).toEqual(names.sort());
   });
 

@@ -25,6 +25,12 @@ export function readDocuments(): readonly Document[] {
   return ["README.md", "CONTRIBUTING.md", ...inDocs].map(readDocument);
 }
 
+/** The sections of the command reference, in the order of its index. */
+export function commandSections(): readonly string[] {
+  const pages = new Set(readDocument("docs/reference/commands.md").text.match(/commands\/\w+\.md/g));
+  return [...pages].flatMap((page) => readDocument(`docs/reference/${page}`).text.split(/^## /m).slice(1));
+}
+
 /** The pages whose examples need the installed package. `library.system.test.ts` runs them. */
 export const libraryGuides = [
   "docs/guide/check-your-system.md",

@@ -10,8 +10,8 @@ const ofExperiments = Object.entries(faultKinds).filter(([kind]) => kind !== "pa
 /** Each table with its document, and the name of its part there. */
 export function faultTables(): readonly (readonly [path: string, name: string, table: string])[] {
   return [
-    ["docs/reference/files.md", "faults", experimentTable()],
-    ["docs/reference/files.md", "faults on benches", benchTable()],
+    ["docs/reference/files/faults.md", "faults", experimentTable()],
+    ["docs/reference/files/faults.md", "faults on benches", benchTable()],
     ["docs/reference/faults-of-nodes.md", "faults", nemesisTable()],
   ];
 }
@@ -35,13 +35,13 @@ function experimentTable(): string {
     "disk-slow": "`flush`",
     "clock-drift": "`driftPercent`, -50 (slow) to 50 (fast)",
     "clock-jump": "`by`, as in `90s` or `-2m`; with `recorded`, also `for`",
-    adapter: "[`name`](../guide/real-servers.md#faults-of-your-own)",
+    adapter: "[`name`](../../guide/real-servers.md#faults-of-your-own)",
     lie: "[`manner`](#liars)",
   };
   const rows = ofExperiments.map(([kind, { effect, needs, traits }]) => [
     `\`${kind}\``,
     effect,
-    targets[kind] ?? (needs.notForRaft === undefined ? "boards" : "[own nodes](#your-own-nodes)"),
+    targets[kind] ?? (needs.notForRaft === undefined ? "boards" : "[own nodes](experiment.md#your-own-nodes)"),
     fields[kind] ?? "",
     traits.includes("momentary") ? "a moment" : "`for`",
   ]);
@@ -77,7 +77,7 @@ function nemesisTable(): string {
     "clock-drift": ", by 50 %",
     "bit-rot": " in [a file](#bad-disks), and the server restarts",
     "lost-flush": " at the end of a file",
-    lie: " ([details](files.md#liars))",
+    lie: " ([details](files/faults.md#liars))",
   };
   const rows = nodeFaultKinds.map((kind) => [
     `\`${kind}\``,

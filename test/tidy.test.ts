@@ -230,10 +230,10 @@ function linksIn({ path, text }: File) {
     });
 }
 
-/** Whether a document has a heading with this name in links, as GitHub forms it. */
+/** Whether a document has a heading with this name in links, as GitHub forms it, or such an anchor. */
 function hasSection(path: string, section: string): boolean {
   const text = documents.find((each) => each.path === path)?.text.replaceAll(/^```.*?^```/gms, "");
-  if (section === "" || text === undefined) return true;
+  if (section === "" || text === undefined || text.includes(`<a id="${section}"`)) return true;
   const headings = Array.from(text.matchAll(/^#+ (.*)$/gm), ([, heading = ""]) => heading.toLowerCase());
   return headings.some((heading) => heading.replaceAll(/[^\p{L}\p{N} _-]/gu, "").replaceAll(" ", "-") === section);
 }

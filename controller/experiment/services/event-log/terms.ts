@@ -1,4 +1,4 @@
-/** Predicts from a run's settings and faults which acknowledged records may be lost, as docs/reference/files.md lists them. */
+/** Predicts from a run's settings and faults which acknowledged records may be lost, as docs/reference/files/workloads.md lists them. */
 
 import { groupBy } from "../../../../device/lists.ts";
 import { defaultReplicationSettings, slownessOf } from "../../../../device/partitions/replication/settings.ts";
