@@ -14,7 +14,7 @@ function run(command: string) {
   return runAdriftSync(args, { cwd: folder });
 }
 
-test("given an experiment that shows the gap, then the lab is passed after the command in its README.md [labs/checks/experiment.ts]", async () => {
+test("given an experiment that shows the gap, then the lab is passed after the command in its README.md [labs/03-cut-the-leaders-cable/checks.ts]", async () => {
   const commands = blocksOf(readDocument(`docs/labs/${name}/README.md`)).flatMap(commandsOf);
   cpSync(join(root, "docs/labs", name, "answer/cut.yaml"), join(folder, "my-labs", name, "cut.yaml"));
   const before = run("npx adrift lab 3 --once");

@@ -90,7 +90,7 @@ describe.skipIf(lacks(...netnsParts, "python3", ...servers, ...clients))("real s
     ]);
   });
 
-  test("after these runs, lab 20 is passed [labs/checks/real-servers.ts]", async () => {
+  test("after these runs, lab 20 is passed [labs/20-the-real-thing/checks.ts]", async () => {
     const { status, text } = await adrift("lab 20 --once");
     expect(status, text).toBe(0);
     expect(text).toMatch(/^ +Redis +\d+ elements are lost[\s\S]*✓ real ZooKeeper/m);

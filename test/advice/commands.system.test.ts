@@ -111,7 +111,7 @@ test("the advised check accepts a history [check/linearizability/keys.ts]", asyn
   await user.follow(await user.type("check hard.jsonl --time-limit 0.1", 2), "", { FILE: "runs/latest/history.jsonl" });
 });
 
-test("after a local run without a leader, the advised commands show its boards [benches/first-leader.ts]", async () => {
+test("after a local run without a leader, the advised commands show its boards [bench/first-leader.ts]", async () => {
   user.write("lab.yaml", "boards: [solo]\n");
   onTestFinished(noteCall(user.shell.folder, { bench: "local:lab.yaml" }));
   const message = await messageWithoutLeader({ kind: "local", bench: parseBench(user.read("lab.yaml"), "lab.yaml") });
@@ -165,7 +165,7 @@ test("on the advised bench, both groups have a broker [cli/local/faults.ts]", as
   expect(await user.type(partition, 0)).not.toContain("isolated");
 });
 
-test("advice leads from a run to the rack's broker [runs/board-trials.ts, cluster/access.ts, benches/rack/open.ts, setup/doctor/brokers.ts]", async () => {
+test("advice leads from a run to the rack's broker [runs/trial/board-trials.ts, cluster/access.ts, bench/rack/open.ts, setup/doctor/brokers.ts]", async () => {
   const file = "my rack/lab.yaml";
   user.write(file, `boards: 1\nbrokers: [{ name: hub, address: "127.0.0.1:${await freePort()}" }]\n`);
   const own = `test -w echo --bench 'rack:${file}' -- python3 echo.py`;

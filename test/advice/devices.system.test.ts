@@ -129,7 +129,7 @@ describe("given a rack's broker", () => {
     user.write("lab.yaml", `boards: 2\nbrokers: [{ name: hub, address: "127.0.0.1:${port}" }]\n`);
   });
 
-  test("when it ends during a run, then advice leads to its start [benches/broker-outages.ts, cluster/observer.ts]", async () => {
+  test("when it ends during a run, then advice leads to its start [bench/broker-outages.ts, cluster/observer.ts]", async () => {
     await user.start(`broker --bench lab.yaml --port ${port}`);
     const observer = await ClusterObserver.connect(settings());
     onTestFinished(() => observer.close());

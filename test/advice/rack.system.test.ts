@@ -64,7 +64,7 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
     await user.leave();
   });
 
-  test("when it lacks a port, then the advised deploy opens it [benches/rack/ports.ts, cli/services/event-log/topics.ts]", async () => {
+  test("when it lacks a port, then the advised deploy opens it [bench/rack/ports.ts, cli/services/event-log/topics.ts]", async () => {
     user.write("log.yaml", "duration: 1s\nworkload: { kind: event-log }\n");
     const message = await client("topics groups", 64);
     expect(commandsIn(await run("log.yaml"))).toEqual(commandsIn(message));
@@ -178,7 +178,7 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
     for (const message of messages) expect(await user.follow(message, "status", {}, 1)).toMatch(/pi-2 +offline/);
   });
 
-  test("when a run then finds no leader, then the advised commands show why [benches/first-leader.ts]", async () => {
+  test("when a run then finds no leader, then the advised commands show why [bench/first-leader.ts]", async () => {
     withinCommand();
     const message = await messageWithoutLeader({ kind: "rack", bench: rack.bench });
     expect(await user.follow(message, "doctor", {}, 1)).toMatch(/pi-2.*offline/);

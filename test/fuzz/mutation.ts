@@ -54,7 +54,7 @@ function changesNamed(wanted: string): readonly Change[] {
   const named = changes.filter(({ name, place }) => name === wanted || place === wanted);
   if (named.length > 0) return named;
   return program.error(
-    `There is no change ${wanted}. Its line may have been edited: name it as device/ROOM/FILE:LINE.`,
+    `There is no change ${wanted}. Its line may have been edited: name it as device/MODULE/FILE:LINE.`,
   );
 }
 
