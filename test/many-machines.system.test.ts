@@ -16,7 +16,11 @@ const [shards, merge, grade, joinGrades] =
 /** Returns a function that types a line in a new folder, and returns its output. */
 function openTerminal() {
   const cwd = temporaryFolder();
-  writeFileSync(join(cwd, "npx"), `#!/bin/sh\nshift\nexec "${process.execPath}" "${command}" "$@"\n`, { mode: 0o755 });
+  writeFileSync(
+    join(cwd, "npx"),
+    `#!/bin/sh\n[ "$1" = --no-install ] && shift\nshift\nexec "${process.execPath}" "${command}" "$@"\n`,
+    { mode: 0o755 },
+  );
   const env = { ...process.env, PATH: `${cwd}:${process.env["PATH"]}`, PARALLEL_HOME: cwd };
   return (line = "", expected = 0): string => {
     const { status, stdout, stderr } = spawnSync("bash", ["-ec", line], { cwd, env, encoding: "utf8" });

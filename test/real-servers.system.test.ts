@@ -19,7 +19,7 @@ const statuses: Readonly<Record<string, number>> = { valid: 0, invalid: 1, unkno
 
 function commandsIn(path: string): readonly string[] {
   const lines = blocksOf(readDocument(path)).flatMap(({ text }) => text.trim().split("\n"));
-  return lines.map((line) => line.replace("sudo npx adrift ", ""));
+  return lines.map((line) => line.replace(/^sudo npx .*?adrift /, ""));
 }
 
 describe.skipIf(lacks(...netnsParts, "python3", ...servers, ...clients))("real servers on a netns bench", () => {

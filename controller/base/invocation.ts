@@ -10,3 +10,14 @@ export const adrift = environment === undefined ? "adrift" : (environment["ADRIF
 export function asCalled(text: string): string {
   return text.replaceAll(/^adrift\b|\bnpx adrift\b/g, () => adrift);
 }
+
+/**
+ * Makes a command safe to run as root, in another folder or on another machine. Where Adrift is not installed, plain npx would fetch
+ * the unrelated package `adrift`.
+ */
+export function withoutFetching(command: string): string {
+  return command.replace(/^npx adrift(?= |$)/, "npx --no-install adrift");
+}
+
+/** Like `adrift`, for hints with `sudo` or about another folder, and for files that users pass on. */
+export const adriftElsewhere = withoutFetching(adrift);

@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../bench.schema.json
 # Two switches connected by two cables, the trunks, and a broker on each side. A split needs both trunks cut: then two boards
 # on one side and three on the other are still connected, and only the three are a majority. One cut trunk has no effect,
-# because the other is redundant. "npx adrift plan 'pi-1,pi-2 | pi-3,pi-4,pi-5' --bench rack-trunks" shows this. In an
+# because the other is redundant. "adrift plan 'pi-1,pi-2 | pi-3,pi-4,pi-5' --bench rack-trunks" shows this. In an
 # experiment, "fault: split" with the groups cuts both trunks; "cut" with "target: trunk" cuts one.
 #
 # Two cables between two switches form a loop, in which frames would circulate endlessly. So these switches must use RSTP on

@@ -51,7 +51,7 @@ test.each(files)("the command line accepts the commands in %s", async (file) => 
       /\$\{(?:(?:bench|rack|client)Command|spell)\((.*?)\)\}/g,
       (_, words) => `npx adrift ${words.replaceAll(/[",]/g, "")} --bench lab.yaml`,
     )
-    .replaceAll(/\$\{adrift\}|(?<=>)adrift/g, "npx adrift")
+    .replaceAll(/\$\{adrift(?:Elsewhere)?\}|(?<=>)adrift/g, "npx adrift")
     .replaceAll(/\$\{`(.*?)`\.padEnd\(\d+\)\}/g, "$1  ")
     .replaceAll(/\$?\{[\w.+ ()[\]]+\}/g, "1")
     .replaceAll("\\n", "\n");

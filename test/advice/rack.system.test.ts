@@ -156,7 +156,8 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
   });
 
   test("then the report's command repeats a run [report/html.ts]", async () => {
-    const [command = ""] = /<pre class="command">npx adrift run[^<]*/.exec(user.read("runs/latest/report.html")) ?? [];
+    const [command = ""] =
+      /<pre class="command">npx --no-install adrift run[^<]*/.exec(user.read("runs/latest/report.html")) ?? [];
     expect(await user.type(commandsIn(command).join())).toContain("Stored in");
   });
 

@@ -136,7 +136,10 @@ export class Classroom {
     const reader = { path: "/dev/sdb", type: "disk", size: imageBytes, model: "Reader", vendor: null, label: null };
     const drives = { blockdevices: [{ ...reader, rm: true, hotplug: true, ro: false, tran: "usb", mountpoints: [] }] };
     writeFileSync(join(this.#folder, "lsblk"), `#!/bin/sh\necho '${JSON.stringify(drives)}'\n`);
-    writeFileSync(join(this.#folder, "npx"), `#!/bin/sh\nshift\nexec ${process.execPath} ${command} "$@"\n`);
+    writeFileSync(
+      join(this.#folder, "npx"),
+      `#!/bin/sh\n[ "$1" = --no-install ] && shift\nshift\nexec ${process.execPath} ${command} "$@"\n`,
+    );
     this.laptop.sh(`
       useradd teacher && install -d -o teacher /home/teacher
       echo 'teacher ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/teacher

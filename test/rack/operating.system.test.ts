@@ -16,7 +16,7 @@ const untried = new Map(
     .text.split("\n## ")
     .map((section) => [
       section.split("\n")[0],
-      [...(section.match(/(?<=^\$ ).*|(?:sudo )?npx adrift [^`\n]*/gm) ?? [])],
+      [...(section.match(/(?<=^\$ ).*|(?:sudo )?npx (?:--no-install )?adrift [^`\n]*/gm) ?? [])],
     ]),
 );
 

@@ -1,7 +1,7 @@
 /** Opens cutters and power sources. Loads only the driver that the settings name. */
 
 import type { Cutter, PowerSource } from "../../../hardware/bench.ts";
-import { adrift } from "../../base/invocation.ts";
+import { adriftElsewhere } from "../../base/invocation.ts";
 import { CutterFailure, type OpenCutter, type OpenPowerSource } from "./cutter.ts";
 import type { CutterContext } from "./cutter-context.ts";
 import { callDevice, openMsMax } from "./deadline.ts";
@@ -25,7 +25,7 @@ async function loadCutter(cutter: Cutter, context: CutterContext, signal: AbortS
     case "broker": {
       if (context.openBrokers !== null) return context.openBrokers();
       throw new CutterFailure(
-        `${cutter.name} needs Adrift's own brokers, which this bench does not use. Run them with "${adrift} broker", ` +
+        `${cutter.name} needs Adrift's own brokers, which this bench does not use. Run them with "${adriftElsewhere} broker", ` +
           "or choose another cutter for its cables.",
       );
     }

@@ -1,7 +1,7 @@
 /** Renders the report of a run as a single HTML page. */
 
 import { shellWord } from "../../../device/printable.ts";
-import { adrift, asCalled } from "../../base/invocation.ts";
+import { adriftElsewhere, asCalled, withoutFetching } from "../../base/invocation.ts";
 import { count, grouped, seconds } from "../../base/words.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { replicationOf } from "../replication.ts";
@@ -148,20 +148,20 @@ function table({ headings, rows }: Table): Block {
 
 function again(record: RunRecord, folder: string): Markup {
   const typed = shellWord(`runs/${folder}`);
-  const check = markup`<p>Check whether the clients' history is linearizable:</p><pre class="command">${adrift} check ${typed}/history.jsonl</pre>`;
+  const check = markup`<p>Check whether the clients' history is linearizable:</p><pre class="command">${adriftElsewhere} check ${typed}/history.jsonl</pre>`;
   const option = record.replication === undefined ? "" : ` --replication ${record.replication}`;
   if (record.kind !== "simulated") {
     const files = `adrift run ${typed}/experiment.yaml --bench ${record.kind}:${typed}/bench.yaml${option}`;
     // A rack's keys are stored next to the original bench file.
     const command = record.kind === "rack" ? record.commandLine : files;
-    return markup`<p>Repeat the experiment; in real time, no two runs are the same:</p><pre class="command">${asCalled(command)}</pre>
+    return markup`<p>Repeat the experiment; in real time, no two runs are the same:</p><pre class="command">${withoutFetching(asCalled(command))}</pre>
 ${check}`;
   }
   const { source, seed } = record;
   const fuzz =
     source.kind === "fuzz"
-      ? markup`<p>The seed with all its faults:</p><pre class="command">${adrift} fuzz --seeds 1 --from ${seed}${source.mutant === null ? null : ` --mutant ${source.mutant}`}${option}</pre>`
+      ? markup`<p>The seed with all its faults:</p><pre class="command">${adriftElsewhere} fuzz --seeds 1 --from ${seed}${source.mutant === null ? null : ` --mutant ${source.mutant}`}${option}</pre>`
       : null;
-  return markup`<p>Replay this run and compare it byte for byte:</p><pre class="command">${adrift} replay ${typed}</pre>
+  return markup`<p>Replay this run and compare it byte for byte:</p><pre class="command">${adriftElsewhere} replay ${typed}</pre>
 ${fuzz}${check}`;
 }

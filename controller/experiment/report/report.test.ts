@@ -185,7 +185,7 @@ describe("the page", () => {
     expect(page).toMatch(/^<!doctype html>/);
     expect(page).toContain('<p class="verdict valid">valid</p>');
     expect(page).not.toMatch(/<script|<link|\bsrc=|@import|https?:/);
-    expect(page).toContain('<pre class="command">npx adrift replay runs/2026-tried</pre>');
+    expect(page).toContain('<pre class="command">npx --no-install adrift replay runs/2026-tried</pre>');
     expect(page.match(/<g class="lane">/g)).toHaveLength(3);
     expect(page).not.toMatch(/NaN|undefined|Infinity/);
   });
@@ -254,8 +254,10 @@ describe("a run in real time", () => {
     const [local, rack] = (["local", "rack"] as const).map((kind) =>
       report(real, { ...realRecord, kind, commandLine }, "2026-tried"),
     );
-    expect(local).toContain("npx adrift run runs/2026-tried/experiment.yaml --bench local:runs/2026-tried/bench.yaml<");
-    expect(rack).toContain(`npx ${commandLine}<`);
+    expect(local).toContain(
+      "npx --no-install adrift run runs/2026-tried/experiment.yaml --bench local:runs/2026-tried/bench.yaml<",
+    );
+    expect(rack).toContain(`npx --no-install ${commandLine}<`);
   });
 
   it("given a leader that remained, and a cable never confirmed open, then the table shows that", () => {

@@ -71,7 +71,7 @@ export function wrapped(text: string, width: number): readonly string[] {
   const lines: string[] = [];
   let line = "";
   // Keep a number and its unit together, and a quoted command, which the user may copy.
-  const joined = printable(text).replaceAll(/"(npx |node )?[^\s"]*adrift(\.mjs)? [^"]*"/g, (all) =>
+  const joined = printable(text).replaceAll(/"(npx (--no-install )?|node )?[^\s"]*adrift(\.mjs)? [^"]*"/g, (all) =>
     all.replaceAll(" ", "\0"),
   );
   for (const word of joined.split(/ (?!s[.,;:]?(?: |$))/).map((each) => each.replaceAll("\0", " "))) {

@@ -4,7 +4,6 @@ import type { Replication } from "../../../hardware/model.ts";
 import { transcribe } from "../../../sim/hostile/transcript.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
-import { adrift } from "../../base/invocation.ts";
 import { readyBench } from "../../base/ready.ts";
 import type { Shell } from "../../base/shell.ts";
 import { Chronicler } from "../../experiment/analysis/chronicler.ts";
@@ -63,6 +62,6 @@ export async function keepSeed(
   return stored;
 }
 
-const preface = `# Generated from a seed by "${adrift} fuzz". The seed also decides about the network, the disks and the limits of
-# consensus, which this file cannot express. "${adrift} replay" with this folder repeats the run exactly; this file alone runs similarly.
+const preface = `# Generated from a seed by "adrift fuzz". The seed also decides about the network, the disks and the limits of
+# consensus, which this file cannot express. "adrift replay" with this folder repeats the run exactly; this file alone runs similarly.
 `;

@@ -6,7 +6,7 @@ import { Document } from "yaml";
 import { messageOf } from "../../../device/errors.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import { commandText } from "../../base/command-text.ts";
-import { adrift } from "../../base/invocation.ts";
+import { adrift, withoutFetching } from "../../base/invocation.ts";
 import type { Shell } from "../../base/shell.ts";
 import { recordedOptions } from "../../experiment/file/schema.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
@@ -26,7 +26,7 @@ export function keepFaults(shell: Shell, runFolder: string, trial: ReportedTrial
   const name = relative(shell.folder, path);
   const command = `${adrift} ${commandText(["run", name, ...(bench === undefined ? [] : ["--bench", bench])])}`;
   const experiment = experimentText(trial, test, relative(runFolder, shell.folder).replaceAll(sep, "/"));
-  const text = `# The faults of a failing run. Delete lines of "faults" to find those that matter.\n# ${command}\n${experiment}`;
+  const text = `# The faults of a failing run. Delete lines of "faults" to find those that matter.\n# ${withoutFetching(command)}\n${experiment}`;
   try {
     writeFileSync(path, text);
     // Some options have wider limits than an experiment.

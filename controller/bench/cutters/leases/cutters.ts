@@ -10,7 +10,7 @@ import { type Bench, type Board, type Cable, isPulledByHand } from "../../../../
 import { unknownName } from "../../../../hardware/suggestion.ts";
 import type { CutDirection } from "../../../../sim/network/network-types.ts";
 import type { BenchClosing } from "../../../base/bench.ts";
-import { adrift } from "../../../base/invocation.ts";
+import { adrift, adriftElsewhere } from "../../../base/invocation.ts";
 import { CutterFailure, type OpenCutter, type OpenPowerSource, type PairCutter } from "../cutter.ts";
 import type { CutterContext } from "../cutter-context.ts";
 import { deviceMsMax, retry } from "../deadline.ts";
@@ -300,7 +300,7 @@ export class Cutters {
     const { brokers } = this.#parts.open;
     if (brokers !== null && this.#closing === null) return brokers;
     throw new CutterFailure(
-      `Only Adrift's own brokers can withhold messages between two boards. Run them with "${adrift} broker".`,
+      `Only Adrift's own brokers can withhold messages between two boards. Run them with "${adriftElsewhere} broker".`,
     );
   }
 }

@@ -4,6 +4,7 @@ import { isIP } from "node:net";
 import { localNetworkAdvice, mdnsAdvice, otherAuthority } from "../../../../device/mqtt/system-advice.ts";
 import type { Timing } from "../../../../hardware/bench.ts";
 import { benchCommand, initCommand } from "../../../base/advice.ts";
+import { withoutFetching } from "../../../base/invocation.ts";
 import { slowAdvice } from "../../../base/patience.ts";
 import { splitAddress } from "../../cluster/access.ts";
 import type { ProbeResult } from "./broker-probe.ts";
@@ -110,7 +111,7 @@ function judgeTimes(where: string, { roundTripMs, burstMs }: Times, heartbeatMs:
 
 function adviceFor(start: readonly string[], reason: string): string {
   if (/ECONNREFUSED/.test(reason)) {
-    return `No program listens there. Start it on its machine ("${benchCommand("broker", ...start)}", or Mosquitto), or correct its address in the bench's file.`;
+    return `No program listens there. Start it on its machine ("${withoutFetching(benchCommand("broker", ...start))}", or Mosquitto), or correct its address in the bench's file.`;
   }
   if (/connack timeout/i.test(reason))
     return `A program listens there and does not answer. Restart the broker. ${slowAdvice()}`;

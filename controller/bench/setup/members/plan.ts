@@ -12,7 +12,7 @@ import type { BoardStatus } from "../../../../device/transport/envelope.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../../hardware/bench.ts";
 import { clientCommand } from "../../../base/advice.ts";
-import { adrift } from "../../../base/invocation.ts";
+import { adrift, adriftElsewhere } from "../../../base/invocation.ts";
 import { count, listed } from "../../../base/words.ts";
 import { type BoardStatuses, isInAgreement, removedBoards } from "../../cluster/agreement.ts";
 import { type BenchTolerance, clusterStateOf, toleranceText } from "../../cluster/redundancy.ts";
@@ -160,7 +160,7 @@ function whyUnfit(survey: Survey, board: string, rack: Bench | null): string | n
   const host = inboxOf(rack, board)?.node ?? board;
   if (host !== board && boardsIn(survey).includes(host)) return null;
   return (
-    `${board} does not answer. Switch it on. A broker on a machine of its own needs the new bench.yaml: restart "${adrift} broker" ` +
+    `${board} does not answer. Switch it on. A broker on a machine of its own needs the new bench.yaml: restart "${adriftElsewhere} broker" ` +
     `with it, or write Mosquitto's files again with "${adrift} broker --mosquitto --write DIR" and your other options, and restart Mosquitto.`
   );
 }

@@ -1,6 +1,6 @@
 /** Lab 20: the same fault on our cache and on a real Redis, and both kinds of reads on a real ZooKeeper. */
 
-import { adrift } from "../../../base/invocation.ts";
+import { adriftElsewhere } from "../../../base/invocation.ts";
 import { painter } from "../../../base/paint.ts";
 import { count } from "../../../base/words.ts";
 import type { ConcludedRun } from "../../../experiment/analysis/conclude.ts";
@@ -98,7 +98,7 @@ function lastReason(runs: readonly RealRun[]): string {
 }
 
 function missing(problem: string, command: string): Outcome {
-  const steps = ["Open a second terminal in the same folder, and run:", `sudo ${adrift} ${command}`];
+  const steps = ["Open a second terminal in the same folder, and run:", `sudo ${adriftElsewhere} ${command}`];
   return failed(
     problem,
     "no such run of a real server",

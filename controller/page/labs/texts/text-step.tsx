@@ -1,5 +1,6 @@
 /** A step that is done by reading, or in a terminal. */
 
+import { withoutFetching } from "../../../base/invocation.ts";
 import { type CourseStep, fileOf, timeOf } from "../../../course/syllabus/course.ts";
 import { CopyButton } from "../../tab/copy-button.tsx";
 import { finishStep, stateOf } from "../../tab/progress.ts";
@@ -27,7 +28,7 @@ export function TextStep({ step }: { readonly step: CourseStep }) {
               This step needs a terminal, in the folder in which you <a href="#manual/README.md">start Adrift</a>. It
               takes about {timeOf([step])}.
             </p>
-            {commands.map((command) => (
+            {commands.map(withoutFetching).map((command) => (
               <p key={command} class="command">
                 <code>{command}</code> <CopyButton label="Copy" textOf={() => command} />
               </p>
