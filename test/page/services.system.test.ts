@@ -27,7 +27,7 @@ describe.skipIf(lacksBrowser)("the services on the page", () => {
     await button(page, "details").click();
     await page.getByText("The whole run, up to").click();
     await (await barrierFinder(page))(name);
-    await page.getByLabel("What the cards show").selectOption("Raft");
+    await page.getByLabel("Service to show").selectOption("Raft");
     await page.locator(".card .dial").first().waitFor();
   });
 

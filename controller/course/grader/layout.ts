@@ -1,4 +1,4 @@
-/** Decides which files belong to which learner. `docs/labs/README.md` states these rules for teachers. */
+/** Decides which files belong to which learner. `docs/guide/grading.md` describes the layouts for teachers. */
 
 import { basename, dirname, join } from "node:path";
 import { labsFolderName } from "../../course/workspace.ts";

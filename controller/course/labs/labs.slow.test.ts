@@ -91,7 +91,7 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       expect(failure?.check).toBe(check);
       expect(failure && hintsFor(lab, failure, source)[0]?.name, failure?.problem).toBe(hint);
       if (lab.anyLanguage !== undefined) expect(failure?.rule).toBeDefined();
-      const isLong = failure?.found === "in a long case" || failure?.found === "with unusual texts";
+      const isLong = failure?.found === "in a long case" || failure?.found === "with unusual strings";
       const cpuSecondsMax = isLongStage(check) ? cpuSecondsOfHostile : limits.cpuSeconds;
       // The later checks of Paxos run only after hundreds of schedules.
       const isLate = isLong || ["paxos-repeats", "paxos-restarts", "paxos-progress"].includes(check);

@@ -109,7 +109,7 @@ export function withUnusualTexts(run: (learner: Learner, one: string, other: str
       const sentences = [{ text: "People may write any text.", place: null }, ...finding.story];
       const story = sentences.map((sentence) => ({ ...sentence, text: short(sentence.text) }));
       const { problem, picture: _picture, figures: _figures, ...rest } = finding;
-      return { ...rest, problem: short(problem), story, found: "with unusual texts" };
+      return { ...rest, problem: short(problem), story, found: "with unusual strings" };
     },
   };
 }

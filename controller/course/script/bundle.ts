@@ -24,7 +24,7 @@ const anyEncoding: Plugin = {
 
 /** Otherwise an import or a link could fetch a model answer, another learner's work, or any file of a teacher. */
 function onlyOwnFiles(folder: string): Plugin {
-  const errors = [{ text: `A file outside ${labsFolderName} cannot be used. Copy it into the lab's folder` }];
+  const errors = [{ text: `A file outside ${labsFolderName} cannot be used. Copy it into the lab folder` }];
   return {
     name: "only own files",
     setup: ({ onLoad }) =>

@@ -40,7 +40,7 @@ export function bundleExperiment(folder: string, file: string): Bundle | Mistake
     const name = experiment.bench ?? defaultBench;
     const benchFile = readyBench(name);
     if (benchFile === null) {
-      return { problem: capitalized(unknownName("ready bench", name, readyBenchNames())), place: null };
+      return { problem: capitalized(unknownName("built-in bench", name, readyBenchNames())), place: null };
     }
     if (experiment.durationUs > durationUsMax) return tooLong;
     const bench = parseBench(benchFile.text, benchFile.name);

@@ -119,7 +119,7 @@ export const papers = {
       question: "These databases answer first and copy later. How can users miss their own writes, and what helps?",
     },
     {
-      citation: "Redis's documentation, WAIT",
+      citation: "Redis documentation, WAIT",
       link: "https://redis.io/docs/latest/commands/wait/",
       sections: "“Consistency and WAIT”",
       question: "A replica has confirmed your write. How can a failover still lose it?",
@@ -127,7 +127,7 @@ export const papers = {
   ],
   kafka: [
     {
-      citation: "Kafka's documentation, Design",
+      citation: "Kafka documentation, Design",
       link: "https://kafka.apache.org/41/design/design/",
       sections: "“Message Delivery Semantics” and “Replication”",
       question: "Kafka waits for all in-sync replicas, and Raft for a majority. What does each choice cost?",
@@ -138,7 +138,7 @@ export const papers = {
       citation: "KIP-500, Replace ZooKeeper with a Self-Managed Metadata Quorum (2019)",
       link: "https://cwiki.apache.org/confluence/display/KAFKA/KIP-500%3A+Replace+ZooKeeper+with+a+Self-Managed+Metadata+Quorum",
       sections: "the proposal, above all “Metadata as an Event Log”",
-      question: "ZooKeeper is consistent. How could Kafka's brokers still disagree about their metadata?",
+      question: "ZooKeeper is consistent. How could Kafka brokers still disagree about their metadata?",
     },
     {
       citation: "KIP-595, A Raft Protocol for the Metadata Quorum (2020)",

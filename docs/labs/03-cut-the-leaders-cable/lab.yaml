@@ -57,7 +57,7 @@ checks:
 
 end: |
   Both benches run the same code, with the same settings, and both have a gap. Its length differs, because each board waits for a random time
-  before it asks for votes, so that not all ask at once. Real boards also share a processor with other programs, and real connections take
+  before it asks for votes, so that not all ask at once. Real boards also share a CPU with other programs, and real connections take
   time to notice a cut.
 
   `npx adrift open latest` shows the run on the real bench with all its messages, and its button "compare" puts a simulated one beside it.

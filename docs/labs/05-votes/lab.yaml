@@ -56,7 +56,7 @@ checks:
         when: A voter's log
         hint: |
           Put these four numbers into your function. Does it compare the terms as numbers, and then the lengths? JavaScript compares
-          lists as texts, so `[9] > [10]`. And in a sum, a great length can outweigh a term.
+          lists as strings, so `[9] > [10]`. And in a sum, a great length can outweigh a term.
       longer-log:
         when: '\[1\]\[1\]\[1\]  leads'
         hint: |

@@ -64,6 +64,6 @@ mistakes:
       entries it considers? It cannot know how many others will die before its turn.
 
 end: |
-  This is how ZooKeeper's clients elect a leader, and also how they wait for a lock. The service itself must not fail, so it runs on
+  This is how ZooKeeper clients elect a leader, and also how they wait for a lock. The service itself must not fail, so it runs on
   several boards with Raft: `npx adrift up`, then `npx adrift elect printer -- echo "this machine leads"`. And a leader that sleeps
   through the end of its entry still believes that it leads: that was lab 9. In lab 11, such a leader runs a cache.

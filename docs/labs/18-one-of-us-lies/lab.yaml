@@ -65,8 +65,8 @@ mistakes:
   unusual-texts:
     when: may write any text
     hint: |
-      Your code works with most texts, but not with these. `if (text)` is false for "", every `{}` already has a "constructor", and
-      a shortened or changed text can equal another one. A `Map` or a `Set` of whole texts has none of these problems.
+      Your code works with most strings, but not with these. `if (text)` is false for "", every `{}` already has a "constructor", and
+      a shortened or changed string can equal another one. A `Map` or a `Set` of whole strings has none of these problems.
 
 end: |
   Your nodes keep their guarantees, whatever one of the four does. With three nodes there is no such rule: if you wait for all three, a silent liar stops

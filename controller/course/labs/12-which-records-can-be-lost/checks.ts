@@ -160,7 +160,7 @@ function whyNotAllowed(step: FaultStep, earlier: readonly FaultStep[]): string |
   const { kind, subject } = step;
   if (kind === "send") {
     if (typeof subject !== "string" || !/^.{1,40}$/.test(subject)) {
-      return `A record is a text of 1 to 40 characters, such as "A". This one is ${valueText(subject)}.`;
+      return `A record is a string of 1 to 40 characters, such as "A". This one is ${valueText(subject)}.`;
     }
     const isRepeated = earlier.some((each) => each.kind === "send" && each.subject === subject);
     return isRepeated ? `"${subject}" was sent before. Give each record its own value.` : null;

@@ -376,7 +376,7 @@ function contentOf(value: Value): string {
   return typeof value === "number" ? String(value) : JSON.stringify([...value].sort());
 }
 
-/** Long enough for the unusual texts, which are abbreviated later. */
+/** Long enough for the unusual strings, which are abbreviated later. */
 const shownLengthMax = 2_500;
 
 export function textOf(value: Value): string {

@@ -43,13 +43,13 @@ const keys = [
   ["t m", "make it time out now; make it lead: the leader hands over"],
   ["s", "separate it from the others: shows the cables, and cuts them when pressed again"],
   ["h", "heal everything"],
-  ["v", "the cluster view alone, or beside the rows of the past"],
+  ["v", "the cluster view alone, or beside the timeline"],
   ["l", "logs and values, or messages"],
   ["w", "go to your client's value; Enter writes it, Esc leaves the field"],
   ["b", "next branch"],
   ["/", "find messages: vote term=3 to=pi-2"],
   ["p", "large type for a projector"],
-  ["drag", "the rows: move through time"],
+  ["drag", "the timeline: move through time"],
   ["wheel", "zoom; with shift, move through time"],
 ] as const;
 
@@ -77,7 +77,7 @@ export function Legend({ player }: { readonly player: Player }) {
           </li>
         ))}
       </ul>
-      <h3>The rows: the past</h3>
+      <h3>The timeline: the past</h3>
       <ul class="marks">
         {marks.map(([kind, text]) => (
           <li key={kind}>

@@ -87,7 +87,7 @@ export function Rules({ player, branch, ready, onOpen }: PageProps) {
         </p>
       )}
       <h3>More to break</h3>
-      <p>These are listed by their damage. Their runs are larger, so the page needs a moment to find the breach.</p>
+      <p>These are listed by their damage. Their runs are larger, so the page needs a moment to find the violation.</p>
       {[...new Set(others.map(({ service }) => service))].map((group) => {
         const members = others.filter(({ service }) => service === group);
         return (

@@ -37,7 +37,7 @@ export function pickMessage(player: Player, direction: -1 | 1): void {
 export function holdRefusal(player: Player): string | null {
   if (player.live !== null) return player.live.refusalOf("drop", "");
   const message = pickedMessage(player);
-  if (message === null) return "Pick a message first: click one in the rows, or press “Pick a message”.";
+  if (message === null) return "Pick a message first: click one in the timeline, or press “Pick a message”.";
   return message.fate === "arrived" ? null : "This message is lost already. Pick another.";
 }
 

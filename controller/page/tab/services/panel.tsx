@@ -25,14 +25,14 @@ export function Panel({ player, film }: PanelProps) {
       </button>
       {servicesIn(film).length > 0 && (
         <select
-          aria-label="What the cards show"
+          aria-label="Service to show"
           value={shownService(film)?.title ?? raftTitle}
           onChange={({ currentTarget }) => {
             chosenTitle.value = currentTarget.value;
           }}
         >
           {[...servicesIn(film), { title: raftTitle }].map(({ title }) => (
-            <option value={title}>{`Cards: ${title}`}</option>
+            <option value={title}>{`Show: ${title}`}</option>
           ))}
         </select>
       )}
