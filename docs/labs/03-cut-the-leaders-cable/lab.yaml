@@ -60,4 +60,4 @@ end: |
   before it asks for votes, so that not all ask at once. Real boards also share a CPU with other programs, and real connections take
   time to notice a cut.
 
-  `npx adrift open latest` shows the run on the real bench with all its messages, and its button "compare" puts a simulated one beside it.
+  `npx --no-install adrift open latest` shows the run on the real bench with all its messages, and its button "compare" puts a simulated one beside it.

@@ -64,5 +64,5 @@ checks:
           entries tell you?
 
 end: |
-  Raft decides its elections by these three rules, and the same functions are in `device/raft/rules.ts`. `npx adrift fuzz
+  Raft decides its elections by these three rules, and the same functions are in `device/raft/rules.ts`. `npx --no-install adrift fuzz
   --mutant votes-twice-in-a-term` breaks one of them in a whole cluster, and shows what clients then see.

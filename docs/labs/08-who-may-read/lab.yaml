@@ -53,5 +53,5 @@ checks:
 
 end: |
   A lease replaces a question to the other nodes with trust in clocks. If a clock is wrong by more than you allowed for, clients read old
-  values. So Adrift's boards ask a majority, unless you turn leases on. `npx adrift fuzz --mutant leases-that-ignore-clock-drift` shows
+  values. So Adrift's boards ask a majority, unless you turn leases on. `npx --no-install adrift fuzz --mutant leases-that-ignore-clock-drift` shows
   what happens with the usual mistake.

@@ -65,5 +65,5 @@ mistakes:
 
 end: |
   This is how ZooKeeper clients elect a leader, and also how they wait for a lock. The service itself must not fail, so it runs on
-  several boards with Raft: `npx adrift up`, then `npx adrift elect printer -- echo "this machine leads"`. And a leader that sleeps
+  several boards with Raft: `npx --no-install adrift up`, then `npx --no-install adrift elect printer -- echo "this machine leads"`. And a leader that sleeps
   through the end of its entry still believes that it leads: that was lab 9. In lab 11, such a leader runs a cache.

@@ -81,5 +81,5 @@ checks:
 end: |
   No rule is both quick and safe for the same write: an answer that does not wait for a copy can be lost. You can only bound the loss, and
   choose for each write. In Adrift's cache, your limit is the setting `lagMax` of the mode `best-effort`, and a client that sends `WAIT 1 0`
-  after an order waits for its copy. The mode `majority` always copies first. `npx adrift run cache-best-effort` and
-  `npx adrift run cache-majority` show both. Redis answers first, and by default without a limit. In lab 12, an event log offers the same choice.
+  after an order waits for its copy. The mode `majority` always copies first. `npx --no-install adrift run cache-best-effort` and
+  `npx --no-install adrift run cache-majority` show both. Redis answers first, and by default without a limit. In lab 12, an event log offers the same choice.

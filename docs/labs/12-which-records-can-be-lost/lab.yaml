@@ -97,4 +97,4 @@ end: |
   cut follower stops all writes. So the usual choice, and Adrift's default, is three replicas and a minimum of 2.
 
   Adrift's replicas confirm a record when it is on their disk. Kafka's do so from memory by default, so a power cut of all nodes can lose
-  records even in the safe cells. `npx adrift run --list` has experiments with the event log, and `npx adrift open latest` shows their replicas.
+  records even in the safe cells. `npx --no-install adrift run --list` has experiments with the event log, and `npx --no-install adrift open latest` shows their replicas.

@@ -64,4 +64,4 @@ checks:
 end: |
   Only the direction has changed: a fetch is request, acknowledgement and heartbeat in one, and the commit rule is still Raft's. Kafka itself
   once committed records of an earlier term in this way (KAFKA-12619). Compare the folders `device/raft/push` and `device/raft/pull`, or run
-  `npx adrift open` and click "more", then "beside pull".
+  `npx --no-install adrift open` and click "more", then "beside pull".
