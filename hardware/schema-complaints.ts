@@ -143,7 +143,7 @@ const kindTexts: Readonly<Record<string, string>> = {
 
 function sizedText(origin: string): string {
   if (origin === "array") return "a list whose length is ";
-  return origin === "string" ? "text whose length is " : "";
+  return origin === "string" ? "a string whose length is " : "";
 }
 
 function wordsText(words: readonly string[]): string {

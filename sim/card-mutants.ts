@@ -8,15 +8,15 @@ export const cardMutants: readonly Mutant[] = [
   {
     name: "knows-its-cluster-by-name",
     section: "§3.8",
-    consequence: "A card of an earlier cluster counts as a member, and its data mixes with that of the others.",
-    decision: "exchanged messages with a board whose card belongs to another cluster of the same name",
+    consequence: "A board from an earlier cluster counts as a member, and its data mixes with that of the others.",
+    decision: "exchanged messages with a board whose data belongs to another cluster of the same name",
     laws: { ...lawful, memberRules: { ...memberRules, isSameCluster: () => true } },
   },
   {
     name: "trusts-a-restored-card",
     section: "§3.8",
-    consequence: "A board with an older copy of its card helps to elect a leader that lacks acknowledged writes.",
-    decision: "trusted a board whose card ends at record {0}, although it had seen that card at record {1}",
+    consequence: "A board with a stale copy of its data helps to elect a leader that lacks acknowledged writes.",
+    decision: "trusted a board whose disk ends at record {0}, although it had seen that disk at record {1}",
     laws: { ...lawful, memberRules: { ...memberRules, hasGoneBack: () => false } },
   },
   {

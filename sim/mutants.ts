@@ -178,14 +178,14 @@ export const mutants: readonly Mutant[] = [
     name: "counts-only-the-new-half-in-joint-consensus",
     section: "§4.3",
     consequence: "Old and new voters decide independently of each other while the cluster changes.",
-    decision: "counted only the new members for a majority during a change of members, and not the old ones too",
+    decision: "counted only the new members for a majority during a membership change, and not the old ones too",
     laws: consensus({ quorumGroups: (configuration) => [configuration.voters] }),
   },
   {
     name: "allows-two-changes-at-once",
     section: "§4.1",
     consequence: "Two changes of one board each make a change of two, and majorities no longer overlap.",
-    decision: "allowed a change of members before the previous change and an entry of its own term were both committed",
+    decision: "allowed a membership change before the previous change and an entry of its own term were both committed",
     laws: consensus({ mayChangeConfiguration: () => true }),
   },
   {
@@ -199,7 +199,7 @@ export const mutants: readonly Mutant[] = [
     name: "snapshots-without-configuration",
     section: "§5.1",
     consequence: "A board that starts from a snapshot asks the wrong boards for a majority.",
-    decision: "wrote the cluster's first members into a snapshot, instead of those in force at its last entry",
+    decision: "wrote the cluster's initial members into a snapshot, instead of those in force at its last entry",
     laws: consensus({ snapshotConfiguration: (_atSnapshot, initial) => initial }),
   },
   {
@@ -314,15 +314,15 @@ export const mutants: readonly Mutant[] = [
   {
     name: "snapshots-with-the-latest-configuration",
     section: "§5.1",
-    consequence: "A board that starts from a snapshot follows a change of members that was never committed.",
+    consequence: "A board that starts from a snapshot follows a membership change that was never committed.",
     decision: "wrote its latest members into a snapshot, instead of those in force at the snapshot's last entry",
     laws: consensus({ snapshotConfiguration: (_atSnapshot, _initial, latest) => latest }),
   },
   {
     name: "keeps-a-removed-configuration",
     section: "§4.1",
-    consequence: "A board asks the wrong voters for a majority after its log lost a change of members.",
-    decision: "kept the change of members in entry {0}, although it cut that entry from its log",
+    consequence: "A board asks the wrong voters for a majority after its log lost a membership change.",
+    decision: "kept the membership change in entry {0}, although it cut that entry from its log",
     laws: consensus({ isConfigurationRemoved: () => false }),
   },
   {
@@ -349,7 +349,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: "leases-from-the-answer",
     section: "§6.4.1",
-    consequence: "A lease that starts with the last answer outlasts the promise of the followers.",
+    consequence: "A lease that starts with the last answer is still in use when the followers may vote again.",
     decision: "counted its lease from the last answer to a heartbeat, instead of from when it had sent that heartbeat",
     laws: consensus({
       leaseUntil: (_roundStartedAt, electionTimeoutMinUs, clockDriftMaxPpm, answeredAt) =>
@@ -360,7 +360,7 @@ export const mutants: readonly Mutant[] = [
     name: "forgets-a-lease-at-restart",
     section: "§6.4.1",
     consequence: "A board that restarts helps to replace a leader whose lease it has just renewed.",
-    decision: "started and was ready to vote at once, although a leader might still rely on its promise not to",
+    decision: "started and was ready to vote at once, although a leader's lease might still depend on it not voting",
     laws: consensus({ isLeaderProtectedAtStart: () => false }),
   },
   {
@@ -398,7 +398,7 @@ export const mutants: readonly Mutant[] = [
   {
     name: "promotes-only-complete-logs",
     section: "§4.2.1",
-    consequence: "A board with a slower card stays a learner for as long as clients write.",
+    consequence: "A board with a slower disk stays a learner for as long as clients write.",
     decision: "refused a vote to a learner that had the entries up to {0} of {1}",
     laws: consensus({ isCaughtUp: (matchIndex, lastIndex) => matchIndex >= lastIndex }),
   },

@@ -120,9 +120,11 @@ describe.skipIf(lacks("kcat"))("given a cluster of three boards", () => {
   test("when one board has the card of another founding, then status, doctor and its log name it", async () => {
     replace("data/pi-1", "foreign/pi-1");
     await up();
-    await expect.poll(async () => (await adrift("status")).err, patience).toMatch(/^pi-1: its card belongs to another/);
-    expect((await adrift("doctor")).out).toMatch(/wrong +pi-1.*another\s+founding/);
-    expect(readFileSync(path("data/logs/pi-1.log"), "utf8")).toContain("different foundings");
+    await expect
+      .poll(async () => (await adrift("status")).err, patience)
+      .toMatch(/^pi-1: its data belongs to a cluster that was bootstrapped separately/);
+    expect((await adrift("doctor")).out).toMatch(/wrong +pi-1.*\s+bootstrapped\s+separately/);
+    expect(readFileSync(path("data/logs/pi-1.log"), "utf8")).toContain("separately bootstrapped clusters");
     expect((await adrift("get", "x")).out).toContain("value-new");
     await stop();
     for (const board of ["pi-2", "pi-3"]) replace(`data/${board}`, `foreign/${board}`);

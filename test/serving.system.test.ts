@@ -136,7 +136,7 @@ test("given an old majority beside a recovered board, then only that board serve
   expect([await read(), (await socketsOf("pi-2")).length]).toEqual(["new", 3]);
   const { err } = await ask("status");
   expect(err).toMatch(/^pi-1(?:, pi-3)?: it serves no client/m);
-  expect(err).not.toMatch(/^pi-2: its card/m);
+  expect(err).not.toMatch(/^pi-2: its data/m);
 
   await stop("pi-2");
   expect(await read()).toBe("old");

@@ -27,7 +27,7 @@ const plainWords: ReadonlyMap<string, string> = new Map([
   ["a compacted log has no value whose tombstone is gone", "a deleted key stays deleted"],
   ["only members of the current generation commit offsets", "only a group's current members save its position"],
   ["a partition has one owner in each generation", "a group gives a partition to one consumer at a time"],
-  ["a committed offset never falls below an earlier generation's", "a group's position survives a change of members"],
+  ["a committed offset never falls below an earlier generation's", "a group's position survives a rebalance"],
 ]);
 
 /** What an invariant demands, for a reader. Most names state that themselves. */

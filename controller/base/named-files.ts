@@ -87,7 +87,7 @@ function find(
   const path = resolve(folder, given);
   if (looksLikeFile || existsSync(path)) return { name: given, text: readText(path, given) };
   const respelt = ready(findWord(given, known) ?? given);
-  if (respelt === null) throw new UserError(capitalized(unknownName(`ready ${what}`, given, known)));
+  if (respelt === null) throw new UserError(capitalized(unknownName(`built-in ${what}`, given, known)));
   return respelt;
 }
 

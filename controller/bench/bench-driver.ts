@@ -234,7 +234,7 @@ export class BenchDriver {
     }
     const source = boards.find((board) => board.name === name)?.power?.name;
     const after = source === undefined ? "it was switched on" : `the power source ${source} switched it on`;
-    const detail = `The board ${name} did not start ${within} after ${after}. Look at its lights, its card and its console. ${slowAdvice()}`;
+    const detail = `The board ${name} did not start ${within} after ${after}. Check its LEDs, its SD card and its console. ${slowAdvice()}`;
     return { device: name, commandedUs, detail };
   }
 

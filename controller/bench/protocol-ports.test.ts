@@ -73,7 +73,7 @@ describe("on a rack", () => {
 
   test("given a run that needs a closed port or other settings, then the error says what to write", () => {
     expect(() => requireProtocols(benchWith(""), { zookeeper: {} })).toThrow(
-      /^The rack table has no port for ZooKeeper's clients. Write "protocols: { zookeeper: true }" .*deploy/,
+      /^The rack table has no port for ZooKeeper clients. Write "protocols: { zookeeper: true }" .*deploy/,
     );
     expect(() => requireProtocols(benchWith("zookeeper: true"), { zookeeper: { linearizableReads: true } })).toThrow(
       /with other settings. Write "protocols: { zookeeper: { linearizableReads: true } }"/,

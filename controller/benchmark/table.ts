@@ -45,7 +45,7 @@ export function rowText(shape: TableShape, row: Row): string {
 
 function costText({ payloads, bytes, processorUs }: Cost): string {
   const shown = (value: number | null): string => (value === null ? "-" : withDecimals(value));
-  return `  each: ${shown(payloads)} payloads, ${shown(bytes)} bytes, ${shown(processorUs)} µs of processor time\n`;
+  return `  each: ${shown(payloads)} payloads, ${shown(bytes)} bytes, ${shown(processorUs)} µs of CPU time\n`;
 }
 
 type Column = readonly [name: string, widthMin: number];

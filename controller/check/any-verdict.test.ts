@@ -58,7 +58,7 @@ describe("what cannot be checked is never valid", () => {
     ["acquire nil; acquire nil; lock nil", { model: "mutex" }, /line 5: "f" is "lock"/],
     ["cas 1", {}, /line 1: the value of a cas must be \[expected new\]/],
     ["write 1; cas [:a 1 2]", {}, /line 3: .* With a key, it is \[key expected new\], and reads and writes/],
-    ['append "a"; get nil → ["a"]', {}, /line 3: a key with appends must hold a text/],
+    ['append "a"; get nil → ["a"]', {}, /line 3: a key with appends must hold a string/],
     ["write 1; read [1 nil] → [1 1]", {}, /line 1: the value is 1; in a history of independent keys/],
     ["write [1 1]; read [1 nil] → [2 1]", {}, /line 3: the result for key 1 is \[2,1\]/],
     ["write 1", { consistencyModels: ["serializable"] }, /"serializable" cannot be checked here/],

@@ -108,7 +108,7 @@ it("the exported check takes the value, and does not count it as an operation", 
 
 it.each<[string, RegExp]>([
   ["acquire nil", /mutex has a fixed start: --initial-value is for cas-register and kv/],
-  ['append "a"', /a key with appends must hold a text, not 0/],
+  ['append "a"', /a key with appends must hold a string, not 0/],
 ])("%s cannot start at 0", async (steps, message) => {
   await expect(verdictOn(inTurn(steps), { initialValue: 0 })).rejects.toThrow(message);
 });

@@ -69,7 +69,7 @@ function initialValueOf(text: string): Json {
     return parseValue(text);
   } catch (error) {
     if (!(error instanceof NotationError)) throw error;
-    throw refuse("It must be one value in JSON or EDN, such as 0, nil, [1 2] or a text in quotation marks.");
+    throw refuse("It must be one value in JSON or EDN, such as 0, nil, [1 2] or a quoted string.");
   }
 }
 

@@ -128,12 +128,12 @@ describe("adrift run", () => {
   });
 
   it.each([
-    ["a misspelt name", ["run", "cut-leadr"], /no ready experiment "cut-leadr".*Did you mean "cut-leader"\?/],
+    ["a misspelt name", ["run", "cut-leadr"], /no built-in experiment "cut-leadr".*Did you mean "cut-leader"\?/],
     ["a missing file", ["run", "nowhere/there.yaml"], /^nowhere\/there\.yaml: there is no such file\.\n$/],
     [
       "a misspelt bench",
       ["run", "cut-leader", "--bench", "five-bords"],
-      /no ready bench "five-bords".*Did you mean "five-boards"\?/,
+      /no built-in bench "five-bords".*Did you mean "five-boards"\?/,
     ],
     ["an empty name", ["run", ""], /^The name of the experiment is empty: give a file, or one of /],
     ["an empty bench", ["run", "cut-leader", "--bench", ""], /^The name of the bench is empty/],
@@ -169,7 +169,7 @@ describe("adrift run --bench local", () => {
   });
 
   it.each([
-    ["a misspelt bench", "local:five-bords", /no ready bench "five-bords".*Did you mean "five-boards"\?/],
+    ["a misspelt bench", "local:five-bords", /no built-in bench "five-bords".*Did you mean "five-boards"\?/],
     ["an empty bench", "local:", /^The name of the bench is empty/],
     ["an unknown kind", "remote:five-boards", /^There is no kind of bench "remote": write local:BENCH/],
   ])("given %s, then the error gives the allowed values, and the status is 64", async (_, bench, message) => {

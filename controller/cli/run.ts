@@ -96,11 +96,11 @@ async function shownRun(kind: RealKind, { open }: RunOptions, { err }: Shell): P
 function experimentFor(mutant: Mutant | undefined): string {
   const damage = mutant === undefined ? null : damageOf(mutant.name);
   if (damage !== null) return damage.experiment;
-  const list = `Give a file, or the name of a ready one; "${adrift} run --list" lists them.`;
+  const list = `Give a file, or the name of a built-in experiment; "${adrift} run --list" lists them.`;
   throw new UserError(
     mutant === undefined
       ? `Which experiment? ${list}`
-      : `No ready experiment shows what ${mutant.name} does to clients. ${list} Or see which invariant it breaks: ${adrift} fuzz --mutant ${mutant.name}.`,
+      : `No built-in experiment shows what ${mutant.name} does to clients. ${list} Or see which invariant it breaks: ${adrift} fuzz --mutant ${mutant.name}.`,
   );
 }
 

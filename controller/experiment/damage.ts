@@ -27,7 +27,7 @@ const damages: Readonly<Record<string, Damage>> = {
   },
   "skips-the-consistency-check": {
     experiment: "figure-8",
-    observed: "Boards hold different texts: the answer changes with the leader.",
+    observed: "Boards hold different values: the answer changes with the leader.",
   },
   "takes-half-for-a-majority": {
     experiment: "trunk-split",
@@ -71,7 +71,7 @@ const damages: Readonly<Record<string, Damage>> = {
   },
   "commits-beyond-what-was-verified": {
     experiment: "figure-8",
-    observed: "Boards hold different texts: the answer changes with the leader.",
+    observed: "Boards hold different values: the answer changes with the leader.",
   },
   "syncs-without-asking": {
     experiment: "zookeeper-follower-cut",

@@ -73,7 +73,7 @@ const files: Needs = {
   ...controlOf("disk", () => ownStorage),
   notWithoutNetwork: "the bench itself stores what your nodes save, without errors",
 };
-const newCard: Needs = { notOn: { rack: "only a person can change a board's card" } };
+const newCard: Needs = { notOn: { rack: "only a person can swap a board's SD card" } };
 const switches: Needs = {
   notOn: { rack: "no program can switch off a rack's switch: pull its plug, or cut its cables" },
   notForNodes: "cut the cables at the switch instead",
@@ -110,8 +110,8 @@ export const faultKinds: { readonly [Kind in FaultKind | "partition"]: ReturnTyp
   "disk-full": entry("disk full:", "files cannot grow", { ...disk, prepared: "card" }),
   "bit-rot": entry("bit rot:", "one stored bit flips", files, "erases", "momentary"),
   "lost-flush": entry("lost flush:", "a crash loses 512 flushed bytes", files, "stops", "erases", "awaits process"),
-  wipe: entry("wiped:", "a board restarts with an empty card", newCard, "stops", "unlinks", "erases", "momentary"),
-  replace: entry("replaced:", "a board is off, then has an empty card", newCard, "stops", "unlinks", "erases"),
+  wipe: entry("wiped:", "a board restarts with an empty disk", newCard, "stops", "unlinks", "erases", "momentary"),
+  replace: entry("replaced:", "a board is off, then returns with an empty disk", newCard, "stops", "unlinks", "erases"),
   "clock-drift": entry("clock drifts:", "a clock runs too fast or too slow", clock(false)),
   "clock-jump": entry("clock jumps:", "a wall clock is set wrong", clock(true), "momentary"),
   lie: entry("lies:", "a node lies to the others", liars),

@@ -300,7 +300,7 @@ export class Board {
 
   #onTwin(place: string, mustStop: boolean): void {
     const { configuration, handlers } = this.#settings;
-    const reason = `${configuration.board} also runs as ${place}. Switch off the board with the copied card, and keep that card until you have checked the cluster's data.`;
+    const reason = `${configuration.board} also runs as ${place}. Switch off the board with the copied disk, and keep that disk until you have checked the cluster's data.`;
     if (mustStop) void this.#links.disconnect().then(() => handlers.stopped(reason));
     else handlers.warn("another board has this board's name, and stops", { reason });
   }
@@ -308,7 +308,7 @@ export class Board {
   #onStranger(peer: string): void {
     const { configuration, handlers } = this.#settings;
     if (this.#links.olderBoards.reportIfUnstamped(peer)) return;
-    const reason = `The cards of ${peer} and ${configuration.board} belong to different foundings of the cluster ${configuration.cluster}, so they exchange no messages. Keep both cards, since each may be the only copy of its data. "adrift status" shows what to do.`;
+    const reason = `${peer} and ${configuration.board} belong to separately bootstrapped clusters named ${configuration.cluster}, so they exchange no messages. Keep both data directories, since each may be the only copy of its cluster's data. "adrift status" shows what to do.`;
     handlers.warn("another board belongs to another cluster", { peer, reason });
   }
 }

@@ -26,7 +26,7 @@ const shutdownMsMax = 1_900;
 const usage = `Usage: node board.mjs [--config FILE]
 
   --config FILE  the board's configuration (default: ${defaultConfigurationPath})
-  --provision    prepare an empty data folder for a founder of the cluster, then exit
+  --provision    prepare an empty data directory to bootstrap the cluster, then exit
   --orders       accept orders from the parent process, for benches of local processes
   --version      print the version
 `;
@@ -100,21 +100,24 @@ async function provisionData(configuration: BoardConfiguration): Promise<void> {
   const { board, cluster, data, founders } = configuration;
   const unlisted = founders.find((founder) => !configuration.boards.some(({ name }) => name === founder));
   if (unlisted !== undefined) {
-    print("stderr", `The founder ${unlisted} is not in \`boards\`. Add it there, or correct \`founders\`.\n`);
+    print("stderr", `The initial member ${unlisted} is not in \`boards\`. Add it there, or correct \`founders\`.\n`);
     process.exitCode = exitStatus.usage;
     return;
   }
   if (!founders.includes(board)) {
     print(
       "stderr",
-      `${board} is not a founder of the cluster, so it needs no --provision: start it, and the others will admit it.\n`,
+      `${board} is not an initial member of the cluster, so it needs no --provision: start it, and the others will admit it.\n`,
     );
     process.exitCode = exitStatus.usage;
     return;
   }
   try {
     await provision(data, { cluster, board, founders });
-    print("stdout", `${data} is ready: ${board} founds the cluster ${cluster} with the other founders.\n`);
+    print(
+      "stdout",
+      `${data} is ready: ${board} will bootstrap the cluster ${cluster} with the other initial members.\n`,
+    );
   } catch (error) {
     print("stderr", `${messageOf(error)}\n`);
     process.exitCode = exitStatus.failed;

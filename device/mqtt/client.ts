@@ -253,6 +253,6 @@ function validateKeys(keys: Keys): void {
     secureContextOf(keys);
   } catch (error) {
     const reason = messageOf(error);
-    throw new ConnectError("options", `The keys are invalid (${reason}): give the texts of the three PEM files.`);
+    throw new ConnectError("options", `The keys are invalid (${reason}): pass the contents of the three PEM files.`);
   }
 }

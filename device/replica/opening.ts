@@ -52,7 +52,7 @@ export function open(settings: OpenSettings, handlers: OpeningHandlers): void {
         if (settings.rejoinAfterDamage) handlers.erasable(placeOf(opened.damage), () => startOver(settings, handlers));
         else
           handlers.failed(
-            `${placeOf(opened.damage)}: ${opened.damage.reason}. If the other boards have a leader, move this data folder aside to rejoin as a new member. Otherwise keep it: it may be the only copy.`,
+            `${placeOf(opened.damage)}: ${opened.damage.reason}. If the other boards have a leader, move this data directory aside to rejoin as a new member. Otherwise keep it: it may be the only copy.`,
           );
         return;
       case "refused":

@@ -309,7 +309,7 @@ export class Replica {
   #abandonDisk({ boot }: Running, { invariant, detail }: LostEntries): void {
     const cure = this.#settings.options.rejoinAfterDamage
       ? "It rejoins at its next start."
-      : "Put its latest card back, or move its data folder aside and start it, so that it rejoins.";
+      : "Put its latest disk back, or move its data directory aside and start it, so that it rejoins.";
     const reason = `The disk has lost entries that this board had acknowledged: ${detail}. The other boards work without it. ${cure}`;
     this.#stopped = reason;
     declareIncomplete(this.#settings.disk, boot, () => this.#emit({ type: "stopped", reason, invariant }));

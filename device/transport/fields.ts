@@ -80,7 +80,7 @@ export class Fields {
   text(name: string, lengthMax: number): string {
     const value = this.#object[name];
     if (typeof value === "string" && value.length <= lengthMax) return value;
-    this.fail(name, `a text of at most ${lengthMax} characters`);
+    this.fail(name, `a string of at most ${lengthMax} characters`);
     return "";
   }
 
@@ -88,7 +88,7 @@ export class Fields {
   asciiText(name: string): string {
     const value = this.#object[name];
     if (typeof value === "string" && isAscii(value)) return value;
-    this.fail(name, "a text of ASCII characters");
+    this.fail(name, "an ASCII string");
     return "";
   }
 

@@ -118,7 +118,7 @@ export class VoteChecks {
     if (term >= latestTerm && !votedOtherwise) return null;
     const detail =
       term < latestTerm
-        ? `it promised in term ${latestTerm}, now it is in ${term}`
+        ? `it sent a message in term ${latestTerm}, but is now in term ${term}`
         : `in term ${term} it voted for ${vote}, now for ${votedFor ?? "no board"}`;
     return { invariant: "a board keeps its promises", detail };
   }

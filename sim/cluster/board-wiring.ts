@@ -178,7 +178,7 @@ export class BoardWiring {
           invariants.report(
             "a card of another cluster is kept out",
             this.board.name,
-            "it changes the data on that card",
+            "it changes the other cluster's data on its disk",
           );
         invariants.saving(this.board, save);
         watch?.saving?.(this.board.name);

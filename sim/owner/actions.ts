@@ -70,7 +70,7 @@ export function tryFormerCard(owner: Owner): void {
 /** Takes all cards back to copies of them, without a new identity. Then tries one that has seen the later state. */
 export function copyBack(owner: Owner): void {
   const { rack, ledger, records } = owner;
-  owner.story.push("puts copies of all cards back");
+  owner.story.push("puts copies of all disks back");
   const members = owner.members.map((place) => rack.cardAt(place)?.board.status?.member);
   const originals = rack.takeOutAll();
   const copies = originals.map((card) => rack.copy(card));
@@ -94,7 +94,7 @@ export function copyBack(owner: Owner): void {
 
 function tryCard(owner: Owner, card: RackCard, durationUsMin = second / 10): void {
   const { rack, random } = owner;
-  owner.story.push(`tries a former card of ${card.board.name}`);
+  owner.story.push(`tries an old disk of ${card.board.name}`);
   const present = rack.insert(card);
   rack.runFor(random.between(durationUsMin, 5 * second));
   if (present === undefined) rack.takeOut(card.board.name);

@@ -35,7 +35,7 @@ function replaceCard(owner: Owner, former: RackCard): void {
   const survivesOutage = !hasWeakTopic(owner);
   const registeredDisk = (): string | undefined => metadataOf(owner.leader).boardNamed(name)?.disk;
   const formerDisk = registeredDisk();
-  owner.story.push(`replaces the card of ${name}`);
+  owner.story.push(`replaces the disk of ${name}`);
   owner.records.giveUp(losses);
   owner.drawer.push(former);
   const isFounder = former.board.status?.member === name && random.chance(1, 2);

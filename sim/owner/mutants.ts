@@ -11,21 +11,21 @@ export const ownerMutants: readonly Mutant[] = [
     name: "takes-its-voters-from-a-file",
     section: "§4.4",
     consequence: "An edit of board.yaml changes the majority, and acknowledged writes vanish.",
-    decision: "took {broken} for the founders, although its card names {correct}",
+    decision: "used {broken} as the initial members, although its disk lists {correct}",
     laws: { ...lawful, memberRules: { ...memberRules, foundersOf: (_stored, listed) => listed } },
   },
   {
     name: "gives-up-on-one-cards-word",
     section: "§3.8",
-    consequence: "One card from a drawer makes a healthy majority erase its data.",
+    consequence: "One board with an old spare disk makes a healthy majority erase its data.",
     decision: "gave up its data although no majority had worked without it",
     laws: { ...lawful, memberRules: { ...memberRules, mayGiveUpData: () => true } },
   },
   {
     name: "doubts-its-card-for-ever",
     section: "§3.8",
-    consequence: "One card from a drawer stops a healthy cluster, even after it is taken out.",
-    decision: "kept waiting although the board that had doubted its card was gone",
+    consequence: "One board with an old spare disk stops a healthy cluster, even after it is switched off.",
+    decision: "kept waiting although the board that had reported its data as stale was gone",
     laws: { ...lawful, memberRules: { ...memberRules, hasClaimEnded: () => false } },
   },
   {
@@ -38,7 +38,7 @@ export const ownerMutants: readonly Mutant[] = [
   {
     name: "restores-its-old-identity",
     section: "§3.8",
-    consequence: "A card that missed a restore counts as a member of the restored cluster.",
+    consequence: "A board that missed a restore counts as a member of the restored cluster.",
     decision: "kept the identity {broken} over a restore",
     laws: { ...lawful, restoreRules: { ...restoreRules, identityOf: (drawn, former) => former ?? drawn } },
   },
@@ -52,7 +52,7 @@ export const ownerMutants: readonly Mutant[] = [
   {
     name: "recovers-from-any-survivor",
     section: "§3.6.1",
-    consequence: "A recovery loses writes that a surviving card has.",
+    consequence: "A recovery loses writes that a surviving board has.",
     decision: "chose a survivor without comparing the logs",
     laws: { ...lawful, restoreRules: { ...restoreRules, compareLogs: () => 0 } },
   },

@@ -217,7 +217,7 @@ export class Rack {
   /** Connects a client to the service's port in a place, which must have a card. */
   connect(place: string, client: ClientEnd): Stream {
     const board = this.cardAt(place)?.board;
-    if (board === undefined) throw new Error(`A client connects to ${place}, which has no card.`);
+    if (board === undefined) throw new Error(`A client connects to ${place}, which has no disk.`);
     const timing = { queue: this.queue, random: this.#random, hopUsMin: 100, hopUsMax: hopUs };
     const network = { ...timing, reaches: () => true, arrived: ignore };
     const portOf = ({ ports }: SimBoard) => (ports instanceof BoardPorts ? ports.portOf(portName) : null);

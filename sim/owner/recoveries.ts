@@ -18,7 +18,7 @@ export function recover(owner: Owner): void {
   const behind = others.length < 3 ? [] : [others.find((card) => card === owner.leader) ?? random.pick(others)];
   const survivors = [first, ...behind];
   const dead = others.filter((card) => !behind.includes(card));
-  owner.story.push(`loses all cards but ${survivors.map(({ board }) => board.name).join(" ")}`);
+  owner.story.push(`loses the disks of all boards but ${survivors.map(({ board }) => board.name).join(" ")}`);
   for (const card of behind) leaveBehind(owner, card);
   rack.runFor(2 * second);
   for (const { board } of dead) rack.takeOut(board.name);

@@ -60,14 +60,14 @@ export function runOwnerTrial(seed: number, replication: ReplicationKind, laws: 
     if (!(error instanceof TrialEnded)) throw error;
   }
   const { broken } = owner.ledger;
-  return broken && { ...broken, detail: `${broken.detail}, on a second rack whose owner ${owner.story.join(", ")}` };
+  return broken && { ...broken, detail: `${broken.detail}, on a second rack whose operator ${owner.story.join(", ")}` };
 }
 
 function bootstrap(owner: Owner): void {
   const { rack, random } = owner;
   const founders = owner.drawPlaces();
   const isOlder = random.chance(1, 3);
-  owner.story.push(`founds a cluster of ${founders.join(" ")}`);
+  owner.story.push(`bootstraps a cluster of ${founders.join(" ")}`);
   const cards = founders.map((place) => rack.provision(place, founders, isOlder));
   owner.begin(cards, { promised: [], guaranteed: [] });
   owner.start(cards);

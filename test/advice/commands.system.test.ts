@@ -129,13 +129,16 @@ test("from a board's log, advice leads to the card of another founding, and lets
   }
   user.sh("rm -r own/pi-1; mv foreign/pi-1 own");
   await user.start(`${up} own`);
-  const [line] = await vi.waitUntil(() => /.*different foundings.*/.exec(user.read("own/logs/pi-1.log")), 60_000);
+  const [line] = await vi.waitUntil(
+    () => /.*separately bootstrapped clusters.*/.exec(user.read("own/logs/pi-1.log")),
+    60_000,
+  );
   const status = () => user.type(commandsIn(line.replaceAll("\\", "")).join());
   const [option] = await vi.waitUntil(async () => /--rejoin\s+pi-1/.exec(await status()), 60_000);
   await user.stop();
   await user.start(`${up} own ${option}`);
   await expect.poll(status).toMatch(/pi-1 .*(follower|leader)/);
-  expect(await status()).not.toContain("founding");
+  expect(await status()).not.toContain("bootstrapped");
   expect(await user.type("get x --timeout 1m", 0)).toContain("own");
 });
 

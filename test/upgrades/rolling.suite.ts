@@ -185,7 +185,7 @@ function declareSteps(name: ReleaseName): void {
   it.skipIf(readsTodaysFormat)("then no board goes back to the release", async () => {
     const words = ["deploy", "--bench", running.rack.benchFile, "--bundle", release.program];
     for (const option of ["--dry-run", "--yes"]) {
-      const refused = { status: 1, out: expect.stringContaining("Its data folder has format 6") };
+      const refused = { status: 1, out: expect.stringContaining("Its data directory has format 6") };
       expect(await shell.adrift([...words, option])).toMatchObject(refused);
     }
   });

@@ -45,7 +45,7 @@ export class BoardCards {
       .get(board)
       ?.cutPower(() => Promise.resolve(), this.#random)
       .catch((error: unknown) => {
-        throw new BenchFailure(`The card of ${board} did not return after its power cut: ${messageOf(error)}`);
+        throw new BenchFailure(`The disk of ${board} could not be remounted after its power cut: ${messageOf(error)}`);
       });
   }
 

@@ -48,7 +48,7 @@ const mountCard = 'cd "$1"; mount_loop noatime,noinit_itable,noauto_da_alloc dev
 const unmountCard = `
 cd "$1"; umount -n -l card
 for try in $(seq 3000); do [ -n "$(losetup -j device/card.img)" ] || exit 0; sleep 0.02; done
-echo "a process still uses the card" >&2; exit 1`;
+echo "a process still uses the disk" >&2; exit 1`;
 
 /** Takes the room in ever smaller pieces, since ext4 refuses a request as a whole. */
 const fill = `
@@ -77,7 +77,7 @@ my $is_copied = sysread(STDIN, my $killed, 1)
   && ($is_frozen || ioctl($device, FREEZE, 0))
   && system("cp", "$ARGV[0]/device.img", "$ARGV[0]/flushed.img") == 0;
 ioctl($device, THAW, 0);
-$is_copied or die "the card could not be copied\\n";`;
+$is_copied or die "the disk could not be copied\\n";`;
 
 /** The old card lasts until its last user ends. A rename over the old file would make the machine flush the copy. */
 const switchToCopy = 'cd "$1"; umount -n -l card device; rm device.img; mv flushed.img device.img';

@@ -86,7 +86,9 @@ class ClientsAgent implements RunningAgent {
 }
 
 runAgent((line, place) => {
-  const greeting: Greeting = { problem: place.keys === null ? "has no keys. Write its card with keys." : null };
+  const greeting: Greeting = {
+    problem: place.keys === null ? "has no keys. Write its SD card again, with keys." : null,
+  };
   print(JSON.stringify(greeting));
   return greeting.problem === null ? new ClientsAgent(JSON.parse(line), place) : null;
 });

@@ -27,5 +27,5 @@ test("given a board that reports a copy of itself, then both places are named", 
 test("given a survivor beside a new cluster, then the cure begins with a warning", () => {
   const survivor = row("pi-1", { strangers: ["pi-2", "pi-3"], lastIndex: 9 });
   const [problem] = cardProblems([survivor, row("pi-2", { lastIndex: 2 }), row("pi-3", { lastIndex: 2 })]);
-  expect(problem.cure).toMatch(/^This card has the longer log, and may be the only copy/);
+  expect(problem.cure).toMatch(/^This board has the longer log, and may hold the only copy/);
 });

@@ -33,19 +33,19 @@ function foreignCard(board: string, statuses: BoardStatuses): readonly CardProbl
   const isReplaced = (name: string): boolean => statuses.get(name)?.replacedBy !== undefined;
   const others = strangersOf(board, statuses).filter((other) => !isReplaced(other));
   if (isReplaced(board) || 2 * others.length < statuses.size) return [];
-  const what = `its card belongs to another founding of the cluster than that of ${listed(others)}, so it is kept out, with its data untouched`;
+  const what = `its data belongs to a cluster that was bootstrapped separately from that of ${listed(others)}, so it is kept out, with its data untouched`;
   const lengthOf = (name: string): number => statuses.get(name)?.lastIndex ?? 0;
   const isLonger = others.every((other) => lengthOf(other) < lengthOf(board));
   const cure =
-    `This card ${isLonger ? "has the longer log, and " : ""}may be the only copy of its cluster's data. To continue from it, run "${benchCommand("recover", "--from", board)}". ` +
-    `Otherwise put the board's own card back. Or keep a copy of its data folder, and let it join without that data: "${benchCommand("flash", board)} --image FILE --node ARCHIVE --drive DRIVE --join" for a card. ` +
+    `This board ${isLonger ? "has the longer log, and " : ""}may hold the only copy of its cluster's data. To continue from it, run "${benchCommand("recover", "--from", board)}". ` +
+    `Otherwise put the board's own disk back. Or keep a copy of its data directory, and let it join without that data: "${benchCommand("flash", board)} --image FILE --node ARCHIVE --drive DRIVE --join" for an SD card. ` +
     "On an adopted board, stop the service adrift, move /var/lib/adrift aside, and adopt it again. " +
     `On this machine, stop the bench, and add "--rejoin ${board}" to its command.`;
   return [{ board, kind: "foreign", what, cure }];
 }
 
 function copiedCard(board: string, [kept, stopped]: readonly string[]): CardProblem {
-  const what = `two copies of its card have run within the last minute: ${kept} takes part, and ${stopped} has stopped itself`;
-  const cure = `Switch off the second one, and keep its card until you have checked the cluster's data. Then you can write it again under another name, with "${benchCommand("flash", "BOARD")} --image FILE --node ARCHIVE --drive DRIVE --join".`;
+  const what = `two copies of this board have run within the last minute: ${kept} takes part, and ${stopped} has stopped itself`;
+  const cure = `Switch off the second one, and keep its disk until you have checked the cluster's data. Then you can reuse it under another name, with "${benchCommand("flash", "BOARD")} --image FILE --node ARCHIVE --drive DRIVE --join".`;
   return { board, kind: "copied", what, cure };
 }

@@ -164,7 +164,8 @@ export class ProcessMachines implements Machines {
 
   /** The folder of a board's log. @throws {BenchFailure} while the board runs */
   #folderOfUnusedLog(board: string): string {
-    if (this.#board(board).pid !== null) throw new BenchFailure(`${board} is running, so its card is in use.`);
+    if (this.#board(board).pid !== null)
+      throw new BenchFailure(`${board} is running, so its data directory is in use.`);
     return this.#processes.logFolderOf(board);
   }
 

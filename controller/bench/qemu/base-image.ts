@@ -35,7 +35,7 @@ export async function findBaseImage(settings: ImageSettings): Promise<string> {
   const cache = join(isCheckout ? join(top, "node_modules") : homedir(), ".cache", "adrift", "image");
   const image = join(cache, `board-${fingerprint(sources)}.img`);
   if (existsSync(image)) return image;
-  settings.log(`Building the card image in ${cache}: a few minutes, once.`);
+  settings.log(`Building the disk image in ${cache}: a few minutes, once.`);
   mkdirSync(cache, { recursive: true });
   const unfinished = join(cache, `unfinished-${process.pid}`);
   settings.cleanup.remove(unfinished);
@@ -74,5 +74,5 @@ async function build(image: string, cache: string, settings: ImageSettings): Pro
   });
   createInterface({ input: child.stderr }).on("line", log);
   await ended;
-  if (child.exitCode !== 0) throw new BenchFailure("The card image for the boards could not be built: see above.");
+  if (child.exitCode !== 0) throw new BenchFailure("The disk image for the boards could not be built: see above.");
 }

@@ -70,7 +70,7 @@ export function qemuCommand(model: Model, folder: string, ports: readonly number
 /** Checks that this computer can emulate boards. @throws {BenchFailure} with what is missing, and what to do */
 export function checkRequirements(system: string = process.platform, isInstalled?: (program: string) => boolean): void {
   if (system !== "linux") {
-    throw new BenchFailure("A qemu bench needs Linux, to build the card image. Use a local bench: --bench local.");
+    throw new BenchFailure("A qemu bench needs Linux, to build the disk image. Use a local bench: --bench local.");
   }
   requirePrograms("qemu", { [emulator]: "qemu-system-arm", mcopy: "mtools" }, isInstalled);
 }

@@ -85,7 +85,7 @@ export function openQemuBench(given: QemuSettings): Promise<QemuBench> {
     const { heartbeatMs, electionMinMs, electionMaxMs } = bench.timing;
     log(
       `Booting ${count(bench.boards.length, "emulated board")}, which takes some minutes. Raft's timers: heartbeat ` +
-        `${heartbeatMs} ms, election ${electionMinMs}-${electionMaxMs} ms. Clients' timeouts and promises of time are ` +
+        `${heartbeatMs} ms, election ${electionMinMs}-${electionMaxMs} ms. Client timeouts and expected time limits are ` +
         `${slowdown} times as long as the experiment says.`,
     );
     const startedUs = realTime.nowUs();

@@ -16,7 +16,7 @@ export async function connectToAdrift(target: Extract<LoadTarget, { kind: "adrif
     },
     async read(key) {
       const value = await client.read(key);
-      if (value !== null && typeof value !== "string") throw new Error(`${key} is not a text.`);
+      if (value !== null && typeof value !== "string") throw new Error(`${key} is not a string.`);
       return value;
     },
     close: () => client.close(),

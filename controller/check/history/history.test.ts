@@ -126,7 +126,7 @@ describe("errors name the line, the value found and the values allowed", () => {
       "an append with a number",
       [line({ type: "invoke", op: "append", value: 1 })],
       1,
-      /the value of an append must be a text/,
+      /the value of an append must be a string/,
     ],
     [
       "a cas without a result",

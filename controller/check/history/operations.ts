@@ -217,7 +217,7 @@ function argumentProblem({ op, value }: HistoryEvent): string | null {
     case "cas":
       return isPair(value) ? null : `"value" is ${show(value)}; the value of a cas must be [expected, new].`;
     case "append":
-      return typeof value === "string" ? null : `"value" is ${show(value)}; the value of an append must be a text.`;
+      return typeof value === "string" ? null : `"value" is ${show(value)}; the value of an append must be a string.`;
     case "add":
       return typeof value === "number" ? null : `"value" is ${show(value)}; the value of an add must be a number.`;
     case "send":
@@ -253,7 +253,7 @@ function resultProblem({ op, result }: HistoryEvent): string | null {
     case "append":
       return result === undefined || result === null || typeof result === "string"
         ? null
-        : `"result" is ${show(result)}; the result of an append must be the new text, or be left out.`;
+        : `"result" is ${show(result)}; the result of an append must be the new string, or be left out.`;
     case "delete":
       return result === undefined || result === null || typeof result === "boolean"
         ? null

@@ -44,7 +44,7 @@ const texts = linearizableModel("kv", ["get", "put", "append"], {
   append: (operation) => {
     const { value } = operation;
     if (typeof value === "string") return value === "" ? null : { op: "append", value, result: undefined };
-    throw new OperationError(operation, `the value of an append must be a text, not ${show(value)}.`);
+    throw new OperationError(operation, `the value of an append must be a string, not ${show(value)}.`);
   },
 });
 
@@ -61,7 +61,7 @@ export const keyValue: Model = {
 /** What an append does to other values than texts is not defined, so no verdict on them would be sound. */
 function stored(operation: JepsenOperation, value: Json, hasAppends: boolean): Json {
   if (!hasAppends || value === null || typeof value === "string") return value === "" ? null : value;
-  throw new OperationError(operation, `a key with appends must hold a text, not ${show(value)}.`);
+  throw new OperationError(operation, `a key with appends must hold a string, not ${show(value)}.`);
 }
 
 /**

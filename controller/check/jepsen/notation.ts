@@ -194,7 +194,7 @@ export class Parser {
     if (token === "null") return null;
     if (token === "true" || token === "false") return token === "true";
     if (/^-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?$/.test(token)) return numberOf(token);
-    throw new NotationError(`${show(token)} is not JSON; a text needs straight quotation marks (").`);
+    throw new NotationError(`${show(token)} is not JSON; a string needs straight quotation marks (").`);
   }
 
   #take(pattern: RegExp): string {

@@ -137,7 +137,7 @@ function runForText(name: string, where: () => string, given: Arguments, work: (
   const result = run(name, where, given, work);
   if (typeof result === "string" || Number.isFinite(result)) return String(result);
   throw new ModelError(
-    `The model's ${name} returned ${shapeOf(result)} ${where()}. It must return a text or a number.`,
+    `The model's ${name} returned ${shapeOf(result)} ${where()}. It must return a string or a number.`,
   );
 }
 

@@ -103,7 +103,7 @@ describe.skipIf(lacks("root", "/dev/loop-control", "mcopy", "mke2fs"))("adrift f
       await write("pi-1");
       const { out } = await write("pi-2", { image });
       expect(out).toMatch(/card of pi-1.*forget to swap.*still need a card: pi-1, pi-3/s);
-      expect((await write("pi-1", { dryRun: true })).out).toContain("founds the cluster");
+      expect((await write("pi-1", { dryRun: true })).out).toContain("bootstraps the cluster");
     },
   );
 

@@ -64,7 +64,7 @@ describe.skipIf(skipsCards)("adrift flash", () => {
     const args = ["flash", "pi-1", "--image", "stock.img", "--out", "card.img", "--node", "node.tar.gz"];
     const { status, out, err } = await shell.adrift(args);
     expect({ status, err }).toEqual({ status: 0, err: "" });
-    expect(out).toContain("192.168.7.11, founds the cluster, 100 Mb/s\n");
+    expect(out).toContain("192.168.7.11, bootstraps the cluster, 100 Mb/s\n");
     expect(out).toContain("pi-1: card.img is written and verified.\n");
     put("board.yaml", textIn("card.img", "adrift/board.yaml") ?? "");
     expect(readBoardConfiguration(join(shell.folder, "board.yaml"), {})).toMatchObject({
@@ -99,12 +99,12 @@ describe.skipIf(skipsCards)("adrift flash", () => {
     expect((await shell.adrift(found("pi-2"), { input: "no\n" })).status).toBe(1);
     const { status, out } = await shell.adrift(found("pi-2"), { input: "yes\n" });
     expect(status).toBe(0);
-    expect(out).toContain("These first members of the cluster still need a card: pi-1, pi-3.\n");
+    expect(out).toContain("These initial members of the cluster still need a card: pi-1, pi-3.\n");
     const second = await shell.adrift(found("pi-3"));
     expect(second.status).toBe(64);
-    expect(second.err).toMatch(/lab is being founded: pi-2 has a card already\. Omit --found/);
+    expect(second.err).toMatch(/lab is being bootstrapped: pi-2 has a card already\. Omit --found/);
     const goesOn = found("pi-3").filter((word) => word !== "--found");
-    expect((await shell.adrift(goesOn)).out).toContain("founds the cluster");
+    expect((await shell.adrift(goesOn)).out).toContain("bootstraps the cluster");
   });
 
   it("given an existing file, then it asks before it replaces it", async () => {

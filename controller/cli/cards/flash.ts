@@ -48,7 +48,7 @@ function report(
   }
   if (results.some(({ failure }) => failure !== null)) return exitStatus.failed;
   const missing = founding.missing();
-  if (missing.length > 0) out.write(`These first members of the cluster still need a card: ${missing.join(", ")}.\n`);
+  if (missing.length > 0) out.write(`These initial members of the cluster still need a card: ${missing.join(", ")}.\n`);
   out.write(
     cards.some(({ destination }) => destination.kind === "drive")
       ? "\nPut each card into its board and switch it on. After a few minutes its green LED shows that it is a member.\n"

@@ -42,7 +42,7 @@ export function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, 
   if (cards.some(({ system }) => system?.kind !== "adrift image")) out.write(firstBoot);
   if (founding.isAssumed) {
     out.write(
-      "This folder has no record of earlier cards, so this founds a new, empty cluster. For one that exists, add --join.\n",
+      "This folder has no record of earlier cards, so this bootstraps a new, empty cluster. To join an existing one, add --join.\n",
     );
   }
   if (founding.outdated.length === 0) return;
@@ -74,7 +74,7 @@ function describeFormer({ former, board }: PlannedCard, founding: Founding): rea
 
 function summaryOf({ board, founds }: PlannedCard, hasImage: boolean): string {
   const joining = hasImage ? "joins the cluster, with an empty log" : "keeps its log, or joins the cluster without one";
-  const role = founds ? "founds the cluster" : joining;
+  const role = founds ? "bootstraps the cluster" : joining;
   return [board.address ?? "address by DHCP", role, ...(board.isSlow ? ["100 Mb/s"] : [])].join(", ");
 }
 

@@ -15,7 +15,7 @@ export function typedValue(typed: string, isText: boolean): Json {
   if (isText) return text;
   const value = jsonOr(text);
   const doubt = typeof value === "number" ? thousandsDoubtOfValue(text) : null;
-  if (doubt !== null) throw new UserError(`${doubt} For a text, add --text.`);
+  if (doubt !== null) throw new UserError(`${doubt} For a string, add --text.`);
   const large = largeNumberIn(value);
   if (large === null) return value;
   throw new UserError(

@@ -32,7 +32,7 @@ test("events are written from begin to end, a line each, and each leader once", 
   ticker.end();
   ticker.addEvent({ kind: "process", name: "pi-1", change: { kind: "stopped" } });
   expect(written.split("\n")).toEqual([
-    "    0.0 s  ● pi-3 has an empty card: what it stored is gone, so it joins again with a new identity",
+    "    0.0 s  ● pi-3 has an empty disk: its data is gone, so it rejoins with a new identity",
     "    0.0 s  ● pi-1 leads, in term 1",
     "    1.5 s  ● pi-2 leads, in term 2: pi-1 handed over, or this machine was too busy to deliver its heartbeats in time",
     "    1.5 s  ● the cable pi-2 is cut, for 1m",

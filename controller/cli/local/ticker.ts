@@ -162,7 +162,7 @@ const aftermathMs = 5_000;
 /** The fault of a process after each change; `null` if it runs. */
 const troubles = { started: null, resumed: null, stopped: "was stopped", paused: "is paused", died: "died" } as const;
 
-const lostCard = "has an empty card: what it stored is gone, so it joins again with a new identity";
+const lostCard = "has an empty disk: its data is gone, so it rejoins with a new identity";
 const newOnBench = "was not an initial member of the cluster: it asks to join";
 
 function leaseText(leaseMs: number | null): string {

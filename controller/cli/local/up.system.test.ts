@@ -160,7 +160,7 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     describe(4);
     const second = await up("--data", "kept");
     await vi.waitUntil(() => second.out().includes(" leads, in term "), patience);
-    expect(second.out()).toContain("pi-2 has an empty card");
+    expect(second.out()).toContain("pi-2 has an empty disk");
     expect(second.out()).toContain("pi-4 was not an initial member of the cluster");
     expect(adrift("get", "x", "--timeout", "60s").trim()).toBe("1");
     // Both are voters, with new identities.
@@ -189,7 +189,7 @@ describe.skipIf(process.platform !== "linux")("adrift up", () => {
     const { protocols }: WrittenUpFile = JSON.parse(readFileSync(upFilePath(folder), "utf8"));
     const addresses = protocols["zookeeper"]?.map(({ address }) => address) ?? [];
     expect(addresses).toHaveLength(5);
-    expect(started.out()).toContain(`ZooKeeper's clients, each behind its own cable:\n  ${addresses.join(",")}\n`);
+    expect(started.out()).toContain(`ZooKeeper clients, each behind its own cable:\n  ${addresses.join(",")}\n`);
     expect(adrift("partition", "pi-1,pi-2 | pi-3,pi-4,pi-5", "--for", "30s")).toBe(
       "Cut for 30s: trunk.\nGroups now: pi-1, pi-2 | pi-3, pi-4, pi-5\n",
     );

@@ -127,7 +127,7 @@ function checkOptions({ check, only = [], vs }: BenchOptions, peer: Peer | OwnCo
       throw new UserError(`--vs ${vs} does not measure "${other}". Its parts are: ${peer.parts.join(", ")}.`);
   } else if (check === true && peer.protocol === "zookeeper") {
     throw new UserError(
-      "--check expects linearizable reads, which ZooKeeper's protocol does not promise: leave out one of the two.",
+      "--check expects linearizable reads, which the ZooKeeper protocol does not guarantee: leave out one of the two.",
     );
   }
 }
@@ -143,8 +143,8 @@ function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | OwnCompar
       : `${count} of ${ownLoad}`,
     "Each figure is the median of its rounds; spread: the lowest and the highest.",
     process.platform === "linux"
-      ? `Load: the share of the machine's processor time that the load generator took; one core is ${Math.round(100 / availableParallelism())} %.`
-      : "Load: the load generator's share of processor time is measured only on Linux.",
+      ? `Load: the share of the machine's CPU time that the load generator took; one core is ${Math.round(100 / availableParallelism())} %.`
+      : "Load: the load generator's share of CPU time is measured only on Linux.",
   ];
   if (ownLoad === undefined)
     all.push("Each: an operation's share of all payloads between boards, and of the time of boards and brokers.");

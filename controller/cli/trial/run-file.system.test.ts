@@ -72,7 +72,7 @@ test("given Ctrl-C, then a run is undecided, and neither it nor a stopped repeti
 
 test("given a node that returns with an empty card, then what it had saved is missing", async () => {
   const { status, out } = await adrift(["run", "wiped.yaml", "--seed", "1"]);
-  expect(out).toContain("n0 restarts with an empty card.");
+  expect(out).toContain("n0 restarts with an empty disk.");
   expect(status).toBe(1);
 });
 

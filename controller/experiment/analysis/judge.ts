@@ -128,7 +128,7 @@ function judgePromise(promise: Promised, evidence: Evidence): Judged {
     case "leader":
       return judgeMoments(promise, evidence, leadershipAfter);
     default:
-      throw new RangeError(`No service has judged the promise "${promise.kind}".`);
+      throw new RangeError(`No service has checked the guarantee "${promise.kind}".`);
   }
 }
 

@@ -91,7 +91,7 @@ const workload = z.strictObject({
     ),
   keys: wholeNumber(1, 1000)
     .optional()
-    .describe("The number of keys of each kind (register, number, text). 2 by default"),
+    .describe("The number of keys of each kind (register, number, string). 2 by default"),
   mix: z
     .strictObject({ read: weight, write: weight, cas: weight, append: weight, add: weight, delete: weight })
     .optional()
@@ -264,7 +264,7 @@ export const experimentFile = z
     name: title.optional().describe("The experiment's name; by default that of the file"),
     question: z.string().max(200).optional().describe("The question that the experiment answers, in one sentence"),
     description: z.string().max(4000).optional().describe("What the experiment shows"),
-    bench: name.optional().describe("The ready bench to use unless the command names another"),
+    bench: name.optional().describe("The built-in bench to use unless the command names another"),
     program: z
       .union([z.string().min(1), z.array(z.string()).min(1)], { error: aProgram })
       .optional()
@@ -298,7 +298,7 @@ export const experimentFile = z
       .max(100)
       .optional()
       .describe(
-        "The promises that the run must keep or, after `fails`, break; linearizable and exactly-once by default",
+        "The guarantees that must hold in the run or, after `fails`, be violated; linearizable and exactly-once by default",
       ),
   })
   .meta({ title: "An Adrift experiment", description: "A workload, faults and expectations" });

@@ -31,10 +31,7 @@ thread.on("exit", (status) => crash("a crash of the simulation", thrown ?? `Its 
 // Processor time stands still while the machine is busy with other work, or asleep.
 setInterval(() => {
   if (runBeganMs === null || processorMs() - runBeganMs <= runMsMax) return;
-  crash(
-    "a run that does not end",
-    `It was stopped after ${runMsMax / 1_000} s of processor time. Look for an endless loop.`,
-  );
+  crash("a run that does not end", `It was stopped after ${runMsMax / 1_000} s of CPU time. Look for an endless loop.`);
 }, 200);
 
 function crash(by, detail) {

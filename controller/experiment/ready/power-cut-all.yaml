@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=../experiment.schema.json
-# All boards lose their power together. Whatever was acknowledged to a client must be flushed on a majority of the cards.
+# All boards lose their power together. Whatever was acknowledged to a client must be flushed on a majority of the disks.
 # Unflushed data are lost, and the last record may be incomplete. After the restart, the boards know only what is on
-# their cards, including their vote in the current term.
+# their disks, including their vote in the current term.
 name: power-cut-all
 question: What survives when all boards lose their power at once?
 description: All boards lose their power together, twice.

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../experiment.schema.json
 # Three clients add items to a queue and take the first one. Each loses its cable once, usually while it waits for an answer, since
-# the cards are slow. Has it taken the item? It repeats its request under the same number, and the boards answer as the first time,
+# the disks are slow. Has it taken the item? It repeats its request under the same number, and the boards answer as the first time,
 # so every item is taken once. Boards that forget their answers lose items, or add them twice: "--mutant applies-a-retry-twice".
 name: queue-consumer-cut
 question: Does a client that repeats its request take two items from a queue?

@@ -64,13 +64,13 @@ export function faultSentence(fault: AnyFault, targets: readonly string[]): stri
     case "disk-full":
       return `the ${verb("disk", "disks")} of ${names} ${verb("is", "are")} full.`;
     case "bit-rot":
-      return `a bit flips on the ${verb("card", "cards")} of ${names}.`;
+      return `a bit flips on the ${verb("disk", "disks")} of ${names}.`;
     case "lost-flush":
-      return `the ${verb("process", "processes")} of ${names} ${verb("is", "are")} killed, and the ${verb("card has", "cards have")} lost 512 bytes reported as written.`;
+      return `the ${verb("process", "processes")} of ${names} ${verb("is", "are")} killed, and the ${verb("disk has", "disks have")} lost 512 bytes reported as written.`;
     case "wipe":
-      return `${names} ${verb("restarts", "restart")} with an empty card.`;
+      return `${names} ${verb("restarts", "restart")} with an empty disk.`;
     case "replace":
-      return `${names} ${verb("is", "are")} taken away and will return with an empty card.`;
+      return `${names} ${verb("is", "are")} taken away and will return with an empty disk.`;
     case "clock-drift":
       return `the ${verb("clock", "clocks")} of ${names} ${verb("runs", "run")} ${Math.abs(fault.driftPpm) / 10_000} % too ${fault.driftPpm < 0 ? "slow" : "fast"}.`;
     case "clock-jump":

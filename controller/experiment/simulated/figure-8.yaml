@@ -2,7 +2,7 @@
 # Figure 8 of the Raft paper (Figure 3.7 of the dissertation), played on two switches:
 #   2.0 s  pi-1 leads and is cut off together with pi-2, so its new entries are on two boards of five.
 #   2.8 s  Meanwhile pi-3, pi-4 and pi-5 have elected a leader of a later term. Its first entry is on pi-3 and pi-4, which now lose
-#          their power; pi-5 has a slow card and loses it.
+#          their power; pi-5 has a slow disk and loses it.
 #   3 s    pi-1 or pi-2 leads again and sends its old entries to pi-5, one at a time. Now they are on a majority: are they committed?
 #   4.0 s  The trunk is cut again, and pi-3 and pi-4 return. Their last entry is of a later term, so one of them leads, and has pi-5
 #          overwrite the old entries.

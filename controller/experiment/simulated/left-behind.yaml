@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../experiment.schema.json
 # pi-4 and pi-5 are cut off and miss two seconds of writes. When they return, pi-2 and pi-3 lose their power, and pi-1 restarts. So
-# only one of the three remaining boards has the acknowledged writes: pi-1, whose card is also slow. It must become the next leader.
+# only one of the three remaining boards has the acknowledged writes: pi-1, whose disk is also slow. It must become the next leader.
 # Only the comparison of logs in an election ensures that, since pi-4 and pi-5 may ask for votes first and support each other. Run it
 # with "--mutant votes-without-looking-at-the-log" to see them win.
 name: left-behind

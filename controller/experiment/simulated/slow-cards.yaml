@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=../experiment.schema.json
 # Each flush takes 100 ms, so at any time many entries are written but not yet flushed; then the power fails. Acknowledged entries
-# must have been flushed on a majority of the cards. So writes are slow here, but none is lost. A board that acknowledged unflushed
+# must have been flushed on a majority of the disks. So writes are slow here, but none is lost. A board that acknowledged unflushed
 # entries would be faster, but would lose them: "--mutant acknowledges-before-durable" shows that.
 name: slow-cards
 question: Are confirmed writes lost if the power fails while the disks lag behind?

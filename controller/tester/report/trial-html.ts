@@ -49,7 +49,7 @@ export function renderTrialReport(
   const evidence = evidenceRows(result).map(([label, what]) => markup`<tr><td>${label}</td><td>${what}</td></tr>`);
   const content = markup`${factsHtml(facts, trialCaveats(trial))}
 ${explanationHtml(explanation)}
-<section><h2>Promises</h2><ul class="expectations">${promises}</ul>${orders}${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
+<section><h2>Guarantees</h2><ul class="expectations">${promises}</ul>${orders}${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
 ${evidence.length === 0 ? null : markup`<section><h2>What the verdict rests on</h2><table class="evidence">${evidence}</table></section>`}
 ${stepsHtml(trial)}
 ${lastErrors(trial)}

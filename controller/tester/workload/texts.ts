@@ -11,7 +11,7 @@ const letters = Array.from(
 
 /** Clients insert a letter at a position of the text that their node has, or delete the one there. */
 export const sharedText: Workload = {
-  answers: { insert: {}, delete: { letter: "a text" }, read: { text: "a text" } },
+  answers: { insert: {}, delete: { letter: "a string" }, read: { text: "a string" } },
   start: (random) => {
     const lengths = new Map<number, number>();
     let inserted = 0;

@@ -47,7 +47,7 @@ export type FieldKind =
   | "a list"
   | "a number"
   | "a whole number"
-  | "a text"
+  | "a string"
   | "a list of steps, each as [function, key, value]"
   | "an object with a whole number for each key"
   | "an object with a list of [offset, message] for each key";
@@ -148,7 +148,7 @@ function isKind(value: unknown, kind: FieldKind): boolean {
       return typeof value === "number" || value instanceof ExactNumber;
     case "a whole number":
       return isWhole(value);
-    case "a text":
+    case "a string":
       return typeof value === "string";
     case "a list of steps, each as [function, key, value]":
       return Array.isArray(value) && value.every((step) => Array.isArray(step) && step.length === 3);

@@ -46,7 +46,7 @@ export async function* partitionLines(
     for await (const { startOffset, batches, unreadable } of steps) {
       // A controller of version 0.4.0 would not notice the gap.
       if (unreadable !== undefined && request.more === undefined) {
-        throw new Error(`The records at offset ${unreadable.fromOffset} cannot be read. Check the board's card.`);
+        throw new Error(`The records at offset ${unreadable.fromOffset} cannot be read. Check the board's disk.`);
       }
       sentBytes += batches.length;
       yield JSON.stringify({

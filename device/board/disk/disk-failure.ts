@@ -21,7 +21,7 @@ export function diskFailure(path: string, action: string, error: unknown): DiskE
     case "EROFS":
       return {
         kind: "failed",
-        message: `${path} could not be ${action}: the disk has become read-only, as failing cards do. Check it (fsck), mount it with write access or replace it, then start the board again (${cause}).`,
+        message: `${path} could not be ${action}: the disk has become read-only, as failing SD cards do. Check it (fsck), mount it with write access or replace it, then start the board again (${cause}).`,
       };
     default:
       return {

@@ -117,7 +117,7 @@ test("given a port that another program uses, then the error says where to set a
     keys: null,
     onInput: () => undefined,
   });
-  const message = `ZooKeeper's clients cannot be served on 127.0.0.1:${remotePort} (listen EADDRINUSE: `;
+  const message = `ZooKeeper clients cannot be served on 127.0.0.1:${remotePort} (listen EADDRINUSE: `;
   await expect(second.listen("127.0.0.1", remotePort)).rejects.toThrow(message);
   await second.close();
 });

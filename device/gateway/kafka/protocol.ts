@@ -7,7 +7,7 @@ import { type KafkaSettings, kafkaDefaults } from "./settings.ts";
 /** The entry in the list of protocols. */
 export const kafka: Protocol<KafkaSettings, "kafka"> = {
   name: "kafka",
-  title: "Kafka's clients",
+  title: "Kafka clients",
   port: 9_092,
   defaults: kafkaDefaults,
   namesAddresses: true,

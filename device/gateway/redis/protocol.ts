@@ -9,7 +9,7 @@ import { type CacheSettings, cacheDefaults } from "./settings.ts";
 /** The entry in the list of protocols. */
 export const redis: Protocol<CacheSettings, "redis"> = {
   name: "redis",
-  title: "Redis's clients",
+  title: "Redis clients",
   port: 6_379,
   defaults: cacheDefaults,
   namesAddresses: true,

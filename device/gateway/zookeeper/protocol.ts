@@ -14,7 +14,7 @@ export type ZooKeeperSettings = {
 /** The entry in the list of protocols. */
 export const zookeeper: Protocol<ZooKeeperSettings, "zookeeper"> = {
   name: "zookeeper",
-  title: "ZooKeeper's clients",
+  title: "ZooKeeper clients",
   port: 2_181,
   defaults: { linearizableReads: false },
   create: createGateway,

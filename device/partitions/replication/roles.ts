@@ -167,7 +167,7 @@ export class Roles {
     const boards = partition.elr.map((number) => this.view?.board(number)?.name).join(" or ");
     this.#host.warn("A partition takes no records until its log is compared with another complete one.", {
       log: log.name,
-      reason: `Start ${boards}, with an empty card if need be, or set unclean.leader.election.enable=true for the topic.`,
+      reason: `Start ${boards}, with an empty data directory if necessary, or set unclean.leader.election.enable=true for the topic.`,
     });
   }
 

@@ -51,8 +51,13 @@ test.each([
     { a: {}, b: { ...blank, member: "b#2" }, c: { role: "opening", damage: "x" } },
   ],
   ["b", "doubted", /a may hold the only copy.*recover/, { a: {}, b: { ...blank, doubtedBy: ["a"] } }],
-  ["b", "doubted", /take that card out and keep it/, { a: {}, b: { doubtedBy: ["a"] } }],
-  ["b", "damaged", /log-1 is damaged.*keep this card/, { b: { role: "opening", damage: "log-1 is damaged" } }],
+  ["b", "doubted", /remove that disk and keep it/, { a: {}, b: { doubtedBy: ["a"] } }],
+  [
+    "b",
+    "damaged",
+    /log-1 is damaged.*keep this board's data directory/,
+    { b: { role: "opening", damage: "log-1 is damaged" } },
+  ],
   ["b", "blankFounder", /while a has the data/, { a: {}, b: blank }],
 ])("%s is %s: %s", (name, kind, text, boards) => {
   const found = find(boards).find(({ board }) => board === name);

@@ -77,20 +77,20 @@ function ofSuccessor({ own }: View): Found {
 function ofCard({ own, best, spell }: View): Found {
   if (own?.damage !== undefined) {
     const what = `${own.damage}. It keeps its files until a majority works without it, and then rejoins`;
-    const cure = `Start the other boards. If a majority is lost for good, keep this card, and run "${spell("recover")}".`;
+    const cure = `Start the other boards. If a majority is lost for good, keep this board's data directory, and run "${spell("recover")}".`;
     return { kind: "damaged", what, cure };
   }
   if (own?.doubtedBy === undefined) return null;
   const accusers = namesOf(own.doubtedBy);
-  const what = `it waits, because a later state of its card was seen by ${accusers}`;
+  const what = `it waits, because its data may be stale: ${accusers} saw a later state of it`;
   if (best.role === "leader") {
-    const cure = `If ${accusers} got a spare card, take that out. Otherwise put this board's latest card back, or move its data folder aside so that it rejoins.`;
+    const cure = `If ${accusers} started from a spare disk, remove that disk. Otherwise put this board's latest disk back, or move its data directory aside so that it rejoins.`;
     return { kind: "doubted", what, cure };
   }
   const cure =
     own.lastIndex === 0
-      ? `This card is blank, so ${accusers} may hold the only copy of the data. Put the former card back, or continue from that copy with "${spell("recover")}".`
-      : `If ${accusers} got a spare card or missed a restore, take that card out and keep it: this board then serves again. Otherwise put this board's latest card back, or run "${spell("recover")}".`;
+      ? `This board's log is empty, so ${accusers} may hold the only copy of the data. Put this board's previous disk back, or continue from that copy with "${spell("recover")}".`
+      : `If ${accusers} started from a spare disk or missed a restore, remove that disk and keep it: this board then serves again. Otherwise put this board's latest disk back, or run "${spell("recover")}".`;
   return { kind: "doubted", what, cure };
 }
 
@@ -146,13 +146,13 @@ function ofMajority({ own, statuses, peers, best, spell }: View): Found {
   const recover = `"${spell("recover")}" continues from the boards that are left, and shows what may be lost`;
   if (lost.length > 0 && 2 * lost.length >= voters.length) {
     const what = `it waits for a majority that is lost: the data of ${namesOf(lost)} is gone`;
-    const cure = `Keep the other cards, which may hold the only copy, and start their boards. Put the former cards back if they exist. Otherwise ${recover}: see docs/guide/operating.md.`;
+    const cure = `Keep the other disks, which may hold the only copy, and start their boards. Put the original disks back if you still have them. Otherwise ${recover}: see docs/guide/operating.md.`;
     return { kind: "majorityLost", what, cure };
   }
   const lacksMajority = absent.length > 0 && 2 * (absent.length + lost.length) >= voters.length;
   if (own.lastIndex === 0 && own.voters.includes(own.member) && best.lastIndex > 0) {
-    const what = `it has a blank founder's card, and founds no cluster while ${boardOf(best.member)} has the data of one`;
-    const cure = `Start that cluster's other boards. If they are lost for good, ${recover}. To found an empty cluster instead, take that card out and keep it: it may be the only copy.`;
+    const what = `it is an initial member with an empty log, and will not bootstrap a new cluster while ${boardOf(best.member)} has the data of an existing one`;
+    const cure = `Start that cluster's other boards. If they are lost for good, ${recover}. To bootstrap an empty cluster instead, stop ${boardOf(best.member)} and keep its data directory: it may be the only copy.`;
     return { kind: "blankFounder", what, cure };
   }
   if (!lacksMajority) return ofDoubtedVoters(voters, [...absent, ...lost], statuses, recover);
@@ -173,7 +173,7 @@ function ofDoubtedVoters(
   );
   if (doubted.length === 0 || 2 * (missing.length + doubted.length) < voters.length) return null;
   const what = `it waits for a majority of the ${voters.length} voters, and ${namesOf([...missing, ...doubted])} cannot vote`;
-  const cure = `Keep all cards, and start each board with its latest one. Only if those are lost for good: ${recover}.`;
+  const cure = `Keep all disks, and start each board with its latest one. Only if those are lost for good: ${recover}.`;
   return { kind: "majorityAbsent", what, cure };
 }
 

@@ -17,7 +17,7 @@ export const cacheMutants: readonly Mutant[] = [
   {
     name: "answers-before-the-log",
     section: "cache",
-    consequence: "A cache that promises to lose nothing loses acknowledged changes with its leader.",
+    consequence: "A cache that is configured to lose nothing loses acknowledged changes with its leader.",
     decision: "did not let a reply wait until the log had the changes behind it",
     laws: broken({ waitsForLog: () => false }),
   },

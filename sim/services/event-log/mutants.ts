@@ -71,7 +71,7 @@ export const eventLogMutants: readonly Mutant[] = [
   {
     name: "keeps-the-generation",
     section,
-    consequence: "After a group has divided its partitions anew, a former owner can still move the reading position.",
+    consequence: "After a rebalance, a partition's previous consumer can still move the reading position.",
     decision:
       "divided a group's partitions anew, but kept the assignment's number {broken} instead of raising it to {correct}",
     laws: broken({ nextGeneration: (generation) => Math.max(1, generation) }),
@@ -121,7 +121,7 @@ export const eventLogMutants: readonly Mutant[] = [
     name: "leads-without-comparing",
     section,
     consequence:
-      "A replica whose card has lost the newest records leads, and the others delete their copies (KIP-966).",
+      "A replica whose disk has lost the newest records leads, and the others delete their copies (KIP-966).",
     decision: "led after a restart before another complete replica had confirmed its log",
     laws: broken({ mustCompare: () => false }),
   },

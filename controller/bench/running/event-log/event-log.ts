@@ -177,7 +177,7 @@ export class EventLog {
     });
     if (!(outcome instanceof NoAnswer)) return outcome;
     throw new DefiniteError(
-      `No board serves Kafka's clients now: ${outcome.message}. Check with "${clientCommand("status")}". If the boards are only slow, raise --timeout.${localNetworkAdvice(outcome.message)}`,
+      `No board serves Kafka clients now: ${outcome.message}. Check with "${clientCommand("status")}". If the boards are only slow, raise --timeout.${localNetworkAdvice(outcome.message)}`,
     );
   }
 

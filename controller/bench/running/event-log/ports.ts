@@ -82,7 +82,7 @@ export class Ports {
         const [frame] = frames.add(bytes);
         if (frame === undefined && frames.refusedLength === null) return;
         const response = frame === undefined ? null : decodeResponse(header, frame);
-        if (response === null) fail("does not speak Kafka's protocol");
+        if (response === null) fail("does not speak the Kafka protocol");
         else resolve(response);
         socket.destroy();
       });

@@ -52,7 +52,7 @@ export function readBackupFile(path: string, isPartial = false): Backup {
   const stat = statSync(path);
   const [, found] = /^adrift-backup (\d+)\s/.exec(stat.isFile() ? readBytes(path, 0, 32).toString("latin1") : "") ?? [];
   if (found === undefined) {
-    throw new UserError(`${path} is not a backup. Name an unchanged file of the command "backup", or a data folder.`);
+    throw new UserError(`${path} is not a backup. Name an unmodified file that "backup" wrote, or a data directory.`);
   }
   if (Number(found) > label) throw new UserError(`${path} has format ${found}. ${updateAdvice}`);
   const lengthBytes = Math.max(0, stat.size - lastLineBytes);

@@ -122,7 +122,7 @@ function requireUpdated({ client }: DownloadSettings, board: string): void {
   client.onStatus(({ from, online, formatMax = 0 }) => from === board && online && formats.push(formatMax))();
   if (formats.length === 0 || Math.max(...formats) >= backupFormat) return;
   throw new BenchFailure(
-    `${board} runs an earlier release, which cannot send a backup. Update it, or stop all boards and copy their data folders.`,
+    `${board} runs an earlier release, which cannot send a backup. Update it, or stop all boards and copy their data directories.`,
   );
 }
 

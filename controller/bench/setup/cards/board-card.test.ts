@@ -32,6 +32,6 @@ test("given a bench that enables a protocol, then the board serves it with TLS o
 
 test("given a protocol on the port of the board's broker, then no card is made", () => {
   expect(() => configurationWith("protocols: { zookeeper: { port: 8883 } }")).toThrow(
-    "pi-1 needs port 8883 for its broker and for ZooKeeper's clients.",
+    "pi-1 needs port 8883 for its broker and for ZooKeeper clients.",
   );
 });

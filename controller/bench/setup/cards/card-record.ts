@@ -50,8 +50,8 @@ export type Founding = {
 
 const choice =
   "Choose what this one is for:\n" +
-  "  --join   a new card, or new files, for a cluster that goes on\n" +
-  "  --found  a new cluster, which forgets everything: write the cards of all boards again";
+  "  --join   a new card, or new files, for the existing cluster\n" +
+  "  --found  bootstrap a new, empty cluster: write the cards of all boards again";
 
 /** Decides which cards contain a vote. @throws {UserError} if the person must choose between `--join` and `--found` */
 export function decideFounding(folder: string, bench: Bench, boards: readonly NodeName[], intent: Intent): Founding {
@@ -128,7 +128,7 @@ function withoutNewCard(bench: Bench, before: CardRecord | null, boards: readonl
     boards.every((name) => !written.includes(name));
   if (others.length === 0 || !isInProgress) return others;
   throw new UserError(
-    `The cluster ${bench.cluster} is being founded: ${written.join(", ")} ${written.length === 1 ? "has a card" : "have cards"} already. ` +
+    `The cluster ${bench.cluster} is being bootstrapped: ${written.join(", ")} ${written.length === 1 ? "has a card" : "have cards"} already. ` +
       "Omit --found to continue; to start again, name all boards.",
   );
 }

@@ -26,7 +26,7 @@ describe("a drive", () => {
   });
 
   it.each([
-    [{ isRemovable: false, transport: "nvme" }, /cannot be removed/],
+    [{ isRemovable: false, transport: "nvme" }, /is not removable/],
     [{ mountPoints: ["/", "/boot/firmware"] }, /from which this machine runs/],
     [{ mountPoints: ["[SWAP]"] }, /from which this machine runs/],
     [{ mountPoints: ["/home"] }, /mounted at \/home/],

@@ -29,7 +29,7 @@ export function refusalOf(drive: Drive, neededBytes: number | null): string | nu
   }
   if (drive.transport === "emmc") return `${path} is an eMMC, this machine's built-in storage. Name the card's drive.`;
   const isCardReader = drive.isRemovable || drive.transport === "usb" || drive.transport === "mmc";
-  if (!isCardReader) return `${name} cannot be removed, so it is no card. Name the card's drive.`;
+  if (!isCardReader) return `${name} is not removable, so it is not an SD card. Name the card's drive.`;
   if (drive.sizeBytes > cardBytesMax) {
     return `${name} has ${gigabytes(drive.sizeBytes)}: too large for a card. Name the card's drive.`;
   }

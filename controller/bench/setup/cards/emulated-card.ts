@@ -27,7 +27,9 @@ export async function writeEmulatedCard(settings: EmulatedCard, node: NodeArchiv
     await runTool(["mcopy", "-n", "-i", `${path}@@${startBytes}`, ...bootFiles, boardFolder]);
   } catch (error) {
     if (!(error instanceof ToolError)) throw error;
-    throw new BenchFailure(`The card of ${board} cannot be written (${error.message}). It needs 400 MB in TMPDIR.`);
+    throw new BenchFailure(
+      `The disk image of ${board} cannot be written (${error.message}). It needs 400 MB in TMPDIR.`,
+    );
   }
   const boot = { name: image, path, startBytes };
   const founders = bench.boards.map(({ name }) => name);

@@ -20,7 +20,7 @@ export function formatsOf(program: string): Formats | null {
  */
 export function whyNotGoBack(to: Formats, from: Formats | null, label: number): string | null {
   if (label > to.labelMax) {
-    return `Its data folder has format ${label}, which the other program cannot open, since the cluster has got an identity, or has used a newer feature such as the cache.`;
+    return `Its data directory has format ${label}, which the other program cannot open, since the cluster has got an identity, or has used a newer feature such as the cache.`;
   }
   if (from === null || to.format >= from.format) return null;
   if (to.format === 1)

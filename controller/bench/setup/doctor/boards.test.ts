@@ -29,7 +29,7 @@ describe("a board", () => {
     ["that is offline", { ...well, presence: "offline" }, "wrong", /offline/],
     ["that does not answer", { ...well, clock: null }, "wrong", /does not answer/],
     ["that has stopped", { ...well, status: { ...status, role: "stopped" } }, "wrong", /impossible/],
-    ["with an empty card", { ...well, status: { ...status, role: "joining" } }, "warning", /card is empty/],
+    ["with an empty card", { ...well, status: { ...status, role: "joining" } }, "warning", /data directory is empty/],
     [
       "of another version",
       { ...well, status: { ...status, version: "1.1.0" } },

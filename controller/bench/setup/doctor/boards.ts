@@ -159,11 +159,17 @@ function roleFindings(board: string, status: BoardStatus | null, place: BoardPla
     case "opening":
       if (status.damage !== undefined) return [warning(board, "its log is damaged", logOf(place))];
       return [
-        warning(board, "it is still reading its card", "Wait. If this does not end, the card is slow or broken."),
+        warning(board, "it is still loading its data", "Wait. If this does not end, its disk is slow or broken."),
       ];
     case "joining": {
       const cure = "A leader admits it, so check that there is one. If an operator removed the board, add it again.";
-      return [warning(board, "it is not a member, because its card is empty or it was removed. It asks to join", cure)];
+      return [
+        warning(
+          board,
+          "it is not a member, because its data directory is empty or it was removed. It asks to join",
+          cure,
+        ),
+      ];
     }
     default:
       return [];

@@ -55,7 +55,7 @@ function cardsOfUp(folder: string): Check {
     const running = runningIn(folder);
     if (running === null) return [];
     const problems = problemsOf(await askBoards(running, { broker: [], timeout: 5_000 }));
-    if (problems.length === 0) return [ok(where, "no board has a foreign or a copied card")];
+    if (problems.length === 0) return [ok(where, "no board runs twice or has another cluster's data")];
     return problems.map(judgeProblem);
   };
   return { group: "boards", where, run };

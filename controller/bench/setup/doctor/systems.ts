@@ -45,10 +45,10 @@ function judgeFirmware(board: string, { throttled, alarm, kernel }: SystemFacts)
   const wasLow = ((flags >> 16) & bits.underVoltage) !== 0 || /under-?voltage detected/i.test(kernel);
   const supply = judgeSupply(board, wasLow ? "earlier" : null);
   const cure = "It is too hot. Give it a heat sink or a fan, and room for air.";
-  if (flags & bits.slowed) return [...supply, warning(board, "its processor is throttled now", cure)];
+  if (flags & bits.slowed) return [...supply, warning(board, "its CPU is throttled now", cure)];
   // Under-voltage throttles the processor too.
   if (wasLow || ((flags >> 16) & bits.slowed) === 0) return supply;
-  return [warning(board, "its processor has been throttled since its boot", cure)];
+  return [warning(board, "its CPU has been throttled since its boot", cure)];
 }
 
 /** `null` if the firmware has not answered. */

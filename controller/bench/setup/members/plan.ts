@@ -154,7 +154,7 @@ function whyUnfit(survey: Survey, board: string, rack: Bench | null): string | n
     return `${board} has ${isForeign ? "the data of another cluster" : "stopped"}. "${clientCommand("status")}" shows what to do.`;
   }
   if (rack === null) {
-    return `${board} does not answer. Start it first; a new board needs an empty data folder, without --provision. For "${adrift} up --data DIR", add it to the bench's file, and start the bench again.`;
+    return `${board} does not answer. Start it first; a new board needs an empty data directory, without --provision. For "${adrift} up --data DIR", add it to the bench's file, and start the bench again.`;
   }
   // A member's broker rejects a new board until the member lists it.
   const host = inboxOf(rack, board)?.node ?? board;

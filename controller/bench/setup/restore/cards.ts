@@ -22,7 +22,7 @@ export async function readCopies(base: string, paths: readonly string[]): Promis
     const isOfBoard = existsSync(join(folder, "log")) || idsIn(namesIn(folder)).length > 0;
     const inside = isOfBoard ? [""] : dataFoldersIn(folder);
     if (inside.length === 0)
-      throw new UserError(`${path} is not a data folder, which has a folder "log", and contains none.`);
+      throw new UserError(`${path} is not a data directory and contains none. A data directory has a "log" folder.`);
     for (const name of inside) folders.push(new LocalFolder(join(path, name), join(folder, name)));
   }
   return await readSettled(folders);
@@ -30,7 +30,7 @@ export async function readCopies(base: string, paths: readonly string[]): Promis
 
 /** Prints the cards, and finds the best. @throws {BenchFailure} if there is none, or the operator must choose */
 export function choose(out: Pick<Stream, "write">, cards: readonly InspectedCard[], from: string | undefined) {
-  out.write(`The cards:\n${cards.map(cardText).join("\n")}\n`);
+  out.write(`Data directories:\n${cards.map(cardText).join("\n")}\n`);
   if (cards.every(({ kind }) => kind === "blank")) {
     throw new BenchFailure(
       "All these folders are empty or missing. Check their paths. If the data is gone, restore a backup.",
@@ -38,10 +38,10 @@ export function choose(out: Pick<Stream, "write">, cards: readonly InspectedCard
   }
   const survivors = chooseSurvivor(cards, from === undefined ? undefined : nameOfCard(cards, from));
   if (survivors.kind === "none") {
-    throw new BenchFailure("No card has a readable log. Keep the cards, and restore a backup.");
+    throw new BenchFailure("No data directory has a readable log. Keep them all, and restore a backup.");
   }
   if (survivors.kind === "ambiguous") {
-    throw new BenchFailure("The cards belong to different clusters. Name a card of the right one with --from.");
+    throw new BenchFailure("The data directories belong to different clusters. Choose one with --from.");
   }
   const unknown = cards.find(({ kind }) => kind === "refused");
   if (unknown === undefined || from !== undefined) return survivors;
@@ -59,6 +59,6 @@ function nameOfCard(cards: readonly InspectedCard[], from: string): string | und
   if (named !== undefined) return named;
   const ofBoard = chooseSurvivor(used.filter(({ boot }) => boot.board === board));
   if (ofBoard.kind === "chosen") return ofBoard.best.name;
-  const problem = ofBoard.kind === "none" ? "no readable card" : "cards of different clusters";
+  const problem = ofBoard.kind === "none" ? "no readable data directory" : "data from different clusters";
   throw new UserError(`--from: ${from} has ${problem}. Choose among ${listed(used.map(({ name }) => name))}.`);
 }

@@ -77,7 +77,7 @@ export async function foundCluster(call: Call, plan: Plan): Promise<void> {
       throw new BenchFailure(`${messageOf(error)}\nNo data is lost. Repeat this command to complete it.`);
     }
     shell.out.write(
-      `Founded ${site.cluster} at entry ${grouped(next.index)}. Any former data is in ${asidePrefix}${id}.\n`,
+      `Bootstrapped ${site.cluster} at entry ${grouped(next.index)}. Any former data is in ${asidePrefix}${id}.\n`,
     );
   });
   shell.out.write(nextStep(options));
@@ -92,7 +92,7 @@ async function checkReleases({ shell, site }: Call, backup: Backup): Promise<boo
   }
   if (older.length === 0) return true;
   shell.out.write(
-    `The release on ${listed(older)} cannot record which cluster this replaces. Keep the old cards out: a majority of them would serve again.\n`,
+    `The release on ${listed(older)} cannot record which cluster this replaces. Do not start boards that still have the old data: a majority of them would serve again.\n`,
   );
   return false;
 }
@@ -131,6 +131,6 @@ function drawCluster({ site, options }: Call, survey: Survey, { backup: { origin
   if (next !== null) return next;
   throw new BenchFailure(
     "Too few zxids would be left above those that clients may have seen. Nothing was changed. Reset all clients that " +
-      `keep tokens, remove ${listed(names.map(usedIndexFile))}, and restore into empty data folders, without --above.`,
+      `keep tokens, remove ${listed(names.map(usedIndexFile))}, and restore into empty data directories, without --above.`,
   );
 }

@@ -113,7 +113,7 @@ test.each([...beforeEffect, ...afterEffect])("after %d changes, another backup r
   expect(status).toBe(0);
   expect(out).toContain("This command starts over");
   for (const board of ["pi-1", "pi-2"]) {
-    expect(out.split("Founded")[1]).toContain(await identityOf(board));
+    expect(out.split("Bootstrapped")[1]).toContain(await identityOf(board));
     expect(namesIn(at("data", board)).join()).not.toMatch(/staged|incoming/);
     const aside = namesIn(at("data", board, "set-aside")).map((id) => identityOf(board, "set-aside", id));
     expect(await Promise.all(aside)).toContain(former);

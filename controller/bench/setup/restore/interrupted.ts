@@ -67,7 +67,7 @@ export async function settleConfirmed({ shell, site }: Call, confirmed: readonly
   const present = await findUnfinished(foldersOf(site));
   const summaryOf = (all: readonly Unfinished[]): string => all.map(({ id, settlement }) => id + settlement).join();
   if (summaryOf(present) !== summaryOf(confirmed)) {
-    throw new BenchFailure("Another restore or recovery has changed the data folders since the plan was printed.");
+    throw new BenchFailure("Another restore or recovery has changed the data directories since the plan was printed.");
   }
   for (const each of present) {
     await settle(site, each);

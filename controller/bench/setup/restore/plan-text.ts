@@ -46,8 +46,8 @@ export function planText({ cluster, founders, former, absent }: Site, backup: Ba
     `The cluster ${cluster} gets a new identity. All sessions, locks and ephemeral nodes end.`,
     ...founders.map(({ board, place }) => `  ${board}: gets the data and a vote, in ${place}`),
     ...former.map(({ board }) => `  ${board}: is not in the bench, and gets no data`),
-    ...absent.map((board) => `  ${board}: stays out with a card from before, and joins with an empty one`),
+    ...absent.map((board) => `  ${board}: is left out, and can join later only with an empty data directory`),
     ...(shrunk.length === 0 ? [] : [`These partitions get fewer replicas until more boards have joined: ${titles}.`]),
-    "Any present data moves to set-aside/ in its data folder.",
+    "Any existing data moves to set-aside/ in its data directory.",
   ];
 }

@@ -72,7 +72,10 @@ async function readSurvivors(
   const own = await readSettled(foldersOf(site));
   const { best, cards } = choose(out, [...own, ...copies], from);
   const { refusal, older } = await finishTask(checkRecovery(survey, { best, cards, own, isNamed: from !== undefined }));
-  for (const member of older) out.write(`${boardOf(member)} cannot vote: another card has seen a later state of it.\n`);
+  for (const member of older)
+    out.write(
+      `${boardOf(member)} cannot vote: its data may be stale, since another board has seen a later state of it.\n`,
+    );
   enforce(refusal);
   const backup = await finishTask(backupOfCards(best, cards, emptyMachines()));
   out.write(

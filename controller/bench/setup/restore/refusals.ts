@@ -5,7 +5,7 @@ import { boardOf } from "../../../../device/transport/message-codec.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { listed } from "../../../base/words.ts";
 
-const rejoinAdvice = "A board with an empty card rejoins by itself.";
+const rejoinAdvice = "A board with an empty data directory rejoins by itself.";
 
 /** @throws {BenchFailure} if a check has returned a refusal */
 export function enforce(refusal: Refusal | null): void {
@@ -24,17 +24,17 @@ function refusalText(refusal: Refusal): string {
     }
     case "otherCluster": {
       const { name, boot } = refusal.best;
-      return `The card of ${name} belongs to ${boot.cluster}, not to ${refusal.expected}. Check --bench or --config. To use it anyway, add --from ${boot.board}.`;
+      return `The data of ${name} belongs to ${boot.cluster}, not to ${refusal.expected}. Check --bench or --config. To use it anyway, add --from ${boot.board}.`;
     }
     case "intactMajority":
       return `A majority still has its data, so nothing was changed. Start and connect ${listed(refusal.members.map(boardOf))}. ${rejoinAdvice}`;
     case "doubtedMajority":
-      return `Nothing was changed. If ${refusal.best.name} is a spare card or missed a restore, start the other boards without it. To continue from it, add --from ${refusal.best.boot.board}.`;
+      return `Nothing was changed. If ${refusal.best.name} has a spare disk or missed a restore, start the other boards without it. To continue from it, add --from ${refusal.best.boot.board}.`;
     case "possibleMajority":
       return `A majority may still have its data, so nothing was changed. ${withoutAdvice(refusal.unknown)}`;
     case "betterLog": {
       const { member, lastTerm } = refusal.board;
-      return `${boardOf(member)} ${lastTerm === undefined ? "may have" : "has"} a more recent log. Stop it, and name a copy of its data folder in this command.`;
+      return `${boardOf(member)} ${lastTerm === undefined ? "may have" : "has"} a more recent log. Stop it, and name a copy of its data directory in this command.`;
     }
     case "secondCluster":
       return `${listed(refusal.members)} would go on as a second cluster. Include these boards, or stop them and move their data away.`;

@@ -117,7 +117,7 @@ test("a mistyped name is not reported as lost data", async () => {
 
 test("--from does not guess between one board's cards of two clusters", async () => {
   await adrift("restore data --data other");
-  expect((await adrift("restore data other --data new --from pi-1")).err).toContain("pi-1 has cards of different");
+  expect((await adrift("restore data other --data new --from pi-1")).err).toContain("pi-1 has data from different");
   expect(await adrift(`restore data other --data new --from ${join("other", "pi-1")}`)).toMatchObject({ status: 0 });
 });
 

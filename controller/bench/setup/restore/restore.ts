@@ -19,7 +19,7 @@ import { missingText } from "./plan-text.ts";
 /** Verifies the whole backup before it changes anything. */
 export async function restore(shell: Shell, paths: readonly string[], options: RestoreOptions): Promise<ExitStatus> {
   if (options.abandon) return await runCall(shell, options, abandon);
-  if (paths[0] === undefined) throw new UserError("Name the backup: its file, or copies of data folders.");
+  if (paths[0] === undefined) throw new UserError("Name the backup: its file, or copies of data directories.");
   const first = resolve(shell.folder, paths[0]);
   const isFile = paths.length === 1 && statSync(first, { throwIfNoEntry: false })?.isDirectory() === false;
   const ofFile = isFile ? readBackupFile(first, options.partial) : null;

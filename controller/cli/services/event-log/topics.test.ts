@@ -94,7 +94,7 @@ test("given a leader that does not answer, when its topic is described, then onl
 
 test("given another kind of server at the address, when a topic is created, then that fails for certain", async () => {
   onRequest = (_, socket) => socket.end("HTTP/1.1 400 Bad Request\r\n\r\n");
-  expect(await onBench("create t")).toMatch(/^1 No board serves .* does not speak Kafka's protocol\./);
+  expect(await onBench("create t")).toMatch(/^1 No board serves .* does not speak the Kafka protocol\./);
 });
 
 test("given a board that fails after it has received the request, then the outcome is unknown", async () => {

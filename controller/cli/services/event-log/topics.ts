@@ -106,18 +106,18 @@ function settingOf(text: string): { readonly name: string; readonly value: strin
 
 function addressesOf({ rack }: RunningCluster, folder: string, { broker }: TopicsOptions): readonly Address[] {
   if (broker.length > 0) {
-    throw new UserError("With --broker, also name a board's port for Kafka's clients: --address HOST:9092.");
+    throw new UserError("With --broker, also name a board's port for Kafka clients: --address HOST:9092.");
   }
   if (rack !== null) {
     const served = servedProtocols(rack.bench).find(({ name }) => name === "kafka");
     if (served !== undefined) return rackAddresses(rack.bench, served);
     throw new UserError(
-      `The rack ${rack.bench.name} has no port for Kafka's clients. Write "protocols: { kafka: true }" in its bench.yaml, then run "${benchCommand("deploy")}".`,
+      `The rack ${rack.bench.name} has no port for Kafka clients. Write "protocols: { kafka: true }" in its bench.yaml, then run "${benchCommand("deploy")}".`,
     );
   }
   const addresses = readPortAddresses(folder, "kafka").map(splitAddress);
   if (addresses.length > 0) return addresses.map(({ host, port = 0 }) => ({ host, port }));
   throw new UserError(
-    `The cluster in this folder has no port for Kafka's clients. Remove "kafka: false" from its bench, and start it again.`,
+    `The cluster in this folder has no port for Kafka clients. Remove "kafka: false" from its bench, and start it again.`,
   );
 }

@@ -25,7 +25,7 @@ const repliesMax = 100_000;
 
 /** Clients increment and read one counter. */
 export const counting: WorkloadKind<Written, CountingSettings> = {
-  summary: "increment one counter through Redis's port",
+  summary: "increment one counter through the Redis port",
   keys: ["mix", "timeout", "retryAfter", "besideBoards", "waitEvery"],
   operationsPerSecond: 100,
   promises: ["bounded-loss", "linearizable", "exactly-once"],

@@ -45,7 +45,7 @@ export const workloads: Readonly<Record<string, WorkloadKind<Written, KeyClientS
   election: application("election", "elect a leader", ["session", "tokens"]),
   queue: application("queue", "pass items through a queue", []),
   zookeeper: {
-    summary: "send single operations to ZooKeeper's port",
+    summary: "send single operations to the ZooKeeper port",
     keys: ["keys", "mix", "readMode", "timeout", "besideBoards", "session"],
     operationsPerSecond: defaultWorkload.operationsPerSecond,
     promises: ofHistory,
@@ -53,7 +53,10 @@ export const workloads: Readonly<Record<string, WorkloadKind<Written, KeyClientS
     targets: [],
     resolve(written, common, problems) {
       if (common.readMode === "lease") {
-        problems.add(["workload", "readMode"], "ZooKeeper's protocol has no lease reads: write linearizable or stale.");
+        problems.add(
+          ["workload", "readMode"],
+          "The ZooKeeper protocol has no lease reads: write linearizable or stale.",
+        );
       }
       return { ...common, settings: { sessionUs: boundedDurationUs(written, "session", portSessionBounds, problems) } };
     },

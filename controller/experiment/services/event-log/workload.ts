@@ -45,7 +45,7 @@ const commitBounds = { minUs: 50_000, maxUs: 60_000_000, defaultUs: 1_000 * defa
 
 /** All clients produce to one topic, and some consume it as one group. */
 export const producing: WorkloadKind<Written, EventLogSettings> = {
-  summary: "produce to one topic through Kafka's port, and consume it as a group",
+  summary: "produce to one topic through the Kafka port, and consume it as a group",
   keys: ["timeout", "retryAfter", "besideBoards", ...Object.keys(format(defaults))],
   operationsPerSecond: 50,
   promises,

@@ -48,7 +48,7 @@ function interpretersIn(head: Buffer): readonly string[] {
 function targetOf(head: Buffer): string | null {
   if (head.length < 20) return null;
   const magic = head.toString("hex", 0, 4);
-  if (magic === "7f454c46") return `Linux on ${architectures[head.readUInt16LE(18)] ?? "another processor"}`;
+  if (magic === "7f454c46") return `Linux on ${architectures[head.readUInt16LE(18)] ?? "another CPU architecture"}`;
   if (magic === "cffaedfe" || magic === "cafebabe") return "macOS";
   return magic.startsWith("4d5a") ? "Windows" : null;
 }
