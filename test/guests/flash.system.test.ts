@@ -4,7 +4,7 @@ import { homeParts } from "./home.fixture.ts";
 import { commandsOf, expectValidRun, testEverydayFaults, useHome } from "./steps.fixture.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
-const commands = commandsOf("From a bag of parts to the first verdict");
+const commands = commandsOf("Building a Raspberry Pi cluster");
 
 describe.skipIf(lacks(...homeParts))("three new Pis on a home router, as in hardware/README.md", () => {
   const home = useHome(boards);

@@ -66,8 +66,8 @@ describe.skipIf(lacks(...parts))("an owner follows docs/guide/operating.md", () 
     await rack.expectVoters(founders);
     await rack.adrift("topics create orders --partitions 5 --replicas 3 --timeout 1m");
     await rack.write("saved");
-    await expect.poll(screenOf(next("See the state"))).toMatch(/(.*(leader|follower).*\n){3}/);
-    await expect.poll(screenOf(next("See the state"))).toContain("survives 1 failure");
+    await expect.poll(screenOf(next("Check the cluster's health"))).toMatch(/(.*(leader|follower).*\n){3}/);
+    await expect.poll(screenOf(next("Check the cluster's health"))).toContain("survives 1 failure");
   });
 
   test("a board with a new card gets all data", async () => {
@@ -82,14 +82,14 @@ describe.skipIf(lacks(...parts))("an owner follows docs/guide/operating.md", () 
     await rack.copyProgram("pi-1", "earlier");
     const isEarlier = (board: string) => rack.room.board(board).sh("tail -n 1 /opt/adrift/board.mjs").includes(mark);
     for (const earlier of [["pi-3"], founders, []]) {
-      await follow("Try an update, and go back");
+      await follow("Upgrade and roll back");
       expect(founders.filter(isEarlier)).toEqual(earlier);
       await rack.expectWords(["saved"]);
     }
   });
 
   test("the owner takes a backup, which other users cannot read", async () => {
-    expect(await follow("Back up")).toContain("verified");
+    expect(await follow("Take a backup")).toContain("verified");
     expect(await rack.type("stat -c %a monday.backup")).toBe("600\n");
   });
 
@@ -138,7 +138,7 @@ describe.skipIf(lacks(...parts))("an owner follows docs/guide/operating.md", () 
     expect(await rack.type(restore, 1)).toContain("--without pi-3");
     await follow("Restore");
     await rack.switchOn(["pi-3"]);
-    await expect.poll(screenOf(next("A card from the drawer"))).toMatch(/^pi-3: .*has replaced its own/m);
+    await expect.poll(screenOf(next("A board with stale data"))).toMatch(/^pi-3: .*has replaced its own/m);
     await rack.expectVoters(["pi-1", "pi-2"]);
     await rack.expectWords(["saved"]);
     await replaceCards(["pi-3"]);

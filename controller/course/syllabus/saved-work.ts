@@ -1,4 +1,4 @@
-/** The file in which a browser saves a learner's work. It is a stored format: see `docs/reference/formats.md`. */
+/** The file in which a browser saves a learner's work. It is a stored format: see `docs/internals/encodings.md`. */
 
 import { isList, isObject, isText, type Json, objectOr, parseJson } from "../../../device/json.ts";
 

@@ -1,4 +1,4 @@
-/** Sends the lines of a backup to the controller, in the pieces that it requests. See `docs/reference/backups.md`. */
+/** Sends the lines of a backup to the controller, in the pieces that it requests. See `docs/internals/encodings.md`. */
 
 import { createHash, type Hash } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";

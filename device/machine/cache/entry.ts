@@ -1,4 +1,4 @@
-/** The commands of the machine `cache`. They are a stored format: see `docs/reference/data-folder.md`. */
+/** The commands of the machine `cache`. They are a stored format: see `docs/internals/encodings.md`. */
 
 import { isCount, isList, isObject, type Json, listOr, objectOr } from "../../json.ts";
 import { type Bytes, isBytes } from "./bytes.ts";

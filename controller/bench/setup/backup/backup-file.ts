@@ -1,4 +1,4 @@
-/** The file of `adrift backup`: lines of JSON between a label and a checksum. See `docs/reference/backups.md`. */
+/** The file of `adrift backup`: lines of JSON between a label and a checksum. See `docs/internals/encodings.md`. */
 
 import { createHash } from "node:crypto";
 import { appendFileSync, statSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** Fetches the text of one transfer from a board, with several requests in flight. See `docs/reference/backups.md`. */
+/** Fetches the text of one transfer from a board, with several requests in flight. See `docs/internals/encodings.md`. */
 
 import { createHash, randomInt } from "node:crypto";
 import { isText, type Json, objectOr } from "../../../../device/json.ts";
