@@ -6,6 +6,7 @@ import { descriptions } from "../device/gateway/redis/connections/table.ts";
 import { rules } from "../device/raft/index.ts";
 import {
   commandSections,
+  commandsInHelp,
   demoPicture,
   firstCells,
   generatedPart,
@@ -124,10 +125,15 @@ describe("the reference of commands agrees with the command", () => {
 
   test("each command has a section, and a row in the index", async () => {
     const { out } = await runCommand("npx adrift --help", folder);
-    const [, list = ""] = out.split("Commands:");
-    const names = Array.from(list.matchAll(/^ {2}(\w+) [[<]/gm), ([, name]) => name).filter((name) => name !== "help");
-    expect(sections.flatMap((section) => section.names).sort()).toEqual(names.sort());
+    const names = [...commandsInHelp(out)];
+    expect(sections.flatMap((section) => section.names)).toEqual(names);
     expect(firstCells(readDocument("docs/README.md").text, "command")).toEqual(names.sort());
+  });
+
+  test("the help lists each command under a task, on one line, and starts with the learner's", async () => {
+    const { out } = await runCommand("npx adrift --help", folder);
+    expect(commandsInHelp(out).slice(0, 2)).toEqual(["demo", "lab"]);
+    expect(out).not.toMatch(/^Commands:|^ {3}/m);
   });
 
   test.each(sections.flatMap(({ names, text }) => names.map((name) => [name, text] as const)))(

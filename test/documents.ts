@@ -31,6 +31,11 @@ export function commandSections(): readonly string[] {
   return [...pages].flatMap((page) => readDocument(`docs/reference/${page}`).text.split(/^## /m).slice(1));
 }
 
+/** The commands that `adrift --help` lists, except `help` itself. */
+export function commandsInHelp(help: string): readonly string[] {
+  return help.match(/(?<=^ {2})(?!help )[a-z]+(?= {2})/gm) ?? [];
+}
+
 /** The pages whose examples need the installed package. `library.system.test.ts` runs them. */
 export const libraryGuides = [
   "docs/guide/check-your-system.md",

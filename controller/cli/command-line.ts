@@ -2,7 +2,6 @@
 
 import { Command, Option } from "commander";
 import { noteCall } from "../base/advice.ts";
-import { adrift } from "../base/invocation.ts";
 import { exitStatus, type Shell } from "../base/shell.ts";
 import { version } from "../base/version.ts";
 import { isFileName } from "../base/words.ts";
@@ -12,6 +11,7 @@ import type { CheckCommandOptions } from "./check.ts";
 import { addClientCommands } from "./client/commands.ts";
 import type { DemoOptions } from "./demo.ts";
 import type { FuzzOptions } from "./fuzz.ts";
+import { groupHelpByTask } from "./help.ts";
 import { addKeyCommands } from "./keys/commands.ts";
 import type { LabOptions } from "./lab/lab.ts";
 import { addLocalCommands } from "./local/commands.ts";
@@ -61,14 +61,13 @@ export function createCommandLine(shell: Shell): CommandLine {
     .configureHelp({ showGlobalOptions: false })
     .exitOverride()
     .hook("preAction", (_, command) => void atEnd.push(noteCall(shell.folder, command.opts())))
-    .description("A bench on which to learn, teach and test distributed consensus with your own hands.")
-    .version(version)
-    .addHelpText("after", helpAfter);
+    .description("A hands-on bench for learning, teaching and testing distributed consensus.")
+    .version(version);
 
   program
     .command("demo")
     .description("simulate five boards, cut the leader's cable, and print a timeline and a verdict")
-    .option("--seed <number>", "the seed of the run, a whole number", seedOption, 1)
+    .option("--seed <number>", "the random seed: the same seed gives the same run", seedOption, 1)
     .addOption(replicationOption("push"))
     .option("--open", "afterwards, serve the web page with this run until Ctrl-C (needs a terminal)")
     .action((options: DemoOptions) =>
@@ -77,16 +76,16 @@ export function createCommandLine(shell: Shell): CommandLine {
 
   program
     .command("run")
-    .description("run an experiment on a bench, store the run, and judge it")
-    .argument("[experiment]", "a file, or the name of a ready experiment")
-    .option("--list", "list the ready experiments")
-    .option("--bench <bench>", `a bench.yaml or a ready bench to simulate. ${realBenches}`)
-    .option("--seed <number>", "the seed of a simulated run, a whole number", seedOption)
+    .description("run an experiment on a bench, store the run, and print a verdict")
+    .argument("[experiment]", "a file, or the name of a built-in experiment")
+    .option("--list", "list the built-in experiments")
+    .option("--bench <bench>", `a bench.yaml or a built-in bench to simulate. ${realBenches}`)
+    .option("--seed <number>", "the random seed: the same seed gives the same simulated run", seedOption)
     .option("--mutant <name>", "break this rule of Raft on purpose, until a client observes a wrong answer")
     .addOption(replicationOption("the experiment's or the bench's setting, or else push"))
     .option("--open", "show a real-time run live on the web page")
     .option("--dry-run", "print what each fault would cut, and with which cutter, without cutting")
-    .option("--json", "print one JSON document and nothing else")
+    .option("--json", "print the result as JSON")
     .addOption(junitOption().conflicts(["list", "dryRun"]))
     .action((experiment: string | undefined, options: RunOptions) =>
       exitWith(import("./run.ts").then(({ run }) => run(shell, experiment, options))),
@@ -95,37 +94,35 @@ export function createCommandLine(shell: Shell): CommandLine {
   program
     .command("replay")
     .description("repeat a stored run from its seed, and check that the result is identical")
-    .argument("<run>", "the run's folder, or latest")
+    .argument("<run>", "a run folder, or latest")
     .argument("[program...]", "with --node, after --: another command that runs the node, such as a debugger")
     .option("--node <name>", "for your own nodes: repeat only this node, with the messages that it received")
-    .option("--json", "print one JSON document and nothing else")
+    .option("--json", "print the result as JSON")
     .action((run: string, program: readonly string[], options: ReplayOptions) =>
       exitWith(import("./replay.ts").then(({ replay }) => replay(shell, run, options, program))),
     );
 
   program
     .command("open")
-    .description(
-      "open the web page: a simulated bench, a bench that runs now, a stored run, or two of them side by side",
-    )
-    .argument("[runs...]", "a run's folder, or latest. Name two runs to compare them")
-    .option("--bench <bench>", `a bench.yaml or a ready bench to simulate. ${liveBenches}`)
-    .option("--port <port>", "the page's port. If it is taken, the next free one is used", portOption, pagePort)
+    .description("open the web page, with the course, a simulated or running cluster, or stored runs")
+    .argument("[runs...]", "a run folder, or latest. Name two runs to compare them")
+    .option("--bench <bench>", `a bench.yaml or a built-in bench to simulate. ${liveBenches}`)
+    .option("--port <port>", "the web server's port. If it is taken, the next free one is used", portOption, pagePort)
     .option("--no-browser", "print the address without opening a browser")
-    .option("--export <dir>", "write the page into this folder, for any web server", folderOption)
+    .option("--export <dir>", "export the page to this folder as a static site", folderOption)
     .action((runs: readonly string[], options: OpenOptions) =>
       exitWith(import("./open.ts").then(({ open }) => open(shell, runs, options))),
     );
 
   program
     .command("panel")
-    .description("drive a bench with the buttons, LEDs, knob and servo of an Arduino, until Ctrl-C")
-    .argument("[serial-port]", "the Arduino's port (default: from the bench's file, or the only free USB port)")
+    .description("control a bench with the buttons, LEDs, knob and servo of an Arduino, until Ctrl-C")
+    .argument("[serial-port]", "the Arduino's port (default: from bench.yaml, or the only free USB port)")
     .option(
       "--bench <bench>",
-      `a bench.yaml or a ready bench to simulate. ${liveBenches} (default: the bench that runs in this folder, or else a simulated one)`,
+      `a bench.yaml or a built-in bench to simulate. ${liveBenches} (default: the bench that runs in this folder, or else a simulated one)`,
     )
-    .option("--port <port>", "the page's port. If it is taken, the next free one is used", portOption, pagePort)
+    .option("--port <port>", "the web server's port. If it is taken, the next free one is used", portOption, pagePort)
     .option("--no-browser", "print the page's address without opening a browser")
     .action((serialPort: string | undefined, options: PanelOptions) =>
       exitWith(import("./panel.ts").then(({ panel }) => panel(shell, serialPort, options))),
@@ -134,8 +131,13 @@ export function createCommandLine(shell: Shell): CommandLine {
   program
     .command("serve")
     .description("show a stored run on the web page, like Maelstrom's serve")
-    .argument("[runs...]", "a run's folder. Name two runs to compare them", ["latest"])
-    .option("-p, --port <port>", "the page's port. If it is taken, the next free one is used", portOption, servePort)
+    .argument("[runs...]", "a run folder. Name two runs to compare them", ["latest"])
+    .option(
+      "-p, --port <port>",
+      "the web server's port. If it is taken, the next free one is used",
+      portOption,
+      servePort,
+    )
     .option("-b, --host <host>", "localhost or 127.0.0.1: only this machine can connect", loopbackOption)
     .option("--no-browser", "print the address without opening a browser")
     .action((runs: readonly string[], options: OpenOptions) =>
@@ -145,7 +147,7 @@ export function createCommandLine(shell: Shell): CommandLine {
   program
     .command("check")
     .description("check histories that Adrift or Jepsen recorded, and print a verdict")
-    .argument("<history...>", "files in JSON or EDN, Jepsen's history.txt or log, or - for standard input")
+    .argument("<history...>", "JSON or EDN files, a Jepsen history.txt or log, or - for standard input")
     .option(
       "--model <model>",
       "the model of a Jepsen history, such as cas-register, or a file with your own (default: the only one that fits)",
@@ -156,18 +158,18 @@ export function createCommandLine(shell: Shell): CommandLine {
       "the isolation levels to check, separated by commas (default: strict-serializable)",
       (names: string) => names.split(",").map(keywordOption),
     )
-    .option("--initial-value <value>", "what each register or key holds at first, in JSON or EDN (default: nil)")
+    .option("--initial-value <value>", "the initial value of each register or key, in JSON or EDN (default: nil)")
     .option(
       "--total-amount <number>",
-      "for the model bank: the sum of all balances (default: the sum in the first read)",
+      "for the bank model: the sum of all balances (default: the sum in the first read)",
       wholeOption,
     )
-    .option("--allow-negative-balances", "for the model bank: accounts may be overdrawn")
-    .option("--linearizable", "for the model set-full: stale elements make the history invalid")
+    .option("--allow-negative-balances", "for the bank model: accounts may be overdrawn")
+    .option("--linearizable", "for the set-full model: stale elements make the history invalid")
     .addOption(
       new Option(
         "--equal-times <meaning>",
-        "whether events with the same time are ordered as in the file (the default) or concurrent",
+        "whether events with equal timestamps are ordered as in the file (the default) or concurrent",
       ).choices(["ordered", "concurrent"]),
     )
     .option(
@@ -176,7 +178,7 @@ export function createCommandLine(shell: Shell): CommandLine {
       numberFrom(0.1, 10_000_000, "s"),
       60,
     )
-    .option("--json", "print one JSON document and nothing else")
+    .option("--json", "print the result as JSON")
     .addOption(junitOption())
     .action((files: readonly string[], options: CheckCommandOptions) =>
       exitWith(import("./check.ts").then(({ check }) => check(shell, files, options))),
@@ -206,20 +208,20 @@ export function createCommandLine(shell: Shell): CommandLine {
       ).conflicts(["seeds", "from", "minutes", "mutant", "replication", "shard", "watch"]),
     )
     .addOption(
-      new Option("--watch", "run again whenever a source in device/ changes (default: 40 seeds)").conflicts([
+      new Option("--watch", "run again whenever a source file in device/ changes (default: 40 seeds)").conflicts([
         "minutes",
         "mutant",
         "json",
       ]),
     )
-    .option("--json", "print one JSON document and nothing else")
+    .option("--json", "print the result as JSON")
     .action((options: FuzzOptions) => exitWith(import("./fuzz.ts").then(({ fuzz }) => fuzz(shell, options))));
 
   const checking = ["once", "grade", "bench", "json"];
   program
     .command("lab")
-    .description("learn by changing code: predict, save, and see the smallest failure within two seconds")
-    .argument("[lab]", "the lab's number. Without it, show the course and your progress")
+    .description("start a lab, and check your code each time you save it; or grade a class")
+    .argument("[lab]", "the lab number. Without it, show the course and your progress")
     .argument("[command...]", "for labs 19 and 23: the command that starts a node, after --, such as: python3 raft.py")
     .option("--once", "check the code once, and do not wait for changes")
     .addOption(
@@ -231,7 +233,7 @@ export function createCommandLine(shell: Shell): CommandLine {
         "restore",
       ]),
     )
-    .option("--port <port>", "the page's port. If it is taken, the next free one is used", portOption, pagePort)
+    .option("--port <port>", "the web server's port. If it is taken, the next free one is used", portOption, pagePort)
     .option("--no-browser", "print the page's address without opening a browser")
     .addOption(new Option("--versions", "list the earlier versions of your code").conflicts(checking))
     .addOption(
@@ -241,19 +243,20 @@ export function createCommandLine(shell: Shell): CommandLine {
     )
     .option("--grade <folders...>", "grade the labs in these folders, zip archives or files of saved work")
     .option("--csv <file>", "with --grade, also write the results for a spreadsheet")
-    .option("--yes", "with --grade, do not ask before running submissions that cannot be confined")
+    .option("--yes", "with --grade, do not ask before running submissions that cannot be sandboxed")
     .option(
       "--bench <bench>",
-      "for labs 19 and 23: run the program on the boards of local, netns or rack:FILE, with cuts",
+      "for labs 19 and 23: run your program under network partitions on local, netns or rack:FILE",
     )
-    .option("--seed <number>", "with --grade, the first seed of the larger cases", seedOption, 1)
-    .option("--json", "print one JSON document and nothing else")
+    .option("--seed <number>", "with --grade, the first seed of the larger test cases", seedOption, 1)
+    .option("--json", "print the result as JSON")
     .action((lab: string | undefined, command: readonly string[], options: LabOptions) => {
       const execute = (inner: Shell, args: readonly string[]) => createCommandLine(inner).execute(args);
       return exitWith(import("./lab/lab.ts").then((module) => module.lab(shell, { lab, command }, options, execute)));
     });
 
   for (const add of commandGroups) add(program, shell, exitWith);
+  groupHelpByTask(program);
   return {
     async execute(args) {
       try {
@@ -301,12 +304,3 @@ const commandGroups = [
   addBackupCommands,
   addSpeedCommand,
 ];
-
-const helpAfter = `
-Begin with:
-  ${adrift} demo              watch a leader lose its cable
-  ${adrift} run --list        the ready experiments
-  ${adrift} run trunk-split   run one of them
-  ${adrift} up                five boards as processes of this machine
-
-Exit status: 0 valid or done, 1 invalid or failed, 2 unknown, 64 wrong arguments or files, 70 an internal error.`;

@@ -30,12 +30,12 @@ export const portOption = wholeNumber(1, 65_535);
 /** The flag `--bench` of commands that use the `bench.yaml` of their folder by default. */
 export const benchHere = [
   "--bench <bench>",
-  "a bench.yaml, or the name of a ready bench (default: ./bench.yaml, or else five-boards)",
+  "a bench.yaml, or the name of a built-in bench (default: ./bench.yaml, or else five-boards)",
 ] as const;
 
 /** The flag `--replication`. `otherwise` says what applies without it. */
 export function replicationOption(otherwise: string): Option {
-  const description = `whether Raft's leader pushes entries, or its followers pull them (default: ${otherwise})`;
+  const description = `whether the Raft leader pushes entries, or its followers pull them (default: ${otherwise})`;
   return new Option("--replication <kind>", description).choices(["push", "pull"]);
 }
 

@@ -9,7 +9,7 @@ import { commandsIn, User } from "./user.fixture.ts";
 const files = [
   "controller/bench/local/init-cluster.ts",
   "controller/bench/setup/restore/call.ts",
-  "controller/cli/command-line.ts",
+  "controller/cli/help.ts",
   "controller/cli/demo.ts",
   "controller/cli/lab/lab.ts",
   "controller/cli/local/ticker.ts",

@@ -7,7 +7,7 @@ import { z } from "zod";
 import { createTestShell, type TestShell } from "../../controller/base/shell.fixture.ts";
 import { boardFile } from "../../device/board/configuration/configuration-schema.ts";
 import { allMutants } from "../../sim/mutants.ts";
-import { root } from "../documents.ts";
+import { commandsInHelp, root } from "../documents.ts";
 import { type Member, type Owner, ownerOf, ownerOfNames } from "./tree.ts";
 import type { Types } from "./types.ts";
 
@@ -79,7 +79,7 @@ async function helpOf(shell: TestShell, command: readonly string[]): Promise<Own
     const [flags = ""] = item.trim().split(/ {2}| [<[]|\n/);
     return flags.split(", ").map((flag): Member => [flag, choices]);
   });
-  for (const item of itemsOf("Commands")) {
+  for (const item of command.length === 0 ? commandsInHelp(out) : itemsOf("Commands")) {
     const [name = ""] = item.trim().split(/\s/);
     if (name !== "help") members.push([name, await helpOf(shell, [...command, name])]);
   }

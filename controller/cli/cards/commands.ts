@@ -12,21 +12,21 @@ import type { FlashRelayOptions } from "./flash-relay.ts";
 export function addCardCommands(program: Command, shell: Shell, exitWith: ExitWith): void {
   const flashCommand = program
     .command("flash")
-    .description("write the boards' cards: the system, and each board's configuration and keys")
+    .description("write an SD card for each board, with the operating system, configuration and keys")
     .argument("<boards...>", "the boards whose cards to write", namesOption)
-    .option("--image <file>", "Raspberry Pi OS Lite (.img or .img.xz); without it the card keeps the system it has")
-    .option("--drive <drive...>", "the cards' drives, in the order of the boards: --drive /dev/sdb --drive /dev/sdc")
+    .option("--image <file>", "Raspberry Pi OS Lite (.img or .img.xz); without it, the card keeps its operating system")
+    .option("--drive <drive...>", "the drives to write, in the order of the boards: --drive /dev/sdb --drive /dev/sdc")
     .option("--out <file...>", "write image files instead of drives, in the order of the boards")
-    .option("--bench <bench>", "the bench's file, beside the keys/ that adrift init created", "bench.yaml")
+    .option("--bench <bench>", "the bench file, beside the keys/ that adrift init created", "bench.yaml")
     .option("--node <file>", "Node for the boards (node-v…-linux-arm64.tar.xz), so that they need no Internet")
     .option(
       "--ssh-key <file>",
       "the public key of a user who may log in (default: ~/.ssh/id_ed25519.pub, if it exists)",
     )
     .option("--join", "for cards that were written before: join the existing cluster")
-    .option("--found", "for cards that were written before: start a new, empty cluster")
+    .option("--found", "for cards that were written before: bootstrap a new, empty cluster")
     .option("--yes", "do not ask for confirmation")
-    .option("--erase-disk", "accept a drive that does not look like a card, such as a USB disk")
+    .option("--erase-disk", "accept a drive that does not look like an SD card, such as a USB disk")
     .option("--dry-run", "print what would be done, and change nothing")
     .action((boards: string[], options: FlashOptions) =>
       exitWith(import("./flash.ts").then(({ flash }) => flash(shell, boards, options))),
@@ -34,14 +34,17 @@ export function addCardCommands(program: Command, shell: Shell, exitWith: ExitWi
 
   program
     .command("adopt")
-    .description("install Adrift over SSH on Raspberry Pis that already run")
-    .argument("<logins...>", "the machines, as you name them to ssh: pi@one.local")
-    .option("--bench <file>", "the bench's file, which is written if it is missing", "bench.yaml")
+    .description("install Adrift on running Raspberry Pis over SSH")
+    .argument("<logins...>", "SSH destinations, such as pi@one.local")
+    .option("--bench <file>", "the bench file, created if missing", "bench.yaml")
     .option("--node <file>", "Node for the boards (node-v…-linux-arm64.tar.xz), instead of a download")
-    .option("--join", "in a folder without a record of the cluster: join it")
-    .option("--found", "for boards that have all lost their data: start a new, empty cluster")
+    .option("--join", "join an existing cluster that was set up from another folder")
+    .option("--found", "for boards that have all lost their data: bootstrap a new, empty cluster")
     .option("--remove", "remove Adrift from the machines, and keep the data")
-    .option("--sudo-password-stdin", "read sudo's password from standard input: one line for all, or one for each")
+    .option(
+      "--sudo-password-stdin",
+      "read the sudo password from standard input: one line for all machines, or one for each",
+    )
     .option("--yes", "do not ask for confirmation")
     .option("--dry-run", "print what would be done, and change nothing")
     .action((logins: string[], options: AdoptOptions) =>
@@ -54,7 +57,7 @@ export function addCardCommands(program: Command, shell: Shell, exitWith: ExitWi
     .requiredOption("--port <port>", "the microcontroller's serial port, such as /dev/ttyACM0")
     .option("--yes", "do not ask for confirmation")
     .option("--dry-run", "print what would be done, and change nothing")
-    .option("--json", "print one JSON document and nothing else")
+    .option("--json", "print the result as JSON")
     // Commander assigns options that "flash" has too to that command, so this reads the options of both.
     .action((_options: unknown, command: Command) =>
       exitWith(

@@ -15,10 +15,14 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
     exitWith(import("./operate.ts").then((module) => module.operate(shell, typed, options)));
 
   addOptions(program.command("get"))
-    .description("read a key of a running cluster")
+    .description("read a key from a running cluster")
     .argument("<key>")
-    .addOption(new Option("--lease", "trust the leader's clock instead of asking a majority").conflicts("stale"))
-    .option("--stale", "read one board's state, which may be outdated")
+    .addOption(
+      new Option("--lease", "use a lease read, which relies on the leader's clock instead of a quorum").conflicts(
+        "stale",
+      ),
+    )
+    .option("--stale", "accept a stale value from any board")
     .action((key: string, options: ClientOptions & { lease?: true; stale?: true }) =>
       operate({ op: "read", key, mode: options.stale ? "stale" : options.lease ? "lease" : "linearizable" }, options),
     );
@@ -26,20 +30,20 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
   addTextOption(addWriteOptions(program.command("put")))
     .description("write a value under a key")
     .argument("<key>")
-    .argument("<value>", "JSON; anything else is taken as text")
+    .argument("<value>", "JSON; anything else is stored as a string")
     .action((key: string, value: string, options: ClientOptions) => operate({ op: "write", key, value }, options));
 
   addTextOption(addWriteOptions(program.command("cas")))
     .description("compare and swap: write NEXT if the value is EXPECTED")
     .argument("<key>")
     .argument("<expected>", "JSON; null for an absent key")
-    .argument("<next>", "JSON; anything else is taken as text")
+    .argument("<next>", "JSON; anything else is stored as a string")
     .action((key: string, expected: string, next: string, options: ClientOptions) =>
       operate({ op: "cas", key, expected, next }, options),
     );
 
   addWriteOptions(program.command("append"))
-    .description("append to the text under a key")
+    .description("append to the string under a key")
     .argument("<key>")
     .argument("<text>")
     .action((key: string, text: string, options: ClientOptions) => operate({ op: "append", key, text }, options));
@@ -51,12 +55,12 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
     .action((key: string, number: string, options: ClientOptions) => operate({ op: "add", key, number }, options));
 
   addWriteOptions(program.command("delete"))
-    .description("remove a key")
+    .description("delete a key")
     .argument("<key>")
     .action((key: string, options: ClientOptions) => operate({ op: "delete", key }, options));
 
   addOptions(program.command("status"))
-    .description("print the status of the boards of a running cluster")
+    .description("show each board's role and health, and how many failures the cluster can survive")
     .action((options: ClientOptions) =>
       exitWith(import("./status.ts").then((module) => module.status(shell, options))),
     );
@@ -79,12 +83,12 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
   }
 
   addOptions(program.command("tree"))
-    .description("read, set, delete or watch the nodes that ZooKeeper's clients see")
+    .description("read, set, delete or watch ZooKeeper nodes (znodes)")
     .addArgument(new Argument("<action>", "what to do").choices(["ls", "get", "set", "delete", "watch"]))
     .argument("[path]", "the node", "/")
     .argument("[data]", "for set: the node's new data")
     .option("--recursive", "for delete: also delete all nodes below the path")
-    .option("--after <zxid>", "for watch: begin after the change with this number", wholeOption)
+    .option("--after <zxid>", "for watch: start after this transaction id", wholeOption)
     .action((action: string, path: string, data: string | undefined, options: TreeOptions) =>
       exitWith(import("./tree.ts").then(({ tree }) => tree(shell, { action, path, data }, options))),
     );
@@ -92,7 +96,7 @@ export function addClientCommands(program: Command, shell: Shell, exitWith: Exit
 
 /** Adds the options that all commands for a running cluster share. */
 export function addOptions(command: Command, keyName?: string): Command {
-  return addConnectionOptions(command, keyName).option("--json", "print JSON and nothing else");
+  return addConnectionOptions(command, keyName).option("--json", "print the result as JSON");
 }
 
 function addConnectionOptions(command: Command, keyName = "client"): Command {
@@ -102,13 +106,13 @@ function addConnectionOptions(command: Command, keyName = "client"): Command {
         .argParser(repeatedOption)
         .default([], "the brokers of the cluster that runs in this folder"),
     )
-    .option("--cluster <name>", "the cluster's name, with --broker")
+    .option("--cluster <name>", "with --broker: the cluster name")
     .option(
       "--bench <file>",
       "use the brokers in this rack's bench.yaml, and the keys beside it (default: ./bench.yaml, unless adrift up runs here)",
     )
-    .option("--keys <folder>", "the folder of keys that adrift init created")
-    .option("--as <name>", `the name whose keys to use (default: ${keyName})`)
+    .option("--keys <folder>", "the key directory that adrift init created")
+    .option("--as <name>", `the identity to connect as (default: ${keyName})`)
     .addOption(
       new Option("--timeout <duration>", "how long to wait for a connection or an answer, such as 500ms or 5s")
         .argParser(durationOption)
@@ -122,13 +126,16 @@ function addWriteOptions(command: Command): Command {
 }
 
 function addHoldOptions(command: Command): Command {
-  const session = new Option("--session <duration>", "how long a silent client keeps the lock, at least 1s");
+  const session = new Option(
+    "--session <duration>",
+    "the session timeout, after which an unreachable client loses the lock, at least 1s",
+  );
   return addConnectionOptions(command)
-    .argument("<name>", "the name of the lock or election, or its path in ZooKeeper's tree")
+    .argument("<name>", "the name of the lock or election, or its path in the ZooKeeper tree")
     .argument("<command...>", "the command and its arguments, after --")
     .addOption(session.argParser(durationOption).default(10_000, "10s"));
 }
 
 function addTextOption(command: Command): Command {
-  return command.option("--text", "treat values as text, even if they are valid JSON");
+  return command.option("--text", "treat values as strings, even if they are valid JSON");
 }

@@ -13,14 +13,14 @@ export const certificateDays = 825;
 export function addKeyCommands(program: Command, shell: Shell, exitWith: ExitWith): void {
   program
     .command("init")
-    .description("create a bench's folder with its bench.yaml, and keys for all boards, brokers and clients")
+    .description("create a folder with a bench.yaml, and TLS keys and certificates for all boards, brokers and clients")
     .argument("[dir]", "the folder, created if missing", ".")
-    .option("--bench <bench>", "a bench.yaml to copy, or the name of a ready bench (default: five-boards)")
-    .option("--keys <dir>", "only add the missing keys of the bench to this folder, and copy no file", folderOption)
-    .option("--client <name...>", "clients that get a key (default for a new folder of keys: client)")
-    .option("--host <host...>", "further names or addresses of boards and brokers, for their certificates")
+    .option("--bench <bench>", "a bench.yaml to copy, or the name of a built-in bench (default: five-boards)")
+    .option("--keys <dir>", "only create missing keys in this directory, without copying the bench file", folderOption)
+    .option("--client <name...>", "clients that get a key (default for a new key directory: client)")
+    .option("--host <host...>", "additional host names or IP addresses for board and broker certificates")
     .option("--days <days>", "how long new certificates are valid", wholeNumber(1, 3_650, "days"), certificateDays)
-    .option("--json", "print one JSON document and nothing else")
+    .option("--json", "print the result as JSON")
     .action((given: string, options: InitOptions) =>
       exitWith(import("./init.ts").then(({ init }) => init(shell, given, options))),
     );

@@ -20,7 +20,7 @@ import type { UpOptions } from "./up.ts";
 
 const defaultLeaseMs = 60_000;
 const defaultPort = 1_883;
-const json = ["--json", "print one JSON document and nothing else"] as const;
+const json = ["--json", "print the result as JSON"] as const;
 
 /** The option for the duration of a cut. */
 function leaseFor(): Option {
@@ -31,17 +31,21 @@ function leaseFor(): Option {
 export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitWith): void {
   const upCommand = program
     .command("up")
-    .description("run boards and brokers as processes of this machine, until Ctrl-C")
+    .description("run a cluster as local processes, until Ctrl-C")
     .option(...benchHere)
-    .option("--data <dir>", "store the boards' data and logs in this folder, and keep it", folderOption)
-    .option("--rejoin <boards...>", "with --data: set these boards' data aside, and let them join again", namesOption)
+    .option("--data <dir>", "keep data and logs in this directory across restarts", folderOption)
+    .option(
+      "--rejoin <boards...>",
+      "with --data: move these boards' data aside, and resync them from the cluster",
+      namesOption,
+    )
     .option(
       "--port <port>",
       "the first broker's port. If it is taken, the next free one is used",
       portOption,
       defaultPort,
     )
-    .option("--keys <dir>", "a folder of keys, for TLS with client certificates")
+    .option("--keys <dir>", "enable mutual TLS with the keys in this directory")
     .option(
       "--quota <megabytes>",
       "the maximum size of each board's state (default: the bench's setting, or about a sixth of the memory)",
@@ -56,7 +60,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
 
   program
     .command("cut")
-    .description("cut cables of the bench that runs in this folder")
+    .description("cut cables in the cluster that runs in this folder")
     .argument(
       "<cables...>",
       "the cables to cut. A board, broker, switch or role (such as leader) stands for all its cables",
@@ -70,7 +74,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
 
   program
     .command("heal")
-    .description("heal the named cables, or all cables")
+    .description("reconnect the named cables, or all cables")
     .argument("[cables...]", "the cables to heal. A board, broker or switch stands for all its cables")
     .option(...json)
     .action((cables: string[], options: { json?: true }) =>
@@ -79,7 +83,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
 
   program
     .command("partition")
-    .description("cut the cables between groups of boards")
+    .description("partition the network by cutting the cables between groups of boards")
     .argument("<groups...>", "separate boards with commas and groups with a bar: 'pi-1,pi-2 | pi-3,pi-4,pi-5'")
     .addOption(leaseFor())
     .option(...json)
@@ -89,19 +93,15 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
 
   program
     .command("broker")
-    .description("run one broker of a bench until Ctrl-C, or write the configuration for Mosquitto")
+    .description("run an MQTT broker until Ctrl-C, or generate a Mosquitto configuration")
     .option(...benchHere)
     .option("--broker <name>", "the broker's name, if the bench has several", nameOption)
-    .option("--host <address>", "the address to listen on. Any but loopback needs --keys", "127.0.0.1")
-    .option("--port <port>", "the port (default: 1883, with keys 8883)", portOption)
+    .option("--host <address>", "the address to listen on. Anything other than loopback needs --keys", "127.0.0.1")
+    .option("--port <port>", "the MQTT port (default: 1883, or 8883 with --keys)", portOption)
     .option("--websocket-port <port>", "also serve MQTT over WebSocket on this port, for browsers", portOption)
-    .option("--keys <dir>", "a folder of keys, for TLS with client certificates")
-    .option("--mosquitto", "create Mosquitto's configuration instead of running a broker")
+    .option("--keys <dir>", "enable mutual TLS with the keys in this directory")
+    .option("--mosquitto", "generate a Mosquitto configuration instead of running a broker")
     .option("--print", "with --mosquitto: print the configuration (default)")
-    .option(
-      "--write <dir>",
-      "with --mosquitto: write the configuration and access rules into this folder",
-      folderOption,
-    )
+    .option("--write <dir>", "with --mosquitto: write the configuration and ACL into this folder", folderOption)
     .action((options: BrokerOptions) => exitWith(import("./broker.ts").then(({ broker }) => broker(shell, options))));
 }

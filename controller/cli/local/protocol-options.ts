@@ -10,13 +10,13 @@ export const protocolOptions = [
     setting: "mode",
     choices: ["majority", "best-effort"],
     description:
-      "whether the cache replies after a change is in the log, or at once (default: the bench's, or majority)",
+      "whether the cache replies after a write is committed, or immediately (default: the bench's setting, or majority)",
   },
 ] as const;
 
 /** For users who look for another such option. */
 export const protocolsAdvice =
-  'The ports for the clients of Redis, Kafka and ZooKeeper are open by default. Their settings are under "protocols" in bench.yaml.';
+  'The Redis, Kafka and ZooKeeper ports are open by default. Their settings are under "protocols" in bench.yaml.';
 
 /** The values of these options. */
 export type ProtocolOptions = { readonly [Name in (typeof protocolOptions)[number]["name"]]?: string };

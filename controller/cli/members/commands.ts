@@ -10,9 +10,9 @@ import type { MembersAction, MembersOptions } from "./members.ts";
 
 /** Adds the command to the program. */
 export function addMembersCommand(program: Command, shell: Shell, exitWith: ExitWith): void {
-  const wait = new Option("--wait <duration>", "how long each step of a change may go without progress");
+  const wait = new Option("--wait <duration>", "give up if a membership change makes no progress for this long");
   addOptions(program.command("members"), "controller for a change, otherwise client")
-    .description("list the members of a running cluster, or add or remove some as the controller")
+    .description("list, add or remove cluster members. With TLS, a membership change needs the controller key")
     .addArgument(new Argument("[action]", "what to do").choices(["list", "add", "remove"]).default("list"))
     .argument("[boards...]", "the boards to add or remove", namesOption)
     .addOption(wait.argParser(durationOption).default(120_000, "2m"))

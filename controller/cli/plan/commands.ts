@@ -15,10 +15,10 @@ export function addPlanCommands(program: Command, shell: Shell, exitWith: ExitWi
     .argument("[groups...]", "separate boards with commas and groups with a bar: 'pi-1,pi-2 | pi-3,pi-4,pi-5'")
     .option(...benchHere)
     .option("--isolate <boards>", "separate these boards from all others")
-    .option("--from <boards>", "with --to: lose only messages from these boards")
-    .option("--to <boards>", "with --from: lose only messages to these boards")
+    .option("--from <boards>", "with --to: drop only messages from these boards")
+    .option("--to <boards>", "with --from: drop only messages to these boards")
     .option("--cut <cables>", "print the effect of cutting these cables")
-    .option("--json", "print one JSON document and nothing else")
+    .option("--json", "print the result as JSON")
     .addHelpText("after", examples)
     .action((groups: string[], options: PlanOptions) =>
       exitWith(import("./plan.ts").then(({ planCuts }) => planCuts(shell, groups, options))),
@@ -29,7 +29,7 @@ const examples = `
 Choose one:
   ${adrift} plan 'pi-1,pi-2 | pi-3,pi-4,pi-5' --bench two-switches  split into two groups
   ${adrift} plan --isolate pi-3                                     separate pi-3 from all
-  ${adrift} plan --from pi-1 --to pi-2                              one way, by the cutter broker
+  ${adrift} plan --from pi-1 --to pi-2                              one way, with the broker cutter
   ${adrift} plan --cut pi-3,trunk --bench two-switches              show what stays connected
 
 Exit status: 0 possible, 1 impossible (with suggestions), 64 wrong arguments or files.`;

@@ -15,7 +15,7 @@ const defaultBlinkMs = 10_000;
 /** Adds these commands to the program. */
 export function addRackCommands(program: Command, shell: Shell, exitWith: ExitWith): void {
   addClientOptions(program.command("identify"))
-    .description("blink a board's LED, so that you find it on the table")
+    .description("blink a board's LED, so that you can find it in the rack")
     .argument("<board>", "a board of the rack", nameOption)
     .addOption(
       new Option("--for <time>", "how long the LED blinks").argParser(durationOption).default(defaultBlinkMs, "10s"),
@@ -26,29 +26,29 @@ export function addRackCommands(program: Command, shell: Shell, exitWith: ExitWi
 
   program
     .command("deploy")
-    .description("update the boards' program, one board after the other, so that a majority keeps running")
+    .description("perform a rolling update: one board at a time, so that the cluster keeps its quorum")
     .argument("[boards...]", "the boards to update (default: all)", namesOption)
-    .option("--bench <file>", "the rack's file, with its keys beside it", "bench.yaml")
+    .option("--bench <file>", "the rack's bench file, with its keys beside it", "bench.yaml")
     .option("--bundle <file>", "the program to install (default: from this version of Adrift)")
     .option("--dry-run", "print what would be done, and change nothing")
     .option("--yes", "do not ask for confirmation")
-    .option("--json", "print one JSON document and nothing else")
+    .option("--json", "print the result as JSON")
     .action((boards: readonly string[], options: DeployOptions) =>
       exitWith(import("./deploy.ts").then(({ deployToRack }) => deployToRack(shell, boards, options))),
     );
 
   program
     .command("doctor")
-    .description("find problems of this machine and of a rack, and print what to do")
+    .description("diagnose this machine and a rack, and suggest fixes")
     .option(
       "--bench <file>",
-      "the rack's file (default: ./bench.yaml if it exists; otherwise only this machine is checked)",
+      "the rack's bench file (default: ./bench.yaml if it exists; otherwise only this machine is checked)",
     )
-    .option("--try-cut", "cut one cable for 5 s on each switch with PoE, to see whether the board loses its power")
+    .option("--try-cut", "cut one cable for 5 s on each PoE switch, to see whether the board loses its power")
     .option(
       "--report <file>",
       "also write versions, the bench, findings and logs to a file, without keys or stored values",
     )
-    .option("--json", "print one JSON document and nothing else")
+    .option("--json", "print the result as JSON")
     .action((options: DoctorOptions) => exitWith(import("./doctor.ts").then(({ doctor }) => doctor(shell, options))));
 }

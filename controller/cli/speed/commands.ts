@@ -11,17 +11,23 @@ import type { BenchOptions } from "./bench.ts";
 export function addSpeedCommand(program: Command, shell: Shell, exitWith: ExitWith): void {
   program
     .command("bench")
-    .description("measure the speed of three boards as processes of this machine, alone or beside another system")
+    .description("benchmark a local cluster of three boards, optionally against another system")
     .addOption(new Option("--vs <peer>", "also measure this system, in alternating rounds").choices(peerNames))
-    .addOption(new Option("--layout <layout...>", "the layouts of brokers (default: one-broker)").choices(layouts))
+    .addOption(
+      new Option("--layout <layout...>", "the broker layouts to measure (default: one-broker)").choices(layouts),
+    )
     .option("--all-layouts", "without --layout: measure every layout")
-    .option("--seconds <seconds>", "length of each round of load", secondsOption, 5)
-    .option("--warm-up <seconds>", "length of each load's warm-up (default: two rounds, at most 10)", secondsOption)
-    .option("--rounds <count>", "number of rounds of each load", countOption, 3)
-    .option("--faults <count>", "how often the leader is lost, for each kind of fault", countOption, 20)
+    .option("--seconds <seconds>", "the duration of each round", secondsOption, 5)
+    .option(
+      "--warm-up <seconds>",
+      "the warm-up time for each workload (default: two rounds, at most 10)",
+      secondsOption,
+    )
+    .option("--rounds <count>", "the number of rounds for each workload", countOption, 3)
+    .option("--faults <count>", "the number of failovers to measure for each kind of fault", countOption, 20)
     .addOption(new Option("--only <part...>", "measure only these parts").choices(partNames))
-    .option("--check", "record the clients' operations, and check them")
-    .option("--json", "print one JSON document and nothing else")
+    .option("--check", "record the client history, and check it")
+    .option("--json", "print the result as JSON")
     .action((options: BenchOptions) => exitWith(import("./bench.ts").then(({ bench }) => bench(shell, options))));
 }
 

@@ -66,7 +66,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       "lin-kv",
     )
     .addOption(
-      new Option("--model <file>", "test your own API: a file with a model and a generator of requests").conflicts(
+      new Option("--model <file>", "test your own API: a file with a model and a request generator").conflicts(
         notWithModels,
       ),
     )
@@ -78,10 +78,10 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--node-count <number>", "the number of nodes (default: 5)", wholeNumber(1, nodeCountMax))
     .option("--nodes <names>", "the names of the nodes, such as n1,n2,n3", nodeNamesOption)
     .option("-n, --node <name>", "the name of one node; repeat it for each", repeatedOption)
-    .option("--nodes-file <file>", "a file with the name of a node on each line")
+    .option("--nodes-file <file>", "a file with one node name per line")
     .option("--concurrency <number>", "the number of clients. 2n means two for each node", "1n")
     .option("--time-limit <seconds>", "how long clients send requests", numberFrom(0.1, day, "s"), 10)
-    .option("--rate <number>", "requests per second of all clients together", numberFrom(0, 100_000, "/s"), 20)
+    .option("--rate <number>", "requests per second, across all clients", numberFrom(0, 100_000, "/s"), 20)
     .option(
       "--nemesis <faults>",
       `the faults to inject, separated by commas: ${nodeFaultKinds.join(", ")}, adapter:NAME. Or all, which runs 50 s of the faults that a correct majority-based system must survive`,
@@ -94,17 +94,17 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       numberFrom(0.01, day, "s"),
     )
     .option("--spare-majority", "with --nemesis: always leave a majority running and connected")
-    .option("--latency <ms>", "the mean travel time of messages between nodes", numberFrom(0, 100_000, "ms"), 0)
+    .option("--latency <ms>", "the mean network latency between nodes", numberFrom(0, 100_000, "ms"), 0)
     .option(
       "--latency-dist <name>",
-      `the distribution of travel times: ${latencyDistributions.join(", ")}`,
+      `the latency distribution: ${latencyDistributions.join(", ")}`,
       oneOf(latencyDistributions),
       "constant",
     )
     .option("--network", "give the nodes a network, to run real servers (needs --bench netns or a rack)")
     .option(
       "--memory-limit <MiB>",
-      "with --network: the memory that a node and its server may use (default: 512, or a third of a rack's board)",
+      "with --network: the memory that a node and its server may use (default: 512, or on a rack a third of the board's memory)",
       wholeNumber(16, 1_000_000, "MiB"),
     )
     .option(
@@ -112,7 +112,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       "with --network: how long a node may take to answer init (default: 30)",
       numberFrom(1, day, "s"),
     )
-    .option("--allow-lost-writes", "with --network: count the writes that are lost in the end, but accept them")
+    .option("--allow-lost-writes", "with --network: report lost writes without failing the test")
     .option(
       "--topology <name>",
       `for broadcast: the neighbours suggested to each node: ${topologyNames.join(", ")}`,
@@ -143,7 +143,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     )
     .option(
       "--promise <name>",
-      "for broadcast: also check the promise of link, best-effort, reliable, uniform, fifo, causal or total",
+      "for broadcast: an additional guarantee to check: link, best-effort, reliable, uniform, fifo, causal or total",
       oneOf(broadcastPromiseNames),
     )
     .addOption(
@@ -159,11 +159,11 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--runs <number>", "try this many seeds, and stop at the first failure", countOption, 1)
     .addOption(new Option("--test-count <number>", "the same as --runs").argParser(countOption).conflicts("runs"))
     .option("--real", "run a process in real time, even if it supports virtual time")
-    .option("--json", "print one JSON document and nothing else")
+    .option("--json", "print the result as JSON")
     .addOption(junitOption())
     .addHelpText(
       "after",
-      `\nWhat must hold:\n${workloadNames.map((name) => `  ${name.padEnd(17)}${workloadPromises[name]}`).join("\n")}`,
+      `\nWorkloads and their guarantees:\n${workloadNames.map((name) => `  ${name.padEnd(17)}${workloadPromises[name]}`).join("\n")}`,
     );
   addJepsenOptions(command);
   const flags = command.options.flatMap(({ short, long }) => [short ?? [], long ?? []].flat());

@@ -17,19 +17,23 @@ const amountOption = wholeNumber(1, 32_767);
 export function addTopicsCommand(program: Command, shell: Shell, exitWith: ExitWith): void {
   const command = program
     .command("topics")
-    .description("list, create, describe or delete the topics that Kafka's clients see; show a group's lag")
+    .description("list, create, describe or delete Kafka topics, or show consumer groups and their lag")
     .addArgument(new Argument("[action]", "what to do").choices(actionNames).default("list"))
-    .argument("[name]", "the topic; for lag, the group")
+    .argument("[name]", "the topic; for lag, the consumer group")
     .option(
       "--partitions <count>",
       "for create: the number of partitions (default: the bench's setting, or 1)",
       amountOption,
     )
-    .option("--replicas <count>", "for create: the copies of each partition (default: the bench's, or 3)", amountOption)
+    .option(
+      "--replicas <count>",
+      "for create: the replication factor (default: the bench's setting, or 3)",
+      amountOption,
+    )
     .option("--config <setting>", "for create: a Kafka topic setting as NAME=VALUE; may be repeated", repeatedOption)
     .option(
       "--address <address>",
-      "with --broker: a board's HOST:PORT for Kafka's clients; may be repeated",
+      "with --broker: a board's HOST:PORT for Kafka clients; may be repeated",
       addressOption,
     );
   addOptions(command)
@@ -50,5 +54,5 @@ const examples = `
 Examples:
   ${adrift} topics create orders --partitions 3 --replicas 3 --config retention.ms=3600000
   ${adrift} topics describe orders    each partition's leader, replicas and offsets; the settings
-  ${adrift} topics groups             the groups of consumers
+  ${adrift} topics groups             the consumer groups
   ${adrift} topics lag billing        how many records this group has yet to commit`;
