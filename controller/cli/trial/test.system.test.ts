@@ -289,7 +289,7 @@ describe("adrift test with processes", () => {
   test("a node without a process cannot be repeated alone, and the message says so", async () => {
     expect((await run("-w echo echo.mjs")).status).toBe(0);
     const { status, err } = await adrift(["replay", "latest", "--node", "n0"]);
-    expect(err).toContain("echo.mjs is a file with a function, so no node can be repeated alone.");
+    expect(err).toContain("echo.mjs exports a function, so no node can be repeated alone.");
     expect(status).toBe(64);
   });
 

@@ -75,7 +75,7 @@ export async function repeatNode(
   const { bin, words } = program.length > 0 ? { words: program } : { bin: options.bin, words: record.words };
   if (bin === undefined && isModule(words, folder)) {
     throw new UserError(
-      `${words[0]} is a file with a function, so no node can be repeated alone. "${adrift} replay ${commandText([trial.path])}" repeats the whole run.`,
+      `${words[0]} exports a function, so no node can be repeated alone. "${adrift} replay ${commandText([trial.path])}" repeats the whole run.`,
     );
   }
   const command = findCommand(bin, words, folder);
