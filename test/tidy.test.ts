@@ -106,7 +106,7 @@ describe("house rules", () => {
     expect(linesMatching(combining, /AbortSignal\.timeout\(/)).toEqual([]);
   });
 
-  test("source avoids calls that fail on laptops: see CONTRIBUTING.md", () => {
+  test("source avoids calls that fail on laptops: see docs/internals/testing.md", () => {
     const product = code.filter(({ path }) => /^(?:controller|device)\/(?!.*\.fixture\.)/.test(path) && !isTest(path));
     expect(linesMatching(product, /\bcpSync\(|performance\.timeOrigin/)).toEqual([]);
   });
