@@ -6,7 +6,7 @@ export CI=true
 
 # A name that `run_part` does not list is a group of system tests in test/groups.ts.
 gate=(static quick slow demo gate-computing gate-waiting gate-alone)
-rest=(alone clusters slow-boards guests waiting computing thorough recommended-node newest-node newest-preload campaign tester)
+rest=(alone clusters slow-boards guests windows waiting computing thorough recommended-node newest-node newest-preload campaign tester)
 
 # Tests whose result can depend on the version of Node: those of modules that use its processes, sockets and files, and the test
 # that each version runs a seed in the same way. Campaigns and labs run on the newest Node in the part `thorough`.
@@ -53,6 +53,11 @@ run_part() {
       check install_packages "${guest_packages[@]}"
       # In a container, /tmp is on an overlay, which the first boot refuses as a root file system.
       tests env TMPDIR=/var/tmp npm run test:system -- --project guests
+      ;;
+    windows)
+      check install_packages "${windows_packages[@]}"
+      check install_windows_node
+      tests npm run test:system -- --project windows
       ;;
     *) tests npm run test:system -- --project "$1" ;;
   esac

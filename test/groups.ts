@@ -112,6 +112,8 @@ const rest: readonly Group[] = [
   { name: "slow-boards", filesAtOnce: 1, files: system("test/speed/slow-boards") },
   // Each file boots four systems, and the first may have to build them.
   { name: "guests", filesAtOnce: 1, minutesMax: 15, files: system("test/guests/*") },
+  // It needs Wine and Node for Windows, which only its part installs.
+  { name: "windows", filesAtOnce: 1, minutesMax: 15, files: system("test/windows/*") },
   {
     name: "thorough",
     filesAtOnce: 2,
