@@ -31,7 +31,7 @@ beforeAll(() => {
   const tarball = pack(root, top);
   install(folder, tarball);
   install(join(top, "global"), "--global", "--prefix", globalPrefix, tarball);
-  install(join(top, "git"), `git+${pathToFileURL(commitCheckout())}`);
+  install(join(top, "git"), "--allow-git=root", `git+${pathToFileURL(commitCheckout())}`);
 });
 
 describe.each([
