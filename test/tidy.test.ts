@@ -120,6 +120,15 @@ describe("house rules", () => {
     expect(linesMatching(product, /npx adrift/)).toEqual([]);
   });
 
+  test("npx cannot fetch the unrelated package `adrift` as root, over SSH, or from a copied file: use --no-install", () => {
+    const texts = [...documents, ...code.filter(({ path }) => !isTest(path))];
+    expect(linesMatching(texts, /\b(?:sudo|ssh|parallel) (?:[^\s`]+(?<![.,]) )*(?:npx adrift|\$\{adrift\}) /)).toEqual(
+      [],
+    );
+    const copied = files.filter(({ path }) => /^(?:controller|docs|hardware)\/.*\.(?:yaml|py|sh)$/.test(path));
+    expect(linesMatching(copied, /npx adrift/)).toEqual([]);
+  });
+
   test("output passes a filter for control characters, and Adrift's own come from controller/base/terminal.ts", () => {
     const product = code.filter(({ path }) => /^(?:controller|device)\//.test(path) && !/\.fixture\./.test(path));
     const guarded = product.filter(({ path }) => !isTest(path) && !directWriters.includes(path));
