@@ -3,6 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { findBundle } from "../base/bundled.ts";
+import { readOnce } from "./read-once.ts";
 
 /** A file of the page, with its media type. */
 export type SiteFile = { readonly type: string; readonly content: string | Uint8Array };
@@ -34,14 +35,8 @@ const labsTypes = {
   "sources.json": "application/json; charset=utf-8",
 };
 
-let pageBundle: Promise<Site> | undefined;
-
 /** Reads the page's bundled files once, or again after a failure. An early call lets a checkout bundle beside other work. */
-export function readPageBundle(): Promise<Site> {
-  const read = () => readBundle("scripts/page.mjs", pageTypes);
-  pageBundle = pageBundle?.catch(read) ?? read();
-  return pageBundle;
-}
+export const readPageBundle: () => Promise<Site> = readOnce(() => readBundle("scripts/page.mjs", pageTypes));
 
 /** Reads the bundled files of the labs, the editor and the manual. */
 export function readLabsBundle(): Promise<Site> {

@@ -14,7 +14,8 @@ import {
 import { terminalRunFile } from "../course/terminal/terminal-run.ts";
 import { typeServiceFile } from "./editor/types/protocol.ts";
 import type { LiveFeed } from "./live/live-feed.ts";
-import type { LazySite, Site } from "./site.ts";
+import { readOnce } from "./read-once.ts";
+import type { LazySite } from "./site.ts";
 import { withTypeService } from "./type-service-file.ts";
 import type { WorkRoute } from "./work-route.ts";
 
@@ -64,18 +65,13 @@ export function servePage(
   live: LiveFeed | null = null,
   folder: string | null = null,
 ): Promise<LoopbackServer> {
-  let typeService: Promise<Site> | undefined;
-  const siteWith = (name: string): LazySite | Promise<Site> => {
-    if (name !== typeServiceFile) return site;
-    typeService ??= withTypeService(new Map());
-    return typeService;
-  };
+  const readTypeService = readOnce(() => withTypeService(new Map()));
   const respond = async (path: string, request: IncomingMessage): Promise<HttpResponse> => {
     const answer = live?.respond(path) ?? null;
     if (answer !== null) return { ...answer, headers: { ...headers, ...answer.headers } };
     const name = path === "/" ? "index.html" : path.slice(1);
     if (name === terminalRunFile && !isDirect(request)) return refused;
-    const source = await siteWith(name);
+    const source: LazySite = name === typeServiceFile ? await readTypeService() : site;
     const file = await source.get(name);
     if (file === undefined) return { status: 404, headers, content: "There is no such file. The page is at /.\n" };
     const ownPolicy = name === judgeName ? { "content-security-policy": judgePolicy } : {};

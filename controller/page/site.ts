@@ -17,6 +17,7 @@ import { readLabsBundle, readPageBundle, type Site, type SiteFile } from "./bund
 import type { OpenedRun } from "./film/opened.ts";
 import { toPlainJson } from "./json.ts";
 import { startFile } from "./links.ts";
+import { readOnce } from "./read-once.ts";
 import { sandboxBenches } from "./sandbox-benches.ts";
 import { readUnlisted } from "./stories/files.ts";
 
@@ -55,9 +56,8 @@ export async function readSite(opened: OpenedRun | null, beside: OpenedRun | nul
 /** Reads the page now, and its labs and its editor a moment later, or at the first request for them. */
 export async function readSiteLazily(opened: OpenedRun): Promise<LazySite> {
   const page = await readPage(opened);
-  let whole: Promise<Site> | undefined;
-  const readWhole = () => (whole ??= readSite(opened));
-  // A failure is reported to the request that needs the files.
+  const readWhole = readOnce(() => readSite(opened));
+  // After a failure, the request that needs the files tries again and reports the reason.
   setTimeout(() => readWhole().catch(() => undefined), headStartMs).unref();
   return { get: async (name) => page.get(name) ?? (await readWhole()).get(name) };
 }
