@@ -29,6 +29,12 @@ describe("a cluster in a folder", () => {
     expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [], onlyCopies: [] });
   });
 
+  test("given the root of a file system, then lost+found is not read as a board's folder", async () => {
+    mkdirSync(path("lost+found", "log"), { recursive: true });
+    writeFileSync(path("lost+found", "log", "fragment"), "");
+    expect(await initCluster(folder, three)).toEqual({ founders, newcomers: [], onlyCopies: [] });
+  });
+
   test.each(["pi-2", "pi-2/log"])("given that %s is removed, then that board joins again", async (removed) => {
     await initCluster(folder, three);
     rmSync(path(removed), { recursive: true });

@@ -206,6 +206,8 @@ type Logs = ReadonlyMap<NodeName, Exclude<FoundLog, "none">>;
 async function logsIn(folder: string): Promise<Logs> {
   const logs = new Map<NodeName, Exclude<FoundLog, "none">>();
   for (const entry of await readdir(folder, { withFileTypes: true })) {
+    // The folder may be a mount point, where only root can read this entry.
+    if (entry.name === "lost+found") continue;
     const log = entry.isDirectory() ? await findLog(join(folder, entry.name)) : "none";
     if (log !== "none") logs.set(entry.name, log);
   }
