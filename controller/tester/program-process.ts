@@ -25,6 +25,8 @@ export type ProgramCommand = {
   readonly preload?: string;
   /** Whether it accepts `skew` in each turn: by how many ms the board's wall clock is ahead of `at`. */
   readonly hasWallClock?: true;
+  /** The random name of the folder with its bundle, which appears in stack traces. */
+  readonly bundleFolder?: string;
 };
 
 /** What a process reports. */
@@ -71,7 +73,7 @@ export class ProgramProcess {
   /** False in replays of runs before format 8, whose fingerprints cover only the last lines. */
   readonly #keepsHeadline: boolean;
   #isOver = false;
-  readonly #dataDirectory: string | undefined;
+  readonly #command: ProgramCommand;
 
   /** Starts the program of the node `name`. */
   constructor(
@@ -83,7 +85,7 @@ export class ProgramProcess {
   ) {
     this.#name = name;
     this.#listener = listener;
-    this.#dataDirectory = command.environment["ADRIFT_DATA"];
+    this.#command = command;
     this.#keepsHeadline = !("ADRIFT_FORMER_TIME" in command.environment);
     this.#cleanup = cleanup;
     const { file, args, folder, environment, wrappers = 0 } = command;
@@ -173,8 +175,7 @@ export class ProgramProcess {
   #noteError(line: string): void {
     if (line.trim() === "") return;
     this.#listener.onErrorLine?.(line);
-    // These lines are part of the run's fingerprint, and the directory differs in each run.
-    const stable = this.#dataDirectory ? line.replaceAll(this.#dataDirectory, "$ADRIFT_DATA") : line;
+    const stable = withStablePaths(line, this.#command);
     this.#lastErrors = [...this.#lastErrors, stable.slice(0, lastErrorLengthMax)];
     if (this.#lastErrors.length <= lastErrorsMax) return;
     const dropped = this.#lastErrors.shift() ?? "";
@@ -197,6 +198,13 @@ export class ProgramProcess {
     failure.lastErrors = [...this.#headline, ...this.#lastErrors];
     this.#listener.onFailure(failure);
   }
+}
+
+/** The last lines of standard error are part of a run's fingerprint, but temporary folders differ in each run. */
+function withStablePaths(line: string, { environment, bundleFolder }: ProgramCommand): string {
+  const dataDirectory = environment["ADRIFT_DATA"];
+  const stable = dataDirectory ? line.replaceAll(dataDirectory, "$ADRIFT_DATA") : line;
+  return bundleFolder === undefined ? stable : stable.replaceAll(bundleFolder, "adrift-program");
 }
 
 /** Breaks lines of standard error that do not end, which readers would otherwise collect until memory is full. */

@@ -1,11 +1,13 @@
-/** Which files with a function may run in Adrift's own process. */
+/** Which files with a function may run in Adrift's own process, and how the others fail. */
 
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
+import { CleanupProcess } from "../../base/child/cleanup-process.ts";
+import { type ProgramCommand, ProgramProcess } from "../program-process.ts";
 import { tryProgram } from "../trial.fixture.ts";
-import { tryInProcess } from "./function-file.ts";
+import { tryInProcess, withCommand } from "./function-file.ts";
 
 const folder = useTemporaryFolder();
 let packages = 0;
@@ -60,4 +62,24 @@ test.each([
   "setInterval(() => { throw new Error(); }); export default () => {};",
 ])("the package %s needs processes", async (library) => {
   expect(await verdictWith("library()", library)).toBeNull();
+});
+
+test("an error during a start has the same stack trace in each bundle, so that a replay has the same fingerprint", async () => {
+  const file = { path: join(folder, "failing.mjs"), name: "failing.mjs", folder };
+  writeFileSync(file.path, 'export default async () => { throw new Error("no recovery"); };');
+  const cleanup = new CleanupProcess();
+  onTestFinished(() => cleanup.release());
+  const init = { src: "c0", dest: "n0", body: { type: "init", node_id: "n0", node_ids: ["n0"] } };
+  const lastErrorsOf = (command: ProgramCommand) =>
+    new Promise<readonly string[]>((resolve) => {
+      new ProgramProcess("n0", command, { follow: () => undefined }, cleanup, {
+        onLine: () => undefined,
+        onFailure: ({ lastErrors }) => resolve(lastErrors),
+      }).send(JSON.stringify(init));
+    });
+
+  const first = await withCommand(file, cleanup, lastErrorsOf);
+
+  expect(first).toContain("Error: no recovery");
+  expect(await withCommand(file, cleanup, lastErrorsOf)).toEqual(first);
 });

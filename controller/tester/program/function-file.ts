@@ -2,7 +2,7 @@
 
 import { mkdtempSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Plugin } from "esbuild";
 import type { Program } from "../../../device/node/index.ts";
@@ -62,6 +62,7 @@ export async function withCommand<Result>(
       folder,
       environment: process.env,
       hasWallClock: true,
+      bundleFolder: basename(temporary),
     });
   } finally {
     removePath(temporary);
