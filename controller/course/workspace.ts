@@ -251,7 +251,7 @@ function refresh(path: string, text: string): void {
 }
 
 /** Lets editors find the types that labs import, which are in this checkout or in the installed package. */
-function editorSettings(folder: string): string {
+export function editorSettings(folder: string): string {
   const ending = import.meta.url.endsWith(".ts") ? "ts" : "d.ts";
   const pathOf = (module: string) => {
     const path = relative(folder, fileURLToPath(new URL(`${module}.${ending}`, import.meta.url)));

@@ -4,10 +4,11 @@ import { appendFileSync, existsSync, lstatSync, mkdirSync, readdirSync } from "n
 import { dirname, join } from "node:path";
 import { z } from "zod";
 import { messageOf } from "../../../device/errors.ts";
-import { leaveToOwner } from "../../base/whole-file.ts";
+import { orElse } from "../../base/file-system.ts";
+import { leaveToOwner, replaceFile } from "../../base/whole-file.ts";
 import { labSchema } from "../lab.ts";
 import { readLabs } from "../lab-folders.ts";
-import { labsFolderName, Workspace } from "../workspace.ts";
+import { editorSettings, labsFolderName, Workspace } from "../workspace.ts";
 import { readText } from "./code-file.ts";
 import { type FolderWork, finished, isLab, type StepWork } from "./step-work.ts";
 import { reasons, type Version } from "./versions.ts";
@@ -46,6 +47,8 @@ export class LabsFolder {
 
   /** Reads all work, and begins no lab. One unreadable lab does not hide the others. */
   read(): FolderWork {
+    // A read-only folder must still open.
+    orElse(() => this.#upgradeEditorSettings(), undefined);
     const steps = Object.fromEntries(this.#finishedSteps().map((id) => [id, finished]));
     const problems: string[] = [];
     for (const id of this.#labs.keys()) {
@@ -86,6 +89,15 @@ export class LabsFolder {
     const { versionsFolder } = workspace.codeFile();
     this.#leaveToOwner([this.#path, workspace.path, versionsFolder]);
     return workIn(workspace);
+  }
+
+  /** Releases before 0.5.0 had the types of labs in another folder. */
+  #upgradeEditorSettings(): void {
+    const path = join(this.#path, "tsconfig.json");
+    this.#refuseLinks(path);
+    if (!readText(path)?.includes("/labs/types.")) return;
+    replaceFile(path, editorSettings(this.#path));
+    this.#leaveToOwner([this.#path]);
   }
 
   #finish(id: string): StepWork {
