@@ -72,6 +72,16 @@ test("of a dead and a running board, the dead one leaves first, and the plan nam
   expect(nextRemovalStep(state, plan)).toEqual({ kind: "leave", boards: ["a"] });
 });
 
+test("a board of an earlier release that returns during its removal must be updated first", () => {
+  const { topics } = metadataWith({ t: [1, 2, 3] });
+  const plan = planDeparture({ ...stateOf(topics, ["a"]), outdated: ["a"] }, ["a"]);
+  expect(plan.obstacle).toBeNull();
+  expect(nextRemovalStep({ ...stateOf(topics), outdated: ["a"] }, plan)).toEqual({
+    kind: "refuse",
+    obstacle: { kind: "outdated", boards: ["a"] },
+  });
+});
+
 test("a removal is refused if the only possible successor is down", () => {
   const { topics } = metadataWith({ t: [1, 2, 3, 4] });
   expect(planDeparture(stateOf(topics, ["e"]), ["a"]).obstacle).toMatchObject({ moves: [{ blockedBy: ["e"] }] });

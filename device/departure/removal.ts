@@ -106,7 +106,7 @@ function obstacleOf(
   if (stuck.length > 0) return { kind: "joiningButDown", boards: stuck };
   const partitions = canGo(state, boards.filter(isDown), rules).onlyCopies.filter((each) => !isAmong(losses, each));
   if (partitions.length > 0) return { kind: "unplannedLoss", partitions };
-  const outdated = state.outdated.filter((board) => !dead.includes(board));
+  const outdated = state.outdated.filter((board) => !dead.includes(board) || !isDown(board));
   if (moves.length > 0 && outdated.length > 0) return { kind: "outdated", boards: outdated };
   const blocked = moves.filter(({ blockedBy }) => blockedBy !== null);
   return blocked.length > 0 ? { kind: "blocked", moves: blocked } : null;
