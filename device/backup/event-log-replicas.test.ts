@@ -93,6 +93,15 @@ test("a new disk in a board that was in sync does not pass for an empty partitio
   expect(merge([empty])).toBe("0..");
 });
 
+test("a replica whose owner file cannot be read supplies its batches, but does not count as in sync", () => {
+  const replica = full().commit(100);
+  const read: typeof replica.disk.read = (file, done) =>
+    file === ownerFile ? done({ ok: false, error: { kind: "failed", message: "EIO" } }) : replica.disk.read(file, done);
+  const failing = { ...replica, disk: { ...replica.disk, read } };
+  expect(merge([failing])).toBe("1111122222 100..");
+  expect(merge([failing, full().flip(3)])).toBe("1111122222");
+});
+
 test("the batches that a start has removed behind damage are kept", () => {
   expect(merge([full().lose(1).restart().restart()])).toBe("1111----22 40..80 100..");
   expect(merge([full().flip(8).restart()])).toBe("11111222-2 80..90");

@@ -14,7 +14,7 @@ import { type Extent, surveyLog } from "../partitions/log/survey.ts";
 import { nameOf } from "../partitions/replication/replica.ts";
 import type { SegmentDisk } from "../storage/disk.ts";
 import { ownerFile, readOwner } from "../storage/owner-file.ts";
-import { DiskFailure, type Task } from "../storage/task.ts";
+import { attempt, DiskFailure, type Task } from "../storage/task.ts";
 import { type Backup, type Loss, partBytes } from "./backup.ts";
 import { type MergedPartition, type MergeRules, mergeReplicas, type ReplicaCopy } from "./event-log-merge.ts";
 import { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
@@ -58,7 +58,8 @@ function* surveyDisk(holder: Holder, partitions: readonly PlacedPartition[]): Ta
   const disk = withFounding(holder.disk, () => founding);
   const files = yield* listKnownFiles(disk);
   const checkpoint = yield* readCheckpoint(disk, files);
-  const [, diskId] = files.includes(ownerFile) ? yield* readOwner(disk) : [];
+  const owner = files.includes(ownerFile) ? yield* attempt(readOwner(disk)) : null;
+  const diskId = owner?.ok ? owner.value[1] : undefined;
   const filesByLog = groupBy(files, logOf);
   const copies: Copy[] = [];
   for (const { log, completeBoards } of partitions) {
