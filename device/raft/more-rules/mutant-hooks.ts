@@ -12,7 +12,7 @@ function leadsAfterRestart(_hasVotedForItself: boolean): boolean {
   return false;
 }
 
-/** The replies of a follower count for that majority even during its snapshot transfer, which may take long (§6.2). */
+/** The replies of a follower count for check-quorum even during its snapshot transfer, which may take long (§6.2). */
 function countsAsActive(_isGettingSnapshot: boolean): boolean {
   return true;
 }
