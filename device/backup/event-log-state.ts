@@ -6,6 +6,7 @@ import type { MachineHost } from "../machine/host.ts";
 import {
   type Board,
   boardTimeoutMsMax,
+  drainFormat,
   type Partition,
   replicationFactorOf,
   type Topic,
@@ -81,6 +82,11 @@ export function eventLogRenewals({ ends }: Backup, next: NewCluster, leap: numbe
     },
     groups: (item: JsonObject): Json => renewGroupItem(item, ends, leap),
   };
+}
+
+/** The format that `eventLogRenewals` adds, or 0. A topic with too few founders stores its replication factor. */
+export function formatOfRenewals({ machines }: Backup, founderCount: number): number {
+  return partitionsOf(machines).some(({ replicationFactor }) => replicationFactor > founderCount) ? drainFormat : 0;
 }
 
 /** The boards as after a power cut. One that registers with another disk than its new card's counts as empty. */

@@ -15,4 +15,4 @@ export { renew } from "./renew.ts";
 export { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
 export type { Refusal, RunningBoard, Survey } from "./survey.ts";
 export { chooseSurvivor, hasMajority } from "./survivors.ts";
-export { labelOf, writeCard } from "./write-card.ts";
+export { labelAfterRenewal, writeCard } from "./write-card.ts";

@@ -11,6 +11,7 @@ import { SnapshotWriter } from "../storage/snapshot-writer.ts";
 import { type Task, wait } from "../storage/task.ts";
 import { type Backup, type CardDisks, type NewCluster, partsOf } from "./backup.ts";
 import { writeReplicas } from "./event-log-records.ts";
+import { formatOfRenewals } from "./event-log-state.ts";
 
 /**
  * Replaces all files of a card with `state`, the result of `renew`. After an interruption the card opens as empty.
@@ -39,8 +40,13 @@ export function* writeCard({ log, records }: CardDisks, board: string, next: New
   yield* wait((done) => log.replace(bootFile, encodeBootRecord(owner, "formatted", label), done));
 }
 
+/** The format that this many founders must read to open what `renew` makes of a backup. */
+export function labelAfterRenewal(backup: Backup, founderCount: number): number {
+  return Math.max(labelOf(backup), formatOfRenewals(backup, founderCount));
+}
+
 /** The format that a board must read to open a card with this state. */
-export function labelOf({ machines }: Backup): number {
+function labelOf({ machines }: Backup): number {
   return Math.max(foundingFormat, contentLabels.ofSnapshot(machines.snapshot(1).next().value?.data ?? ""));
 }
 

@@ -6,7 +6,7 @@ import {
   checkNoSecondCluster,
   chooseCluster,
   type InspectedCard,
-  labelOf,
+  labelAfterRenewal,
   type NewCluster,
   needsConfirmation,
   renew,
@@ -85,9 +85,10 @@ export async function foundCluster(call: Call, plan: Plan): Promise<void> {
 
 /** Fails unless all boards can read the data. Returns whether they can also store a lineage, and warns if not. */
 async function checkReleases({ shell, site }: Call, backup: Backup): Promise<boolean> {
+  const label = labelAfterRenewal(backup, site.founders.length);
   const older: string[] = [];
   for (const folder of site.founders) {
-    const format = (await folder.requireFormat?.(labelOf(backup))) ?? lineageFormat;
+    const format = (await folder.requireFormat?.(label)) ?? lineageFormat;
     if (format < lineageFormat) older.push(folder.board);
   }
   if (older.length === 0) return true;
