@@ -1,6 +1,6 @@
 /** Reads the user's answer to a question. */
 
-import { type Shell, UserError } from "../base/shell.ts";
+import { type Shell, UserError } from "./shell.ts";
 
 /** Input without a line break may have no end. */
 const charactersMax = 4_096;

@@ -1,7 +1,7 @@
 /** Waits for Ctrl-C. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import type { Interruption } from "../base/shell.ts";
+import type { Interruption } from "./shell.ts";
 
 const pollEveryMs = 50;
 

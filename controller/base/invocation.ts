@@ -6,7 +6,7 @@ const environment: Readonly<Record<string, string | undefined>> | undefined = Re
 /** The command as the user called it, such as `adrift`, `npx adrift` or `node bin/adrift.mjs`. */
 export const adrift = environment === undefined ? "adrift" : (environment["ADRIFT_INVOCATION"] ?? "npx adrift");
 
-/** Adapts the commands in a fixed text: one of a lab, or a stored command line. */
+/** Adapts the commands in a fixed text, such as a stored command line. */
 export function asCalled(text: string): string {
   return text.replaceAll(/^adrift\b|\bnpx adrift\b/g, () => adrift);
 }

@@ -2,8 +2,8 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { temporaryFolder } from "../../test/folders.fixture.ts";
-import { UserError } from "../base/shell.ts";
 import { chooseBench } from "./named-files.ts";
+import { UserError } from "./shell.ts";
 
 describe("what --bench names", () => {
   test.each([

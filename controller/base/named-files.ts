@@ -6,7 +6,7 @@ import { FileTooLargeError, readTextFile } from "../../device/board/text-file.ts
 import { errorCode, messageOf } from "../../device/errors.ts";
 import { characterAdvice, findWord } from "../../device/spelling/words.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
-import { type BenchKind, realKinds } from "../base/bench.ts";
+import { type BenchKind, realKinds } from "./bench.ts";
 import {
   defaultBench,
   readyBench,
@@ -15,9 +15,9 @@ import {
   readyExperimentNames,
   simulatedExperimentNames,
   type TextFile,
-} from "../base/ready.ts";
-import { UserError } from "../base/shell.ts";
-import { capitalized } from "../base/words.ts";
+} from "./ready.ts";
+import { UserError } from "./shell.ts";
+import { capitalized } from "./words.ts";
 
 /** The value of `--bench`: the kind of bench, and the bench if one is named. */
 export type BenchChoice = { readonly kind: BenchKind; readonly bench: string | null };

@@ -1,6 +1,6 @@
 /** Terminal colours. */
 
-import { terminal } from "../base/terminal.ts";
+import { terminal } from "./terminal.ts";
 
 /** The supported styles. */
 export type Colour = "bold" | "dim" | "red" | "green" | "yellow" | "blue" | "magenta" | "cyan";

@@ -8,8 +8,8 @@ import { allMutants, mutantNamed } from "../../sim/mutants.ts";
 import { type Shell, UserError } from "../base/shell.ts";
 import { hasWrongAnswer } from "../experiment/services/check-history.ts";
 import { services } from "../experiment/services/services.ts";
-import type { Prepared } from "../runs/prepare.ts";
-import { simulateWithProgress } from "../runs/simulated.ts";
+import type { Prepared } from "./prepare.ts";
+import { simulateWithProgress } from "./simulated.ts";
 
 /** @throws {UserError} for an unknown name, with suggestions; `others` are further values that the option accepts. */
 export function findMutant(name: string, others: readonly string[] = []): Mutant {

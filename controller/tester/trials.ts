@@ -8,19 +8,18 @@ import type { Program } from "../../device/node/index.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
-import { judgeTrial, type TrialDemands } from "../tester/analysis/trial.ts";
-import { measureTrial } from "../tester/analysis/trial-costs.ts";
-import type { Watcher } from "../tester/drive.ts";
-import { findWhetherItKeepsTurns } from "../tester/probe.ts";
-import type { ProgramCommand } from "../tester/program-process.ts";
-import type { ReportedTrial } from "../tester/report/trial-figures.ts";
-import { type NodeProgram, runTrial, type TrialJournal, type TrialTools } from "../tester/run-trial.ts";
-import { NodeFailure, OutsideWorld, predates, type TrialSettings } from "../tester/trial-types.ts";
-import type { TrialResult } from "../tester/workload/trial-result.ts";
+import { judgeTrial, type TrialDemands } from "./analysis/trial.ts";
+import { measureTrial } from "./analysis/trial-costs.ts";
+import type { Watcher } from "./drive.ts";
+import { findWhetherItKeepsTurns } from "./probe.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./program/function-file.ts";
 import { loadProgram } from "./program/load-program.ts";
-import { logsIn } from "./run-trial.ts";
+import type { ProgramCommand } from "./program-process.ts";
+import type { ReportedTrial } from "./report/trial-figures.ts";
+import { logsIn, type NodeProgram, runTrial, type TrialJournal, type TrialTools } from "./run-trial.ts";
 import { runStage, type StagePlan } from "./stages/stage-runs.ts";
+import { NodeFailure, OutsideWorld, predates, type TrialSettings } from "./trial-types.ts";
+import type { TrialResult } from "./workload/trial-result.ts";
 
 /** What to run. */
 export type TrialPlan = {

@@ -7,8 +7,8 @@ import { Fields, parseObject } from "../../../device/transport/fields.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
 import { createFile } from "../../base/whole-file.ts";
-import { askBench, NoBenchError } from "../../bench/local/control-client.ts";
-import type { ControlReply, ControlRequest } from "../../bench/local/control-protocol.ts";
+import { askBench, NoBenchError } from "./control-client.ts";
+import type { ControlReply, ControlRequest } from "./control-protocol.ts";
 
 /** The running process, its brokers and its control socket. */
 export type UpFile = {

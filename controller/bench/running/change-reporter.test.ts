@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { leaderOf } from "../../bench/cluster/agreement.ts";
-import type { BoardRow } from "../../bench/cluster/board-table.ts";
+import { leaderOf } from "../cluster/agreement.ts";
+import type { BoardRow } from "../cluster/board-table.ts";
 import { ChangeReporter } from "./change-reporter.ts";
 
 function line(board: string, role: "leader" | "follower", term: number, presence: BoardRow["presence"] = "online") {

@@ -3,7 +3,7 @@
  */
 
 import { seconds } from "../../base/words.ts";
-import type { BoardRow, BoardTable } from "../../bench/cluster/board-table.ts";
+import type { BoardRow, BoardTable } from "../cluster/board-table.ts";
 
 /** A link that went up or down: where it was observed, and whether a program had cut it. */
 export type LinkChange = {

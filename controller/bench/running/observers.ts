@@ -8,14 +8,14 @@ import { messageOf } from "../../../device/errors.ts";
 import type { ConnectedClient } from "../../../device/mqtt/client.ts";
 import type { FlightRecord } from "../../../device/transport/envelope.ts";
 import type { Bench } from "../../../hardware/bench.ts";
-import type { RunningCluster } from "../../bench/cluster/access.ts";
-import { fetchFlight } from "../../bench/cluster/questions.ts";
-import { readSerialConsole } from "../../bench/cluster/serial-console.ts";
-import type { OpenCutter } from "../../bench/cutters/cutter.ts";
-import { callDevice, deviceMsMax } from "../../bench/cutters/deadline.ts";
-import { watchLinks } from "../../bench/cutters/link-watch.ts";
-import { unattended } from "../../bench/cutters/person.ts";
 import { readHappening } from "../../experiment/analysis/flight-events.ts";
+import type { RunningCluster } from "../cluster/access.ts";
+import { fetchFlight } from "../cluster/questions.ts";
+import { readSerialConsole } from "../cluster/serial-console.ts";
+import type { OpenCutter } from "../cutters/cutter.ts";
+import { callDevice, deviceMsMax } from "../cutters/deadline.ts";
+import { watchLinks } from "../cutters/link-watch.ts";
+import { unattended } from "../cutters/person.ts";
 import type { ChangeReporter } from "./change-reporter.ts";
 
 /** What the observers need. */
@@ -70,8 +70,8 @@ async function openSwitches(
 ): Promise<readonly OpenCutter[]> {
   const switches = bench.cutters.filter((cutter) => cutter.driver === "switch");
   if (switches.length === 0) return [];
-  const { openCutter } = await import("../../bench/cutters/open-cutter.ts");
-  const { rackHosts } = await import("../../bench/cutters/hosts/command-host.ts");
+  const { openCutter } = await import("../cutters/open-cutter.ts");
+  const { rackHosts } = await import("../cutters/hosts/command-host.ts");
   const context = { bench, folder, hostOf: rackHosts(bench, folder).hostOf, ...unattended };
   const opened = switches.map(async (cutter) => {
     try {

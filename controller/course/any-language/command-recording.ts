@@ -4,11 +4,11 @@ import type { Json } from "../../../device/json.ts";
 import { parseExact } from "../../../device/node/exact-json.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
-import type { LabFailure } from "../../course/grade.ts";
-import { raftLooks } from "../../course/labs/19-your-own-raft/raft-rules.ts";
-import type { Draft } from "../../course/trace/recording.ts";
-import type { Trace, TracedMachine, TracedTurn } from "../../course/trace/trace.ts";
-import { WorldRecording } from "../../course/trace/world-recording.ts";
+import type { LabFailure } from "../grade.ts";
+import { raftLooks } from "../labs/19-your-own-raft/raft-rules.ts";
+import type { Draft } from "../trace/recording.ts";
+import type { Trace, TracedMachine, TracedTurn } from "../trace/trace.ts";
+import { WorldRecording } from "../trace/world-recording.ts";
 import { printsOf } from "./command-diagnosis.ts";
 import type { CommandHistory } from "./command-steps.ts";
 

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
-import { findLab } from "../../course/lab-folders.ts";
-import { readProgram } from "../../course/lab-programs.ts";
-import { Workspace } from "../../course/workspace.ts";
+import { findLab } from "../lab-folders.ts";
+import { readProgram } from "../lab-programs.ts";
+import { Workspace } from "../workspace.ts";
 
 const { folder, adrift, remove } = createTestShell();
 const lab = findLab("19");

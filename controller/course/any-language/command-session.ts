@@ -2,21 +2,6 @@
 
 import { z } from "zod";
 import { type Shell, UserError } from "../../base/shell.ts";
-import type { LabFailure } from "../../course/grade.ts";
-import { type Hint, hintsFor } from "../../course/hint.ts";
-import type { Lab } from "../../course/lab.ts";
-import { stageOf, stageOutcome } from "../../course/labs/19-your-own-raft/checks.ts";
-import { violationIn } from "../../course/labs/19-your-own-raft/raft-rules.ts";
-import type { CheckName } from "../../course/labs/checks.ts";
-import {
-  type Follower,
-  failureIn,
-  gradeStages,
-  progressAfter,
-  type Result,
-  type Session,
-} from "../../course/session.ts";
-import type { Workspace } from "../../course/workspace.ts";
 import { findCommand } from "../../tester/program/find-program.ts";
 import type { ProgramCommand } from "../../tester/program-process.ts";
 import type { ReportedTrial } from "../../tester/report/trial-figures.ts";
@@ -25,8 +10,16 @@ import type { StagePlan } from "../../tester/stages/stage-runs.ts";
 import { Transcript } from "../../tester/transcript.ts";
 import { runTrials } from "../../tester/trials.ts";
 import { stageNames } from "../../tester/workload/stages/names.ts";
+import type { LabFailure } from "../grade.ts";
+import { type Hint, hintsFor } from "../hint.ts";
+import type { Lab } from "../lab.ts";
+import { stageOf, stageOutcome } from "../labs/19-your-own-raft/checks.ts";
+import { violationIn } from "../labs/19-your-own-raft/raft-rules.ts";
+import type { CheckName } from "../labs/checks.ts";
 import type { Mistake } from "../script/learner.ts";
+import { type Follower, failureIn, gradeStages, progressAfter, type Result, type Session } from "../session.ts";
 import type { RecordedRun } from "../terminal/terminal-run.ts";
+import type { Workspace } from "../workspace.ts";
 import { diagnoseRun, diagnoseStart, type LabPaths } from "./command-diagnosis.ts";
 import { CommandRecording, traceOfStart } from "./command-recording.ts";
 import { historyOf } from "./command-steps.ts";

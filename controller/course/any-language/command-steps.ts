@@ -4,10 +4,10 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/index.ts";
 import { isReport, MalformedReport, ReportReader } from "../../../device/node/raft-reports.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
-import type { NodeStep } from "../../course/diagnosis/journal.ts";
-import { receivingText } from "../../course/diagnosis/message-text.ts";
 import type { Transcript } from "../../tester/transcript.ts";
 import type { TrialResult } from "../../tester/workload/trial-result.ts";
+import type { NodeStep } from "../diagnosis/journal.ts";
+import { receivingText } from "../diagnosis/message-text.ts";
 
 /** A step with its lines on standard error. In real time, it lasts until the node's next message, and includes its timers. */
 export type CommandStep = NodeStep & { readonly printed: string[] };

@@ -5,13 +5,13 @@ import { sourceEntry } from "../../base/child/child.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { memoryKibIn } from "../../base/child/memory.ts";
 import { entriesIn, orElse, removePath } from "../../base/file-system.ts";
-import type { Trials } from "../../course/grade.ts";
-import { limits, type View } from "../../course/judge/confinement.ts";
-import type { Lab } from "../../course/lab.ts";
-import type { Result } from "../../course/session.ts";
 import { ProgramProcess } from "../../tester/program-process.ts";
 import { checkEveryMs } from "../../tester/time-limit.ts";
 import { NodeFailure } from "../../tester/trial-types.ts";
+import type { Trials } from "../grade.ts";
+import { limits, type View } from "../judge/confinement.ts";
+import type { Lab } from "../lab.ts";
+import type { Result } from "../session.ts";
 import { fullDisk, isDiskFull, type NotGraded, notGradedAfter } from "./machine-faults.ts";
 
 /** The most larger random cases, per lab and learner. */

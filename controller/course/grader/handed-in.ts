@@ -4,10 +4,10 @@ import { existsSync, lstatSync, mkdtempSync, readdirSync, statSync } from "node:
 import { basename, join, sep } from "node:path";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import { messageOf } from "../../../device/errors.ts";
-import type { Lab } from "../../course/lab.ts";
-import { readProgram } from "../../course/lab-programs.ts";
-import { parseSavedWork, type SavedWork, savedWorkBytesMax, savedWorkMark } from "../../course/syllabus/saved-work.ts";
-import { labsFolderName } from "../../course/workspace.ts";
+import type { Lab } from "../lab.ts";
+import { readProgram } from "../lab-programs.ts";
+import { parseSavedWork, type SavedWork, savedWorkBytesMax, savedWorkMark } from "../syllabus/saved-work.ts";
+import { labsFolderName } from "../workspace.ts";
 import { archiveLimits, ignored, type Unpacking, unpack } from "./archive.ts";
 import { type Owner, parseExportName } from "./platforms.ts";
 

@@ -1,7 +1,7 @@
 /** Decides which files belong to which learner. `docs/guide/grading.md` describes the layouts for teachers. */
 
 import { basename, dirname, join } from "node:path";
-import { labsFolderName } from "../../course/workspace.ts";
+import { labsFolderName } from "../workspace.ts";
 import type { Item } from "./handed-in.ts";
 
 /** An item of one learner. Shares with the same `key` make one row. A `note` is for the teacher. */

@@ -10,8 +10,8 @@ import { afterAll, describe, expect, test } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { commandText } from "../../base/command-text.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
-import { findLab } from "../../course/lab-folders.ts";
-import { readProgram } from "../../course/lab-programs.ts";
+import { findLab } from "../lab-folders.ts";
+import { readProgram } from "../lab-programs.ts";
 import type { Graded } from "./grades.ts";
 
 const { folder, remove } = createTestShell();

@@ -6,9 +6,9 @@ import { basename, isAbsolute, join, resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { orElse, readBytes } from "../../base/file-system.ts";
-import { inside } from "../../course/judge/confinement.ts";
-import { readText } from "../../course/work/code-file.ts";
 import type { ProgramFailure } from "../../tester/workload/trial-result.ts";
+import { inside } from "../judge/confinement.ts";
+import { readText } from "../work/code-file.ts";
 
 /** A lab without a verdict. `cause` states what went wrong, and what to do before grading again. */
 export type NotGraded = { readonly cause: string };

@@ -5,9 +5,9 @@ import { dirname, join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
-import { whyUnconfined } from "../../course/judge/confinement.ts";
-import { findLab } from "../../course/lab-folders.ts";
-import { readProgram } from "../../course/lab-programs.ts";
+import { whyUnconfined } from "../judge/confinement.ts";
+import { findLab } from "../lab-folders.ts";
+import { readProgram } from "../lab-programs.ts";
 import type { Verdict } from "./verdicts.ts";
 
 const { folder, adrift, remove } = createTestShell();

@@ -5,8 +5,8 @@
 
 import type { Replication } from "../../../hardware/model.ts";
 import { mutantsFor } from "../../../sim/mutants.ts";
-import type { WorkerPool } from "../../experiment/fuzz/pool.ts";
-import { replicationOfMutant } from "../../experiment/fuzz/seed.ts";
+import type { WorkerPool } from "./pool.ts";
+import { replicationOfMutant } from "./seed.ts";
 
 /** The mutants that the seeds of a campaign catch. */
 export type Strength = {

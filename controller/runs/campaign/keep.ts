@@ -15,11 +15,11 @@ import { isHostileSeed } from "../../experiment/fuzz/seed.ts";
 import { runSeed, settingsOfSeed } from "../../experiment/fuzz/seed-run.ts";
 import type { RunSource } from "../../experiment/run-result.ts";
 import { services } from "../../experiment/services/services.ts";
-import { writtenExperiment } from "../../runs/drawn-run.ts";
-import { keepRun, openRunFolder } from "../../runs/keep.ts";
-import { keepSchedule } from "../../runs/keep-schedule.ts";
-import { addPageToReport } from "../../runs/report-page.ts";
-import { withBrokenRule } from "../../runs/simulated.ts";
+import { writtenExperiment } from "../drawn-run.ts";
+import { keepRun, openRunFolder } from "../keep.ts";
+import { keepSchedule } from "../keep-schedule.ts";
+import { addPageToReport } from "../report-page.ts";
+import { withBrokenRule } from "../simulated.ts";
 
 /** Repeats the run of a seed and stores it. Returns the folder, or `null` if it cannot be stored. */
 export async function keepSeed(

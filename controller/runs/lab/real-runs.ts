@@ -4,9 +4,9 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { orElse } from "../../base/file-system.ts";
 import type { RealRun } from "../../course/labs/20-the-real-thing/real-servers.ts";
-import { runFiles } from "../../runs/run-folder.ts";
-import { trialVerdictSchema } from "../../runs/schemas.ts";
-import { readJson, readRecord } from "../../runs/stored-run.ts";
+import { runFiles } from "../run-folder.ts";
+import { trialVerdictSchema } from "../schemas.ts";
+import { readJson, readRecord } from "../stored-run.ts";
 
 /** The finished runs of the lab's adapters, the oldest first. @param folder The folder that contains `runs/`. */
 export function findRealRuns(folder: string): readonly RealRun[] {

@@ -6,7 +6,7 @@ import { grade } from "../../course/grade.ts";
 import { findLab } from "../../course/lab-folders.ts";
 import { allChecks } from "../../course/labs/checks.ts";
 import { Workspace } from "../../course/workspace.ts";
-import { storeStandInRun } from "../../runs/stand-in-run.fixture.ts";
+import { storeStandInRun } from "../stand-in-run.fixture.ts";
 import { findRealRuns } from "./real-runs.ts";
 import { createRunWatch } from "./second-run.ts";
 

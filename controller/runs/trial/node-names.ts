@@ -5,7 +5,7 @@ import { controllerNode } from "../../../hardware/model.ts";
 import { meshOf } from "../../../sim/nodes/nodes.ts";
 import { readText } from "../../base/named-files.ts";
 import { UserError } from "../../base/shell.ts";
-import type { TestOptions } from "../../runs/trial/test-options.ts";
+import type { TestOptions } from "./test-options.ts";
 import { nodeCountMax } from "./test-options.ts";
 
 /** A name is also that of a log file. */

@@ -12,7 +12,6 @@ import { faultKinds, meansOnBoards, whyImpossible } from "../../experiment/fault
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
 import { cablesToPull } from "../../experiment/feasibility/rehearse.ts";
 import type { Fault, Target } from "../../experiment/model.ts";
-import { requirePerson } from "../../runs/real-time.ts";
 import { packModule } from "../../tester/boards/bundles.ts";
 import { directBench, networkProblem } from "../../tester/boards/network.ts";
 import type { Shipment } from "../../tester/boards/protocol.ts";
@@ -23,6 +22,7 @@ import { checkedWords, isModule } from "../../tester/program/find-program.ts";
 import { tryInProcess } from "../../tester/program/function-file.ts";
 import type { ProgramOnBoards, TrialPlan } from "../../tester/trials.ts";
 import type { NodeFaultKind } from "../../tester/workload/trial-result.ts";
+import { requirePerson } from "../real-time.ts";
 import { type BoardBench, onBoards } from "./board-trials.ts";
 
 /** The program, as `--bin` and the arguments give it, and the folder in which it is looked up. */

@@ -4,10 +4,10 @@ import type { Bench } from "../../../hardware/model.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
-import type { TestOptions } from "../../runs/trial/test-options.ts";
 import { meshBench } from "../../tester/node-bench.ts";
 import type { StagePlan } from "../../tester/stages/stage-runs.ts";
 import type { TrialResult } from "../../tester/workload/trial-result.ts";
+import type { TestOptions } from "./test-options.ts";
 
 /** `undefined` without `--stage`. @throws {UserError} for options that do not fit together */
 export function stagePlanOf(options: TestOptions, { boards }: Bench): StagePlan | undefined {

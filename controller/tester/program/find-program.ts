@@ -9,7 +9,7 @@ import { commandText } from "../../base/command-text.ts";
 import { codeBytesMax, readBytes } from "../../base/file-system.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
-import type { ProgramCommand } from "../../tester/program-process.ts";
+import type { ProgramCommand } from "../program-process.ts";
 import { findPython, sitecustomize, withPythonSettings } from "./python.ts";
 
 /** The interpreter command for each file extension. */
