@@ -6,12 +6,17 @@ export const search: DefaultTheme.LocalSearchOptions = {
   detailedView: true,
   miniSearch: {
     searchOptions: {
-      combineWith: "AND",
+      // A section may lack some of the words, but then ranks far lower. Only `filter` sees a whole result before the sort.
+      combineWith: "OR",
+      filter: (result) => {
+        result.score *= result.queryTerms.length ** 3;
+        return true;
+      },
       // A short word with one wrong letter is usually another word.
       fuzzy: (word) => (word.length > 5 ? 0.15 : false),
       // Words match as prefixes, so "linearizability" without its ending finds "linearizable".
       processTerm: (word) =>
-        /^(what|is|are|an?|the|how|do|does|i)$/i.test(word)
+        /^(what|is|are|an?|the|how|do|does|i|my|to|of|in|on|for|with|and)$/i.test(word)
           ? null
           : word.toLowerCase().replace(/(?<=\w{4})([sz]?(ability|able)|(?<![isuo])s)$/, ""),
       boostDocument: (address: string, word, section) => {

@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Browser, BrowserContextOptions } from "playwright-core";
+import type { Browser, BrowserContextOptions, Page } from "playwright-core";
 import { afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { addressOf, documentsIn, read, root } from "../site/documents.ts";
 import { apiFolder, entryPoints } from "../site/entry-points.ts";
@@ -37,6 +37,22 @@ const firstResults = {
   log: "glossary.html#log",
   G1c: "reference/transactions.html",
 };
+const sectionsByTask = {
+  "quorum split brain": "glossary.html#split-brain",
+  "connect redis client local cluster": "guide/cache.html#a-redis-compatible-cache",
+  breakpoint: "labs/#debugging",
+  "restore overwritten lab code": "labs/#earlier-versions",
+  "grade moodle zip": "guide/grading.html#layouts",
+  "replace dead sd card": "guide/operating.html#replace-a-card",
+  "firewall ports": "guide/security.html#ports-and-firewalls",
+  "upgrade pis": "guide/operating.html#upgrade-and-roll-back",
+  "check jepsen history": "reference/histories.html#jepsen-histories",
+  "python partition ci junit": "guide/own-node.html#run-it-in-ci",
+  "recover lost quorum": "guide/operating.html#recover-from-a-lost-majority",
+  "add node to cluster": "guide/operating.html#add-boards",
+  // No section has the last word.
+  "grade moodle zip tonight": "guide/grading.html#layouts",
+};
 const pagesByFile = new Map<string, string>();
 let home = "";
 
@@ -58,6 +74,16 @@ function isDead(address: string): boolean {
   const html = pagesByFile.get(file) ?? readFileSync(file, "utf8");
   pagesByFile.set(file, html);
   return !html.includes(` id="${decodeURIComponent(hash.slice(1))}"`);
+}
+
+/** Types a query into the open search box, and returns the addresses of the results. */
+async function searchFor(page: Page, query: string): Promise<string[]> {
+  const results = page.getByRole("option");
+  await page.getByRole("searchbox").clear();
+  await results.first().waitFor({ state: "detached" });
+  await page.getByRole("searchbox").fill(query);
+  await results.first().waitFor();
+  return results.evaluateAll((links) => links.map(({ href }) => href));
 }
 
 test("every link and picture of every page has its target", () => {
@@ -142,12 +168,16 @@ describe.skipIf(lacksBrowser)("in a browser", () => {
   test("a search puts the glossary and the guides first, and still finds the reference", async () => {
     const page = await open("docs/");
     await button(page, "Search").click();
-    const results = page.getByRole("option");
     for (const [query, address] of Object.entries(firstResults)) {
-      await page.getByRole("searchbox").clear();
-      await results.first().waitFor({ state: "detached" });
-      await page.getByRole("searchbox").fill(query);
-      expect(await results.first().getAttribute("href"), query).toContain(`${base}docs/${address}`);
+      expect.soft((await searchFor(page, query))[0], query).toContain(`${home}docs/${address}`);
+    }
+  });
+
+  test("a search for a task has its instructions among the first five results", async () => {
+    const page = await open("docs/");
+    await button(page, "Search").click();
+    for (const [query, address] of Object.entries(sectionsByTask)) {
+      expect.soft((await searchFor(page, query)).slice(0, 5), query).toContain(`${home}docs/${address}`);
     }
   });
 
