@@ -135,7 +135,7 @@ export const realTimeCommands: ReadonlySet<string> = new Set([
 ]);
 
 /** Commands that run until Ctrl-C. Their own system tests run them. */
-export const endlessCommands: ReadonlySet<string> = new Set(["npx adrift fuzz --watch"]);
+export const endlessCommands: ReadonlySet<string> = new Set(["npx adrift fuzz --watch", "npx adrift lab 19 --open"]);
 
 /** Commands that need hardware. Other tests run them with stand-ins. */
 export const hardwareCommands: ReadonlySet<string> = new Set([

@@ -27,7 +27,7 @@ async function packagesOf(module: string): Promise<readonly string[]> {
 test.each([
   ["command-line.ts", ["commander"]],
   ["check.ts", []],
-  ["checker-process.ts", []],
+  ["../runs/checker/checker-process.ts", []],
   ["client/operate.ts", ["mqtt", "mqtt-packet"]],
   ["local/faults.ts", []],
 ])("%s loads only the packages that it always needs", async (module, packages) => {

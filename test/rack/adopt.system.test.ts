@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { lacks } from "../parts.fixture.ts";
 import { boardNames, Classroom, classroomParts } from "./classroom.fixture.ts";
+import { checkout } from "./machine.fixture.ts";
 
 const password = " it's $ecret\\n ü";
 const logins = "kitchen ada-2@192.168.7.12 ada-2@192.168.7.13";
@@ -18,7 +19,8 @@ Host *
   StrictHostKeyChecking accept-new`;
 const ownersSettings = `hostname; id ada-2; ip -4 -brief address; sshd -T -C user=ada-2; sudo -l -U ada-2
   cat /etc/hosts /etc/fstab /etc/ssh/ssh_host_*.pub /home/ada-2/.ssh/authorized_keys`;
-const traces = "find /etc /opt /usr/local/lib /usr/lib/sysusers.d /var/lib /tmp -maxdepth 3 -name '*adrift*' -prune";
+/** The boards see the checkout, which may be in one of these folders. */
+const traces = `find /etc /opt /usr/local/lib /usr/lib/sysusers.d /var/lib /tmp -maxdepth 3 -samefile '${checkout}' -prune -o -name '*adrift*' -prune`;
 
 // The tests are the steps of one visit, in their order.
 describe.skipIf(lacks(...classroomParts))("given three running Pis with their owner's settings", () => {
@@ -59,7 +61,7 @@ describe.skipIf(lacks(...classroomParts))("given three running Pis with their ow
         until ss -Hltn | grep -q .; do sleep 0.1; done`);
     }
     room.board("pi-2").sh("ip link add wlan0 up type veth peer radio; ip link set radio up");
-    before = onAll(`${ownersSettings}\n${traces}`);
+    before = onAll(`${ownersSettings}\n${traces} -print`);
   });
   afterAll(() => room?.close());
 
@@ -71,7 +73,7 @@ describe.skipIf(lacks(...classroomParts))("given three running Pis with their ow
     [`${adopt.replace("7.13", "7.11")} ${unattended}`, 1, "Connection refused"],
   ])("%s changes nothing", async (line, status, message) => {
     expect(await type(line, status)).toContain(message);
-    expect(onAll(`${ownersSettings}\n${traces}`)).toEqual(before);
+    expect(onAll(`${ownersSettings}\n${traces} -print`)).toEqual(before);
     expect(room.laptop.sh("ls -A /home/teacher/my-rack")).toBe("");
   });
 
@@ -108,7 +110,7 @@ describe.skipIf(lacks(...classroomParts))("given three running Pis with their ow
     await type(`npx adrift adopt --remove ${logins} ${unattended}`);
     await type(`npx adrift adopt --remove ${logins} ${unattended}`);
     expect(await type("npx adrift doctor --bench bench.yaml", 1)).toMatch(/adopt\s+USER@192\.168\.7\.12/);
-    const left = room.board("pi-1").sh(`${traces} -newer /etc/os-release | sort; ! id adrift-admin 2>/dev/null`);
+    const left = room.board("pi-1").sh(`${traces} -newer /etc/os-release -print | sort; ! id adrift-admin 2>/dev/null`);
     expect(left).toBe("/var/lib/adrift\n/var/lib/adrift-authority.pem\n");
     expect(onAll(ownersSettings)).toEqual(before);
   });
