@@ -5,7 +5,7 @@ import { shuffled } from "../../device/random.ts";
 import { bootFile } from "../../device/storage/boot-record.ts";
 import { clusterStateOf } from "./cluster-state.ts";
 import { metadataOf } from "./event-log-boards.ts";
-import { drawVictim, electUncleanly, hasWeakTopic, pairOf } from "./event-log-topics.ts";
+import { drawVictim, electUncleanly, handoversTo, hasWeakTopic, pairOf } from "./event-log-topics.ts";
 import type { Owner } from "./owner.ts";
 import { type RackCard, second } from "./rack.ts";
 
@@ -30,7 +30,7 @@ export function harmDisk(owner: Owner, card: RackCard): void {
 function replaceCard(owner: Owner, former: RackCard): void {
   const { rack, random, members } = owner;
   const { name } = former.board;
-  const losses = lossesWith(owner, name);
+  const losses = [...lossesWith(owner, name), ...handoversTo(owner, former)];
   // With `min.insync.replicas=1`, followers that fail before the dead leader is fenced are no longer eligible.
   const survivesOutage = !hasWeakTopic(owner);
   const registeredDisk = (): string | undefined => metadataOf(owner.leader).boardNamed(name)?.disk;

@@ -1,11 +1,11 @@
 /** The topics of a trial, and their checks after each action. */
 
-import type { Partition, TopicsCommand } from "../../device/machine/topics/index.ts";
+import { type Partition, type TopicsCommand, targetReplicas } from "../../device/machine/topics/index.ts";
 import { nameOf } from "../../device/partitions/index.ts";
 import type { Log, Read } from "../../device/partitions/log/index.ts";
 import { type Task, wait } from "../../device/storage/task.ts";
 import { metadataOf } from "./event-log-boards.ts";
-import { recordsOf } from "./event-log-records.ts";
+import { recordsOf, valuesOn } from "./event-log-records.ts";
 import type { Owner } from "./owner.ts";
 import type { RackCard } from "./rack.ts";
 
@@ -56,6 +56,20 @@ export function drawVictim(owner: Owner, cards: readonly RackCard[] = owner.rack
 /** The boards of the partition with two replicas. Empty without the event log. */
 export function pairOf(owner: Owner): readonly RackCard[] {
   return partitionsOf(owner).find(({ factor }) => factor === 2)?.inSync ?? [];
+}
+
+/**
+ * The unreplicated partitions that are moving to this disk, and whose records it already has. If it dies now, its last fetch can
+ * still complete the move, as if it had died a moment later with the only copy.
+ */
+export function handoversTo(owner: Owner, card: RackCard): readonly string[] {
+  const board = metadataOf(owner.leader).boardNamed(card.board.name)?.number;
+  const arriving = partitionsOf(owner).filter(
+    (each) => each.factor === 1 && each.reassignment !== undefined && targetReplicas(each)[0] === board,
+  );
+  const held = valuesOn([card]);
+  const lacking = owner.records.guaranteed.filter(({ value }) => !held.has(value));
+  return arriving.map(({ title }) => title).filter((title) => !lacking.some(({ partition }) => partition === title));
 }
 
 /** Sends a command to Raft's leader, if there is one. It may be lost. */

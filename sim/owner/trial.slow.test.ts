@@ -18,6 +18,10 @@ test("given an empty card that has joined while it was tried, then the owner rem
   expect(runOwnerTrial(429, "pull")).toBeNull();
 });
 
+test("given a disk that dies just as an unreplicated partition has moved to it, then no check blames the move", () => {
+  expect(runOwnerTrial(540_146_850, "push")).toBeNull();
+});
+
 // Each seed has caught its mutant. It is tried first, which only saves time.
 test.each([
   ["takes-its-voters-from-a-file", "only the log changes who votes", 6],
