@@ -17,7 +17,9 @@ const options = program
   .name("npm run fuzz:mutation --")
   .option("--sample <count>", "the number of changes", wholeNumber, 150)
   .option("--sample-seed <seed>", "selects the sample", wholeNumber, 1)
-  .addOption(new Option("--modules <names...>", "the modules of device/ to change").choices(modules).default(modules))
+  .addOption(
+    new Option("--rooms, --modules <names...>", "the modules of device/ to change").choices(modules).default(modules),
+  )
   .option("--only <names...>", "instead of a sample: the changes with these names, or at these places (FILE:LINE)")
   .option("--seeds <count>", "the number of seeds for each change", wholeNumber, 300)
   .option("--cores <count>", "the number of changes that run at a time", wholeNumber, availableParallelism())
