@@ -105,6 +105,16 @@ export class Journal {
     this.#stepCount = 0;
   }
 
+  /** Makes a call whose prints and failure do not belong to the run. */
+  muted<Result>(call: () => Result): Result {
+    this.isMuted = true;
+    try {
+      return call();
+    } finally {
+      this.isMuted = false;
+    }
+  }
+
   /** Calls `run` and keeps its prints. Returns its result, and what its nodes did. */
   watch<Result>(run: () => Result, focus: Focus = {}): NodeHistory & { readonly result: Result } {
     const outer = this.history;

@@ -201,9 +201,7 @@ class BankRun {
 
   /** Calls the learner's code without showing its prints or marking its lines. */
   #muted<Result>(call: () => Result): Result {
-    this.#learner.journal.isMuted = true;
-    const result = call();
-    this.#learner.journal.isMuted = false;
+    const result = this.#learner.journal.muted(call);
     this.#learner.takeEnteredLines();
     return result;
   }

@@ -32,9 +32,7 @@ export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given
 
     /** The check does not make this call, so neither its prints nor its failure belong to the run. */
     function showState(): void {
-      journal.isMuted = true;
-      const state = orStop(pair.copy.state);
-      journal.isMuted = false;
+      const state = journal.muted(() => orStop(pair.copy.state));
       if (!(state instanceof Stop)) node.save(state);
     }
 
