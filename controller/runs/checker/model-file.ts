@@ -4,14 +4,19 @@ import { basename } from "node:path";
 import { createContext, Script } from "node:vm";
 import { stackOf } from "../../../device/errors.ts";
 import { objectOr } from "../../../device/json.ts";
+import type { Body } from "../../../device/node/message.ts";
 import { UserError } from "../../base/shell.ts";
 import { type AnyVerdict, judgeAny } from "../../check/any-verdict.ts";
 import type { AnyHistory } from "../../check/history/formats.ts";
 import { type CheckClock, checkLimits } from "../../check/linearizability/budget.ts";
 import { requireModel } from "../../check/own-model/guarded-model.ts";
-import { ModelError } from "../../check/own-model/model.ts";
+import { type Call, ModelError } from "../../check/own-model/model.ts";
+import { findMisfit } from "../../check/workloads/model-misfit.ts";
 import { loadDefaultExport } from "../../tester/program/load-program.ts";
 import type { Job } from "./checker.ts";
+
+/** Judges a history. `requests`: its calls, if `adrift test` made them. A model that does not fit those proves nothing. */
+export type JudgeEvents = (read: AnyHistory, requests?: readonly Call<Body>[]) => AnyVerdict;
 
 /** Time beside the search, for the largest history on a busy machine. */
 const graceMs = 60_000;
@@ -26,13 +31,21 @@ export async function loadModelFile(
   path: string,
   { name: historyName, question }: Job,
   nowMs: CheckClock,
-): Promise<(read: AnyHistory) => AnyVerdict> {
+): Promise<JudgeEvents> {
   const name = basename(path);
   const model = await loadDefaultExport(path, name);
-  return (read) =>
+  return (read, requests) =>
     runModel(name, checkTimeoutMs(question.timeLimitMs), () => {
       requireModel(model);
-      return judgeAny(read, historyName, question, nowMs, model);
+      const judged = judgeAny(read, historyName, question, nowMs, model);
+      if (requests === undefined || judged.verdict !== "invalid") return judged;
+      const suspects = new Set(judged.operations.map((call) => objectOr(call)["input"]));
+      const misfit = findMisfit(
+        model,
+        requests,
+        requests.filter(({ input }) => suspects.has(input)),
+      );
+      return misfit === null ? judged : { ...judged, verdict: "unknown", reason: misfit, checks: [] };
     });
 }
 

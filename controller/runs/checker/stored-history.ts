@@ -25,9 +25,9 @@ import { trialVerdictSchema } from "../schemas.ts";
 import { readFrom, readJson, readRecord } from "../stored-run.ts";
 import { workloadSettingsOf } from "../trial/settings.ts";
 import type { Job } from "./checker.ts";
+import type { JudgeEvents } from "./model-file.ts";
 
 type ReadTrial = ReturnType<typeof readTrial>;
-type JudgeEvents = (read: AnyHistory) => AnyVerdict;
 
 const stored = { isStored: true } as const;
 
@@ -86,8 +86,10 @@ function judgeCalls(
 ): AnyVerdict {
   const name = trial?.workload ?? (job.modelPath === undefined ? likeliestWorkload(calls) : "model");
   // The run may be a stranger's, so the model file that it names is never loaded: the user must name one.
-  if (name === "model")
-    return judgeEvents({ format: "list of calls", history: { operations: calls.map(modelCallOf) } });
+  if (name === "model") {
+    const operations = calls.map(modelCallOf);
+    return judgeEvents({ format: "list of calls", history: { operations } }, operations);
+  }
   const misfit = calls.find((call) => !fits(call, name));
   if (misfit)
     throw new HistoryError(`${job.name}, line`, misfit.line, `the workload ${name} has no such request or answer.`);

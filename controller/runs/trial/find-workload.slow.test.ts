@@ -74,6 +74,12 @@ export default ({ ids, send, after }) => ({
   expect(JSON.parse(out).verdict).toBe(verdict);
 });
 
+test("a model that describes other answers gives no verdict, in the test or on its history", async () => {
+  const noVerdict = { status: 2, out: expect.stringContaining("The model does not fit") };
+  expect(await runTest(model.replace("output: sum + amount", "output: [sum]") + generate)).toMatchObject(noVerdict);
+  expect(await run("check runs/latest/history.jsonl --model model.mjs")).toMatchObject(noVerdict);
+});
+
 test("a type of request that the program lacks gives no verdict", async () => {
   const { status, out } = await runTest(model + generating('{ type: "ad" }'));
   expect(status).toBe(2);
