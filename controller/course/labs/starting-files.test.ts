@@ -37,4 +37,5 @@ export default function schedule(bench: Bench) {
   const workspace = new Workspace(findLab("6"), "unused");
   expect(workspace.isStart(released)).toBe(true);
   expect(workspace.isStart(released.replace("n5", "n4"))).toBe(false);
+  expect(workspace.isStart(released.replace("lose it.", "lose it. 多数派"))).toBe(false);
 });

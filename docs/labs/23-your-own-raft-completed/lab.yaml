@@ -2,7 +2,7 @@ title: Your own Raft, completed
 minutes: 300
 reading: "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, §5.3, §7 and §8"
 file: raft.ts
-earlierStarts: [1091700975, 3670069818, 1143080727]
+earlierStarts: [1091700975, 3670069818, 326550122]
 anyLanguage: { library: ../../guide/own-node/adrift.py, protocol: ../19-your-own-raft/protocol.md }
 continues:
   lab: 19-your-own-raft
