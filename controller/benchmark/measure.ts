@@ -128,7 +128,7 @@ export async function measureFailOvers(
     for (const contestant of contestantsOf(contest)) {
       const timesHere = contestant === contest.peer ? times.peer : times.adrift;
       if (time > timesHere) continue;
-      onStep(`fail-over after a ${fault}, ${time} of ${timesHere}: ${contestant.name}`);
+      onStep(`failover after a ${fault}, ${time} of ${timesHere}: ${contestant.name}`);
       waits.add(contestant, await measureFailOver(contestant, fault));
     }
   }

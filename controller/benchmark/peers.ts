@@ -53,7 +53,7 @@ const peers = {
     note: [
       "Clients ask etcd's leader. Adrift's client batches operations; etcd's sends a call for each.",
       "etcd keeps every revision in a database file, which counts as memory; boards keep only the latest values.",
-      "For start and fail-over, etcd has pre-vote and the boards' election timeout of 300 ms instead of its default of 1 s.",
+      "For start and failover, etcd has pre-vote and the boards' election timeout of 300 ms instead of its default of 1 s.",
       "After a kill, etcd waits for that timeout; boards react to the closed connection, which a power cut would not give them.",
     ].join(" "),
     client: etcdClient,

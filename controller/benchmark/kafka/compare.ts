@@ -158,7 +158,7 @@ async function measureCuts(run: Run, atEnd: AtEnd): Promise<void> {
   const file = write(1);
   const valuesMs: Metered[] = [];
   for (let time = 1; time <= run.faults; time += 1) {
-    run.onStep(`fail-over after a cut, ${time} of ${run.faults}`);
+    run.onStep(`failover after a cut, ${time} of ${run.faults}`);
     const { board, address, others } = await findLeader(names, { servers, topic: `cut-${time}` });
     // The cut must come at any point between two heartbeats.
     await pause(200 * Math.random());

@@ -176,7 +176,7 @@ async function measureCuts(products: readonly Product[], { layouts, faults }: Co
   async function measure(name: string, times: number, measureOnce: () => Promise<Metered>): Promise<void> {
     const values: Metered[] = [];
     for (let time = 1; time <= times; time += 1) {
-      onStep(`fail-over after a cut, ${time} of ${times}: ${name}`);
+      onStep(`failover after a cut, ${time} of ${times}: ${name}`);
       values.push(await measureOnce());
     }
     series.push({ name, values });
