@@ -13,6 +13,7 @@ import { compressionsIn, type EventLog, recordsOf, startEventLog } from "./stock
 import {
   confluent,
   kafkajs,
+  kafkajsAt,
   kafkaPython,
   kcat,
   kcatOptions,
@@ -221,8 +222,11 @@ describe.concurrent("administration", () => {
     ]);
   });
 
-  test("kafkajs", async ({ expect }) => {
-    const { admin } = log;
+  test("kafkajs", async ({ expect, onTestFinished }) => {
+    // A client that is used while it deletes a topic may keep asking for that topic, and then fails all requests.
+    const admin = kafkajsAt(log).admin();
+    onTestFinished(() => admin.disconnect());
+    await admin.connect();
     const topic = await log.createTopic("kafkajs");
     const resource = { type: 2, name: topic };
     await kafkajs.write(log, topic, recordsOf(keysOf(5)));
