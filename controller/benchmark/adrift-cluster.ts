@@ -6,6 +6,7 @@ import type { BoardStatus } from "../../device/transport/envelope.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import { controllerNode, parseBench } from "../../hardware/bench.ts";
 import type { Replication } from "../../hardware/model.ts";
+import { BenchFailure } from "../base/bench.ts";
 import { askStatus } from "../bench/cluster/questions.ts";
 import { type LocalBench, startLocalBench } from "../bench/local/local-bench.ts";
 import { type NeededProtocols, servedProtocols, withProtocols } from "../bench/protocol-ports.ts";
@@ -186,7 +187,8 @@ class StatusWatch {
   async leader(): Promise<string> {
     if (this.#leader !== null) return this.#leader.board;
     return await new Promise((resolve, reject) => {
-      const timer = setTimeout(() => reject(new Error("No board reported that it leads within 20 s.")), 20_000);
+      const problem = "No board reported that it leads within 20 s. Measure again when the machine is idle.";
+      const timer = setTimeout(() => reject(new BenchFailure(problem)), 20_000);
       this.#waiting.push((board) => {
         clearTimeout(timer);
         resolve(board);

@@ -54,7 +54,7 @@ export function findKafka(): OwnComparison {
     `The times are those of whole kcat processes. Producing uses one partition; consuming reads ${readTopics} topics of`,
     `${partitions} partitions in turn, so that the mock has all records.`,
     "kcat and its start limit the mock's rates, so the ratios favour the boards, and do not predict those with Kafka.",
-    "Fail-over: from the cut until another leader has acknowledged a record with acks=all.",
+    "Failover: from the cut until another leader has acknowledged a record with acks=all.",
     "Restart: from the start of a killed board until it is in sync again.",
   ];
   return {

@@ -95,7 +95,7 @@ export function findRedis(): OwnComparison {
     "The peer of best-effort is a master with two replicas and no persistence; of majority, one server with appendfsync always.",
     "WAITAOF: a master and two replicas with appendfsync always; JavaScript clients send WAITAOF 1 1 0 with each SET.",
     ...products.flatMap(({ title, hasWaitAof }) => (hasWaitAof ? [] : [`${title} lacks WAITAOF, which needs 7.2.`])),
-    `Fail-over: from the cut until Sentinel's query names another leader, and that has taken a write; both time out after ${timeoutMs / 1_000} s.`,
+    `Failover: from the cut until Sentinel's query names another leader, and that has taken a write; both time out after ${timeoutMs / 1_000} s.`,
     "Sentinel is designed for longer timeouts (default: 30 s), and its steps after the timeout do not shrink with it.",
   ];
   return {

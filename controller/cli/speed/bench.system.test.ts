@@ -41,7 +41,8 @@ describe("adrift bench", () => {
     const args = ["bench", ...small, "--only", "start", "writes", "--rounds", "1000"];
     const text = startAdrift(args, { cwd: folder });
     text.child.stdout.on("data", (lines: string) => lines.includes("first votes") && text.child.kill("SIGINT"));
-    expect((await text.ended).status).toBe(2);
+    const printed = await text.ended;
+    expect(printed.status, printed.err).toBe(2);
 
     const { child, ended } = startAdrift([...args, "--json"], { cwd: folder });
     child.stderr.on("data", (lines: string) => lines.includes("first votes") && child.kill("SIGINT"));

@@ -152,7 +152,7 @@ function notes({ seconds, rounds, warmUp }: SpeedOptions, peer: Peer | OwnCompar
     all.push(
       "Data is flushed to disk before it is acknowledged.",
       ...(peer?.protocol === "zookeeper" ? [] : ["Reads are linearizable."]),
-      "Fail-over: from the fault to the next acknowledged write of a client that has one write in flight and retries it.",
+      "Failover: from the fault to the next acknowledged write of a client that has one write in flight and retries it.",
       "Start: from the start of all three processes until one leads, which takes two votes.",
       "Memory: a broker in a process of its own is not counted.",
     );
