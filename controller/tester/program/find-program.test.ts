@@ -70,6 +70,9 @@ test.each(["./echo.sh", "bash -e echo.sh"])("given a shell script with CRLF, the
 
 test.each([
   ["export default store;", true],
+  ["  export default store;", true],
+  ["#!/usr/bin/env node\nexport default store;", true],
+  ["#!/usr/bin/env node\n/*\n  export default store;\n*/", false],
   ["export {\n  store as default,\n};", true],
   ['export { default } from "./store.ts";', true],
   ['export { default as store } from "./store.ts";', false],

@@ -91,9 +91,10 @@ export function isModule(words: readonly string[], folder: string): boolean {
   if (words.length !== 1 || !/\.[cm]?[jt]s$/.test(name)) return false;
   const stats = statSync(resolve(folder, name), { throwIfNoEntry: false });
   if (stats?.isFile() !== true || stats.size > codeBytesMax) return false;
-  return /(?:^|;)[ \t]*export (?:default\b|\{[^}]*\bdefault\s*[,}])/m.test(
-    readTextFile(resolve(folder, name), codeBytesMax),
-  );
+  const text = readTextFile(resolve(folder, name), codeBytesMax);
+  // In an executable script, an indented export is more likely part of a comment or a string.
+  const start = /^\uFEFF?#!/.test(text) ? "^" : "(?:^|;)[ \t]*";
+  return new RegExp(String.raw`${start}export (?:default\b|\{[^}]*\bdefault\s*[,}])`, "m").test(text);
 }
 
 function checkedFile(path: string, name: string, args: readonly string[]): string {
