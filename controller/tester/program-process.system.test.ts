@@ -53,3 +53,9 @@ test("an exception's first line is kept however long its stack trace is, but not
   const later = await failureOf(`${deep} console.error(deep(30)); console.error("later\\n".repeat(20))`);
   expect(new Set(later.lastErrors)).toEqual(new Set(["later"]));
 });
+
+test("the event of a crash has the error without its stack trace, so that it is the same on each machine", async () => {
+  const failure = await failureOf('throw new TypeError("the cause")');
+  expect(failure.lastErrors).toContain(`Node.js ${process.version}`);
+  expect(JSON.stringify(failure)).toBe('{"name":"NodeFailure","lastErrors":["TypeError: the cause"]}');
+});

@@ -70,7 +70,7 @@ export class ProgramProcess {
   #lastErrors: string[] = [];
   /** The headline of the stack trace with which `#lastErrors` begins, if it no longer fits in there. */
   #headline: string[] = [];
-  /** False in replays of runs before format 8, whose fingerprints cover only the last lines. */
+  /** False in replays of runs before format 8, whose events have exactly the last lines. */
   readonly #keepsHeadline: boolean;
   #isOver = false;
   readonly #command: ProgramCommand;
@@ -196,11 +196,17 @@ export class ProgramProcess {
     if (this.#isOver) return;
     this.kill();
     failure.lastErrors = [...this.#headline, ...this.#lastErrors];
+    if (this.#keepsHeadline) Object.assign(failure, { toJSON: () => withoutStackTrace(failure) });
     this.#listener.onFailure(failure);
   }
 }
 
-/** The last lines of standard error are part of a run's fingerprint, but temporary folders differ in each run. */
+/** A failure as it appears in a run's events. Stack traces have paths and versions, which differ between machines. */
+function withoutStackTrace({ name, lastErrors }: NodeFailure): Pick<NodeFailure, "name" | "lastErrors"> {
+  return { name, lastErrors: lastErrors.filter((line) => exceptionHeadline.test(line)) };
+}
+
+/** Error messages are part of a run's fingerprint, but temporary folders differ in each run. */
 function withStablePaths(line: string, { environment, bundleFolder }: ProgramCommand): string {
   const dataDirectory = environment["ADRIFT_DATA"];
   const stable = dataDirectory ? line.replaceAll(dataDirectory, "$ADRIFT_DATA") : line;
