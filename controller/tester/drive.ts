@@ -3,6 +3,7 @@
 import { getHeapStatistics } from "node:v8";
 import type { Host, HostStart } from "../../sim/nodes/node-host.ts";
 import { grouped, seconds } from "../base/words.ts";
+import type { AwaitChange } from "../check/raft/awaits.ts";
 import type { MachineStall } from "../experiment/run-result.ts";
 import { type Guard, Interrupted } from "./guarded.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
@@ -41,6 +42,7 @@ export class TrialDriver {
   lagUs = 0;
   /** What the programs have reported about the limits of the run. */
   readonly caveats = new Set<string>();
+  readonly awaits: AwaitChange[] = [];
   readonly #guard: Guard | null;
   readonly #isRealTime: boolean;
   readonly #watcher: Watcher;
@@ -70,6 +72,7 @@ export class TrialDriver {
         this.#continue();
       },
       onCaveat: (caveat) => this.caveats.add(caveat),
+      onAwait: (node, isAwaiting) => this.awaits.push({ node, atUs: this.trial.world.nowUs, isAwaiting }),
       onAnswer: () => this.#continue(),
     };
     this.trial = new Trial(settings, (start) => startHost(start, listener));

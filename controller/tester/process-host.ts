@@ -71,6 +71,8 @@ export class ProcessHost implements Host {
   #isPreloaded = false;
   /** Set if such a turn has timed out while the process was blocked, which need not be an error of the program. */
   #isBlocked = false;
+  /** Whether the preload has ended the latest turn with pending operations. */
+  #isAwaiting = false;
 
   /** @param keepsTurns Whether the program acts only in turns, and ends each with a line for the bench. */
   constructor(
@@ -193,6 +195,7 @@ export class ProcessHost implements Host {
     if (body.type === "save") this.#save(body);
     if (body.type === "leader") this.#noteLeader(body);
     if (body.type !== "turn") return;
+    this.#noteAwaiting(this.#isPreloaded && body["awaits"] === true);
     const wake: unknown = body["wake"] ?? null;
     const askedMs = wake instanceof ExactNumber ? Number(wake.text) : wake;
     if (askedMs !== null && typeof askedMs !== "number") {
@@ -206,6 +209,11 @@ export class ProcessHost implements Host {
     // The state is saved as a text, so that its numbers keep their digits.
     const save = "save" in body ? stringifyExact(body["save"]) : this.#open?.save;
     this.#end({ messages, wakeMs, ...(save !== undefined && { save }) });
+  }
+
+  #noteAwaiting(isAwaiting: boolean): void {
+    if (isAwaiting !== this.#isAwaiting) this.#listener.onAwait?.(this.#start.id, isAwaiting);
+    this.#isAwaiting = isAwaiting;
   }
 
   #noteLeader({ leads }: Body): void {

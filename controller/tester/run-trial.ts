@@ -72,8 +72,8 @@ export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
     if (!(error instanceof NodeFailure)) throw error;
     failure = error;
   }
-  const { trial, interrupted, lagUs, stalls, caveats } = driver;
-  return { ...trial.result(failure), interrupted, lagUs, stalls, remarks: [...caveats] };
+  const { trial, interrupted, lagUs, stalls, awaits, caveats } = driver;
+  return { ...trial.result(failure), interrupted, lagUs, stalls, awaits, remarks: [...caveats] };
 }
 
 function startHostOf(

@@ -81,6 +81,8 @@ export type HostListener = {
   onFailure(error: Error): void;
   /** The program has reported a limit of what the run shows, as a sentence. */
   onCaveat?(caveat: string): void;
+  /** A turn has changed whether the program has pending asynchronous operations. */
+  onAwait?(node: string, isAwaiting: boolean): void;
   /** A turn that took real time has ended, so the world can continue. */
   onAnswer(): void;
 };

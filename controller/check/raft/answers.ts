@@ -5,7 +5,7 @@
 
 import { groupBy } from "../../../device/lists.ts";
 import { type Call, endOf } from "../workloads/calls.ts";
-import type { Reports } from "./boots.ts";
+import type { Boot, Reports } from "./boots.ts";
 import { answerText, commandText, storeText, valueText } from "./commands.ts";
 import { type Entry, entryText } from "./logs.ts";
 import { rules } from "./rules.ts";
@@ -31,17 +31,16 @@ export function checkAnswers(
   const changes = committed.filter(({ command }) => storeText(command) !== null && command?.body.type !== "read");
   const entriesOf = groupBy(changes, ({ command }) => storeText(command));
   const callOf = new Map(calls.map((call) => [storeText({ body: call.request }), call]));
-  const endsUs = [...reports.boots.values()].flat().map(({ endUs }) => endUs);
-  const runEndUs = endsUs.reduce((last, endUs) => Math.max(last, endUs), 0);
+  const boots = [...reports.boots.values()].flat();
+  const runEndUs = boots.reduce((last, { endUs }) => Math.max(last, endUs), 0);
   const { handlerUs, reportUs } = reports.slack;
   /** A crash or the end of the run may have cut off the report of its commit. */
   const mayBeCutOff = (call: Call) => {
     const lastUs = committed.at(-1)?.first.event.atUs ?? 0;
     const untilUs = endOf(call) + handlerUs + reportUs;
-    return (
-      lastUs <= untilUs &&
-      (runEndUs <= untilUs || endsUs.some((endUs) => endUs >= call.invokedAtUs && endUs <= untilUs))
-    );
+    const endsEarly = ({ endUs, awaits }: Boot) =>
+      endUs >= call.invokedAtUs && (endUs <= untilUs || awaits.isUnfinishedSince(untilUs));
+    return lastUs <= untilUs && (runEndUs <= untilUs || boots.some(endsEarly));
   };
 
   /** By key: the values that it may have now, and all that it may ever have had. */

@@ -7,10 +7,11 @@
 
 import type { RaftRole } from "../../../device/node/raft-reports.ts";
 import type { NodeEvent, ReportEvent } from "../../../sim/nodes/nodes.ts";
+import { type AwaitChange, Awaits } from "./awaits.ts";
 
 /** How late reports may be. */
 export type Slack = {
-  /** The most time between two reports of one handler. */
+  /** The most time between two reports of one handler, unless its node awaits an operation. */
   readonly handlerUs: number;
   /** The most time between a message and the report that describes it, and for the reports after a start. */
   readonly reportUs: number;
@@ -23,6 +24,7 @@ export type Boot = {
   readonly startUs: number;
   endUs: number;
   readonly steps: Step[];
+  readonly awaits: Awaits;
   /** Whether it lived long enough to report the state with which it started. */
   isComplete: boolean;
   /** The term with which it started; `Infinity` if it is unknown. */
@@ -33,9 +35,15 @@ export type Boot = {
 export type Step = {
   readonly event: ReportEvent;
   readonly boot: Boot;
+  /** Reports until this time may be of the same handler. If the boot ends earlier, some of them may be missing. */
+  handlerEndUs: number;
+  /** Whether the handler may continue after an asynchronous operation. Never in real time, where that is unknown. */
+  isAwaiting: boolean;
   /** The node's term is within these bounds, which differ if the same handler may have changed it. */
   termMin: number;
   termMax: number;
+  /** Below `termMin` if another handler may have raised the term while this one awaited an operation. */
+  termBeforeAwait: number;
   /** `null` if the same handler may have changed it. */
   role: RaftRole | null;
   /** Whether the same handler cannot have changed the log. */
@@ -55,14 +63,19 @@ export type Reports = {
   readonly boots: ReadonlyMap<string, readonly Boot[]>;
 };
 
-/** The slack of a run. In virtual time, a handler takes no time. */
+/** The slack of a run. In virtual time, a handler takes only the time of the operations that it awaits. */
 export function slackOf(isVirtualTime: boolean, lagUs = 0): Slack {
   const realUs = 1_000_000 + lagUs;
   return isVirtualTime ? { handlerUs: 0, reportUs: 20_000 } : { handlerUs: realUs, reportUs: realUs };
 }
 
 /** Collects the reports among the events. */
-export function reportsOf(nodes: readonly string[], events: readonly NodeEvent[], slack: Slack): Reports {
+export function reportsOf(
+  nodes: readonly string[],
+  events: readonly NodeEvent[],
+  slack: Slack,
+  awaits: readonly AwaitChange[],
+): Reports {
   const lastUs = events.reduce((last, { atUs }) => Math.max(last, atUs), 0);
   const boots = new Map(nodes.map((node): [string, Boot[]] => [node, []]));
   const steps: Step[] = [];
@@ -73,21 +86,28 @@ export function reportsOf(nodes: readonly string[], events: readonly NodeEvent[]
     const boot = own.at(-1);
     if (event.kind === "starts") {
       const unknown = { endUs: lastUs, isComplete: false, restoredTerm: Infinity };
-      own.push({ node, isRestart: boot !== undefined, startUs: atUs, steps: [], ...unknown });
+      own.push({ node, isRestart: boot !== undefined, startUs: atUs, steps: [], awaits: new Awaits(), ...unknown });
     }
     if (boot === undefined) continue;
+    boot.awaits.add(event);
     if (event.kind === "report") {
-      const step = { event, boot, termMin: 0, termMax: 0, role: null, isLogSettled: true, isRestoring: false };
+      const state = { termMin: 0, termMax: 0, termBeforeAwait: 0, role: null, isLogSettled: true, isRestoring: false };
+      const step = { event, boot, handlerEndUs: atUs, isAwaiting: false, ...state };
       boot.steps.push(step);
       steps.push(step);
     } else if (event.kind === "starts" || event.kind === "dies" || event.kind === "fails") {
       boot.endUs = Math.min(boot.endUs, atUs);
     }
   }
+  for (const change of awaits) {
+    const boot = boots.get(change.node)?.findLast(({ startUs }) => startUs <= change.atUs);
+    boot?.awaits.add(change);
+  }
   for (const boot of [...boots.values()].flat()) {
+    noteHandlers(boot, slack);
     noteStart(boot, slack);
-    noteEarlierReports(boot, slack);
-    noteLaterReports(boot, slack);
+    noteEarlierReports(boot);
+    noteLaterReports(boot);
   }
   return { nodes, slack, lateUs: lateUsOf(steps, events, slack), steps, boots };
 }
@@ -117,50 +137,63 @@ function lateUsOf(steps: readonly Step[], events: readonly NodeEvent[], { handle
   return steps.some(isLate) ? reportUs : 0;
 }
 
-function noteStart(boot: Boot, { handlerUs, reportUs }: Slack): void {
-  const restoredUs = (boot.steps[0]?.event.atUs ?? Infinity) + reportUs;
+function noteHandlers({ steps, awaits }: Boot, { handlerUs }: Slack): void {
+  for (const step of steps) {
+    const endUs = awaits.handlerEndUs(step.event.atUs);
+    step.isAwaiting = endUs > step.event.atUs;
+    step.handlerEndUs = endUs + handlerUs;
+  }
+}
+
+function noteStart(boot: Boot, { reportUs }: Slack): void {
+  const [first] = boot.steps;
+  const restoredUs = first === undefined ? Infinity : Math.max(first.event.atUs + reportUs, first.handlerEndUs);
   boot.isComplete = boot.endUs > restoredUs;
   for (const step of boot.steps) step.isRestoring = boot.isRestart && step.event.atUs <= restoredUs;
   // A node may report the term 0 before it loads its state.
-  let firstUs: number | null = null;
-  for (const { event } of boot.steps) {
+  let loadedUs: number | null = null;
+  for (const { event, handlerEndUs } of boot.steps) {
     if (event.report.type !== "raft_role") continue;
-    if (firstUs !== null && (boot.restoredTerm > 0 || event.atUs > firstUs + handlerUs)) return;
-    firstUs ??= event.atUs;
+    if (loadedUs !== null && (boot.restoredTerm > 0 || event.atUs > loadedUs)) return;
+    loadedUs ??= handlerEndUs;
     boot.restoredTerm = event.report.term;
   }
 }
 
-function noteEarlierReports({ steps }: Boot, { handlerUs }: Slack): void {
+function noteEarlierReports({ steps }: Boot): void {
   let state: { readonly role: RaftRole | null; readonly term: number } = { role: null, term: 0 };
-  let logUs = -Infinity;
+  let unsettledUs = -Infinity;
+  /** The index of the earliest step whose handler may still run. */
+  let oldest = 0;
   for (const step of steps) {
     const { atUs, report } = step.event;
     if (report.type === "raft_role") state = report;
-    if (report.type === "raft_log") logUs = atUs;
+    if (report.type === "raft_log") unsettledUs = step.handlerEndUs;
     step.role = state.role;
     step.termMin = state.term;
     step.termMax = step.isRestoring ? Infinity : state.term;
-    step.isLogSettled = atUs - logUs > handlerUs;
+    step.isLogSettled = atUs > unsettledUs;
+    while ((steps[oldest]?.handlerEndUs ?? Infinity) < atUs) oldest += 1;
+    step.termBeforeAwait = steps[oldest]?.isAwaiting ? (steps[oldest - 1]?.termMin ?? 0) : state.term;
   }
 }
 
-function noteLaterReports({ steps, endUs }: Boot, { handlerUs }: Slack): void {
-  let later: Pick<Step, "event" | "role" | "termMin"> | null = null;
+function noteLaterReports({ steps, endUs }: Boot): void {
+  let later: Pick<Step, "event" | "role" | "termMin" | "handlerEndUs"> | null = null;
   /** The next change of role or term. */
   let change = { atUs: Infinity, term: 0 };
   let logUs = Infinity;
   for (const step of steps.toReversed()) {
     const { atUs, report } = step.event;
     if (later !== null && (later.role !== step.role || later.termMin !== step.termMin)) {
-      const isSameHandler = change.atUs - later.event.atUs <= handlerUs;
+      const isSameHandler = change.atUs <= later.handlerEndUs;
       change = { atUs: later.event.atUs, term: Math.max(later.termMin, isSameHandler ? change.term : 0) };
     }
     later = { ...step };
     if (report.type === "raft_log") logUs = atUs;
-    const isCutOff = endUs - atUs < handlerUs;
-    if (isCutOff || logUs - atUs <= handlerUs) step.isLogSettled = false;
-    if (isCutOff || change.atUs - atUs <= handlerUs) {
+    const isCutOff = endUs < step.handlerEndUs;
+    if (isCutOff || logUs <= step.handlerEndUs) step.isLogSettled = false;
+    if (isCutOff || change.atUs <= step.handlerEndUs) {
       step.role = null;
       step.termMax = isCutOff ? Infinity : Math.max(step.termMax, change.term);
     }

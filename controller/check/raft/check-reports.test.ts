@@ -3,6 +3,7 @@ import type { Body } from "../../../device/node/message.ts";
 import { ReportReader } from "../../../device/node/raft-reports.ts";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../workloads/calls.ts";
+import type { AwaitChange } from "./awaits.ts";
 import { slackOf } from "./boots.ts";
 import { checkReports } from "./check-reports.ts";
 
@@ -23,13 +24,22 @@ function reportOf([verb = "", number, ...rest]: readonly string[]): Body {
   return { type: "raft_role", role: verb, term: Number(number) };
 }
 
-/** Each line is one handler: a node, and its reports with commas between. */
+/** Each line is one turn: a node, and its reports with commas between. An operation is pending from `awaits` to `continues`. */
 function propertyOf(lines: readonly string[], calls: readonly Call[] | null = null, slack = slackOf(true)) {
   const reader = new ReportReader(nodes);
   const events: NodeEvent[] = nodes.map((node) => ({ kind: "starts", atUs: 0, node }));
+  const awaits: AwaitChange[] = [];
   for (const [place, line] of lines.entries()) {
     const [node, atUs] = [line.charAt(0), (place + 1) * stepUs];
     for (const part of line.slice(2).split(", ")) {
+      if (part === "awaits" || part === "continues") {
+        awaits.push({ node, atUs, isAwaiting: part === "awaits" });
+        continue;
+      }
+      if (part === "pauses" || part === "resumes") {
+        events.push({ kind: part, atUs, node });
+        continue;
+      }
       if (part === "restarts") {
         reader.restart(node);
         events.push({ kind: "dies", atUs, node }, { kind: "starts", atUs, node });
@@ -40,7 +50,7 @@ function propertyOf(lines: readonly string[], calls: readonly Call[] | null = nu
     }
   }
   for (const node of nodes) events.push({ kind: "dies", atUs: (lines.length + 9) * stepUs, node });
-  return checkReports({ nodes, events, calls, slack, allowsCounting: false })?.violation?.property ?? null;
+  return checkReports({ nodes, events, calls, slack, awaits, allowsCounting: false })?.violation?.property ?? null;
 }
 
 const elected = ["a candidate 1, vote 1 a", "b follower 1, vote 1 a", "a leader 1"];
@@ -101,6 +111,60 @@ test.each([
   expect(propertyOf(lines, null, { handlerUs: 1, reportUs: 1 })).toBeNull();
 });
 
+const replaced = [
+  ...elected,
+  "a log 1 1=7",
+  "b candidate 2, vote 2 b",
+  "c follower 2, vote 2 b",
+  "b leader 2, log 1 2=8 2=9",
+  "c log 1 2=8 2=9",
+  "b commit 2",
+];
+const oneSecond = Array.from({ length: 10 }, () => "a leader 1");
+const restored = "follower 1, vote 1 a, log 1 1=7";
+
+test.each([
+  ["its log and its term", [...stored, "c log 1 1=7, awaits", "c continues, follower 1"]],
+  ["its vote and its term", [...elected, "c vote 1 a, awaits", "c continues, follower 1"]],
+  ["its vote and a crash", [...elected, "c vote 1 a, awaits", "c restarts, follower 0"]],
+  ["a truncation and the same entries", [...committed, "b log 1, awaits", "b continues, log 1 1=7"]],
+  ["a truncation and a harmless crash", [...committed, "b log 1, awaits", `b restarts, ${restored}`]],
+  [
+    "its commits and its log",
+    [...replaced, "a follower 2, commit 1, awaits", "a commit 2", "a continues, log 1 2=8 2=9"],
+  ],
+  [
+    "storing an entry and its report, while its term rises",
+    [...elected, "a log 1 1=7", "b follower 2, awaits", "b continues, log 1 1=7", "a commit 1"],
+  ],
+  [
+    "a truncation just after a restart and the same entries",
+    [...committed, `b restarts, ${restored}, log 1, awaits`, "b continues, log 1 1=7"],
+  ],
+  ["two steps of a commit", [...reelected, "a log 2 2", "b log 2 2", "a commit 1, awaits", "a continues, commit 2"]],
+  ["its start and its restored state", [...committed, "b restarts, follower 0, awaits", `b continues, ${restored}`]],
+  [
+    "two reports, with a long pause",
+    [...stored, "c log 1 1=7, awaits, pauses", ...oneSecond, "c resumes, continues, follower 1"],
+  ],
+])("a node may await its disk, but nothing else, between %s", (_, lines) => {
+  expect(propertyOf(lines)).toBeNull();
+  expect(propertyOf(lines.map((line) => line.replace(", awaits", "")))).not.toBeNull();
+});
+
+test.each([
+  ["one vote in a term", [...elected, "b awaits", "b vote 1 c"]],
+  ["a committed entry is never removed", [...committed, "b log 1, awaits", "b continues", "b log 1 1=7"]],
+  ["a committed entry is never removed", [...committed, "b log 1, awaits", ...oneSecond, "b continues, log 1 1=7"]],
+  ["a committed entry is never removed", [...committed, "a awaits", "b log 1", "b log 1 1=7"]],
+  ["the log survives a crash", [...committed, "b log 1, awaits", "b restarts, follower 1, vote 1 a"]],
+  ["the log survives a crash", [...stored, "a commit 1, awaits", "a restarts, follower 1, vote 1 a"]],
+  ["the log survives a crash", [...stored, "b awaits", "a commit 1", "b restarts, follower 1, vote 1 a"]],
+  ["only entries of the leader's term are committed by counting", [...reelected, "a commit 1, awaits", "a continues"]],
+])("pending operations do not excuse a violation of: %s", (property, lines) => {
+  expect(propertyOf(lines)).toBe(property);
+});
+
 function call(request: Body, answer: Body, place: number): Call {
   const times = { invokedAtUs: place * stepUs, completedAtUs: (place + 0.5) * stepUs };
   return { client: "c1", node: "a", request: { key: 1, ...request }, answer, outcome: "ok", isFinal: false, ...times };
@@ -130,6 +194,10 @@ test.each([
   const lines = [...elected, `a log 1 1=7 ${word}`, `b log 1 1=7 ${word}`, "a commit 2"];
   const refused = { ...call(request, { type: "error", code: outcome === "fail" ? 11 : 0 }, 2), outcome };
   expect(propertyOf(lines, [write(7, 1), refused])).toBe(property);
+});
+
+test("the run may end while a leader that has answered awaits its disk", () => {
+  expect(propertyOf([...stored, "a awaits"], [write(7, 6)])).toBeNull();
 });
 
 test("a report of the whole log is kept as its change", () => {

@@ -3,6 +3,7 @@
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../workloads/calls.ts";
 import { checkAnswers } from "./answers.ts";
+import type { AwaitChange } from "./awaits.ts";
 import { reportsOf, type Slack } from "./boots.ts";
 import { checkCommits, checkCounted } from "./commit-checks.ts";
 import { Elections } from "./elections.ts";
@@ -17,6 +18,7 @@ export type ReportedRun = {
   /** All calls of `lin-kv`; `null` for another workload, and if some were still open at the end. */
   readonly calls: readonly Call[] | null;
   readonly slack: Slack;
+  readonly awaits?: readonly AwaitChange[] | undefined;
   /** Whether a leader may commit old entries by counting, as long as none is lost. */
   readonly allowsCounting: boolean;
   /** Whether clients repeat requests, which must take effect once. */
@@ -32,9 +34,9 @@ export type CheckedReports = {
 
 /** Returns `null` if no node has reported anything. */
 export function checkReports(run: ReportedRun): CheckedReports | null {
-  const { nodes, events, calls, slack, allowsCounting, hasRetries } = run;
+  const { nodes, events, calls, slack, awaits = [], allowsCounting, hasRetries } = run;
   if (!events.some(({ kind }) => kind === "report")) return null;
-  const reports = reportsOf(nodes, events, slack);
+  const reports = reportsOf(nodes, events, slack, awaits);
   const earliest = new Earliest();
   const logs = new Logs(reports, earliest);
   const elections = new Elections(reports, logs, earliest);

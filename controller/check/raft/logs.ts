@@ -45,6 +45,8 @@ type NodeLog = {
   committedCount: number;
   /** Its commits of older terms as a leader, since its last one of its own term. */
   counted: Suspicion[];
+  /** The entries removed by a handler that was still awaiting an operation when the boot ended. */
+  readonly unfinishedRemovals: Entry[];
 };
 
 /** Follows the reports of logs and commit indexes. */
@@ -75,11 +77,10 @@ export class Logs {
 
   /** Takes each report of the run, of any type. */
   add(step: Step): void {
-    const { atUs, report } = step.event;
+    const { report } = step.event;
     const log = this.#logAt(step);
     if (!step.isRestoring) this.#compareRestored(log);
-    const sinceClaimUs = atUs - (log.claim?.step.event.atUs ?? 0);
-    if (report.type === "raft_commit" || sinceClaimUs > this.#reports.slack.handlerUs) this.#applyClaim(log);
+    if (isClaimDue(log, step)) this.#applyClaim(log);
     if (report.type === "raft_log") this.#change(log, step, report);
     const index = committedBy(report);
     if (index > (log.claim?.index ?? 0)) log.claim = { step, index };
@@ -101,7 +102,7 @@ export class Logs {
       this.commits.length = 0;
     }
     const beforeCrash = known === undefined ? null : this.logOf(boot.node);
-    const log = { boot, entries: [], beforeCrash, claim: null, committedCount: 0, counted: [] };
+    const log = { boot, entries: [], beforeCrash, claim: null, committedCount: 0, counted: [], unfinishedRemovals: [] };
     this.#logs.set(boot.node, log);
     return log;
   }
@@ -109,14 +110,28 @@ export class Logs {
   #endBoot(log: NodeLog): void {
     const { boot, claim } = log;
     if (boot.isComplete) this.#compareRestored(log);
-    if (claim !== null && boot.endUs - claim.step.event.atUs >= this.#reports.slack.handlerUs) this.#applyClaim(log);
+    if (claim !== null && (boot.endUs >= claim.step.handlerEndUs || this.#isClaimFinal(log))) this.#applyClaim(log);
+    // The handler may have meant to write these entries again. If so, the restart must have them.
+    for (const entry of log.unfinishedRemovals.sort((one, other) => one.index - other.index)) {
+      if (entry.previous === (log.entries.at(-1) ?? null)) log.entries.push(entry);
+    }
+  }
+
+  /** A pending write cannot replace an entry of the node's term that a majority has. */
+  #isClaimFinal({ claim, entries }: NodeLog): boolean {
+    if (claim?.step.isAwaiting !== true) return false;
+    const entry = entries[claim.index - 1];
+    return entry?.term === claim.step.termMin && 2 * entry.holdings.size > this.#reports.nodes.length;
   }
 
   #compareRestored(log: NodeLog): void {
     const { boot, beforeCrash, entries } = log;
     for (const entry of beforeCrash ?? []) {
       const holding = entry.holdings.get(boot.node);
-      const of = entries[entry.index - 1] !== entry ? "log" : boot.restoredTerm < entry.term ? "term" : null;
+      const removal = holding?.removal?.step;
+      // A handler may be about to write a restored entry again.
+      const isRestored = entries[entry.index - 1] === entry || (removal?.boot === boot && removal.isAwaiting);
+      const of = !isRestored ? "log" : boot.restoredTerm < entry.term ? "term" : null;
       if (holding !== undefined && of !== null) holding.loss = { boot, of, isRepaired: false };
       if (holding !== undefined && of === "log") this.#checkLostSnapshot(holding.first, entry, boot);
     }
@@ -124,8 +139,9 @@ export class Logs {
   }
 
   /** No majority needs the entries of an installed snapshot, since they are committed. But the leader has counted them as stored. */
-  #checkLostSnapshot({ event, boot }: Step, { index }: Entry, { node, startUs }: Boot): void {
-    if (index !== committedBy(event.report) || boot.endUs - event.atUs <= this.#reports.slack.reportUs) return;
+  #checkLostSnapshot({ event, boot, handlerEndUs }: Step, { index }: Entry, { node, startUs }: Boot): void {
+    const savedUs = Math.max(event.atUs + this.#reports.slack.reportUs, handlerEndUs);
+    if (index !== committedBy(event.report) || boot.endUs <= savedUs) return;
     this.#earliest.note(startUs, () => ({
       property: "the log survives a crash",
       nodes: [node],
@@ -166,7 +182,8 @@ export class Logs {
       this.#hold(entry, step);
     }
     for (const entry of replaced.filter((each) => log.entries[each.index - 1] !== each)) {
-      const removal = { step, entry, isUndone: log.boot.endUs - event.atUs < this.#reports.slack.handlerUs };
+      const removal = { step, entry, isUndone: log.boot.endUs < step.handlerEndUs };
+      if (removal.isUndone && step.isAwaiting) log.unfinishedRemovals.push(entry);
       const holding = entry.holdings.get(node);
       if (holding !== undefined) holding.removal = removal;
       this.removals.push(removal);
@@ -176,12 +193,12 @@ export class Logs {
   #hold({ holdings }: Entry, step: Step): void {
     const { node, atUs } = step.event;
     // The report of a restored entry may have been cut off by the crash.
-    const term = step.isRestoring ? 0 : step.termMin;
+    const term = step.isRestoring ? 0 : step.termBeforeAwait;
     const holding = holdings.get(node) ?? { first: step, term, loss: null, removal: null };
     holdings.set(node, holding);
     const { loss, removal } = holding;
     if (loss !== null) loss.isRepaired = true;
-    if (removal !== null && atUs - removal.step.event.atUs <= this.#reports.slack.handlerUs) removal.isUndone = true;
+    if (removal !== null && atUs <= removal.step.handlerEndUs) removal.isUndone = true;
   }
 
   #entryOf({ term, command }: ReportedEntry, previous: Entry | null, step: Step): Entry {
@@ -229,8 +246,7 @@ export class Logs {
     log.committedCount = last.index;
     for (const entry of added) this.#commit(entry, step);
     if (last.term >= step.termMin) {
-      const sinceUs = step.event.atUs - this.#reports.slack.handlerUs;
-      for (const each of log.counted.splice(0)) each.isUndone = each.step.event.atUs >= sinceUs;
+      for (const each of log.counted.splice(0)) each.isUndone = step.event.atUs <= each.step.handlerEndUs;
     } else if (step.role === "leader" && last.term > 0) {
       const suspicion = { step, entry: last, isUndone: false };
       log.counted.push(suspicion);
@@ -258,6 +274,15 @@ export class Logs {
       reports: [early.step.event, late.entry.first.event, late.step.event],
     }));
   }
+}
+
+/** The next commit also settles a claim, unless a pending write may still replace the entries of an older term that it covers. */
+function isClaimDue({ claim, entries }: NodeLog, { event }: Step): boolean {
+  if (claim === null) return false;
+  const { handlerEndUs, isAwaiting, role, termMin } = claim.step;
+  const last = entries[claim.index - 1] ?? entries.at(-1);
+  const mayBeReplaced = isAwaiting && role !== "leader" && last?.term !== termMin;
+  return event.atUs > handlerEndUs || (event.report.type === "raft_commit" && !mayBeReplaced);
 }
 
 /** `entry 3 of term 2 (write 0 = 7)`. */

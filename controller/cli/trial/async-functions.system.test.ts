@@ -61,6 +61,20 @@ test("given a wait between the comparison and the swap, then the race is found",
   expect(await resultOf(store("await sleep(50);"), busy)).toMatchObject({ verdict: "invalid", failure: null });
 });
 
+test.each([
+  ["valid", 'await stat(".");'],
+  ["invalid", 'await stat("."); await new Promise((resolve) => setTimeout(resolve, 5));'],
+])("a node is %s with `%s` between the reports of its vote and its term", async (verdict, wait) => {
+  const source = `import { stat } from "node:fs/promises";
+    export default async ({ id, send }) => {
+      send("bench", { type: "raft_vote", term: 1, for: id });
+      ${wait}
+      send("bench", { type: "raft_role", role: "candidate", term: 1 });
+      return { echo: ({ echo }) => ({ echo }) };
+    };`;
+  expect(await resultOf(source, "-w echo")).toMatchObject({ verdict, time: "virtual", failure: null });
+});
+
 test("given a clock that jumps back, then Date and the node both show that after a wait", async () => {
   const source = `export default (node) => {
     const [dateMs, nodeMs] = [Date.now(), node.nowMs];

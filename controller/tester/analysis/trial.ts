@@ -63,6 +63,7 @@ export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTr
     events,
     calls: isWhole && demands.workload === linearizableStore ? calls : null,
     slack: slackOf(result.isVirtualTime === true, result.lagUs),
+    awaits: result.awaits,
     // Learners meet this rule in the stage `figure-8`.
     allowsCounting: stage !== undefined && stageNames.indexOf(stage.stageCase.stage) < stageNames.indexOf("figure-8"),
     hasRetries: stage !== undefined && isLaterStage(stage.stageCase.stage),

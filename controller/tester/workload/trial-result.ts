@@ -1,6 +1,7 @@
 /** What a trial of a learner's nodes recorded. */
 
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
+import type { AwaitChange } from "../../check/raft/awaits.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { AdapterKind } from "../../experiment/programs/adapter-kinds.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
@@ -101,6 +102,8 @@ export type TrialResult = {
   readonly lagUs: number;
   /** In real time: the stalls, in order. */
   readonly stalls?: readonly MachineStall[];
+  /** In virtual time: when Node.js programs had pending operations. Neither stored nor part of the fingerprint. */
+  readonly awaits?: readonly AwaitChange[];
   /** Runs in virtual time with the same fingerprint had the same events. */
   readonly fingerprint: string;
   /** Set if the run took long, or the program would never have let it end. Such a failure is neither shrunk nor repeated. */

@@ -12,6 +12,8 @@
 class Agenda {
   /** Whole milliseconds since the start of the run. Never goes back. */
   nowMs = Number(process.env["ADRIFT_AT"] ?? 0);
+  /** The operations that have begun, and whose results the program has not received. */
+  pendingOperations = 0;
   /** @type {Event[]} Sorted, with the next event first. */
   #events = [];
 

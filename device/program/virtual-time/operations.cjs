@@ -36,11 +36,13 @@ function schedule(work) {
   const context = new AsyncResource("Operation");
   const complete = (notify) => {
     const run = () => {
+      agenda.pendingOperations -= 1;
       last = { step: currentStep(), position };
       context.runInAsyncScope(notify);
     };
     agenda.add({ atMs: endMs, rank: endRank, run });
   };
+  agenda.pendingOperations += 1;
   agenda.add({ atMs: agenda.nowMs + below(durationMs + 1), rank: random(), run: () => work(complete) });
 }
 

@@ -122,7 +122,8 @@ function takeActions() {
 
 /** Ends the open turn, if there is one, and blocks until the next. */
 function awaitTurn(wakeMs) {
-  bench.send(phase === "loading" ? { type: "turns" } : { type: "turn", wake: wakeMs });
+  const awaits = agenda.pendingOperations > 0;
+  bench.send(phase === "loading" ? { type: "turns" } : { type: "turn", wake: wakeMs, ...(awaits && { awaits }) });
   phase = "inTurns";
   const { atMs, line, isRequest } = bench.receive();
   agenda.nowMs = atMs;
