@@ -70,8 +70,6 @@ export class ProgramProcess {
   #lastErrors: string[] = [];
   /** The headline of the stack trace with which `#lastErrors` begins, if it no longer fits in there. */
   #headline: string[] = [];
-  /** False in replays of runs before format 8, whose events have exactly the last lines. */
-  readonly #keepsHeadline: boolean;
   #isOver = false;
   readonly #command: ProgramCommand;
 
@@ -86,7 +84,6 @@ export class ProgramProcess {
     this.#name = name;
     this.#listener = listener;
     this.#command = command;
-    this.#keepsHeadline = !("ADRIFT_FORMER_TIME" in command.environment);
     this.#cleanup = cleanup;
     const { file, args, folder, environment, wrappers = 0 } = command;
     this.#wrappers = wrappers;
@@ -180,7 +177,7 @@ export class ProgramProcess {
     if (this.#lastErrors.length <= lastErrorsMax) return;
     const dropped = this.#lastErrors.shift() ?? "";
     // A stack trace is indented.
-    if (/^\S/.test(dropped)) this.#headline = this.#keepsHeadline && exceptionHeadline.test(dropped) ? [dropped] : [];
+    if (/^\S/.test(dropped)) this.#headline = exceptionHeadline.test(dropped) ? [dropped] : [];
   }
 
   /** Works only on Linux, where `/proc` shows the memory use of a process. */
@@ -196,7 +193,7 @@ export class ProgramProcess {
     if (this.#isOver) return;
     this.kill();
     failure.lastErrors = [...this.#headline, ...this.#lastErrors];
-    if (this.#keepsHeadline) Object.assign(failure, { toJSON: () => withoutStackTrace(failure) });
+    Object.assign(failure, { toJSON: () => withoutStackTrace(failure) });
     this.#listener.onFailure(failure);
   }
 }

@@ -150,9 +150,7 @@ export class NodeWorld {
 
   /** A hash over the whole run: equal for the same seed on every machine. */
   get fingerprint(): string {
-    const fingerprint = new Fingerprint();
-    for (const event of this.log) fingerprint.mixText(stringifyExact(event));
-    return fingerprint.digest();
+    return fingerprintOf(this.log);
   }
 
   /**
@@ -386,3 +384,10 @@ const instantDisk: DiskTiming = { flushUs: [0, 0], changeUs: [0, 0], readUs: [0,
 
 /** The time of a message between a node and a client or service beside it. */
 const besideUs = 100;
+
+/** A hash of a run's events. */
+export function fingerprintOf(events: readonly NodeEvent[]): string {
+  const fingerprint = new Fingerprint();
+  for (const event of events) fingerprint.mixText(stringifyExact(event));
+  return fingerprint.digest();
+}

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
 import { afterAll, expect, test } from "vitest";
+import { fingerprintOf } from "../../../sim/nodes/nodes.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
 
 const { folder, adrift, remove } = createTestShell();
@@ -38,6 +39,22 @@ test("a race across a file operation is found, and a run with the label 7 replay
   const record = join(folder, "runs/latest/run.json");
   writeFileSync(record, readFileSync(record, "utf8").replace('"format": 8', '"format": 7'));
   expect(JSON.parse((await adrift(["replay", "latest", "--json"])).out).fingerprints.now).toBe("755c98455efde3f5");
+});
+
+test("a crash with the label 7 replays although its stack trace is that of another release, until it is fixed", async () => {
+  await testIds('const nextId = () => { throw new Error("no id"); };', "--concurrency 1 --time-limit 1");
+  const edit = (name: string, change: (text: string) => string) => {
+    const text = change(readFileSync(join(folder, name), "utf8"));
+    writeFileSync(join(folder, name), text);
+    return text;
+  };
+  const events = edit("runs/latest/events.jsonl", (text) => text.replace('no id"', '$&,"at virtual-time.cjs:260"'));
+  expect(events).toContain("virtual-time.cjs");
+  const fingerprint = fingerprintOf(JSON.parse(`[${events.trim().replaceAll("\n", ",")}]`));
+  edit("runs/latest/run.json", (text) => JSON.stringify({ ...JSON.parse(text), format: 7, fingerprint }));
+  expect((await adrift(["replay", "latest"])).out).toContain("THE SAME");
+  edit("ids.cjs", (text) => text.replace('throw new Error("no id")', "return ++last"));
+  expect((await adrift(["replay", "latest"])).out).toContain("DIFFERENT");
 });
 
 test.each(["null", "new Promise(setImmediate)"])("a race across `await %s` is found", async (awaited) => {

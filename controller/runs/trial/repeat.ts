@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { printable } from "../../../device/printable.ts";
-import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
+import { fingerprintOf, type NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift, asCalled } from "../../base/invocation.ts";
@@ -14,6 +14,7 @@ import { LogFile } from "../../bench/local/log-file.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { DataDirectories } from "../../tester/data-directories.ts";
 import { findCommand, isModule } from "../../tester/program/find-program.ts";
+import { predates } from "../../tester/trial-types.ts";
 import { runTrials, type TrialPlan } from "../../tester/trials.ts";
 import { workloads } from "../../tester/workload/index.ts";
 import { scriptedWorkload } from "../../tester/workload/own-model.ts";
@@ -47,7 +48,8 @@ export async function repeatTrial(shell: Shell, trial: StoredTrial): Promise<Rep
   };
   const plan = planOfStored(shell, trial);
   const settings = { ...plan.settings, storedFormat: trial.record.format };
-  const { result } = await runTrials({ ...plan, settings }, watcher);
+  const { result: repeated } = await runTrials({ ...plan, settings }, watcher);
+  const result = predates(8, settings) && repeated.failure !== null ? withStoredErrors(repeated, trial) : repeated;
   const differences = result.interrupted ? [] : compare(trial, result);
   const isSame = result.interrupted ? null : differences.length === 0 && result.fingerprint === fingerprint;
   return { result, differences, isSame };
@@ -111,6 +113,19 @@ function requireRepeatable({ record, path }: StoredTrial): void {
     `${why} \`--node n0\` repeats one node alone, with the messages that it received. The same command runs everything again, ` +
       `with the same requests and faults:\n  ${printable(asCalled(record.commandLine))}`,
   );
+}
+
+/**
+ * Before format 8, a node's failure was stored with its stack trace, which names lines of that release. So only the node
+ * and the time of a failure can be compared.
+ */
+function withStoredErrors(result: TrialResult, trial: StoredTrial): TrialResult {
+  const storedEvents = parseLines<NodeEvent>(trial, "events");
+  const events = result.events.map((event, at) => {
+    const stored = storedEvents[at];
+    return event.kind === "fails" && stored?.kind === "fails" ? { ...event, error: stored.error } : event;
+  });
+  return { ...result, events, fingerprint: fingerprintOf(events) };
 }
 
 function compare({ events }: StoredTrial, result: TrialResult): readonly Difference[] {
