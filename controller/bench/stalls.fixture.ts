@@ -23,7 +23,7 @@ export type JudgedRun = {
   readonly expectations: readonly { readonly expects: string; readonly outcome: string; readonly detail: string }[];
   readonly findings: readonly unknown[];
   readonly history: { readonly ok: number };
-  readonly hardwareFailure?: { readonly detail: string };
+  readonly hardware?: { readonly failure: { readonly detail: string } | null };
 };
 
 const attemptsMax = 5;
@@ -69,12 +69,13 @@ export function validRun<Document extends JudgedRun>(
   showsLesson: (document: Document) => boolean = () => true,
 ): Promise<Document> {
   return repeatAfterStall(run, (document: Document): Miss | null => {
-    const { verdict, caveats, expectations, findings, history, hardwareFailure } = document;
+    const { verdict, caveats, expectations, findings, history, hardware } = document;
     expect(verdict, JSON.stringify({ expectations, findings, caveats })).not.toBe("invalid");
     const stall = stallIn(...caveats);
     if (verdict !== "valid") {
       const open = expectations.filter(({ outcome }) => outcome === "undecided");
-      const reasons = open.map(({ expects, detail }) => `${expects}: ${detail}`).concat(hardwareFailure?.detail ?? []);
+      const reasons = open.map(({ expects, detail }) => `${expects}: ${detail}`);
+      if (hardware?.failure) reasons.push(hardware.failure.detail);
       const what = [`The run is ${verdict}.`, ...reasons].join(" ");
       // The judge has compared the times of the stalls with those of the deadlines.
       return { what, stall: what.includes("this machine stalled") ? stall : undefined };
