@@ -4,6 +4,7 @@
  */
 
 import { messageOf } from "../../device/errors.ts";
+import { keepAliveSecondsOf } from "../../device/transport/keep-alive.ts";
 import { type Cable, controllerNode, type NodeName, reachability } from "../../hardware/bench.ts";
 import { BenchFailure, type ExperimentBench } from "../base/bench.ts";
 import type { BenchAction } from "../base/bench-action.ts";
@@ -37,8 +38,10 @@ type Command = { readonly action: BenchAction; readonly commandedUs: number; rea
 export const returnWithinUs = (): number => patient(120_000_000);
 /** The longest negotiation of a link, which is assumed where nothing shows the link. */
 const negotiationUs = 5_000_000;
-/** After this time a fault must show: brokers detect a silent board within 1.5 s, and a board's power is gone at once. */
-const showsWithinUs = { cut: 3_000_000, powerOff: 2_000_000 } as const;
+/** Shorter faults may end before they show, so their effect is not checked. */
+const checkedFromUs = { cut: 3_000_000, powerOff: 2_000_000 } as const;
+/** Mosquitto looks for silent clients only this often. */
+const brokerCheckUs = 5_000_000;
 
 const byHardware: ReadonlySet<string> = new Set<BenchAction["kind"]>([
   ...(["cut", "heal", "withhold", "deliver"] as const),
@@ -170,14 +173,11 @@ export class BenchDriver {
       action.kind === "heal" || action.kind === "start" ? (this.#out.get(subjectOf(action)) ?? []) : [],
     );
     const due = ending.filter(({ action: { kind }, confirmedUs }) => {
-      return (kind === "cut" || kind === "powerOff") && this.#run.nowUs() - confirmedUs >= showsWithinUs[kind];
+      return (kind === "cut" || kind === "powerOff") && this.#run.nowUs() - confirmedUs >= checkedFromUs[kind];
     });
     const statuses = due.some(({ action }) => action.kind === "powerOff") ? await this.#bench.statuses() : null;
-    const missed = due.find(({ action }) =>
-      action.kind === "cut"
-        ? this.#dropsLink(action) && this.#bench.observeCable(action.cable) === "whole"
-        : "board" in action && statuses?.has(action.board),
-    );
+    const missed =
+      due.find(({ action }) => "board" in action && statuses?.has(action.board)) ?? (await this.#unseenCut(due));
     if (missed === undefined) return;
     const why =
       missed.action.kind === "cut"
@@ -186,6 +186,17 @@ export class BenchDriver {
         : "it confirmed that, but the board still answers. Check the board's outlet, and that it has no second supply.";
     const blamed = this.#blame(missed.action, why);
     this.#fail(blamed && { ...blamed, commandedUs: missed.commandedUs });
+  }
+
+  /** Waits until the cuts among the commands show, and returns one that does not. A broker needs 1.5 keep-alives for that. */
+  async #unseenCut(commands: readonly Command[]): Promise<Command | undefined> {
+    const looksWhole = ({ action }: Command) =>
+      action.kind === "cut" && this.#dropsLink(action) && this.#bench.observeCable(action.cable) === "whole";
+    if (!commands.some(looksWhole)) return undefined;
+    const electionTimeoutMaxUs = 1_000 * this.#bench.bench.timing.electionMaxMs;
+    const withinUs = 1_500_000 * keepAliveSecondsOf({ electionTimeoutMaxUs }) + brokerCheckUs;
+    const isOver = await this.#run.until(() => Promise.resolve(!commands.some(looksWhole)), withinUs);
+    return isOver ? undefined : commands.find(looksWhole);
   }
 
   /**

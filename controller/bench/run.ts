@@ -265,9 +265,10 @@ class RealTimeRun {
     announce: (times: Pick<StepEvent, "atUs" | "commandedUs">) => StepEvent,
   ): Promise<void> {
     const driver = this.#driver;
-    await this.#pauseFor(driver.checkEffect(actions), what);
     const commandedUs = this.#nowUs;
     this.#record({ atUs: commandedUs, kind: "commanded", ...what });
+    // The check may prolong the fault, which counts as time that the hardware takes.
+    await this.#pauseFor(driver.checkEffect(actions), what);
     // A wiped board starts again within the step that stops it.
     const isRestart = what.step === "begin" && actions.some(({ kind }) => kind === "start");
     const early = isRestart ? announce({ atUs: commandedUs, commandedUs }) : null;

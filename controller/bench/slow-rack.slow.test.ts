@@ -28,14 +28,17 @@ type Rack = {
   readonly timesOut?: BenchAction["kind"];
   /** The seconds from the return of a carrier to the return of the board's messages. */
   readonly reconnects?: number;
+  /** The seconds for which a cable still looks whole after its cut. */
+  readonly hidesCuts?: number;
 };
 
-async function run(faults: string, expects: string, { takes = {}, timesOut, reconnects = 0 }: Rack) {
+async function run(faults: string, expects: string, { takes = {}, timesOut, reconnects = 0, hidesCuts = 0 }: Rack) {
   const text = `duration: 6s\nworkload: { clients: 1 }\nfaults: [${faults}]\nexpect: [linearizable, ${expects}]`;
   const experiment = parseExperiment(text, "tried.yaml");
   const { bench: instant, time, passUntilSettled } = createStandIn(experiment, bench);
   const latest = new Map<string, BenchAction>();
   const carriers: BoardRecord[] = [];
+  let hiddenUntilUs = 0;
 
   async function takeEffect(action: BenchAction, afterSeconds: number): Promise<void> {
     await time.sleep(afterSeconds * second);
@@ -52,7 +55,9 @@ async function run(faults: string, expects: string, { takes = {}, timesOut, reco
   const rack: ExperimentBench = {
     ...instant,
     kind: "rack",
+    observeCable: (name) => (time.nowUs() < hiddenUntilUs ? "whole" : instant.observeCable(name)),
     async carryOut(action) {
+      if (action.kind === "cut") hiddenUntilUs = time.nowUs() + hidesCuts * second;
       if (action.kind === timesOut) {
         await time.sleep(5 * second);
         throw new Error("no answer.");
@@ -88,6 +93,14 @@ describe("a run on a rack", () => {
     const judged = await run(powerCutAll, expects, { takes: { start: 10 } });
     expect(judged).toMatchObject({ verdict: "valid", waited: ["begin 0", "end 10"] });
   });
+
+  it.each([3.2, 6.5])(
+    "given a cut of 3 s that shows after %d s, then no cutter is blamed, nor the cluster",
+    async (hidesCuts) => {
+      const judged = await run(cutAll.replace("2s", "3s"), "available within 4800ms of fault", { hidesCuts });
+      expect(judged).toMatchObject({ verdict: "valid", faults: ["cut"] });
+    },
+  );
 
   it("given links that negotiate for 4 s, then the next cut waits, and no cable counts as pulled by hand", async () => {
     const cuts = "{ fault: cut, target: the next board, at: 1s, every: 2s, times: 2, for: 1s }";

@@ -13,7 +13,7 @@ import type { CutterContext } from "./cutter-context.ts";
 export const personMsMax = 15 * 60_000;
 
 const checkIntervalMs = 50;
-/** How long a change may take to show after Enter: a broker detects a silent board after 1.5 s, a link needs up to 5 s. */
+/** How long a change may take to show after Enter: a broker detects a silent board after 1.5 to 3 s, a link needs up to 5 s. */
 const observedWithinMs = { both: 4_000, whole: 10_000 } as const;
 
 /** A person can only plug in a cable (`whole`) or pull it (`both`). */

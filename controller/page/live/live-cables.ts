@@ -11,7 +11,7 @@ type Known = {
   settlesUs: number;
 };
 
-/** Brokers detect a lost connection after 1.5 s. After a cable was plugged in, its link needs up to 5 s. */
+/** Brokers detect a lost connection after 1.5 to 3 s. After a cable was plugged in, its link needs up to 5 s. */
 const settlingUs = { cut: 4_000_000, whole: 10_000_000 } as const;
 
 export class LiveCables {
