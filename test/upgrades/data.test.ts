@@ -1,6 +1,7 @@
 /** The data folders that the releases wrote, on the simulated disk. */
 
 import { describe, expect, inject, test } from "vitest";
+import { partitionsOf } from "../../device/backup/index.ts";
 import { createMachineHost, type MachineHost, type RestorePart } from "../../device/machine/host.ts";
 import { contentLabels } from "../../device/machine/labels.ts";
 import { encodeCommand } from "../../device/machine/log-command.ts";
@@ -13,7 +14,7 @@ import { decodeBootRecord } from "../../device/storage/boot-record.ts";
 import type { Recovered, Storage } from "../../device/storage/index.ts";
 import { goodDiskTiming, SimDisk } from "../../sim/kernel/disk.ts";
 import { EventQueue } from "../../sim/kernel/queue.ts";
-import { ballast, isSince, type ReleaseName, readStored, releases } from "./stored.fixture.ts";
+import { ballast, isAfter, isSince, type ReleaseName, readStored, releases } from "./stored.fixture.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 
@@ -81,6 +82,13 @@ class ReleasedCard {
     return results[0] ?? expect.unreachable("The card does not open.");
   }
 
+  witness(): Witness {
+    const witness = new Witness(this.disk.mount());
+    witness.load(() => {});
+    while (this.queue.step());
+    return witness;
+  }
+
   label(): number {
     let label = 0;
     this.disk.mount().read("boot", ({ value }) => {
@@ -108,6 +116,8 @@ function snapshotOf(opened: Opened): Snapshot {
 describe.each(releases)("given the data folders of %s", (release) => {
   const hasFormat6 = isSince(release, "877193d6");
   const hasFormat7 = isSince(release, "979afcb1");
+  const hasFormat8 = isAfter(release, "979afcb1");
+  const servicesTexts = servicesContent.flatMap(([since, texts]) => (isSince(release, since) ? texts : []));
 
   test.each(boards)("then %s has its snapshot, its changes of members and all values", (board) => {
     const card = new ReleasedCard(release, board);
@@ -131,15 +141,32 @@ describe.each(releases)("given the data folders of %s", (release) => {
     const opened = new ReleasedCard(release, board, 0, "services").open();
     expect(opened.recovered.snapshot === null ? "log" : "snapshot").toBe(board === "pi-1" ? "log" : "snapshot");
     const state = stateOf(opened);
-    for (const text of servicesContent.flatMap(([since, texts]) => (isSince(release, since) ? texts : [])))
-      expect(state).toContain(text);
+    for (const text of servicesTexts) expect(state).toContain(text);
+  });
+
+  describe.runIf(hasFormat8)("given a restore and the removal of pi-3", () => {
+    test.each(["pi-1", "pi-2"])("then %s has the data of all services, and a partition without pi-3", (board) => {
+      const card = new ReleasedCard(release, board, 0, "restored");
+      const opened = card.open();
+      expect(card.label()).toBe(8);
+      const isRemovalInSnapshot = !opened.recovered.snapshot?.configuration.voters.includes("pi-3");
+      expect(isRemovalInSnapshot).toBe(board === "pi-2");
+      for (const text of servicesTexts) expect(stateOf(opened)).toContain(text);
+      expect(partitionsOf(opened.machines)).toMatchObject([
+        { title: "orders/0", boards: ["pi-1", "pi-2"], replicationFactor: 3 },
+      ]);
+    });
+
+    test("then pi-3 still has its removal", () => {
+      const card = new ReleasedCard(release, "pi-3", 0, "restored");
+      card.open();
+      expect(card.label()).toBe(8);
+      expect(card.witness().removal).toEqual({ index: expect.any(Number), term: expect.any(Number) });
+    });
   });
 
   test.runIf(hasFormat6)("then pi-1 still has the progress of the other cards", () => {
-    const card = new ReleasedCard(release, "pi-1");
-    const witness = new Witness(card.disk.mount());
-    witness.load(() => {});
-    while (card.queue.step());
+    const witness = new ReleasedCard(release, "pi-1").witness();
     const [, founding = ""] =
       /"founding":"(\w+)"/.exec(String(readStored(release, "data/pi-1/log").get("peers"))) ?? [];
     expect([...witness.sightingsIn(founding).keys()].sort()).toEqual(["pi-2", "pi-3"]);

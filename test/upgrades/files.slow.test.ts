@@ -18,6 +18,7 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
   afterAll(() => shell.remove());
   unpack(readStored(release, "runs"), folder);
   const runs = readdirSync(folder).filter((name) => !name.endsWith(".mjs"));
+  const runsOfOwnNodes = runs.filter((run) => run === "test" || run === "model");
   const read = (...path: string[]): string => readFileSync(join(folder, ...path), "utf8");
 
   /** What `adrift open` puts into the page. */
@@ -28,7 +29,7 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     return JSON.parse(json);
   }
 
-  test.each(runs.filter((run) => run !== "test"))(
+  test.each(runs.filter((run) => !runsOfOwnNodes.includes(run)))(
     "then the page shows the %s run with its own files and verdict",
     async (run) => {
       const { kind, run: shown, film, fingerprint } = await open(run);
@@ -66,7 +67,8 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
   });
 
   test.each(runs)("then the history of the %s run has its stored verdict", async (run) => {
-    const { out } = await adrift(["check", join(run, "history.jsonl"), "--json"]);
+    const model = run === "model" ? ["--model", "model.mjs"] : [];
+    const { out } = await adrift(["check", join(run, "history.jsonl"), ...model, "--json"]);
     const stored = JSON.parse(read(run, "verdict.json"));
     expect(JSON.parse(out).verdict).toBe((stored.history ?? stored).verdict);
   });
@@ -101,13 +103,18 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     expect(out).toContain("it ran the stored experiment.yaml instead");
   });
 
-  test.each(runs.filter((run) => run === "test"))("then a run of `adrift %s` is shown and repeated", async (run) => {
+  test.each(runsOfOwnNodes)("then the %s run of own nodes is shown and repeated", async (run) => {
     expect((await open(run)).film.operations.length).toBe(read(run, "history.jsonl").trim().split("\n").length);
     const { out } = await adrift(["replay", run, "--json"]);
     expect(JSON.parse(out).fingerprints).toEqual({
       kept: JSON.parse(read(run, "run.json")).fingerprint,
       now: expect.any(String),
     });
+  });
+
+  test.runIf(runs.includes("model"))("then a run with a model, file operations and crashes is the same", async () => {
+    const { status, out } = await adrift(["replay", "model", "--json"]);
+    expect([JSON.parse(out).same, status]).toEqual([true, 0]);
   });
 
   test("then its ready benches load, and its ready experiments can run on them", () => {

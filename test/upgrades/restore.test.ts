@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { readBackupFile } from "../../controller/bench/setup/backup/backup-file.ts";
 import { backupOf, emptyDisks, finish, machines, next, recordsOf } from "../../device/backup/cards.fixture.ts";
 import { inspectCard, partitionsOf, renew, writeCard } from "../../device/backup/index.ts";
-import { ballast, isSince, type ReleaseName, readStored, releases, unpack } from "./stored.fixture.ts";
+import { ballast, isAfter, isSince, type ReleaseName, readStored, releases, unpack } from "./stored.fixture.ts";
 
 function restored(release: ReleaseName, folder: string) {
   const old = emptyDisks();
@@ -20,7 +20,7 @@ function restored(release: ReleaseName, folder: string) {
   const card = emptyDisks();
   finish(writeCard(card, "a", next, renew(before, next, machines())));
   expect([...old.log.journal, ...old.records.journal]).toEqual([]);
-  return { before, card, after: backupOf([card]) };
+  return { old, before, card, after: backupOf([card]) };
 }
 
 describe.each(releases)("given a data folder of %s", (release) => {
@@ -43,6 +43,16 @@ describe.each(releases)("given a data folder of %s", (release) => {
     expect(Math.max(...before.ends.values())).toBeGreaterThan(0);
     expect(recordsOf(after)).toEqual(recordsOf(before));
   });
+
+  test.runIf(isAfter(release, "979afcb1")).each(["pi-1", "pi-2"])(
+    "given that %s was restored before, then it names the cluster that it replaced, and is restored again",
+    (board) => {
+      const { old, before, after } = restored(release, `restored/${board}`);
+      expect(finish(inspectCard(board, old))).toMatchObject({ founding: { lineage: { roots: [expect.any(String)] } } });
+      expect(recordsOf(before)).toHaveLength(1);
+      expect(recordsOf(after)).toEqual(recordsOf(before));
+    },
+  );
 });
 
 test.each(releases.filter((release) => isSince(release, "979afcb1")))(

@@ -1,6 +1,7 @@
 /**
  * Writes the archive of a release with what it stores and sends: `npx tsx test/upgrades/write-stored.ts COMMIT`. Run it
- * once for each new release. It needs what a `RackOfProcesses` needs.
+ * once for each new release. It needs what a `RackOfProcesses` needs, and an idle machine: under load, the connections that
+ * record the boards' payloads can miss some.
  */
 
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -12,7 +13,7 @@ import { isSignal } from "../../device/transport/lanes/signals.ts";
 import { Release } from "./release.fixture.ts";
 import { boards, ReleaseRack, until } from "./release-rack.fixture.ts";
 import { useServices } from "./services.fixture.ts";
-import { ballast, isSince, releases, writeStored } from "./stored.fixture.ts";
+import { ballast, isAfter, isSince, releases, writeStored } from "./stored.fixture.ts";
 
 const experiment = `name: short
 bench: three-boards
@@ -26,6 +27,22 @@ expect: [linearizable, exactly-once]
 
 const echo = "export default () => ({ echo: ({ echo }) => ({ echo }) });\n";
 
+/** A counter in a file, whose asynchronous writes take virtual time. */
+const counter = `import { appendFile, readFile } from "node:fs/promises";
+const file = process.env.ADRIFT_DATA + "/count";
+let latest = appendFile(file, "");
+export default () => ({
+  next() {
+    latest = latest.then(() => appendFile(file, "x")).then(() => readFile(file));
+    return latest.then(({ length }) => ({ value: length }));
+  },
+});
+`;
+
+const counterModel = `export default { initial: 0, step: (count) => ({ state: count + 1, output: count + 1 }) };
+export const generate = () => ({ type: "next" });
+`;
+
 const name = releases.find((each) => each === process.argv[2]);
 if (name === undefined) throw new Error(`Name one of the releases: ${releases.join(", ")}.`);
 const files = new Map<string, Buffer>();
@@ -33,6 +50,7 @@ const release = await Release.build(name);
 try {
   await recordRack();
   if (isSince(name, "d469036")) await recordServices();
+  if (isAfter(name, "979afcb1")) await recordRestoredRack();
   await recordRuns();
   add("benches", join(release.folder, "hardware/benches"));
   add("experiments", join(release.folder, "controller/experiment/ready"));
@@ -68,7 +86,7 @@ async function recordRack(): Promise<void> {
     await anna.write("last", "in the log");
     await running.awaitCaughtUp();
     for (const board of boards.toReversed()) await rack.control(board, "stop");
-    for (const board of boards) add(`data/${board}`, join(rack.folder, board, "var/lib/adrift"));
+    for (const board of boards) add(`data/${board}`, dataOf(running, board));
     const configuration = readFileSync(join(rack.folder, "pi-1/etc/adrift/board.yaml"), "utf8");
     files.set("board/board.yaml", Buffer.from(configuration.replaceAll(rack.folder, "/rack")));
     // Signals carry the pieces of large payloads.
@@ -85,23 +103,42 @@ async function recordRack(): Promise<void> {
 /** `pi-1` has the data of all services in its log. Later, `pi-3` has it only in a snapshot. A backup has it too. */
 async function recordServices(): Promise<void> {
   const running = await ReleaseRack.start(release);
-  const addStopped = async (target: string, board: string): Promise<void> => {
-    await running.awaitCaughtUp();
-    await running.rack.control(board, "stop");
-    add(target, join(running.rack.folder, board, "var/lib/adrift"));
-    await running.rack.control(board, "start");
-  };
   try {
     await useServices(running, release.name);
     if (isSince(release.name, "979afcb1")) {
       await release.adrift(running.rack.folder, ["backup", "services.backup", "--bench", running.rack.benchFile]);
       files.set("backups/services.backup", readFileSync(join(running.rack.folder, "services.backup")));
     }
-    await addStopped("services/pi-1", "pi-1");
+    await running.awaitCaughtUp();
+    await addStopped(running, "services", "pi-1");
     await running.leaveBehind("pi-3", "pi-2", await running.connect("anna"));
     // A board applies a snapshot before it has stored it, but can lead only afterwards.
     await running.lead("pi-3");
-    await addStopped("services/pi-3", "pi-3");
+    await running.awaitCaughtUp();
+    await addStopped(running, "services", "pi-3");
+  } finally {
+    await running.stop();
+  }
+}
+
+/** The rack is restored, and `pi-3` is removed with its replica. `pi-1` has the removal in its log, and `pi-2` in a snapshot. */
+async function recordRestoredRack(): Promise<void> {
+  const running = await ReleaseRack.start(release);
+  const adrift = (...words: string[]) => release.adrift(running.rack.folder, [...words, "--bench", "bench.yaml"]);
+  try {
+    await useServices(running, release.name);
+    await adrift("backup", "services.backup");
+    await adrift("restore", "services.backup", "--yes");
+    await adrift("members", "remove", "pi-3", "--yes");
+    const peers = join(dataOf(running, "pi-3"), "log/peers");
+    await until("pi-3 stores its removal", async () => readFileSync(peers, "utf8").includes('"removal"') || null);
+    for (const board of ["pi-3", "pi-1"]) await addStopped(running, "restored", board);
+    const anna = await running.connect("anna");
+    await until("pi-2 compacts its log", async () => {
+      await Promise.all(Array.from({ length: 50 }, () => anna.add("count", 1)));
+      return (await running.eventsOf("pi-2")).some(({ type }) => type === "compacted") || null;
+    });
+    await addStopped(running, "restored", "pi-2");
   } finally {
     await running.stop();
   }
@@ -118,19 +155,36 @@ async function recordRuns(): Promise<void> {
           lock: ["run", "lock-holder-cut"],
           test: ["test", "-w", "echo", "--node-count", "2", "--time-limit", "1", "echo.mjs"],
         }),
+    ...(isAfter(release.name, "979afcb1") && {
+      model: "test --model model.mjs --node-count 1 --concurrency 2 --rate 2 --nemesis all counter.mjs".split(" "),
+    }),
   };
   const folder = mkdtempSync(join(tmpdir(), "adrift-stored-"));
   try {
     writeFileSync(join(folder, "short.yaml"), experiment);
-    writeFileSync(join(folder, "echo.mjs"), echo);
+    const programs = { "echo.mjs": echo, "counter.mjs": counter, "model.mjs": counterModel };
+    for (const [file, text] of Object.entries(programs)) {
+      writeFileSync(join(folder, file), text);
+      files.set(`runs/${file}`, Buffer.from(text));
+    }
     for (const [run, words] of Object.entries(commands)) {
       await release.adrift(folder, words);
       add(`runs/${run}`, join(folder, "runs/latest"));
     }
-    files.set("runs/echo.mjs", Buffer.from(echo));
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/** Adds a board's data directory below `target`. The board is stopped meanwhile. */
+async function addStopped(running: ReleaseRack, target: string, board: string): Promise<void> {
+  await running.rack.control(board, "stop");
+  add(`${target}/${board}`, dataOf(running, board));
+  await running.rack.control(board, "start");
+}
+
+function dataOf({ rack }: ReleaseRack, board: string): string {
+  return join(rack.folder, board, "var/lib/adrift");
 }
 
 /** Adds the files in a folder, except reports, which no command reads. */
