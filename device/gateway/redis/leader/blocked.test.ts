@@ -26,6 +26,14 @@ test("blocked clients get elements in the order of their arrival, before a later
   expect([...workers, last].map(({ replies }) => replies)).toEqual([["1"], [["q", "2"]], [], [["next", "1"]]]);
 });
 
+test("when a transaction fills two keys that a client waits for, then it pops from the key that it named first", () => {
+  const { cluster, client, waiting } = started();
+  const worker = waiting("BRPOP urgent later 0");
+  client.call("MULTI", "RPUSH later 1", "RPUSH urgent 2", "EXEC");
+  cluster.pass(10);
+  expect(worker.replies).toEqual([["urgent", "2"]]);
+});
+
 test("a wait ends at its timeout, and not for a key of another type or an element that a transaction takes back", () => {
   const { cluster, client, waiting } = started();
   const worker = waiting("BZPOPMIN q 0.5");
