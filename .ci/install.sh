@@ -59,6 +59,12 @@ install_confluent_kafka() {
   fi
 }
 
+# The version of Redis that the cache announces, for test/redis/differential. Without micromamba, that test uses Debian's 7.0.
+install_redis() {
+  command -v micromamba >/dev/null || return 0
+  micromamba create -qy -p "$PWD/node_modules/.cache/redis" -c conda-forge redis-server=7.2.11
+}
+
 # Node for Windows, which test/windows runs under Wine.
 install_windows_node() {
   local folder=$PWD/node_modules/.cache/windows-node version=22.22.2

@@ -59,6 +59,10 @@ run_part() {
       check install_windows_node
       tests npm run test:system -- --project windows
       ;;
+    waiting)
+      check install_redis
+      tests npm run test:system -- --project waiting
+      ;;
     *) tests npm run test:system -- --project "$1" ;;
   esac
 }

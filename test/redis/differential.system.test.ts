@@ -1,7 +1,9 @@
 /** Random commands, transactions, scripts and blocking pops of several clients, against `redis-server` and against our gateways. */
 
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { connect } from "node:net";
+import { resolve } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { encodeRequest, ReplyParser } from "../../device/gateway/redis/resp/index.ts";
@@ -14,11 +16,13 @@ import { startWithLua } from "./scripted-cluster.fixture.ts";
 const threads = await luaThreads();
 afterAll(() => threads.close());
 const seeds = fc.sample(fc.noBias(fc.nat()), 3);
+/** Redis 7.2, which `.ci/install.sh` installs. */
+const newerRedis = resolve(import.meta.dirname, "../../node_modules/.cache/redis/bin/redis-server");
 
 describe.skipIf(lacks("redis-server")).each(seeds)("seed %i", (seed) => {
   test("clients of a full cache get the replies of Redis, and wait when they would there", async () => {
     const random = createRandom(seed);
-    const { port, close } = await startRealServer("redis-server");
+    const { port, version, close } = await startRealServer(existsSync(newerRedis) ? newerRedis : "redis-server");
     onTestFinished(close);
     const { cluster, client, until } = startWithLua(threads, { maxmemoryMegabytes: 1, eviction: "volatile-lru" });
     cluster.stepsPerTurn = 200;
@@ -36,7 +40,7 @@ describe.skipIf(lacks("redis-server")).each(seeds)("seed %i", (seed) => {
       const at = random.between(0, pairs.length);
       const { ours, theirs, sent } = pairs[at];
       if (theirs.replies.length === sent.length) {
-        const requests = drawRequests(random, step);
+        const requests = drawRequests(random, step, blockingCommandsOf(version));
         sent.push(...requests);
         theirs.send(requests);
         ours.send(...requests);
@@ -96,14 +100,22 @@ const commands = [
   "ZADD z N N",
   "INCR n",
 ];
-const outerCommands = ["BLPOP L 0", "BRPOP L L 0", "BLMOVE L L RIGHT LEFT 0", "BZPOPMIN z 0"];
+
+/**
+ * If one command fills two keys that a client waits for, Redis 7.2 and the cache pop from the key that the client named first.
+ * Older versions pop from the key that was filled first, so they can judge only a wait for one key.
+ */
+function blockingCommandsOf(version: string): readonly string[] {
+  const keys = Number.parseFloat(version) >= 7.2 ? "L L" : "L";
+  return ["BLPOP L 0", `BRPOP ${keys} 0`, "BLMOVE L L RIGHT LEFT 0", "BZPOPMIN z 0"];
+}
 
 /** Each server evicts other keys, so only these fillers can expire, and the script shows only how many keys it has added. */
 const fill = `local before = redis.call('dbsize')
   for n = 1, 2 do redis.call('set', 'filler' .. n .. ARGV[1], ('x'):rep(40000), 'ex', 3600) end
   return redis.call('dbsize') - before`;
 
-function drawRequests(random: Random, step: number) {
+function drawRequests(random: Random, step: number, blockingCommands: readonly string[]) {
   const wordOf = (word) => ({ L: random.pick(["a", "b", "c"]), N: `${random.between(0, 99)}` })[word] ?? word;
   const command = (patterns = commands) => random.pick(patterns).split(" ").map(wordOf);
   const call = () => `redis.call('${command().join("', '")}')`;
@@ -111,11 +123,11 @@ function drawRequests(random: Random, step: number) {
   const filler = ["EVAL", fill, "0", `${step}`];
   return random.pick([
     [command()],
-    [command(outerCommands)],
+    [command(blockingCommands)],
     [script()],
     [filler],
     [command(["WATCH L", "WATCH n"])],
-    [["MULTI"], command(), random.pick([script(), filler, command(outerCommands)]), command(), ["EXEC"]],
+    [["MULTI"], command(), random.pick([script(), filler, command(blockingCommands)]), command(), ["EXEC"]],
   ]);
 }
 
