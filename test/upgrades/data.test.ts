@@ -14,7 +14,7 @@ import { decodeBootRecord } from "../../device/storage/boot-record.ts";
 import type { Recovered, Storage } from "../../device/storage/index.ts";
 import { goodDiskTiming, SimDisk } from "../../sim/kernel/disk.ts";
 import { EventQueue } from "../../sim/kernel/queue.ts";
-import { ballast, isAfter, isSince, type ReleaseName, readStored, releases } from "./stored.fixture.ts";
+import { ballast, isSince, type ReleaseName, readStored, releases } from "./stored.fixture.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 
@@ -116,7 +116,7 @@ function snapshotOf(opened: Opened): Snapshot {
 describe.each(releases)("given the data folders of %s", (release) => {
   const hasFormat6 = isSince(release, "877193d6");
   const hasFormat7 = isSince(release, "979afcb1");
-  const hasFormat8 = isAfter(release, "979afcb1");
+  const hasFormat8 = isSince(release, "06df1a3b");
   const servicesTexts = servicesContent.flatMap(([since, texts]) => (isSince(release, since) ? texts : []));
 
   test.each(boards)("then %s has its snapshot, its changes of members and all values", (board) => {

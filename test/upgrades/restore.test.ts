@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { readBackupFile } from "../../controller/bench/setup/backup/backup-file.ts";
 import { backupOf, emptyDisks, finish, machines, next, recordsOf } from "../../device/backup/cards.fixture.ts";
 import { inspectCard, partitionsOf, renew, writeCard } from "../../device/backup/index.ts";
-import { ballast, isAfter, isSince, type ReleaseName, readStored, releases, unpack } from "./stored.fixture.ts";
+import { ballast, isSince, type ReleaseName, readStored, releases, unpack } from "./stored.fixture.ts";
 
 function restored(release: ReleaseName, folder: string) {
   const old = emptyDisks();
@@ -44,7 +44,7 @@ describe.each(releases)("given a data folder of %s", (release) => {
     expect(recordsOf(after)).toEqual(recordsOf(before));
   });
 
-  test.runIf(isAfter(release, "979afcb1")).each(["pi-1", "pi-2"])(
+  test.runIf(isSince(release, "06df1a3b")).each(["pi-1", "pi-2"])(
     "given that %s was restored before, then it names the cluster that it replaced, and is restored again",
     (board) => {
       const { old, before, after } = restored(release, `restored/${board}`);

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { brotliCompressSync, brotliDecompressSync } from "node:zlib";
 
 /** The commits of all releases, oldest first. */
-export const releases = ["22ce4df", "6f41f11", "d469036", "82f5a524", "877193d6", "979afcb1"] as const;
+export const releases = ["22ce4df", "6f41f11", "d469036", "82f5a524", "877193d6", "979afcb1", "06df1a3b"] as const;
 
 /** One of `releases`. */
 export type ReleaseName = (typeof releases)[number];
@@ -13,11 +13,6 @@ export type ReleaseName = (typeof releases)[number];
 /** Whether a release is `first` or a later one. */
 export function isSince(release: ReleaseName, first: ReleaseName): boolean {
   return releases.indexOf(release) >= releases.indexOf(first);
-}
-
-/** Whether a release is later than `earlier`. */
-export function isAfter(release: ReleaseName, earlier: ReleaseName): boolean {
-  return !isSince(earlier, release);
 }
 
 /** The content of files by their paths. */

@@ -13,7 +13,7 @@ import { isSignal } from "../../device/transport/lanes/signals.ts";
 import { Release } from "./release.fixture.ts";
 import { boards, ReleaseRack, until } from "./release-rack.fixture.ts";
 import { useServices } from "./services.fixture.ts";
-import { ballast, isAfter, isSince, releases, writeStored } from "./stored.fixture.ts";
+import { ballast, isSince, releases, writeStored } from "./stored.fixture.ts";
 
 const experiment = `name: short
 bench: three-boards
@@ -50,7 +50,7 @@ const release = await Release.build(name);
 try {
   await recordRack();
   if (isSince(name, "d469036")) await recordServices();
-  if (isAfter(name, "979afcb1")) await recordRestoredRack();
+  if (isSince(name, "06df1a3b")) await recordRestoredRack();
   await recordRuns();
   add("benches", join(release.folder, "hardware/benches"));
   add("experiments", join(release.folder, "controller/experiment/ready"));
@@ -155,7 +155,7 @@ async function recordRuns(): Promise<void> {
           lock: ["run", "lock-holder-cut"],
           test: ["test", "-w", "echo", "--node-count", "2", "--time-limit", "1", "echo.mjs"],
         }),
-    ...(isAfter(release.name, "979afcb1") && {
+    ...(isSince(release.name, "06df1a3b") && {
       model: "test --model model.mjs --node-count 1 --concurrency 2 --rate 2 --nemesis all counter.mjs".split(" "),
     }),
   };
