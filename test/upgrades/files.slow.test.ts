@@ -112,10 +112,13 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     });
   });
 
-  test.runIf(runs.includes("model"))("then a run with a model, file operations and crashes is the same", async () => {
-    const { status, out } = await adrift(["replay", "model", "--json"]);
-    expect([JSON.parse(out).same, status]).toEqual([true, 0]);
-  });
+  test.runIf(isSince(release, "06df1a3b"))(
+    "then a run with a model, file operations and crashes is the same",
+    async () => {
+      const { status, out } = await adrift(["replay", "model", "--json"]);
+      expect([JSON.parse(out).same, status]).toEqual([true, 0]);
+    },
+  );
 
   test("then its ready benches load, and its ready experiments can run on them", () => {
     const yamlIn = (name: string) =>
