@@ -9,9 +9,8 @@ export async function barrierFinder(page: Page): Promise<(where: string) => Prom
   await page.evaluate(axe.source);
   return async (where) => {
     const { violations } = await page.evaluate<AxeResults>("axe.run()");
-    expect(
-      violations.map(({ help, nodes }) => [help, ...nodes.map(({ html }) => html)]),
-      where,
-    ).toEqual([]);
+    const barriers = violations.map(({ help, nodes }) => [help, ...nodes.map(({ html }) => html)]);
+    // The summary of a CI run has only the start of the message, without the diff.
+    expect(barriers, [where, ...barriers.flat().slice(0, 2)].join(": ")).toEqual([]);
   };
 }
