@@ -17,6 +17,8 @@ const corrections: Readonly<Record<string, readonly (readonly [RegExp, string])[
     [/:role="itemRole"|:tabindex="item.items && 0"/g, ""],
     [/aria-label="toggle section"/, ':aria-label="item.text" :aria-expanded="!collapsed"'],
   ],
+  // The switch has only a title, which is empty until the scripts have run.
+  "VPSwitchAppearance.vue": [[/:title="switchTitle"/, '$& aria-label="Dark theme"']],
   "NotFound.vue": [[/class="NotFound"/, '$& role="main"']],
   "VPLocalNav.vue": [[/:class="classes"/, '$& role="navigation" aria-label="Contents"']],
 };

@@ -76,6 +76,16 @@ function isDead(address: string): boolean {
   return !html.includes(` id="${decodeURIComponent(hash.slice(1))}"`);
 }
 
+/** Opens an address of the site, and waits until its controls work. On a busy machine, the network is idle before Vue has mounted. */
+async function load(page: Page, address: string): Promise<void> {
+  await page.goto(home + address, { waitUntil: "networkidle" });
+  await page.waitForFunction(() => {
+    // A page of source code is plain HTML.
+    const app = document.querySelector("#app");
+    return app === null || "__vue_app__" in app;
+  });
+}
+
 /** Types a query into the open search box, and returns the addresses of the results. */
 async function searchFor(page: Page, query: string): Promise<string[]> {
   const results = page.getByRole("option");
@@ -152,7 +162,7 @@ describe.skipIf(lacksBrowser)("in a browser", () => {
       (route) => route.abort(),
     );
     onTestFinished(() => page.close());
-    await page.goto(home + address, { waitUntil: "networkidle" });
+    await (options.javaScriptEnabled === false ? page.goto(home + address) : load(page, address));
     return page;
   }
 
@@ -193,7 +203,7 @@ describe.skipIf(lacksBrowser)("in a browser", () => {
       "docs/labs/05-votes/",
       `${apiFolder}/adrift-raft/node/`,
     ]) {
-      await page.goto(home + address, { waitUntil: "networkidle" });
+      await load(page, address);
       await (await barrierFinder(page))(address);
     }
     const findBarriers = await barrierFinder(page);
@@ -203,6 +213,13 @@ describe.skipIf(lacksBrowser)("in a browser", () => {
     await page.getByRole("searchbox").fill("quorum");
     await page.locator(".excerpt mark").first().waitFor();
     await findBarriers("the results");
+  });
+
+  test("given that its scripts have not run yet, then a page has no barrier", async () => {
+    const page = await open("404.html", { viewport: { width: 1280, height: 720 } });
+    await page.route(/\.js$/, (route) => route.fulfill({ contentType: "text/javascript", body: "" }));
+    await page.goto(`${home}docs/labs/05-votes/`);
+    await (await barrierFinder(page))("a lab's text");
   });
 
   test("the library's page leads to a function and its types, and a search finds a method", async () => {
