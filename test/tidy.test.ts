@@ -287,19 +287,7 @@ function filesIn(folder: string): string[] {
 }
 
 function isText(path: string): boolean {
-  return [
-    "",
-    ".ts",
-    ".tsx",
-    ".mjs",
-    ".cjs",
-    ".json",
-    ".yaml",
-    ".md",
-    ".grit",
-    ".txt",
-    ".html",
-    ".css",
-    ".svg",
-  ].includes(extname(path));
+  return ["", ".ts", ".tsx", ".mjs", ".cjs", ".json", ".yaml", ".md", ".txt", ".html", ".css", ".svg"].includes(
+    extname(path),
+  );
 }

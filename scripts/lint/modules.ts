@@ -133,6 +133,16 @@ export const layers: Rules = {
 /** The folders that the rules apply to. */
 export const sourceFolders = ["device", "hardware", "sim", "controller"];
 
+/** The modules with a clock and I/O. All others are pure. */
+const impureFolders = ["controller", "device/board", "device/broker", "device/mqtt", "device/program"];
+
+/** Whether a file must follow the rules of `purity.ts`. Tests need not, but their fixtures must. */
+export function isPure(file: string): boolean {
+  return (
+    /(?<!\.(?:test|suite))\.ts$/.test(file) && ![...impureFolders, "test"].some((folder) => contains(folder, file))
+  );
+}
+
 /** Returns why `file` may not import `target`, or `null` if it may. Both paths are relative to the checkout. */
 export function importProblem(file: string, target: string): string | null {
   const module = folderOf(modules, file);
@@ -172,7 +182,8 @@ function extrasForTests(module: string): readonly string[] {
   return [...(top === "controller" ? sourceFolders : [top]), "test"];
 }
 
-function isForTests(path: string): boolean {
+/** Whether a file is a test, or a helper of tests. */
+export function isForTests(path: string): boolean {
   return /^test\/|\.(?:test|suite|fixture)\.\w+$/.test(path);
 }
 

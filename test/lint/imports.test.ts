@@ -1,11 +1,9 @@
-import { spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { readdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import { decisiveFolders } from "../../controller/runs/campaign/shards.ts";
-import { contains, folderOf, importProblem, layers, modules, sourceFolders } from "../../scripts/lint/modules.ts";
+import { contains, folderOf, importProblem, layers, modules } from "../../scripts/lint/modules.ts";
 import { temporaryFolder } from "../folders.fixture.ts";
+import { checkHouseRules, writeCheckout } from "./checkout.fixture.ts";
 import { sourceImports } from "./source-imports.fixture.ts";
 
 test.each([
@@ -104,10 +102,7 @@ test("the shards of a campaign compare the code of all modules that a campaign m
 
 /** Runs the command in a checkout with these files. */
 function lint(files: Record<string, string>) {
-  const cwd = temporaryFolder();
-  for (const folder of [...sourceFolders, "test"]) mkdirSync(join(cwd, folder));
-  for (const [path, text] of Object.entries(files)) writeFileSync(join(cwd, path), text);
-  const command = fileURLToPath(new URL("../../scripts/lint/imports.ts", import.meta.url));
-  const tsx = new URL("../../node_modules/tsx/dist/loader.mjs", import.meta.url).href;
-  return spawnSync(process.execPath, ["--import", tsx, command], { cwd, encoding: "utf8" });
+  const folder = temporaryFolder();
+  writeCheckout(folder, Object.entries(files));
+  return checkHouseRules(folder);
 }

@@ -1,9 +1,10 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, relative, sep } from "node:path";
+import { join, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeAll, describe, expect, test } from "vitest";
+import { checkHouseRules, writeCheckout } from "./checkout.fixture.ts";
 
 const pureFiles = [
   "device/leaf.ts",
@@ -13,6 +14,9 @@ const pureFiles = [
   "device/storage/pure.ts",
   "device/client/pure.ts",
   "device/replica/pure.ts",
+  "device/partitions/pure.ts",
+  "device/backup/pure.ts",
+  "device/departure/pure.ts",
   "device/gateway/pure.ts",
   "device/node/pure.ts",
   "device/algorithms/pure.ts",
@@ -36,17 +40,20 @@ const impure: Record<string, string> = {
   "a power by operator": "export const kibi = 2 ** 10;",
   "a power by assignment": "export function square(side: number): number {\n  side **= 2;\n  return side;\n}",
   "an order by locale": 'export const order = "a".localeCompare("b");',
+  "an optional order by locale": 'export const order = ["a"][0]?.localeCompare("b");',
   "a format by locale": "export const text = (1).toLocaleString();",
   "an async function": "export async function later(): Promise<void> {}",
   "an async arrow function": "export const later = async () => 1;",
   "an async method": "export class Later {\n  async wait() {}\n}",
   await: "export const value = await later();\ndeclare function later(): number;",
+  "a loop that waits": "for await (const each of [1]) String(each);",
   "a promise": "export const later = new Promise<void>(() => {});",
   "an import at run time": 'export const later = import("./other.ts");',
   "a module of Node": 'import { readFileSync } from "node:fs";\nexport const read = readFileSync;',
   "a module of Node without the prefix": 'import { readFileSync } from "fs";\nexport const read = readFileSync;',
   "a type of Node": 'import type { Socket } from "node:net";\nexport type Link = Socket;',
   "a package": 'import { connect } from "mqtt";\nexport const link = connect;',
+  "an export of a package": 'export { connect } from "mqtt";',
   Buffer: "export const bytes = Buffer.alloc(4);",
   "Node's process": "export const name = process.argv[1];",
   "the console": 'console.log("hello");',
@@ -69,7 +76,7 @@ let complaints: Complaint[] = [];
 type Complaint = { file: string; rule: string };
 
 beforeAll(() => {
-  for (const file of pureFiles) snippets.set(file, "export const now = Date.now();\n");
+  for (const file of pureFiles) snippets.set(file, "export const now = Date.now() + Math.random();\n");
   for (const [name, code] of Object.entries({ ...impure, ...pure })) {
     snippets.set(snippetFile(name), `${code}\n`);
     snippets.set(snippetFile(name).replace(".ts", ".test.ts"), `${code}\n`);
@@ -88,8 +95,9 @@ test("given two files that import each other, then the linter rejects both", () 
 });
 
 describe("the linter and the pure modules", () => {
-  test.each(pureFiles)("given %s, when it uses the time of day, then the linter rejects it", (file) => {
+  test.each(pureFiles)("given %s, when it uses a clock and randomness, then the linter rejects both", (file) => {
     expect(complaintsAbout(file, "lint/style/noRestrictedGlobals")).toHaveLength(1);
+    expect(complaintsAbout(file, "purity")).toHaveLength(1);
   });
 
   test.each(Object.keys(impure))("given a pure module, when it uses %s, then the linter rejects it", (name) => {
@@ -121,27 +129,23 @@ function complaintsAbout(file: string, rule: string): Complaint[] {
 }
 
 function purityComplaintsAbout(file: string): Complaint[] {
-  return [...complaintsAbout(file, "lint/style/noRestrictedGlobals"), ...complaintsAbout(file, "plugin")];
+  return [...complaintsAbout(file, "lint/style/noRestrictedGlobals"), ...complaintsAbout(file, "purity")];
 }
 
 /** Lints files with this project's configuration, in a temporary folder. */
 function lint(files: ReadonlyMap<string, string>): Complaint[] {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-purity-")));
   try {
-    for (const part of ["biome.json", "scripts/lint", "package.json"]) {
-      cpSync(join(root, part), join(folder, part), { recursive: true });
-    }
-    for (const [file, code] of files) {
-      mkdirSync(join(folder, dirname(file)), { recursive: true });
-      writeFileSync(join(folder, file), code);
-    }
-    return lintFolder(folder);
+    for (const file of ["biome.json", "package.json"]) cpSync(join(root, file), join(folder, file));
+    writeCheckout(folder, files);
+    const impureFiles = checkHouseRules(folder).stderr.match(/^\S+(?=:\d+: is not pure)/gm) ?? [];
+    return [...runBiome(folder), ...impureFiles.map((file) => ({ file, rule: "purity" }))];
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
-function lintFolder(folder: string): Complaint[] {
+function runBiome(folder: string): Complaint[] {
   const biome = join(root, "node_modules/@biomejs/biome/bin/biome");
   const options = ["lint", "--vcs-enabled=false", "--reporter=github", "--max-diagnostics=none"];
   const { stdout } = spawnSync(process.execPath, [biome, ...options], { cwd: folder, encoding: "utf8" });
