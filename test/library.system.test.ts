@@ -1,8 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import { builtCommand } from "../controller/base/command.fixture.ts";
 import { blocksOf, fileNameOf, libraryGuides, readDocument, root } from "./documents.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";
 import { install, pack, runIn, userEnv } from "./npm.fixture.ts";
@@ -11,13 +10,7 @@ const top = useTemporaryFolder();
 const project = join(top, "project");
 
 beforeAll(async () => {
-  // Packing the checkout would rebuild its `dist` while the package's test packs it. So this packs the system tests' build.
-  const source = join(top, "source");
-  const built = dirname(dirname(await builtCommand()));
-  for (const folder of ["bin", "dist"]) cpSync(join(built, folder), join(source, folder), { recursive: true });
-  const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-  writeFileSync(join(source, "package.json"), JSON.stringify({ ...manifest, scripts: {} }));
-  install(project, pack(source, top));
+  install(project, await pack(top));
   for (const tool of ["typescript", "tsx", "vitest", "@types/node", ".bin/tsc", ".bin/tsx", ".bin/vitest"]) {
     const link = join(project, "node_modules", tool);
     rmSync(link, { recursive: true, force: true });

@@ -1,9 +1,12 @@
 /** Packs and installs the package as a user does. */
 
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { inject } from "vitest";
+import { builtPackage } from "../controller/base/command.fixture.ts";
+
+const root = join(import.meta.dirname, "..");
 
 /** The environment of a user's shell, without what npm and Vitest add for these tests. */
 export const userEnv = {
@@ -17,9 +20,20 @@ export const userEnv = {
   NODE_EXTRA_CA_CERTS: inject("extraCertificates"),
 };
 
-/** Runs `npm pack` in `source`. Returns the path of the tarball, in `destination`. */
-export function pack(source: string, destination: string): string {
-  runIn(source, "npm", ["pack", "--pack-destination", destination]);
+/**
+ * Runs `npm pack` in a copy of the checkout, and returns the path of the tarball, in `destination`. The copy's build script only
+ * copies the build that all system tests share, so the tarball lacks `dist` if npm does not call that script.
+ */
+export async function pack(destination: string): Promise<string> {
+  const copy = join(destination, "checkout");
+  const files = runIn(root, "git", ["ls-files", "-z", "--cached", "--others", "--exclude-standard"]).split("\0");
+  for (const file of files.filter((each) => each !== "" && existsSync(join(root, each)))) {
+    cpSync(join(root, file), join(copy, file));
+  }
+  const built = JSON.stringify(join(await builtPackage(), "dist"));
+  const script = `import { cpSync } from "node:fs";\ncpSync(${built}, "dist", { recursive: true });\n`;
+  writeFileSync(join(copy, "scripts/build.mjs"), script);
+  runIn(copy, "npm", ["pack", "--pack-destination", destination]);
   return join(destination, readdirSync(destination).find((file) => file.endsWith(".tgz")) ?? "no tarball");
 }
 

@@ -27,10 +27,11 @@ const globalPrefix = join(top, "prefix");
 
 const env = { ...userEnv, PATH: [join(globalPrefix, "bin"), userEnv.PATH].join(delimiter) };
 
-beforeAll(() => {
-  const tarball = pack(root, top);
+beforeAll(async () => {
+  const tarball = await pack(top);
   install(folder, tarball);
   install(join(top, "global"), "--global", "--prefix", globalPrefix, tarball);
+  // npm builds this one itself, as it does for a user.
   install(join(top, "git"), "--allow-git=root", `git+${pathToFileURL(commitCheckout())}`);
 });
 

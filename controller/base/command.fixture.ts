@@ -60,7 +60,7 @@ export async function endOf(child: ChildProcessWithoutNullStreams): Promise<Ende
 }
 
 /** Builds the package if a source has changed. Returns its folder. */
-function builtPackage(): Promise<string> {
-  const sources = ["bin", "scripts", "device", "hardware", "sim", "controller"];
+export function builtPackage(): Promise<string> {
+  const sources = ["bin", "docs", "scripts", "device", "hardware", "sim", "controller"];
   return findBundle({ script: "scripts/build.mjs", files: ["bin/adrift.mjs"], sources, folder: "package" });
 }

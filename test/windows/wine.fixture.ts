@@ -3,11 +3,10 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect } from "vitest";
-import { builtCommand } from "../../controller/base/command.fixture.ts";
-import { install, runIn } from "../npm.fixture.ts";
+import { install, pack, runIn } from "../npm.fixture.ts";
 
 /** `.ci/full windows` installs Node for Windows here. */
 const nodeFolder = fileURLToPath(new URL("../../node_modules/.cache/windows-node", import.meta.url));
@@ -61,9 +60,7 @@ export class Wine {
     writeFileSync(join(this.#folder, "random.def"), randomLibrary);
     const library = join(this.#drive, "windows/system32/bcryptprimitives.dll");
     runIn(this.#folder, "ld", ["-m", "i386pep", "--shared", "--entry=0", "-o", library, "random.def"]);
-    // `npm pack` would build the package again.
-    const tarball = join(this.#folder, "adrift-raft.tgz");
-    runIn(resolve(await builtCommand(), "../../.."), "tar", ["-czf", tarball, "package"]);
+    const tarball = await pack(this.#folder);
     install(this.project, "--os=win32", "--cpu=x64", "--ignore-scripts", tarball);
   }
 
