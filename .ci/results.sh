@@ -22,18 +22,20 @@ check() {
 }
 
 # Runs Vitest and counts each test. A run that breaks without a failed test counts as one failure.
+# The heading has only the start of the command, which may name a hundred files.
 tests() {
-  heading "$*"
-  local report="$scratch/report.json" status=0 failures
-  echo '{ "testResults": [], "numPassedTests": 0, "numFailedTests": 0 }' >"$report"
-  "$@" --reporter=default --reporter=json --outputFile.json="$report" </dev/null | tee "$scratch/output" || status=$?
+  local command=${*:1:8} report="$scratch/report" status=0 failures
+  heading "$command"
+  : >"$report"
+  ADRIFT_GATE_REPORT=$report "$@" --reporter=default --reporter="$PWD/scripts/gate/reporter.ts" </dev/null |
+    tee "$scratch/output" || status=$?
   grep --text '^REPEATED: ' "$scratch/output" >>"$scratch/summary"
-  jq -r '.testResults[] | .name as $file | .assertionResults[] | select(.status == "failed") |
-    "FAILED: \($file) > \(.fullName): \((.failureMessages[0] // "")[:300])"' "$report" >>"$scratch/summary"
-  failures=$(jq .numFailedTests "$report")
-  passed=$((passed + $(jq .numPassedTests "$report")))
+  grep --text '^FAILED: ' "$report" >>"$scratch/summary"
+  grep --text '^TIME: ' "$report" >>"$scratch/times"
+  failures=$(grep --text --count '^FAILED: ' "$report")
+  passed=$((passed + $(grep --text --count '^PASSED$' "$report")))
   failed=$((failed + failures))
-  if ((status != 0 && failures == 0)); then fail "$*"; fi
+  if ((status != 0 && failures == 0)); then fail "$command"; fi
 }
 
 fail() {
@@ -46,8 +48,13 @@ note() {
   echo "$1" | tee -a "$scratch/summary"
 }
 
-# Prints the times, repeats, failures and both sums. Fails if a check has failed.
+# Prints the ten slowest files, and then the times of the parts, repeats, failures and both sums.
+# Fails if a check has failed.
 print_result() {
+  if [ -s "$scratch/times" ]; then
+    heading "the slowest files"
+    sort -k 2,2nr "$scratch/times" | sed -n 1,10p | while read -r _ seconds file; do echo "$(clock "$seconds") $file"; done
+  fi
   heading summary
   cat "$scratch/summary"
   echo "$passed passed, $failed failed"

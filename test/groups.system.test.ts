@@ -1,8 +1,9 @@
 import { execFileSync, spawnSync } from "node:child_process";
-import { existsSync } from "node:fs";
-import { relative } from "node:path";
+import { existsSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
 import { describe, expect, test } from "vitest";
 import { folderOf, modules } from "../scripts/lint/modules.ts";
+import { temporaryFolder } from "./folders.fixture.ts";
 import { groups } from "./groups.ts";
 import { lacks } from "./parts.fixture.ts";
 
@@ -18,7 +19,7 @@ function filesOf(...options: string[]): string[] {
   return listed.map(({ file }) => relative(".", file));
 }
 
-describe.skipIf(lacks("bash", "git", "jq"))("the scripts in .ci", () => {
+describe.skipIf(lacks("bash", "git", "dpkg-query"))("the scripts in .ci", () => {
   test("every test file is in the gate or in the rest, and no system test runs in two groups", () => {
     const parts = output(".ci/full", "--list").split("\n");
     const projects = groups.filter(({ name }) => parts.includes(name)).map(({ name }) => `--project=${name}`);
@@ -49,6 +50,56 @@ describe.skipIf(lacks("bash", "git", "jq"))("the scripts in .ci", () => {
     ["tests sh -c 'echo REPEATED: a stall'", 0, "summary\nREPEATED: a stall\n0 passed, 0 failed"],
   ])("given `%s`, then the status is %i, and the summary says why", (code, status, end) => {
     expect(withParts(`${code}; print_result`)).toMatchObject({ status, stdout: expect.stringMatching(`${end}\n$`) });
+  });
+
+  test("given failing and passing tests, then the summary counts them, and names each failure and the slowest files", () => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, "a.test.js"), 'test("right", () => {}); test.skip("left out", () => {});');
+    writeFileSync(join(folder, "b.test.js"), 'test("wrong", () => { throw new Error("two\\nPASSED"); });');
+    const { status, stdout } = withParts(`tests npx vitest run --globals --root ${folder}; print_result`);
+    expect(stdout).toMatch(/the slowest files\n(\d+:\d\d [ab]\.test\.js\n){2}\n/);
+    expect(stdout).toMatch(/summary\nFAILED: b\.test\.js > wrong: two PASSED\n1 passed, 1 failed\n$/);
+    expect(status).toBe(1);
+  });
+
+  test("each slow test runs once: a simulation on the recommended Node, and a real board on the oldest", () => {
+    const { stdout } = withParts(`tests() { for file in "\${@:7}"; do echo "$2 $file"; done; }; run_part slow`);
+    const runs = stdout.trim().split("\n");
+    expect(runs.map((run) => run.split(" ")[1]).toSorted()).toEqual(filesOf("--project=slow").toSorted());
+    expect(runs).toContain("24 sim/hostile/run.slow.test.ts");
+    expect(runs).toContain("20.19.0 device/board/board.slow.test.ts");
+  });
+
+  test("only packages that the chosen parts lack are installed", () => {
+    const installedFor = (parts: string) =>
+      withParts(`gate_packages=(dpkg no-such-a); further_packages=(no-such-b); install_packages() { echo -n "$*" >&3; }
+        start_installing_packages ${parts} 3>&1`).stdout;
+    expect(["static quick slow", "static gate-alone", "gate-alone waiting"].map(installedFor)).toEqual([
+      "",
+      "no-such-a",
+      "no-such-a no-such-b",
+    ]);
+  });
+
+  test.each([
+    { selection: "echo slow a; echo slow b; echo gate-waiting c", parts: "static quick slow demo gate-waiting: a b" },
+    { selection: "true", parts: "static quick demo:" },
+    {
+      selection: "echo slow a; false",
+      parts: "static quick slow demo gate-simulating gate-computing gate-waiting gate-alone:",
+    },
+  ])("given --since, when the selection is `$selection`, then it runs $parts", ({ selection, parts }) => {
+    const standIns = `install_dependencies() { :; }; npx() { ${selection}; }; run_parts() { echo "$*:\${selected[slow]:-}"; }`;
+    expect(withParts(`${standIns}; run_since HEAD`).stdout.trim().split("\n").at(-1)).toBe(parts);
+  });
+
+  test.each([
+    [["--since", "no-such-commit"], /"no-such-commit" is not a commit/],
+    [["--since"], /^Usage/],
+    [["quick"], /^Usage.*\.ci\/full/],
+  ])("given .ci/run with %j, then nothing runs", (args, error) => {
+    const refused = { status: 64, stdout: "", stderr: expect.stringMatching(error) };
+    expect(spawnSync(".ci/run", args, { encoding: "utf8" })).toMatchObject(refused);
   });
 
   test("given an unknown part, then nothing runs, and the error lists the parts", () => {

@@ -20,22 +20,26 @@ export type Group = {
 const folders = ["device", "hardware", "sim", "controller", "test"];
 
 /** At least one test on real processes for every promise of safety, every service and every way to install. */
-const gate: readonly Group[] = [
+export const gate: readonly Group[] = [
   {
-    // The campaign and the installations each need minutes of processor time, and have no promise of time.
+    // They only simulate, so they run on the recommended Node, which is faster than the oldest.
+    name: "gate-simulating",
+    filesAtOnce: 2,
+    minutesMax: 25,
+    files: system("controller/experiment/fuzz/campaign", "controller/experiment/fuzz/determinism", "test/labs/slips"),
+  },
+  {
+    // The installations and the site each need minutes of CPU time, and have no deadlines.
     name: "gate-computing",
     filesAtOnce: 2,
     minutesMax: 25,
     files: system(
-      "controller/experiment/fuzz/campaign",
-      "controller/experiment/fuzz/determinism",
       "test/package",
       "test/library",
       "device/program/virtual-time/preload",
       "controller/cli/trial/virtual-time",
       "test/site",
       "test/groups",
-      "test/labs/slips",
     ),
   },
   {

@@ -19,7 +19,7 @@ export function nativeModules(): Plugin {
     enforce: "pre",
     async configureVitest({ vitest }) {
       if (vitest.config.watch || modules.size > 0) return;
-      for (const source of findSources([...topFolders, "scripts/lint", "site", "test"]))
+      for (const source of findSources([...topFolders, "scripts", "site", "test"]))
         if (!hasInlineSnapshots(source)) modules.add(source);
       await compile([...modules]);
     },
