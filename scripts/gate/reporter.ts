@@ -11,7 +11,9 @@ export default class GateReporter implements Reporter {
     // Unlike the times of the tests, these include imports and hooks, such as an installation in `beforeAll`.
     const { collectDuration, duration } = file.diagnostic();
     const time = `TIME: ${Math.round((collectDuration + duration) / 1_000)} ${file.relativeModuleId}`;
-    const lines = [time, ...[...file.children.allTests()].flatMap(linesOf)];
+    const brokenHooks = [file, ...file.children.allSuites()].flatMap((suite) => suite.errors());
+    const failures = brokenHooks.map(({ message }) => failureLine(file.relativeModuleId, message));
+    const lines = [time, ...failures, ...[...file.children.allTests()].flatMap(linesOf)];
     appendFileSync(process.env["ADRIFT_GATE_REPORT"] ?? "/dev/stdout", `${lines.join("\n")}\n`);
   }
 }
@@ -19,6 +21,9 @@ export default class GateReporter implements Reporter {
 function linesOf(test: TestCase): readonly string[] {
   const { state, errors } = test.result();
   if (state !== "failed") return state === "passed" ? ["PASSED"] : [];
-  const message = (errors[0]?.message ?? "").slice(0, messageLengthMax);
-  return [`FAILED: ${test.module.relativeModuleId} > ${test.fullName}: ${message}`.replaceAll("\n", " ")];
+  return [failureLine(`${test.module.relativeModuleId} > ${test.fullName}`, errors[0]?.message ?? "")];
+}
+
+function failureLine(place: string, message: string): string {
+  return `FAILED: ${place}: ${message.slice(0, messageLengthMax)}`.replaceAll("\n", " ");
 }
