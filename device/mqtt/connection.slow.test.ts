@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, describe, expect, test } from "vitest";
 import { startBroker } from "../broker/embedded-broker.ts";
 import { createTestAuthority } from "./certificates.fixture.ts";
 import { Connection } from "./connection.ts";
@@ -185,4 +185,43 @@ test("given a broker that answers no ping, then the connection is reset, not clo
   const connack = Buffer.of(0x20, 2, 0, 0);
   socket.resume().write(connack);
   await expect(once(socket, "end")).rejects.toMatchObject({ code: "ECONNRESET" });
+});
+
+/** Starts a broker at `address`, with a certificate for 127.0.0.1. A connection to `host` knows that address too. */
+async function connectWithOtherAddress(host: string, address: string) {
+  const authority = createTestAuthority();
+  const place = { name: "broker", host: address, port: 0, webSocketPort: null, keys: authority.keysFor("broker") };
+  const broker = await startBroker({ ...place, cluster: "c", boards: ["pi-1"] });
+  const reasons: string[] = [];
+  const connection = new Connection({
+    url: `mqtts://${host}:${broker.port}`,
+    name: "test",
+    keys: authority.keysFor("pi-1"),
+    otherAddress: () => address,
+    handlers: {
+      up: () => undefined,
+      down: () => undefined,
+      message: () => undefined,
+      failed: (reason) => reasons.push(reason),
+    },
+  });
+  atEnd.push(
+    () => broker.close(),
+    () => connection.destroy(),
+  );
+  return { connection, reasons };
+}
+
+// Only Linux has further loopback addresses.
+describe.runIf(process.platform === "linux")("given a broker that is not at its configured host", () => {
+  test("when another address of it is known, then the connection comes up there", async () => {
+    const { connection } = await connectWithOtherAddress("127.0.0.1", "127.0.0.2");
+    await eventually(() => expect(connection.isUp).toBe(true));
+  });
+
+  test("when the other address has a broker with a certificate for another host, then it is rejected", async () => {
+    const { connection, reasons } = await connectWithOtherAddress("127.0.0.3", "127.0.0.1");
+    await eventually(() => expect(reasons.join()).toContain("does not match certificate"));
+    expect(connection.isUp).toBe(false);
+  });
 });

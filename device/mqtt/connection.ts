@@ -32,6 +32,11 @@ export type ConnectionSettings = {
   readonly will?: (connection: number) => Publication;
   /** Default: 1. A ping that has no answer within half of it ends the connection, unless bytes are moving. */
   readonly keepAliveSeconds?: number;
+  /**
+   * Returns another IP address of the broker, if one is known. After a failure, attempts alternate between that address and
+   * the host of `url`. Only for `mqtts`, where the certificate for that host proves that it is the same broker.
+   */
+  readonly otherAddress?: () => string | null;
   readonly handlers: ConnectionHandlers;
 };
 
@@ -55,7 +60,7 @@ export type ConnectionHandlers = {
 /** A connection to a broker: over a socket (`Connection`), or within one process (`LocalConnection`). */
 export type BrokerConnection = Pick<
   Connection,
-  "isUp" | "waitingBytes" | "publish" | "confirm" | "subscribe" | "unsubscribe" | "close"
+  "isUp" | "localAddress" | "waitingBytes" | "publish" | "confirm" | "subscribe" | "unsubscribe" | "close"
 >;
 
 /** The result of `publish`. `congested`: dropped, since the socket buffers too many bytes already. */
@@ -90,6 +95,8 @@ export class Connection implements BrokerConnection {
   #patience: PingPatience | null = null;
   /** Counts attempts, not connections: the broker may accept an attempt that timed out here. */
   #number = 0;
+  /** Whether the next attempt takes `otherAddress`, if there is one. Changes after each failed attempt. */
+  #prefersOtherAddress = false;
   #isUp = false;
   #upAtMs = Number.NEGATIVE_INFINITY;
   /** The timeout of the next attempt. */
@@ -117,6 +124,11 @@ export class Connection implements BrokerConnection {
 
   get isUp(): boolean {
     return this.#isUp && !this.#isEnded;
+  }
+
+  /** The IP address of this end of the connection; `null` while it is down. */
+  get localAddress(): string | null {
+    return (this.isUp ? this.#tcpSocket?.localAddress : null) ?? null;
   }
 
   /** Publishes at QoS 0. Never queues: a message that cannot be sent now is dropped. */
@@ -220,7 +232,7 @@ export class Connection implements BrokerConnection {
   }
 
   #openSocket(client: MqttClient): Socket {
-    const { url, keys, will } = this.#settings;
+    const { url, keys, will, otherAddress } = this.#settings;
     const { port, protocol } = new URL(url);
     const host = hostIn(url);
     this.#number += 1;
@@ -230,8 +242,9 @@ export class Connection implements BrokerConnection {
     }
     this.#isFailureReported = false;
     const isSecure = protocol === "mqtts:";
+    const target = (isSecure && this.#prefersOtherAddress ? otherAddress?.() : null) ?? host;
     const tcpSocket = connectTcp({
-      host,
+      host: target,
       port: Number(port || (isSecure ? 8883 : 1883)),
       noDelay: true,
       lookup: sharedLookup,
@@ -250,7 +263,7 @@ export class Connection implements BrokerConnection {
     // A name may have several addresses to try. A lookup that outlasts this attempt serves a later one.
     const unreachable = setTimeout(
       () => tcpSocket.destroy(new Error("no answer")),
-      isIP(host) === 0 ? connectTimeoutMs : tcpTimeoutMs,
+      isIP(target) === 0 ? connectTimeoutMs : tcpTimeoutMs,
     );
     tcpSocket.once("close", () => clearTimeout(unreachable));
     tcpSocket.once("connect", () => {
@@ -278,6 +291,7 @@ export class Connection implements BrokerConnection {
     clearTimeout(this.#retry);
     if (!this.#isEnded) this.#retry = setTimeout(() => this.#client.connect(), anyOf(this.#retryAfterMs));
     if (!this.#isUp) {
+      this.#prefersOtherAddress = !this.#prefersOtherAddress;
       if (!this.#isFailureReported && !this.#isEnded) this.#onError(new Error(closedDuringConnect), true);
       return;
     }

@@ -108,6 +108,8 @@ export type StatusEnvelope = Origin & {
   readonly online: boolean;
   /** Whether this broker runs on the board itself, so that requests reach the board fastest through it. */
   readonly ownBroker?: boolean;
+  /** The board's own IPv4 address on this connection, if its inbox runs on it. Others use it when its configured host fails. */
+  readonly address?: string;
   /** The names of the board's state machines. Omitted by versions that have at most `kv` and `tree`. */
   readonly machines?: readonly string[];
   /** The newest format of stored content that the board reads. Omitted up to format 3. */

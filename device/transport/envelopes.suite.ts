@@ -267,7 +267,10 @@ const statusWithoutPlace = fc.record({
 
 /** Any status of a board, including wills. */
 export const statusEnvelope: fc.Arbitrary<StatusEnvelope> = fc
-  .tuple(statusWithoutPlace, fc.constantFrom({}, { ownBroker: true }, { machines: ["kv", "tree"] }))
+  .tuple(
+    statusWithoutPlace,
+    fc.constantFrom({}, { ownBroker: true }, { address: "192.168.1.13" }, { machines: ["kv", "tree"] }),
+  )
   .map(([status, place]) => ({ ...status, ...place }));
 
 /** Any payload with a record of a flight recorder. */

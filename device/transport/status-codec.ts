@@ -40,6 +40,7 @@ export function encodeStatus(envelope: StatusEnvelope): string {
     seq,
     online,
     ...place,
+    ...(envelope.address !== undefined && { address: envelope.address }),
     ...abilities,
     ...format,
     ...(life !== undefined && { life }),
@@ -64,6 +65,7 @@ export function decodeStatus(text: string, expected: { readonly board: string })
     seq: fields.whole("seq"),
     online: fields.boolean("online"),
     ...(fields.has("ownBroker") ? { ownBroker: fields.boolean("ownBroker") } : {}),
+    ...(fields.has("address") ? { address: fields.matching("address", addressPattern, "an IPv4 address") } : {}),
     ...(fields.has("machines")
       ? { machines: fields.allMatching("machines", machineNamePattern, "a list of names") }
       : {}),
@@ -126,6 +128,7 @@ export function readStatus(fields: Fields): BoardStatus {
   };
 }
 
+const addressPattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 const placePattern = /^[ -~]{1,200}$/;
 
 function readClosed(fields: Fields): NonNullable<BoardStatus["closed"]> {

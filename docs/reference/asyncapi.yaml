@@ -860,6 +860,10 @@ components:
           description: >-
             Present and true if this broker runs on the board itself. Requests to a leader are fastest over that broker.
           type: boolean
+        address:
+          description: >-
+            The board's own IPv4 address on this connection. Present if its inbox runs on the board, and this is another broker.
+          type: string
         machines:
           description: The board's state machines. Missing in versions that have at most `kv` and `tree`.
           type: array

@@ -36,6 +36,8 @@ export type InboundHandlers = PeerHandlers & {
   ownStatus?(status: StatusEnvelope, isRetained: boolean): void;
   /** The status of a board that this one does not list, from any broker. */
   unlistedStatus?(status: StatusEnvelope): void;
+  /** The status of another listed board, from a broker that is not its inbox. */
+  distantStatus?(status: StatusEnvelope, broker: string): void;
   time?(time: BrokerTime, broker: string): void;
 };
 
@@ -116,7 +118,6 @@ export class Inbound {
    */
   #takeStatus(broker: string, board: BoardId, payload: Buffer, isRetained: boolean): void {
     const { board: ownName, inboxes, handlers } = this.#settings;
-    if (board !== ownName && inboxes.has(board) && inboxes.get(board) !== broker) return;
     const decoded = decodeStatus(payload.toString("utf8"), { board });
     if (!decoded.ok) {
       this.#drop(decoded.reason);
@@ -129,6 +130,10 @@ export class Inbound {
     }
     if (!inboxes.has(board)) {
       handlers.unlistedStatus?.(status);
+      return;
+    }
+    if (inboxes.get(board) !== broker) {
+      handlers.distantStatus?.(status, broker);
       return;
     }
     const latest = this.#statuses.get(board);

@@ -24,6 +24,7 @@ import type { BrokerTime } from "../../transport/time-codec.ts";
 import { type Topics, topicsOf } from "../../transport/topics.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { Inbound } from "./inbound.ts";
+import { InboxAddresses, reachableAddress } from "./inbox-addresses.ts";
 import { OlderBoards } from "./older-boards.ts";
 import type { OwnBroker } from "./own-broker.ts";
 import { ReplyOutbox } from "./reply-outbox.ts";
@@ -84,6 +85,8 @@ export type LinksHandlers = {
   otherReplication(board: BoardId, reason: string): void;
 };
 
+type Place = Pick<StatusEnvelope, "ownBroker" | "address">;
+
 type Link = {
   readonly broker: string;
   readonly connection: BrokerConnection;
@@ -114,6 +117,7 @@ export class Links {
   readonly #routes = new ReplyRoutes();
   readonly #peers: PeerOutbox;
   readonly #inbound: Inbound;
+  readonly #addresses: InboxAddresses;
   readonly #sameReplication: SameReplication;
   readonly #replies = new ReplyOutbox({
     hasRoom: (via) => this.#hasRoomForReplies(via),
@@ -139,6 +143,7 @@ export class Links {
     });
     this.#sameReplication = new SameReplication(settings.replication, handlers.otherReplication);
     const inboxes = new Map(boards.map(({ name, inbox }) => [name, inbox]));
+    this.#addresses = new InboxAddresses(inboxes);
     const inbound = new Inbound({
       board,
       cluster,
@@ -151,6 +156,7 @@ export class Links {
           handlers.anyStatus(status);
           if (status.stamp !== undefined) handlers.overheardStamp(status.from, status.stamp);
         },
+        distantStatus: (status, broker) => this.#addresses.note(status, broker),
         ownStatus: (status, isRetained) => this.twins.note(status, isRetained),
         peer: (messages, from, stamp) => {
           if (!this.#sameReplication.includes(from) || !this.twins.takesPart) return;
@@ -278,6 +284,7 @@ export class Links {
       },
       down: () => {
         link.awaitsRequests = false;
+        this.#addresses.forget(broker);
         handlers.connection(broker, false);
       },
       message: (topic, payload, retained) => {
@@ -299,6 +306,7 @@ export class Links {
             keys,
             keepAliveSeconds: keepAliveSecondsOf(this.#settings.timers),
             will: (number) => ({ topic: this.#topics.status(board), payload: this.#statusPayload(number, null) }),
+            otherAddress: () => this.#addresses.of(broker),
             handlers: connectionHandlers,
           });
     const link: Link = {
@@ -383,19 +391,28 @@ export class Links {
     }
     connection.publish(
       this.#topics.status(this.#settings.configuration.board),
-      this.#statusPayload(number, status, broker === this.#settings.ownBroker?.name),
+      this.#statusPayload(number, status, this.#placeFor(link)),
       true,
     );
   }
 
-  #statusPayload(connection: number, status: BoardStatus | null, isOwnBroker = false): string {
-    const broker = isOwnBroker ? { ownBroker: true } : {};
+  /** What a status on this link reports about the broker that runs on this board. */
+  #placeFor({ broker, connection }: Link): Place {
+    const { configuration, ownBroker } = this.#settings;
+    if (!ownBroker) return {};
+    if (broker === ownBroker.name) return { ownBroker: true };
+    const inbox = configuration.boards.find(({ name }) => name === configuration.board)?.inbox;
+    const address = inbox === ownBroker.name ? reachableAddress(connection.localAddress) : null;
+    return address === null ? {} : { address };
+  }
+
+  #statusPayload(connection: number, status: BoardStatus | null, place: Place = {}): string {
     const abilities = { machines: this.#settings.machines, formatMax };
     const { life, notice: twin } = this.twins;
     const stamp = status && this.#settings.cards()?.stamp;
     const identity = { life, ...(stamp && { stamp }), ...(twin && { twin }) };
     const state = { online: status !== null, status, ...(this.#failure !== undefined && { failure: this.#failure }) };
-    return encodeStatus({ ...this.#origin(), connection, ...broker, ...abilities, ...identity, ...state });
+    return encodeStatus({ ...this.#origin(), connection, ...place, ...abilities, ...identity, ...state });
   }
 
   #origin(): { readonly from: BoardId; readonly boot: number; readonly seq: number } {

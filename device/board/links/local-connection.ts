@@ -9,6 +9,8 @@ import type { BrokerConnection, ConnectionHandlers, Published } from "../../mqtt
  * the six hops of a write. It is up while the broker runs. It needs no will, since the broker ends with the process.
  */
 export class LocalConnection implements BrokerConnection {
+  /** It has no socket. */
+  readonly localAddress = null;
   readonly #name: string;
   readonly #handlers: ConnectionHandlers;
   readonly #subscriptions = new Set<string>();
