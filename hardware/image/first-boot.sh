@@ -211,8 +211,14 @@ install_system_settings() {
   place timesyncd.conf /etc/systemd/timesyncd.conf.d/90-adrift.conf
   # A bind mount with restrictive options, because the whole card is one partition.
   if ! grep -q '[[:space:]]/var/lib/adrift[[:space:]]' "$root/etc/fstab"; then
-    echo "/var/lib/adrift /var/lib/adrift none bind,nodev,nosuid,noexec,noatime,nofail 0 0" >>"$root/etc/fstab"
+    append_line /etc/fstab "/var/lib/adrift /var/lib/adrift none bind,nodev,nosuid,noexec,noatime,nofail 0 0"
   fi
+}
+
+# Adds the line $2 to the file $1, whose last line may lack its line break.
+append_line() {
+  if [ -s "$root$1" ] && [ -n "$(tail -c 1 "$root$1")" ]; then echo >>"$root$1"; fi
+  printf '%s\n' "$2" >>"$root$1"
 }
 
 # Sets $node to the copy on the card, or the installed one, or the one from the system's packages. It replaces nothing, so after
@@ -293,7 +299,7 @@ set_up_network() {
   fi
   if [ -f "$card/hostname" ]; then
     sed -i '/^127\.0\.1\.1[[:space:]]/d' "$root/etc/hosts"
-    echo "127.0.1.1 $(cat "$card/hostname")" >>"$root/etc/hosts"
+    append_line /etc/hosts "127.0.1.1 $(cat "$card/hostname")"
     place hostname /etc/hostname
     run hostname -F "$root/etc/hostname"
     # It announces the name as NAME.local.

@@ -217,6 +217,16 @@ describe.skipIf(isMissing)("the first boot", () => {
     };
   }
 
+  it.each(["", "\n"])("given fstab and hosts that end with %j, then their last lines stay whole", (end) => {
+    const { root, boot } = makeSystem();
+    const [fstab, hosts] = [join(root, "etc", "fstab"), join(root, "etc", "hosts")];
+    writeFileSync(fstab, `PARTUUID=1-02 / ext4 defaults 0 1${end}`);
+    writeFileSync(hosts, `127.0.1.1 raspberrypi\n10.0.0.5 printer${end}`);
+    expect(boot()).toMatchObject({ status: 0 });
+    expect(readFileSync(fstab, "utf8")).toMatch(/^PARTUUID=1-02 \/ ext4 defaults 0 1\n\/var\/lib\/adrift .* 0 0\n$/);
+    expect(readFileSync(hosts, "utf8")).toBe("10.0.0.5 printer\n127.0.1.1 pi-1\n");
+  });
+
   it("installs everything, founds the cluster, enables the board, and removes the keys from the boot partition", () => {
     const { root, boot } = makeSystem();
     expect(boot()).toMatchObject({ status: 0 });
