@@ -291,7 +291,12 @@ set_up_network() {
     run nmcli general reload conf || true
   fi
   if [ -f "$card/adrift.nmconnection" ] && [ -d "$root/etc/NetworkManager/system-connections" ]; then
-    install -m 600 "$card/adrift.nmconnection" "$root/etc/NetworkManager/system-connections/adrift.nmconnection"
+    connection=$root/etc/NetworkManager/system-connections/adrift.nmconnection
+    install -m 600 "$card/adrift.nmconnection" "$connection"
+    # The card asks for a link-local address at all times (3). Since 1.52 it can be limited to the times without DHCP (4).
+    if dpkg --compare-versions "$(run NetworkManager --version)" ge 1.52 2>/dev/null; then
+      sed -i 's/^link-local=3$/link-local=4/' "$connection"
+    fi
     # NetworkManager does not watch its files. If it has not started yet, it reads this one when it does.
     { run nmcli connection reload && run nmcli --wait 0 connection up adrift; } || true
   elif [ -f "$card/50-adrift.network" ]; then

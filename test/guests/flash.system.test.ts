@@ -1,7 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { lacks } from "../parts.fixture.ts";
 import { homeParts } from "./home.fixture.ts";
-import { commandsOf, expectValidRun, testEverydayFaults, useHome } from "./steps.fixture.ts";
+import {
+  commandsOf,
+  expectValidRun,
+  expectWholeCluster,
+  slowly,
+  testEverydayFaults,
+  useHome,
+} from "./steps.fixture.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 const commands = commandsOf("Building a Raspberry Pi cluster");
@@ -31,4 +38,31 @@ describe.skipIf(lacks(...homeParts))("three new Pis on a home router, as in hard
   });
 
   testEverydayFaults(home, boards);
+
+  test("when Avahi renames a board, and the others restart, then it takes part", async () => {
+    const renamed = home.guest("pi-3");
+    await renamed.sh("busctl call org.freedesktop.Avahi / org.freedesktop.Avahi.Server SetHostName s pi-3-2");
+    for (const name of ["pi-1", "pi-2"]) {
+      const guest = home.guest(name);
+      const lookUp = "systemctl restart avahi-daemon; getent hosts pi-3.local || echo unknown";
+      await expect.poll(() => guest.sh(lookUp), slowly).toBe("unknown\n");
+      await guest.sh("systemctl restart adrift");
+    }
+    // Without pi-2, a write needs the renamed board.
+    await home.guest("pi-2").sh("systemctl stop adrift");
+    await home.type("adrift put greeting renamed --timeout 2m");
+    await home.guest("pi-2").sh("systemctl start adrift");
+  });
+
+  test("on a switch without DHCP, the boards take link-local addresses, and the cluster forms", async () => {
+    const guests = boards.map((name) => home.guest(name));
+    await Promise.all(guests.map((guest) => guest.cutPower()));
+    // This word makes dnsmasq ignore a guest.
+    for (const guest of guests) await guest.reserve("ignore");
+    await home.guest("laptop").sh("ip address add 169.254.0.1/16 dev eth0");
+    await Promise.all(guests.map((guest) => guest.switchOn()));
+    await expectWholeCluster(home);
+    for (const guest of guests) expect(await guest.address()).toMatch(/^169\.254\./);
+    expect(await home.type("adrift get greeting")).toContain("renamed");
+  });
 });

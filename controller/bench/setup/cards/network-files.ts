@@ -3,6 +3,12 @@
 /** Every address is on a /24 network, which the boards share with the controller. */
 export const prefixLength = 24;
 
+/**
+ * DHCP without a time limit, and a link-local address, so that boards on a switch without a router find each other by mDNS.
+ * NetworkManager's files have numbers for "infinity" and "enabled".
+ */
+const automaticAddress = "method=auto\ndhcp-timeout=2147483647\nlink-local=3";
+
 /** NetworkManager never rewrites a keyfile, unlike those of netplan, which a power cut can leave empty. */
 export function networkManagerFile(address: string | null, card: string): string {
   const uuid = card.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*$/, "$1-$2-$3-$4-$5");
@@ -13,7 +19,7 @@ type=ethernet
 autoconnect-priority=100
 
 [ipv4]
-${address === null ? "method=auto" : `method=manual\naddress1=${address}/${prefixLength}`}
+${address === null ? automaticAddress : `method=manual\naddress1=${address}/${prefixLength}`}
 
 [ipv6]
 method=link-local
