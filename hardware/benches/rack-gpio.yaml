@@ -26,4 +26,4 @@ cables: # the channel is the number of the line, not of the pin: line 17 is pin 
   - { name: pi-1, ends: [pi-1, "switch:1"], cutter: "lines:17" }
   - { name: pi-2, ends: [pi-2, "switch:2"], cutter: "lines:27" }
   - { name: pi-3, ends: [pi-3, "switch:3"], cutter: "lines:22" }
-  - { name: broker, ends: [broker, "switch:4"], cutter: "lines:23" } # set the broker's machine to 100 Mb/s: hardware/README.md
+  - { name: broker, ends: [broker, "switch:4"], cutter: "lines:23" } # set the broker's machine to 100 Mb/s: hardware/relays.md

@@ -22,4 +22,4 @@ cables: # the channel is the number of the relay, from 1
   - { name: pi-3, ends: [pi-3, "switch:3"], cutter: "relays:3" }
   - { name: pi-4, ends: [pi-4, "switch:4"], cutter: "relays:4" }
   - { name: pi-5, ends: [pi-5, "switch:5"], cutter: "relays:5" }
-  - { name: broker, ends: [broker, "switch:6"], cutter: "relays:6" } # set the broker's machine to 100 Mb/s: hardware/README.md
+  - { name: broker, ends: [broker, "switch:6"], cutter: "relays:6" } # set the broker's machine to 100 Mb/s: hardware/relays.md

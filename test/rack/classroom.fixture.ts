@@ -1,4 +1,4 @@
-/** The parts of `hardware/README.md`: a laptop with a card reader, three boards with cards, a switch, and a person's hands. */
+/** The parts of `hardware/isolated-rack.md`: a laptop with a card reader, three boards with cards, a switch, and a person's hands. */
 
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";

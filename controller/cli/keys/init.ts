@@ -88,7 +88,7 @@ function nextStep({ boards, brokers }: Bench, folder: string): string {
   const hasOnlyBoards = brokers.every(({ name, node }) => name !== node);
   if (hasOnlyBoards && boards.every(({ address }) => address?.endsWith(".local"))) return homeSteps(boards, folder);
   const others = boards.length === 1 ? "" : ", and likewise for each board";
-  return `${adrift} flash ${first.name} --bench ${commandText([file])} --image FILE --node ARCHIVE --drive DRIVE${others} (hardware/README.md, step 3).`;
+  return `${adrift} flash ${first.name} --bench ${commandText([file])} --image FILE --node ARCHIVE --drive DRIVE${others} (docs/guide/cards.md).`;
 }
 
 /** The whole way for boards on a home router, which download Node themselves. */
