@@ -11,7 +11,7 @@ import { type Origin, readYamlFile } from "./yaml-file.ts";
 
 export { cablesPulledByHand, isOpenedByRelays, isPulledByHand, relaySpeedMbpsMax } from "./cutters.ts";
 export type { Damage, Reachability } from "./graph.ts";
-export { reachability } from "./graph.ts";
+export { reachability, trunksOf } from "./graph.ts";
 export type * from "./model.ts";
 export { controllerNode } from "./model.ts";
 export { cablesToSplit } from "./split.ts";

@@ -72,3 +72,9 @@ export function reachability(bench: Bench, damage: Partial<Damage> = {}): Reacha
       bench.boards.map((board) => board.name).filter((board) => board !== sender && receives(board, sender)),
   };
 }
+
+/** The names of the cables between switches. */
+export function trunksOf({ cables, switches }: Bench): readonly string[] {
+  const isSwitch = ({ node }: { readonly node: string }): boolean => switches.some(({ name }) => name === node);
+  return cables.filter(({ ends }) => ends.every(isSwitch)).map(({ name }) => name);
+}

@@ -1,7 +1,7 @@
 /** Learners' nodes on the boards of a local or netns bench, or of a rack: what is checked before anything starts. */
 
 import { resolve } from "node:path";
-import { parseBench } from "../../../hardware/bench.ts";
+import { parseBench, trunksOf } from "../../../hardware/bench.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import { withPython3 } from "../../base/child/python-names.ts";
 import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
@@ -16,7 +16,6 @@ import { packModule } from "../../tester/boards/bundles.ts";
 import { directBench, networkProblem } from "../../tester/boards/network.ts";
 import type { Shipment } from "../../tester/boards/protocol.ts";
 import { packCommand } from "../../tester/boards/shipment.ts";
-import { trunksOf } from "../../tester/faults/cast.ts";
 import type { RealNodeBench } from "../../tester/find-bench.ts";
 import { checkedWords, isModule } from "../../tester/program/find-program.ts";
 import { tryInProcess } from "../../tester/program/function-file.ts";

@@ -1,6 +1,7 @@
 /** Turns the shape of a drawn fault into faults of experiments, on named nodes. */
 
 import { type Random, shuffled } from "../../../device/random.ts";
+import { trunksOf } from "../../../hardware/graph.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import { manners } from "../../base/bench-action.ts";
 import { listed } from "../../base/words.ts";
@@ -53,12 +54,6 @@ export function castFault(shape: Shape, cast: Cast): CastFault {
     default:
       return { ...single({ kind: shape.kind, target }), hit: names };
   }
-}
-
-/** The names of the cables between switches. */
-export function trunksOf({ cables, switches }: Bench): readonly string[] {
-  const isSwitch = ({ node }: { readonly node: string }): boolean => switches.some(({ name }) => name === node);
-  return cables.filter(({ ends }) => ends.every(isSwitch)).map(({ name }) => name);
 }
 
 /** Whether there is a cable between every two nodes. */

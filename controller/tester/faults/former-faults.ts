@@ -1,13 +1,14 @@
 /** The faults that `--nemesis` drew before format 6. `adrift replay` needs them, with each random number in its place. */
 
 import { type Random, shuffled } from "../../../device/random.ts";
+import { trunksOf } from "../../../hardware/graph.ts";
 import type { Bench, Cable } from "../../../hardware/model.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { type BenchAction, manners } from "../../base/bench-action.ts";
 import type { Noise } from "../traffic.ts";
 import type { TrialSettings } from "../trial-types.ts";
 import type { NodeFaultKind } from "../workload/trial-result.ts";
-import { isMesh, trunksOf } from "./cast.ts";
+import { isMesh } from "./cast.ts";
 import type { Executor } from "./executor.ts";
 
 type Drawn = readonly (readonly [action: BenchAction, undo: BenchAction])[];
