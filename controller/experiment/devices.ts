@@ -1,13 +1,18 @@
 /** The devices that carry out actions, on real benches and in the simulator. */
 
-import type { Bench } from "../../hardware/model.ts";
+import type { Bench, CutterDriver } from "../../hardware/model.ts";
 import type { BenchAction } from "../base/bench-action.ts";
 import type { HardwareFailure } from "./run-result.ts";
 
-/** Whether a cut of this cable takes its link down, which must then be negotiated again. Drop rules leave it up. */
-export function losesLink({ cables, cutters }: Bench, cable: string): boolean {
+/** The driver of a cable's cutter. */
+export function driverOf({ cables, cutters }: Bench, cable: string): CutterDriver | undefined {
   const cutter = cables.find(({ name }) => name === cable)?.cutter.name;
-  const driver = cutters.find(({ name }) => name === cutter)?.driver;
+  return cutters.find(({ name }) => name === cutter)?.driver;
+}
+
+/** Whether a cut of this cable takes its link down, which must then be negotiated again. Drop rules leave it up. */
+export function losesLink(bench: Bench, cable: string): boolean {
+  const driver = driverOf(bench, cable);
   return driver !== "firewall" && driver !== "broker";
 }
 

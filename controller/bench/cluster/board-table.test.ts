@@ -18,7 +18,6 @@ beforeEach(() => {
     nowMs: () => nowMs,
     client: {
       brokers: () => [{ url: "mqtt://left", isUp: true, failure: "" }],
-      onEvent: () => undefined,
       onBroker(listener) {
         onBroker = listener;
         return () => undefined;

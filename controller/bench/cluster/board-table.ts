@@ -4,7 +4,6 @@ import type { ConnectedClient } from "../../../device/mqtt/client.ts";
 import type { BoardStatus, StatusEnvelope } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { isSameProcess } from "../../../device/transport/status-codec.ts";
-import { readHappening } from "../../experiment/analysis/flight-events.ts";
 import type { BrokerAddress } from "./access.ts";
 import { askStatus } from "./questions.ts";
 
@@ -28,7 +27,7 @@ export type BoardRow = {
 
 /** The cluster whose boards are observed. */
 export type BoardTableSettings = {
-  readonly client: Pick<ConnectedClient, "brokers" | "onBroker" | "onStatus" | "onEvent" | "inquire">;
+  readonly client: Pick<ConnectedClient, "brokers" | "onBroker" | "onStatus" | "inquire">;
   readonly brokers: readonly BrokerAddress[];
   /** The boards of the bench, if it is known. Others are added when they are reported. */
   readonly boards?: readonly string[];
@@ -63,8 +62,6 @@ export class BoardTable {
   readonly #entries = new Map<string, Entry>();
   /** By URL. */
   readonly #reached = new Map<string, ReachedBroker>();
-  /** Whether each interface has a link, by board and interface. */
-  readonly #carriers = new Map<string, boolean>();
   #leader: { readonly board: string; readonly term: number } | null = null;
 
   constructor({ client, brokers, boards = [], nowMs = () => performance.now() }: BoardTableSettings) {
@@ -75,10 +72,6 @@ export class BoardTable {
     for (const { url, isUp } of client.brokers()) this.#onBroker(url, isUp);
     client.onBroker((url, isUp) => this.#onBroker(url, isUp));
     client.onStatus((envelope, { brokerUrl, isRetained }) => this.#onStatus(envelope, brokerUrl, isRetained));
-    client.onEvent((board, { happening }) => {
-      const read = readHappening(happening);
-      if (read?.kind === "carrier") this.#carriers.set(`${board} ${read.interface}`, read.up);
-    });
   }
 
   /** All boards, by name. */
@@ -137,11 +130,6 @@ export class BoardTable {
     if (reached === undefined) return null;
     const isLate = this.#nowMs() - reached.sinceMs > silentAfterMs;
     return reached.connected.get(board) ?? (isLate ? false : null);
-  }
-
-  /** Whether a board's interface has a link, by its latest report; `null` without a report since the table was created. */
-  hasCarrier(board: string, networkInterface: string): boolean | null {
-    return this.#carriers.get(`${board} ${networkInterface}`) ?? null;
   }
 
   #onBroker(url: string, isUp: boolean): void {

@@ -179,10 +179,10 @@ export class ClusterObserver {
     return this.#clocks?.place(board, moment) ?? null;
   }
 
-  /** Requests the records of one board's flight recorder, as far as it answers. */
-  flightOf(board: string): Promise<readonly FlightRecord[]> {
+  /** Requests the records of one board's flight recorder after a number, as far as it answers. */
+  flightOf(board: string, after = 0): Promise<readonly FlightRecord[]> {
     const isConnected = () => this.#settings.brokers.some(({ name }) => this.boards.isConnected(board, name) === true);
-    return fetchFlight(this.#client, board, 0, isConnected);
+    return fetchFlight(this.#client, board, after, isConnected);
   }
 
   /** All records from flight recorders and events. May contain duplicates. */

@@ -43,7 +43,8 @@ export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
     const cutters = await openCutters(cutterSettings(settings, access, hardware, detector));
     atEnd(async () => leftovers.push(...(await cutters.close()).leftovers));
     // Not earlier: while the boards connect, their cables seem to be out.
-    detector.observe(cluster.boards);
+    const stopObserving = detector.observe(cluster);
+    atEnd(async () => stopObserving());
     const byHand = cablesPulledByHand(bench);
     const manage = (cable: string, act: () => Promise<void>) =>
       power.manage(cable, byHand.includes(cable) ? act : () => switchSlowly(bench.delays, `The cable ${cable}`, act));
@@ -84,7 +85,7 @@ function cutterSettings(
       folder,
       hostOf: createHosts((name) => ({ kind: "namespace", namespace: network.namespaceOf(name) })).hostOf,
       person,
-      circuitSeen: detector.stateOf,
+      circuitSeen: detector.circuitSeen,
       virtual: new DirectCutter(network, plan),
       openBrokers: () => Promise.resolve(openBrokerCutter({ bench, ...access })),
     },

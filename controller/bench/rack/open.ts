@@ -44,7 +44,8 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
     const brokers = new BrokerWatch(bench, realTime.nowUs);
     cluster.watchBrokers((broker, isUp) => brokers.changed(broker, isUp));
     const detector = new CableDetector(bench);
-    detector.observe(cluster.boards);
+    const stopObserving = detector.observe(cluster);
+    atEnd(async () => stopObserving());
 
     const { hostOf, close: closeHosts } = rackHosts(bench, folder);
     atEnd(closeHosts);
@@ -52,7 +53,7 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
     atEnd(() => keys.clear());
     const members = new RunMembers(cluster);
     atEnd(async () => leftovers.push(...(await members.restore())));
-    const context = { bench, folder, hostOf, person, circuitSeen: detector.stateOf, virtual: uncutCables() };
+    const context = { bench, folder, hostOf, person, circuitSeen: detector.circuitSeen, virtual: uncutCables() };
     const openBrokers = () => Promise.resolve(openBrokerCutter({ bench, ...access }));
     const cutters = await openCutters({ bench, log, context: { ...context, openBrokers } });
     atEnd(async () => leftovers.push(...(await cutters.close()).leftovers));

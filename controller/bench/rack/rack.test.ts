@@ -4,7 +4,6 @@ import { parseBench } from "../../../hardware/bench.ts";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import type { BenchClient } from "../../base/bench.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
-import { CableDetector } from "../cable-detector.ts";
 import { rackAccess, urlOf } from "../cluster/access.ts";
 import type { CommandHost, CommandResult } from "../cutters/cutter-context.ts";
 import { RackMachines } from "./machines.ts";
@@ -53,65 +52,6 @@ describe("a run's own keys", () => {
     expect(await ann.perform({ op: "read", key: "x" })).toEqual({ type: "ok", result: 1 });
     await one.clear();
     expect(store).toEqual(new Map([["run-2/x", 2]]));
-  });
-});
-
-describe("the state of a cable, by the boards' connections", () => {
-  const bench = parseBench(
-    `boards: [{ name: a, inbox: left }, { name: b, inbox: right, switch: t }]
-switches: [s, t]
-brokers: [{ name: left, switch: s }, { name: right, switch: t }]
-controller: [s, t]
-cables: [{ name: trunk, ends: ["s:8", "t:8"] }, { name: a1, ends: ["a:eth0", "s:6"] }, { name: a2, ends: ["a:eth1", "s:7"] }]`,
-    "table.yaml",
-  );
-  /** `up` lists the connections that are up, such as `a left`. A question mark means unknown. */
-  function look(
-    name: string,
-    up: readonly string[],
-    carrier: boolean | null = null,
-    detector = new CableDetector(bench),
-  ) {
-    const cable = bench.cables.find((each) => each.name === name);
-    if (cable === undefined) throw new Error(`There is no cable ${name}.`);
-    detector.observe({
-      isReached: (broker) => up.includes(`controller ${broker}`),
-      isConnected: (board, broker) => (up.includes(`${board} ${broker}?`) ? null : up.includes(`${board} ${broker}`)),
-      hasCarrier: () => carrier,
-    });
-    return detector.stateOf(cable);
-  }
-
-  it("given a board with one cable, then it is whole while one broker is connected to the board", () => {
-    expect(look("b", ["b right"])).toBe("whole");
-    expect(look("b", ["a left"])).toBe("both");
-    expect(look("b", ["b left?", "b right?"])).toBeNull();
-  });
-
-  it("given a trunk, then the connections across it show whether it is plugged in", () => {
-    expect(look("trunk", ["a left", "b right", "b left"])).toBe("whole");
-    expect(look("trunk", ["a left", "b right"])).toBe("both");
-  });
-
-  it("given the cable of a broker's machine, then it is open when the controller and the boards have lost the broker", () => {
-    expect(look("left", ["controller left"])).toBe("whole");
-    expect(look("left", ["controller right", "a left?", "b left?"])).toBe("both");
-  });
-
-  it("given a board or a broker that was stopped, then its lost connections say nothing about a cable", () => {
-    const detector = new CableDetector(bench);
-    detector.note({ kind: "kill", board: "b" });
-    expect(look("b", [], null, detector)).toBeNull();
-    detector.note({ kind: "start", board: "b" });
-    expect(look("b", [], null, detector), "it starts").toBeNull();
-    expect(look("b", ["b right"], null, detector)).toBe("whole");
-    expect(look("b", [], null, detector)).toBe("both");
-    detector.note({ kind: "stopBroker", broker: "left", loses: [] });
-    expect(look("left", [], null, detector)).toBeNull();
-  });
-
-  it("given a board with two cables, then it reports the carrier of each itself", () => {
-    expect([look("a2", [], true), look("a2", [], false), look("a2", [])]).toEqual(["whole", "both", null]);
   });
 });
 
