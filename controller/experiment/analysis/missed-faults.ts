@@ -40,10 +40,16 @@ export function awaited({ fault, lacked }: Pick<TargetEvent, "fault" | "lacked">
   return `${fault.target.kind} as its target`;
 }
 
-/** A cut that no board noticed. `cutsOff`: it should have separated a voter from its cluster, which no voter fails to notice. */
-export type UnnoticedCut = { readonly cables: readonly string[]; readonly cutsOff: boolean };
+/** A cut that Raft did not notice on any board. */
+export type UnnoticedCut = {
+  readonly cables: readonly string[];
+  /** Whether it should have separated a voter from its cluster, which no voter fails to notice. */
+  readonly cutsOff: boolean;
+  /** Whether a board lost its carrier. It then has another link. */
+  readonly hasLostCarrier: boolean;
+};
 
-/** The long cuts of a real bench without any effect. A relay may switch while the cable bypasses it, the most likely wiring mistake. */
+/** The long cuts of a real bench without any effect. A cable may bypass its relay, and Wi-Fi may bypass the cable. */
 export function unnoticedCuts(cuts: readonly CutTimes[], chronicle: Chronicle): readonly UnnoticedCut[] {
   if (chronicle.failure !== null) return [];
   const longUs = 3_000 * chronicle.bench.timing.electionMaxMs;
@@ -52,11 +58,14 @@ export function unnoticedCuts(cuts: readonly CutTimes[], chronicle: Chronicle): 
       (each) =>
         (each.commandedUs ?? each.fromUs) === commandedUs && cables.every((name) => each.targets.includes(name)),
     );
-    if (span === undefined || span.toUs - commandedUs <= longUs || carrierLost !== null || noticedUs !== null)
-      return [];
-    return [
-      { cables: cables.filter((name) => hasReported(name, chronicle)), cutsOff: cutsOff(span, longUs, chronicle) },
-    ];
+    if (span === undefined || span.toUs - commandedUs <= longUs || noticedUs !== null) return [];
+    const cut = {
+      cables: cables.filter((name) => hasReported(name, chronicle)),
+      cutsOff: cutsOff(span, longUs, chronicle),
+      hasLostCarrier: carrierLost !== null,
+    };
+    // The loss of a redundant cable only shows in its carrier.
+    return cut.hasLostCarrier && !cut.cutsOff ? [] : [cut];
   });
 }
 

@@ -34,11 +34,15 @@ export function caveats({ experiment, bench, run, unnoticed, chronicle, machine 
   }
 
   function ineffectiveCuts(): readonly string[] {
-    return [...new Set(unnoticed.flatMap(({ cables }) => cables))].map(
-      (cable) =>
-        `Nothing showed that the cable ${cable} was cut: no board lost its carrier or its leader. Check that the ` +
-        "cable runs through its cutter, and that no other path bypasses it.",
+    const sentences = unnoticed.flatMap(({ cables, hasLostCarrier }) =>
+      cables.map((cable) =>
+        hasLostCarrier
+          ? `The cable ${cable} lost its carrier, but no board lost its leader. Check that no other link, such as Wi-Fi, bypasses it.`
+          : `Nothing showed that the cable ${cable} was cut: no board lost its carrier or its leader. Check that the ` +
+            "cable runs through its cutter, and that no other path bypasses it.",
+      ),
     );
+    return [...new Set(sentences)];
   }
 
   function busyMachine(): readonly string[] {
