@@ -76,6 +76,8 @@ export type ExperimentBench = {
    * connections lag a cut by a few seconds.
    */
   observeCable(cable: string): "whole" | "cut" | null;
+  /** Only on racks, whose boards may have links that the bench's file lacks. */
+  readonly bypasses?: Bypasses;
   /** Reports what happens on the boards, as it happens. */
   watch(watcher: Partial<BenchWatcher>): void;
   /** The brokers that stopped answering by themselves so far. Missing where the bench runs the brokers. */
@@ -90,6 +92,16 @@ export type ExperimentBench = {
   readonly deaths: readonly Death[];
   /** Heals all cuts, stops all processes and removes all traces. */
   close(): Promise<BenchClosing>;
+};
+
+/** Finds links, such as Wi-Fi, that bypass a cable. Its sentences name the board and the link, and say what to do. */
+export type Bypasses = {
+  /** Reads the boards' links. Empty unless one of them would bypass one of these cables; then it has all that were found. */
+  predict(cables: readonly string[]): Promise<readonly string[]>;
+  /** Whether a cable has no carrier, while connections that should depend on it are up. They may still time out. */
+  isBypassed(cable: string): boolean;
+  /** Waits for these connections to time out. Returns an explanation if they do not, otherwise `null`. */
+  confirm(cable: string): Promise<string | null>;
 };
 
 /** A call that only reads one of the cluster's machines. */

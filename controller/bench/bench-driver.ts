@@ -5,12 +5,12 @@
 
 import { messageOf } from "../../device/errors.ts";
 import { keepAliveSecondsOf } from "../../device/transport/keep-alive.ts";
-import { type Cable, controllerNode, type NodeName, reachability } from "../../hardware/bench.ts";
+import { type Bench, type Cable, controllerNode, type NodeName, reachability } from "../../hardware/bench.ts";
 import { BenchFailure, type ExperimentBench } from "../base/bench.ts";
 import type { BenchAction } from "../base/bench-action.ts";
 import { patient, slowAdvice } from "../base/patience.ts";
 import type { Return } from "../experiment/analysis/date-waits.ts";
-import { blameDevice, losesLink } from "../experiment/devices.ts";
+import { blameDevice, driverOf, losesLink } from "../experiment/devices.ts";
 import type { FaultInjector } from "../experiment/fault-injector.ts";
 import type { HardwareFailure, RunEvent } from "../experiment/run-result.ts";
 import { ActionQueue, subjectOf } from "./action-queue.ts";
@@ -34,6 +34,8 @@ export type CableAction = Extract<BenchAction, { readonly kind: "cut" | "heal" }
 /** An action that the bench has confirmed. Times are those of the run. */
 type Command = { readonly action: BenchAction; readonly commandedUs: number; readonly confirmedUs: number };
 
+type Blame = Pick<HardwareFailure, "device" | "detail">;
+
 /** How long a link or a board may take to return. A switch with STP needs 35 s, a Raspberry Pi 25 s. */
 export const returnWithinUs = (): number => patient(120_000_000);
 /** The longest negotiation of a link, which is assumed where nothing shows the link. */
@@ -42,6 +44,17 @@ const negotiationUs = 5_000_000;
 const checkedFromUs = { cut: 3_000_000, powerOff: 2_000_000 } as const;
 /** Mosquitto looks for silent clients only this often. */
 const brokerCheckUs = 5_000_000;
+
+/** How long the connections over a cut cable may still seem to be up. A broker ends them after 1.5 keep-alives. */
+export function cutShowsWithinUs({ timing }: Bench): number {
+  return 1_500_000 * keepAliveSecondsOf({ electionTimeoutMaxUs: 1_000 * timing.electionMaxMs }) + brokerCheckUs;
+}
+
+/** Call it before a run begins. @throws {BenchFailure} if another link would bypass one of the cables that it may cut */
+export async function refuseBypasses({ bypasses }: ExperimentBench, cables: readonly string[]): Promise<void> {
+  const found = (await bypasses?.predict(cables)) ?? [];
+  if (found.length > 0) throw new BenchFailure(["A cut would not separate the boards.", ...found].join("\n"));
+}
 
 const byHardware: ReadonlySet<string> = new Set<BenchAction["kind"]>([
   ...(["cut", "heal", "withhold", "deliver"] as const),
@@ -58,6 +71,8 @@ type Returning = Return & {
 export class BenchDriver {
   /** When the bench last completed an action. */
   doneUs = 0;
+  /** The cut or power cut that `checkStep` has found to have had no effect; `null` if there is none. */
+  ineffective: BenchAction | null = null;
   readonly queue = new ActionQueue((action) => this.#run.route?.(action) ?? this.command(action));
   /** Whether commands take effect later than the bench confirms them. */
   readonly #isSlow: boolean;
@@ -68,6 +83,8 @@ export class BenchDriver {
   readonly #out = new Map<string, Command>();
   /** By part: from the command that brings it back, until it is observed or is cut or stopped again. */
   readonly #returning = new Map<string, Returning>();
+  /** All cables whose cut has been commanded, even if that has failed. */
+  readonly #asked = new Set<string>();
 
   constructor(bench: ExperimentBench, faults: FaultInjector, run: DrivenRun) {
     this.#faults = faults;
@@ -88,7 +105,10 @@ export class BenchDriver {
   /** The actions that end all faults. A person plugs in all cables, also those that were pulled without a request. */
   endAll(): { readonly automatic: readonly BenchAction[]; readonly byHand: readonly CableAction[] } {
     const automatic = this.#faults.endAll().filter((action) => !this.isByHand(action));
-    return { automatic, byHand: this.#bench.pulledByHand.map((cable) => ({ kind: "heal", cable })) };
+    const { pulledByHand, bypasses } = this.#bench;
+    // A board that only uses Wi-Fi has no cable to plug in.
+    const needed = pulledByHand.filter((cable) => this.#asked.has(cable) || bypasses?.isBypassed(cable) !== true);
+    return { automatic, byHand: needed.map((cable) => ({ kind: "heal", cable })) };
   }
 
   /** Fails the run if all brokers have been silent for too long. @param zeroUs The run's start, by the controller's clock. */
@@ -99,13 +119,18 @@ export class BenchDriver {
   /** Has the bench carry out an action at once. Fails the run if it cannot. */
   async command(action: BenchAction): Promise<void> {
     const commandedUs = this.#run.nowUs();
+    if (action.kind === "cut") this.#asked.add(action.cable);
     try {
       const refusal = await this.#bench.carryOut(action);
       this.doneUs = this.#run.nowUs();
       this.#run.record?.({ atUs: this.doneUs, kind: "done", action, refusal });
       this.#note({ action, commandedUs, confirmedUs: this.doneUs });
     } catch (cause) {
-      const [why, { kind }] = [messageOf(cause), this.#bench];
+      const [why, { kind, bypasses }] = [messageOf(cause), this.#bench];
+      if (this.isByHand(action) && bypasses?.isBypassed(action.cable) === true) {
+        this.#fail({ ...blameCable(action.cable, why), commandedUs });
+        return;
+      }
       const detail = this.isByHand(action)
         ? `The run ended early, and is stored up to there: ${why}`
         : `The ${kind} bench failed to carry out a step of the experiment (${action.kind} ${subjectOf(action)}): ${why}`;
@@ -161,14 +186,31 @@ export class BenchDriver {
   }
 
   /** Names the device that failed to carry out an action; `null` if there is no single one. */
-  #blame(action: BenchAction, why: string): Pick<HardwareFailure, "device" | "detail"> | null {
+  #blame(action: BenchAction, why: string): Blame | null {
     const isOff = this.#out.get(subjectOf(action))?.action.kind === "powerOff";
     const isPower = action.kind === "powerOff" || (action.kind === "start" && isOff);
     return blameDevice(this.#bench.bench, action, isPower, why);
   }
 
-  /** Fails the run if these actions end a cut or a power cut that has evidently had no effect. */
-  async checkEffect(actions: readonly BenchAction[]): Promise<void> {
+  /**
+   * Call it before the actions of a step. Fails the run if they begin a cut that another link would bypass, or end a cut or a power
+   * cut that has evidently had no effect.
+   */
+  async checkStep(actions: readonly BenchAction[]): Promise<void> {
+    await this.#checkLinks(actions);
+    await this.#checkEffect(actions);
+  }
+
+  async #checkLinks(actions: readonly BenchAction[]): Promise<void> {
+    const cuts = actions.filter((action) => action.kind === "cut");
+    const [first] = cuts;
+    // Reading the links takes time, which would change how a device's cut overlaps with other faults.
+    if (first === undefined || (this.#out.size > 0 && !cuts.some((cut) => this.isByHand(cut)))) return;
+    const found = (await this.#bench.bypasses?.predict(cuts.map(({ cable }) => cable))) ?? [];
+    if (found.length > 0) this.#fail({ ...blameCable(first.cable, found.join(" ")), commandedUs: this.#run.nowUs() });
+  }
+
+  async #checkEffect(actions: readonly BenchAction[]): Promise<void> {
     const ending = actions.flatMap((action) =>
       action.kind === "heal" || action.kind === "start" ? (this.#out.get(subjectOf(action)) ?? []) : [],
     );
@@ -178,23 +220,47 @@ export class BenchDriver {
     const statuses = due.some(({ action }) => action.kind === "powerOff") ? await this.#bench.statuses() : null;
     const missed =
       due.find(({ action }) => "board" in action && statuses?.has(action.board)) ?? (await this.#unseenCut(due));
-    if (missed === undefined) return;
-    const why =
-      missed.action.kind === "cut"
-        ? "it confirmed the cut, but the cable still carries data. Check that the cable runs through it, at the channel or port " +
-          "that the bench's file names."
-        : "it confirmed that, but the board still answers. Check the board's outlet, and that it has no second supply.";
-    const blamed = this.#blame(missed.action, why);
-    this.#fail(blamed && { ...blamed, commandedUs: missed.commandedUs });
+    if (missed === undefined) await this.#checkSeparation(ending);
+    else this.#failWithoutEffect(missed, await this.#explainMiss(missed.action));
   }
 
-  /** Waits until the cuts among the commands show, and returns one that does not. A broker needs 1.5 keep-alives for that. */
+  /** Fails the run if one of these cuts has taken its cable's carrier, but not the connections over it. */
+  async #checkSeparation(commands: readonly Command[]): Promise<void> {
+    for (const command of commands) {
+      if (command.action.kind !== "cut") continue;
+      const { cable } = command.action;
+      const detail = (await this.#bench.bypasses?.confirm(cable)) ?? null;
+      if (detail !== null) return this.#failWithoutEffect(command, blameCable(cable, detail));
+    }
+  }
+
+  /** Why a cut or a power cut that its device has confirmed had no effect. */
+  async #explainMiss(action: BenchAction): Promise<Blame | null> {
+    if (action.kind !== "cut") {
+      const why =
+        "it confirmed that, but the board still answers. Check the board's outlet, and that it has no second supply.";
+      return this.#blame(action, why);
+    }
+    const { cable } = action;
+    const found = (await this.#bench.bypasses?.predict([cable])) ?? [];
+    if (found.length > 0) return blameCable(cable, `The cut of the cable ${cable} had no effect. ${found.join(" ")}`);
+    const why =
+      "it confirmed the cut, but the cable still carries data. Check that the cable runs through it, at the channel or port " +
+      "that the bench's file names.";
+    return this.#blame(action, why);
+  }
+
+  #failWithoutEffect({ action, commandedUs }: Command, blamed: Blame | null): void {
+    this.ineffective = action;
+    this.#fail(blamed && { ...blamed, commandedUs });
+  }
+
+  /** Waits until the cuts among the commands show, and returns one that does not. */
   async #unseenCut(commands: readonly Command[]): Promise<Command | undefined> {
     const looksWhole = ({ action }: Command) =>
-      action.kind === "cut" && this.#dropsLink(action) && this.#bench.observeCable(action.cable) === "whole";
+      action.kind === "cut" && this.#endsConnections(action) && this.#bench.observeCable(action.cable) === "whole";
     if (!commands.some(looksWhole)) return undefined;
-    const electionTimeoutMaxUs = 1_000 * this.#bench.bench.timing.electionMaxMs;
-    const withinUs = 1_500_000 * keepAliveSecondsOf({ electionTimeoutMaxUs }) + brokerCheckUs;
+    const withinUs = cutShowsWithinUs(this.#bench.bench);
     const isOver = await this.#run.until(() => Promise.resolve(!commands.some(looksWhole)), withinUs);
     return isOver ? undefined : commands.find(looksWhole);
   }
@@ -262,8 +328,13 @@ export class BenchDriver {
   }
 
   #dropsLink(action: BenchAction): boolean {
-    if (action.kind !== "cut" || this.#bench.pulledByHand.includes(action.cable)) return false;
-    return action.direction === "both" && losesLink(this.#bench.bench, action.cable);
+    return action.kind === "cut" && this.#endsConnections(action) && losesLink(this.#bench.bench, action.cable);
+  }
+
+  /** Whether a device's cut ends the connections over its cable. A person may plug a cable in before the request. */
+  #endsConnections({ cable, direction }: Extract<BenchAction, { readonly kind: "cut" }>): boolean {
+    const { bench, pulledByHand } = this.#bench;
+    return direction === "both" && !pulledByHand.includes(cable) && driverOf(bench, cable) !== "broker";
   }
 
   /** Whether a cable that looks cut is cut itself. The connections over a trunk depend on many other cables. */
@@ -282,6 +353,10 @@ export class BenchDriver {
     });
     return bench.brokers.some(({ name }) => reaches(machine, name) && reaches(controllerNode, name));
   }
+}
+
+function blameCable(cable: string, detail: string): Blame {
+  return { device: `the cable ${cable}`, detail };
 }
 
 function stoppedNode(action: BenchAction): readonly NodeName[] {

@@ -15,6 +15,7 @@ import { Agenda } from "../experiment/agenda.ts";
 import { type ObservedWait, type Return, recordedBackUs } from "../experiment/analysis/date-waits.ts";
 import { flightEvents, mergeEvents } from "../experiment/analysis/flight-events.ts";
 import { createFaultInjector, type FaultInjector } from "../experiment/fault-injector.ts";
+import { cablesToCut } from "../experiment/feasibility/rehearse.ts";
 import type { Experiment, FaultKind } from "../experiment/model.ts";
 import { faultActions } from "../experiment/planner/fault-actions.ts";
 import { replicationOf } from "../experiment/replication.ts";
@@ -25,7 +26,7 @@ import { Poller } from "../experiment/services/poller.ts";
 import { serviceOf } from "../experiment/services/service.ts";
 import { type AnyService, services } from "../experiment/services/services.ts";
 import { Targets } from "../experiment/targets.ts";
-import { BenchDriver, type CableAction } from "./bench-driver.ts";
+import { BenchDriver, type CableAction, refuseBypasses } from "./bench-driver.ts";
 import { brokerLostSince } from "./broker-outages.ts";
 import { connectClients, noClients, type RunClients } from "./clients/run-clients.ts";
 import type { BoardStatuses } from "./cluster/agreement.ts";
@@ -47,7 +48,7 @@ export type RealOutcome = {
  * Runs an experiment on a bench that has just been started. Afterwards the bench still runs, and all faults have ended. If the
  * bench fails to carry out a step, the run ends there.
  *
- * @throws {BenchFailure} if the boards do not elect a leader.
+ * @throws {BenchFailure} if the boards do not elect a leader, or another link would bypass a cable that the experiment may cut.
  */
 export async function runInRealTime(
   experiment: Experiment,
@@ -83,7 +84,8 @@ class RealTimeRun {
   readonly #faultInjector: FaultInjector;
   readonly #history: HistoryEvent[] = [];
   readonly #events: RunEvent[] = [];
-  readonly #faults: Partial<Record<FaultKind, number>> = {};
+  /** The faults that have begun on a target, with their actions. */
+  readonly #begun: { readonly kind: FaultKind; readonly actions: readonly BenchAction[] }[] = [];
   readonly #driver: BenchDriver;
   readonly #waits: ObservedWait[] = [];
   #clients: RunClients = noClients;
@@ -129,6 +131,7 @@ class RealTimeRun {
       progress?.({ kind: "starting" });
       return isInterrupted();
     });
+    await refuseBypasses(this.#bench, cablesToCut(this.#experiment, this.#bench.bench, this.#bench.kind));
     await this.#connectClients();
     this.#zeroUs = time.nowUs();
     this.#zeroWallUs = time.wallUs();
@@ -233,15 +236,16 @@ class RealTimeRun {
   async #perform(step: Step, cluster: ClusterView): Promise<void> {
     const { fault } = step.occurrence;
     const { actions, ...hit } = this.#faultInjector.perform(step, this.#targets.viewFor(fault, cluster));
-    const askedUs = this.#nowUs;
+    const what = { step: step.kind, fault, targets: hit.targets };
     const byHand = actions.filter((action) => this.#driver.isByHand(action));
+    if (byHand.length > 0 && !(await this.#checkStep(byHand, what))) return;
+    const askedUs = this.#nowUs;
     for (const { kind, cable } of byHand) {
       this.#record({ atUs: askedUs, kind: "asked", cable, to: kind === "cut" ? "pull" : "plugIn" });
     }
     if (!(await this.#awaitPerson(byHand))) return;
     const announce = (times: Pick<StepEvent, "atUs" | "byHand" | "commandedUs">): StepEvent => {
-      if (step.kind === "begin" && hit.targets.length > 0)
-        this.#faults[fault.kind] = (this.#faults[fault.kind] ?? 0) + 1;
+      if (step.kind === "begin" && hit.targets.length > 0) this.#begun.push({ kind: fault.kind, actions });
       const isWhole = this.#faultInjector.isWhole();
       const event = { ...times, kind: "step", step: step.kind, fault, ...hit, isWhole } as const;
       this.#announce(event);
@@ -250,7 +254,7 @@ class RealTimeRun {
     const others = actions.filter((action) => !this.#driver.isByHand(action));
     // The schedule does not wait for the turns of a flapping cable, whose point is their pace.
     if (step.kind !== "turn" && this.#driver.mustAwait(others)) {
-      await this.#awaitHardware({ step: step.kind, fault, targets: hit.targets }, others, announce);
+      await this.#awaitHardware(what, others, announce);
       return;
     }
     const observedUs = this.#driver.doneUs;
@@ -268,7 +272,9 @@ class RealTimeRun {
     const commandedUs = this.#nowUs;
     this.#record({ atUs: commandedUs, kind: "commanded", ...what });
     // The check may prolong the fault, which counts as time that the hardware takes.
-    await this.#pauseFor(driver.checkEffect(actions), what);
+    const isInOrder = await this.#checkStep(actions, what);
+    // A fault must still end.
+    if (!isInOrder && what.step === "begin") return;
     // A wiped board starts again within the step that stops it.
     const isRestart = what.step === "begin" && actions.some(({ kind }) => kind === "start");
     const early = isRestart ? announce({ atUs: commandedUs, commandedUs }) : null;
@@ -288,6 +294,12 @@ class RealTimeRun {
     const waited = { atUs, kind: "waited", ...what, commandedUs, confirmedUs } as const;
     this.#record(waited);
     this.#waits.push({ step, waited, returns });
+  }
+
+  /** Returns false if the run has failed. */
+  async #checkStep(actions: readonly BenchAction[], what: Waiting["hardware"]): Promise<boolean> {
+    await this.#pauseFor(this.#driver.checkStep(actions), what);
+    return this.#failure === null;
   }
 
   #mustEnd(): boolean {
@@ -369,6 +381,15 @@ class RealTimeRun {
     return flightEvents(await this.#bench.flightRecords(), time, this.#statusesAtStart);
   }
 
+  /** A fault without an effect does not count. */
+  #countFaults(): RealRun["faults"] {
+    const counts: Partial<Record<FaultKind, number>> = {};
+    for (const { kind, actions } of this.#begun) {
+      if (actions.every((action) => action !== this.#driver.ineffective)) counts[kind] = (counts[kind] ?? 0) + 1;
+    }
+    return counts;
+  }
+
   async #conclude(ending: Pick<RealRun, "liveness" | "stalls" | "interrupted">): Promise<RealOutcome> {
     const { seed } = this.#settings;
     const { onBoards } = this.#clients;
@@ -385,7 +406,7 @@ class RealTimeRun {
       seed,
       durationUs,
       history: this.#history,
-      faults: this.#faults,
+      faults: this.#countFaults(),
       ...ending,
       ...(loss !== null && { liveness: null, interrupted: true }),
       ...(onBoards !== null && { clientsOnBoards: true as const }),

@@ -95,7 +95,7 @@ export type FailedEvent = HardwareFailure & { readonly atUs: number; readonly ki
 
 /** A device did not carry out the command of `commandedUs`, so a fault did not begin or did not end; or a broker has been silent since then. */
 export type HardwareFailure = {
-  /** The name of the cutter, the power source, the board or the broker. */
+  /** The cutter, the power source, the board, the broker, or a cable that another link bypasses. */
   readonly device: string;
   readonly commandedUs: number;
   /** Whole sentences, for people. */

@@ -17,6 +17,7 @@ import { type BenchSettings, connectCluster, createRealBench } from "../real-ben
 import { startCleanly } from "../start-cleanly.ts";
 import { realTime } from "../time.ts";
 import { BrokerWatch } from "./broker-watch.ts";
+import { RackBypasses } from "./bypasses.ts";
 import { RackMachines } from "./machines.ts";
 import { rackAddresses, requireProtocols } from "./ports.ts";
 import { Readiness } from "./readiness.ts";
@@ -49,6 +50,7 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
 
     const { hostOf, close: closeHosts } = rackHosts(bench, folder);
     atEnd(closeHosts);
+    const bypasses = new RackBypasses({ ...settings, hostOf, boards: cluster.boards, detector, time: realTime });
     const keys = new RunKeys(run, cluster);
     atEnd(() => keys.clear());
     const members = new RunMembers(cluster);
@@ -81,11 +83,16 @@ export function openBench(settings: Omit<BenchSettings, "raft">): Promise<Experi
         members.note(action);
         if (!isEnd) brokers.note(action);
         const refusal = await real.carryOut(action);
-        if (action.kind === "heal" && real.pulledByHand.includes(action.cable))
-          await readiness.awaitConnections(cluster);
+        if ((action.kind === "cut" || action.kind === "heal") && real.pulledByHand.includes(action.cable)) {
+          // A lost carrier ends the request to pull, and Enter can end the one to plug in.
+          const bypass = await bypasses.confirm(action.cable);
+          if (bypass !== null) throw new BenchFailure(bypass);
+          if (action.kind === "heal") await readiness.awaitConnections(cluster);
+        }
         if (isEnd) brokers.note(action);
         return refusal;
       },
+      bypasses,
       openSites: (agent) => rackSites(bench, folder, access, agent),
       brokerOutages: () => brokers.outages,
       connectClient: (name, workload) => keys.connectClient(name, workload),

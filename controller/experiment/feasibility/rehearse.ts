@@ -48,18 +48,25 @@ export function rehearse(experiment: Experiment, bench: Bench, kind: BenchKind):
   }));
 }
 
-/** The cables that any fault may cut, for any board that its target can resolve to, and that only a person can open. */
-export function cablesToPull(
-  { faults }: { readonly faults: readonly Pick<ScheduledFault, "fault">[] },
-  bench: Bench,
-  kind: BenchKind,
-): readonly string[] {
+type Faults = { readonly faults: readonly Pick<ScheduledFault, "fault">[] };
+
+/** The cables that any fault may cut, for any board that its target can resolve to. */
+export function cablesToCut(faults: Faults, bench: Bench, kind: BenchKind): readonly string[] {
+  return cablesCutBy(possibleSteps(faults, bench, kind));
+}
+
+/** Those of `cablesToCut` that only a person can open. */
+export function cablesToPull(faults: Faults, bench: Bench, kind: BenchKind): readonly string[] {
+  return cablesCutBy(possibleSteps(faults, bench, kind).filter(({ cutter }) => cutter.driver === "hand"));
+}
+
+function possibleSteps({ faults }: Faults, bench: Bench, kind: BenchKind): readonly PlanStep[] {
   const cases = faults.flatMap(({ fault }) => casesOf(fault, bench, kind));
-  const steps = cases.flatMap(({ outcome }) => (outcome.kind === "possible" ? outcome.steps : []));
-  const names = steps.flatMap(({ action, cutter }) =>
-    action.kind === "cut" && cutter.driver === "hand" ? [action.cable] : [],
-  );
-  return [...new Set(names)];
+  return cases.flatMap(({ outcome }) => (outcome.kind === "possible" ? outcome.steps : []));
+}
+
+function cablesCutBy(steps: readonly PlanStep[]): readonly string[] {
+  return [...new Set(steps.flatMap(({ action }) => (action.kind === "cut" ? [action.cable] : [])))];
 }
 
 /** Previews one fault: a case for each possible target. Empty for a fault that cuts nothing. */

@@ -166,7 +166,8 @@ export class BoardFaults {
     for (const cable of reachable) {
       const { name } = cable;
       const key = `cable ${name}`;
-      const seen = bench.observeCable(name);
+      // A pull that leaves the boards connected is no fault.
+      const seen = bench.bypasses?.isBypassed(name) === true ? null : bench.observeCable(name);
       const commandedUs = this.#commanded.get(name);
       if (seen === "whole" && atUs > (commandedUs ?? 0)) this.#commanded.delete(name);
       if (seen === "whole" && this.log.isOpen(key)) {
@@ -206,7 +207,7 @@ export class BoardFaults {
   async #carryOutAll(actions: readonly BenchAction[], awaitsLinks: boolean): Promise<void> {
     const { driver } = this;
     const isSlow = awaitsLinks && driver.mustAwait(actions);
-    if (isSlow) await driver.checkEffect(actions);
+    if (isSlow) await driver.checkStep(actions);
     // All agents first, since one board may have the broker of another.
     await Promise.all(
       actions.map((action) => this.#switchesBoardOff(action) && this.#handOver(this.#node(action.board))),

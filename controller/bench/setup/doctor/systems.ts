@@ -1,6 +1,7 @@
 /** Judges what breaks a Raspberry Pi: its supply, its temperature and its card. */
 
 import { expiryMsOf } from "../../../../device/mqtt/expiry.ts";
+import { wifiOffCommand } from "../../rack/find-bypasses.ts";
 import { judgeExpiry } from "./expiry.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 import { type SystemFacts, unreadableLog } from "./system-probe.ts";
@@ -18,7 +19,7 @@ export function judgeSystem(board: string, facts: SystemFacts): readonly Finding
   const findings = [...judgeFirmware(board, facts), ...judgeCard(board, facts), ...judgeCertificates(board, facts)];
   if (facts.firstBoot !== "") findings.push(wrong(board, "its first boot has failed", facts.firstBoot));
   if (/^up$/m.test(facts.wifi)) {
-    const cure = "Switch it off there: sudo nmcli radio wifi off";
+    const cure = `Switch it off there: ${wifiOffCommand}`;
     findings.push(warning(board, "its Wi-Fi is connected, so a cut cable may not isolate it", cure));
   }
   const hasSensor = flagsIn(facts.throttled) !== null || /^[01]$/.test(facts.alarm);
