@@ -7,15 +7,18 @@ import { BenchFailure, type RealKind } from "../../base/bench.ts";
 import type { TextFile } from "../../base/ready.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { localSites } from "../../bench/agents/sites.ts";
+import { refuseBypasses } from "../../bench/bench-driver.ts";
 import { rackAccess } from "../../bench/cluster/access.ts";
 import { personAt } from "../../bench/cutters/person.ts";
 import { withCleanup } from "../../bench/start-cleanly.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
+import { cablesToCut } from "../../experiment/feasibility/rehearse.ts";
 import { runOnBoards } from "../../tester/boards/board-trial.ts";
 import { bundleNodeAgent } from "../../tester/boards/bundles.ts";
 import type { Shipment } from "../../tester/boards/protocol.ts";
 import type { ProgramOnBoards } from "../../tester/trials.ts";
 import { startBench } from "../real-time.ts";
+import { faultsOfBench } from "./bench-faults.ts";
 
 /** A bench in real time. */
 export type BoardBench = { readonly kind: RealKind; readonly bench: Bench; readonly benchFile: TextFile };
@@ -48,7 +51,11 @@ export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): P
         atEnd(async () => (await bench.close()).leftovers.map(warn));
         const sites = bench.openSites?.(agent) ?? localSites(bench, agent);
         atEnd(sites.close);
-        return await work((settings, tools) => runOnBoards(settings, { bench, sites, program, notify, warn }, tools));
+        return await work(async (settings, tools) => {
+          const planned = faultsOfBench(settings, chosen.bench);
+          await refuseBypasses(bench, cablesToCut(planned, planned.bench, kind));
+          return runOnBoards(settings, { bench, sites, program, notify, warn }, tools);
+        });
       }).catch((error: unknown) => {
         throw error instanceof BenchFailure ? new NoVerdict(error.message, { cause: error }) : error;
       }),

@@ -1,7 +1,7 @@
 /** Learners' nodes on the boards of a local or netns bench, or of a rack: what is checked before anything starts. */
 
 import { resolve } from "node:path";
-import { parseBench, trunksOf } from "../../../hardware/bench.ts";
+import { parseBench } from "../../../hardware/bench.ts";
 import type { Bench } from "../../../hardware/model.ts";
 import { withPython3 } from "../../base/child/python-names.ts";
 import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
@@ -11,17 +11,16 @@ import { systemProblems } from "../../bench/system-limits.ts";
 import { faultKinds, meansOnBoards, whyImpossible } from "../../experiment/fault-kinds.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
 import { cablesToPull } from "../../experiment/feasibility/rehearse.ts";
-import type { Fault, Target } from "../../experiment/model.ts";
 import { packModule } from "../../tester/boards/bundles.ts";
-import { directBench, networkProblem } from "../../tester/boards/network.ts";
+import { networkProblem } from "../../tester/boards/network.ts";
 import type { Shipment } from "../../tester/boards/protocol.ts";
 import { packCommand } from "../../tester/boards/shipment.ts";
 import type { RealNodeBench } from "../../tester/find-bench.ts";
 import { checkedWords, isModule } from "../../tester/program/find-program.ts";
 import { tryInProcess } from "../../tester/program/function-file.ts";
 import type { ProgramOnBoards, TrialPlan } from "../../tester/trials.ts";
-import type { NodeFaultKind } from "../../tester/workload/trial-result.ts";
 import { requirePerson } from "../real-time.ts";
+import { faultsOfBench } from "./bench-faults.ts";
 import { type BoardBench, onBoards } from "./board-trials.ts";
 
 /** The program, as `--bin` and the arguments give it, and the folder in which it is looked up. */
@@ -65,7 +64,7 @@ async function pack({ words, bin, folder }: ProgramWords, sharesFiles: boolean):
 }
 
 function checkFaults({ settings }: TrialPlan, { kind, bench: wired }: BoardBench): void {
-  const bench = settings.network === undefined ? wired : directBench(wired);
+  const { bench, faults } = faultsOfBench(settings, wired);
   if (settings.latency.meanMs > 0)
     throw new UserError(`The cables of a ${kind} bench have their own latency: give none.`);
   const scheduled = settings.scheduled.map(({ fault }) => fault);
@@ -79,29 +78,12 @@ function checkFaults({ settings }: TrialPlan, { kind, bench: wired }: BoardBench
       `For your own nodes, the fault "${refused}" needs ${place}. Boards support ${listed(supported)}.`,
     );
   }
-  const drawn = settings.hasAllFaults === true ? (["pause"] as const) : settings.faults;
-  const byAgents = settings.recorded ? ["split", "power-cut", ...(settings.recorded.allFaults ? ["one-way"] : [])] : [];
-  const faults = [
-    ...scheduled.filter(({ kind }) => !byAgents.includes(kind)),
-    ...drawn.flatMap((each) => possibleFaults(each, bench)),
-  ];
   const [problem] = faults
+    .map(({ fault }) => fault)
     .filter((fault) => meansOnBoards(fault.kind, hasNetwork) === "devices")
     .flatMap((fault) => [...problemsOf(fault, bench, kind).messages, ...systemProblems(fault, kind)]);
   if (problem !== undefined) throw new UserError(problem);
-  requirePerson(cablesToPull({ faults: faults.map((fault) => ({ fault })) }, bench, kind));
-}
-
-/** What `--nemesis` may ask of the bench's devices for one kind. */
-function possibleFaults(kind: NodeFaultKind, bench: Bench): readonly Fault[] {
-  const boards = bench.boards.map(({ name }) => name);
-  const named = (...names: readonly string[]): Target => ({ kind: "named", names });
-  if (kind === "partition") return [{ kind: "cut", target: named(...boards, ...trunksOf(bench)) }];
-  if (kind === "crash" || kind === "pause") return [{ kind, target: named(...boards) }];
-  if (kind !== "one-way") return [];
-  return boards.flatMap((board) =>
-    (["incoming", "outgoing"] as const).map((loses) => ({ kind, target: named(board), loses })),
-  );
+  requirePerson(cablesToPull({ faults }, bench, kind));
 }
 
 /** Where a fault works that the boards refuse. */

@@ -1,5 +1,6 @@
 import { afterEach, expect, test, vi } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
+import type { Bypasses } from "../../base/bench.ts";
 import type { BenchAction } from "../../base/bench-action.ts";
 import { type BoardFaultParts, BoardFaults } from "./board-faults.ts";
 import { Recording } from "./recording.ts";
@@ -11,7 +12,7 @@ const bench = parseBench("boards: 3", "rack.yaml");
 afterEach(() => vi.unstubAllEnvs());
 
 /** Performs actions in virtual time, on a rack whose pi-1 has neither a link nor a login for 200 s. */
-async function performOnSlowRack(actions: readonly BenchAction[]): Promise<void> {
+async function performOnSlowRack(actions: readonly BenchAction[], bypasses?: Bypasses): Promise<BoardFaults> {
   let nowUs = 0;
   const isBack = () => nowUs >= 200 * second;
   const until: Waiting["until"] = async (condition, withinUs = Number.POSITIVE_INFINITY) => {
@@ -34,6 +35,7 @@ async function performOnSlowRack(actions: readonly BenchAction[]): Promise<void>
     bench: {
       kind: "rack",
       bench,
+      bypasses,
       pulledByHand: [],
       carryOut: () => Promise.resolve(null),
       observeCable: () => (isBack() ? "whole" : "cut"),
@@ -47,6 +49,7 @@ async function performOnSlowRack(actions: readonly BenchAction[]): Promise<void>
     until,
   } as unknown as BoardFaultParts);
   for (const action of actions) await faults.perform({ id: 1, actions: [action], begins: null, ends: true });
+  return faults;
 }
 
 const cut = { kind: "cut", cable: "pi-1", direction: "both" } as const;
@@ -59,6 +62,24 @@ test.each([
   async (_, actions, error) => {
     await expect(performOnSlowRack(actions)).rejects.toThrow(error);
     vi.stubEnv("ADRIFT_PATIENCE", "2");
-    await expect(performOnSlowRack(actions)).resolves.toBeUndefined();
+    await expect(performOnSlowRack(actions)).resolves.toBeInstanceOf(BoardFaults);
   },
 );
+
+const onWifi: Bypasses = {
+  predict: () => Promise.resolve(["pi-1 has Wi-Fi."]),
+  isBypassed: () => true,
+  confirm: () => Promise.resolve("pi-1 is still connected."),
+};
+
+test("given Wi-Fi before a cut or during it, then the trial ends with the reason", async () => {
+  await expect(performOnSlowRack([cut], onWifi)).rejects.toThrow("pi-1 has Wi-Fi.");
+  const later = { ...onWifi, predict: () => Promise.resolve([]) };
+  await expect(performOnSlowRack([cut, { kind: "heal", cable: "pi-1" }], later)).rejects.toThrow("still connected");
+});
+
+test("given cables that are out without a request, then they are no faults while Wi-Fi bypasses them", async () => {
+  const faults = await performOnSlowRack([], onWifi);
+  faults.observe();
+  expect(faults.log.past).toEqual([]);
+});
