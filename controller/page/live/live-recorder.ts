@@ -199,11 +199,11 @@ export class LiveRecorder {
 
   /**
    * Records cables that a person has pulled unprompted, or plugged back in. Only for cables that are pulled by hand: on
-   * others, a lost connection may have a different cause.
+   * others, a lost connection may have a different cause. A pull that leaves the boards connected is no fault.
    */
   #lookAtCables(): void {
     for (const { cable, requested, observed } of this.cables.look(this.nowUs)) {
-      const isPulled = observed === "cut" && requested === "whole";
+      const isPulled = observed === "cut" && requested === "whole" && this.#bench.bypasses?.isBypassed(cable) !== true;
       if (!this.#bench.pulledByHand.includes(cable) || (observed === "cut" && !isPulled)) continue;
       this.addEvent({ kind: "link", cable, up: !isPulled });
     }

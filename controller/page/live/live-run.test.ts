@@ -137,3 +137,38 @@ test("given a hundred acts at once, then the cable is as the last one wants it",
   expect((await summary()).outages.filter(({ toUs }) => toUs === null)).toHaveLength(1);
   await close();
 });
+
+test("given a cable that Wi-Fi would bypass, then its cut is refused with the reason", async () => {
+  const predict = (cables: readonly string[]) => Promise.resolve(cables.includes("pi-2") ? ["pi-2 has Wi-Fi."] : []);
+  const bypasses = { predict, isBypassed: () => false, confirm: () => Promise.resolve(null) };
+  const { bench: live, act, summary, close } = await start(() => ({ bypasses }));
+  expect([await act("cut", "pi-2"), await act("cut", "pi-3")]).toEqual(["pi-2 has Wi-Fi.", null]);
+  expect(live.observeCable("pi-2")).toBe("whole");
+  expect((await summary()).outages).toMatchObject([{ name: "pi-3" }]);
+  await close();
+});
+
+test("given Wi-Fi that comes up later, then a cut gets a notice, and a pull without a request is no fault", async () => {
+  const bypassed = new Set<string>();
+  const { run, act, pass, summary, close } = await start(({ observeCable }) => ({
+    pulledByHand: ["pi-4"],
+    observeCable: (cable) => (bypassed.has(cable) ? "cut" : observeCable(cable)),
+    bypasses: {
+      predict: () => Promise.resolve([]),
+      isBypassed: (cable) => bypassed.has(cable),
+      confirm: (cable) => Promise.resolve(bypassed.has(cable) ? `${cable} has Wi-Fi.` : null),
+    },
+  }));
+  await act("cut", "pi-2");
+  await pass(2_000_000);
+  expect(run.notice).toBeNull();
+  bypassed.add("pi-2").add("pi-4");
+  await pass(1_000_000);
+  expect(run.notice).toBe("pi-2 has Wi-Fi.");
+  const { cables, story } = await summary();
+  expect(cables.findLast(({ cable }) => cable === "pi-4")).toMatchObject({ observed: "cut" });
+  expect(story.filter(({ kind }) => kind === "fault").map(({ text }) => text)).toEqual([
+    expect.stringContaining("pi-2"),
+  ]);
+  await close();
+});

@@ -46,6 +46,8 @@ export class LiveRun {
   );
   /** By the affected part, such as `cable pi-3`. */
   readonly #open = new Map<string, OpenFault>();
+  /** The cut cables whose bypass is being confirmed. */
+  readonly #suspects = new Set<string>();
   #notice: { readonly text: string; readonly atUs: number } | null = null;
   /** Whether this run is changing the bench right now. */
   #isActing = false;
@@ -69,7 +71,7 @@ export class LiveRun {
     bench.watchLinks?.((cable, up) => recorder.addEvent({ kind: "link", cable, up }));
   }
 
-  /** Why the latest act failed; `null` if it did not, or if that was long ago. */
+  /** Why the latest act failed, or has no effect; `null` if it did not, or if that was long ago. */
   get notice(): string | null {
     return this.#notice !== null && this.recorder.nowUs - this.#notice.atUs < noticeUs ? this.#notice.text : null;
   }
@@ -193,6 +195,10 @@ export class LiveRun {
   }
 
   async #carryOut(action: BenchAction): Promise<void> {
+    if (action.kind === "cut") {
+      const found = (await this.#bench.bypasses?.predict([action.cable])) ?? [];
+      if (found.length > 0) throw new UserError(found.join(" "));
+    }
     if (action.kind === "cut" && this.#isByHand(action) && !this.#open.has(`cable ${action.cable}`)) {
       throw new UserError(`The cable ${action.cable} was not pulled: the request was withdrawn.`);
     }
@@ -203,16 +209,25 @@ export class LiveRun {
     await done;
   }
 
-  /** Ends leases, and extends the film while no page asks for it. */
+  /** Ends leases, reports cuts without an effect, and extends the film while no page asks for it. */
   async #watch(): Promise<void> {
     const { recorder } = this;
     while (!this.#isClosed) {
       await this.#time.sleep(lookEveryUs);
-      for (const { leaseEndsUs, target } of this.#open.values()) {
+      for (const { leaseEndsUs, target, action } of this.#open.values()) {
+        if (action.kind === "cut") void this.#reportBypass(action.cable);
         if (leaseEndsUs !== null && this.#time.wallUs() >= leaseEndsUs) void this.act({ name: "heal", target });
       }
       if (recorder.nowUs - recorder.film.summary.endUs >= updateEveryUs) recorder.update();
     }
+  }
+
+  async #reportBypass(cable: string): Promise<void> {
+    if (this.#suspects.has(cable)) return;
+    this.#suspects.add(cable);
+    const text = (await this.#bench.bypasses?.confirm(cable)) ?? null;
+    this.#suspects.delete(cable);
+    if (text !== null) this.#notice = { text, atUs: this.recorder.nowUs };
   }
 
   #isByHand(action: BenchAction): boolean {
