@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { isSeq, parseDocument, visit } from "yaml";
+import type { BoardConfiguration } from "../../../../device/board/configuration/configuration.ts";
 import { enabledPorts } from "../../../../device/board/configuration/enabled-ports.ts";
 import {
   defaultConfigurationPath,
@@ -72,7 +73,8 @@ export function withoutBoards(gone: readonly string[], brokers: readonly BrokerA
   return document.toString({ lineWidth: 0 });
 }
 
-function configurationIn(text: string) {
+/** @throws {BenchFailure} if the text is not a board's configuration */
+export function configurationIn(text: string): BoardConfiguration {
   try {
     return parseBoardConfiguration(text, defaultConfigurationPath, {});
   } catch (error) {

@@ -26,6 +26,9 @@ export type DeployParts = {
   readonly isInterrupted: () => boolean;
 };
 
+/** What the health checks around a restart need. */
+export type RestartParts = Omit<DeployParts, "program" | "programs">;
+
 /** The result for one board. `undone`: it runs its previous program again. `left`: nothing was changed. */
 export type BoardOutcome = {
   readonly board: string;
@@ -93,16 +96,14 @@ async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> 
     if (runsIt && (await onBoard.otherSettings()).length === 0) return { outcome: "already", detail: "" };
     log(`${board}: copying ${what}`);
     await onBoard.copy(program);
-    if (parts.mayPause !== true) await awaitOthers(board, parts);
-    epoch = await awaitReplicas(board, parts);
+    epoch = await awaitTurn(board, parts);
   } catch (error) {
     return { outcome: "left", detail: reasonOf(error) };
   }
   try {
     log(`${board}: restarting with ${what}`);
     await onBoard.change();
-    await awaitFollowing(board, parts);
-    if (epoch !== null) await awaitRegistration(board, epoch, parts);
+    await awaitReturn(board, epoch, parts);
     return { outcome: "updated", detail: "" };
   } catch (error) {
     const failure = reasonOf(error);
@@ -130,8 +131,20 @@ async function restore(
   }
 }
 
+/** Waits until the cluster can do without a board. Returns the epoch for `awaitReturn`. @throws {BenchFailure} with the obstacle */
+export async function awaitTurn(board: string, parts: RestartParts): Promise<number | null> {
+  if (parts.mayPause !== true) await awaitOthers(board, parts);
+  return await awaitReplicas(board, parts);
+}
+
+/** Waits until a restarted board takes part again. @throws {BenchFailure} if it does not follow a leader in time */
+export async function awaitReturn(board: string, epoch: number | null, parts: RestartParts): Promise<void> {
+  await awaitFollowing(board, parts);
+  if (epoch !== null) await awaitRegistration(board, epoch, parts);
+}
+
 /** Waits until the other boards have a leader and a majority that has caught up, without this one. A leader hands over first. */
-async function awaitOthers(board: string, { cluster, log }: DeployParts): Promise<void> {
+async function awaitOthers(board: string, { cluster, log }: RestartParts): Promise<void> {
   let asked: string | null = null;
   let commitIndex: number | null = null;
   await awaitNoObstacle(patient(agreementMsMax), async () => {
@@ -148,7 +161,7 @@ async function awaitOthers(board: string, { cluster, log }: DeployParts): Promis
 }
 
 /** Waits for the replicas that must stand in for this board's. Returns its epoch in the event log; `null` if it has no part there. */
-async function awaitReplicas(board: string, parts: DeployParts): Promise<number | null> {
+async function awaitReplicas(board: string, parts: RestartParts): Promise<number | null> {
   const { cluster, log, followMsMax, isInterrupted } = parts;
   let epoch: number | null = null;
   let hasWaited = false;
@@ -170,7 +183,7 @@ async function awaitReplicas(board: string, parts: DeployParts): Promise<number 
 }
 
 /** Until a restarted board registers, the metadata shows its former replicas. It never does if it has lost the event log's port. */
-async function awaitRegistration(board: string, formerEpoch: number, { cluster, log }: DeployParts): Promise<void> {
+async function awaitRegistration(board: string, formerEpoch: number, { cluster, log }: RestartParts): Promise<void> {
   await awaitNoObstacle(patient(agreementMsMax), async () => {
     const topics = await askMetadata(cluster);
     if (typeof topics === "string") return topics;
@@ -179,7 +192,7 @@ async function awaitRegistration(board: string, formerEpoch: number, { cluster, 
 }
 
 /** Waits until a restarted board follows the leader, and has applied what was committed when it began to. */
-async function awaitFollowing(board: string, { cluster, followMsMax }: DeployParts): Promise<void> {
+async function awaitFollowing(board: string, { cluster, followMsMax }: RestartParts): Promise<void> {
   let commitIndex: number | null = null;
   await awaitNoObstacle(patient(followMsMax), async () => {
     const statuses = await cluster.statuses();

@@ -12,6 +12,7 @@ import {
   type RemovalState,
 } from "../../../../device/departure/index.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
+import type { Bench } from "../../../../hardware/bench.ts";
 import { benchCommand, clientCommand } from "../../../base/advice.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { patient } from "../../../base/patience.ts";
@@ -84,17 +85,27 @@ export async function planChange(change: Change, survey: FullSurvey): Promise<Pl
   const unknown = boards.find((name) => membersIn(survey).every(({ board }) => board !== name));
   if (unknown !== undefined)
     throw new UserError(`${unknown} is not a member. The members are ${listed(boardsIn(survey))}.`);
-  const removal = planDeparture(removalStateOf(change, survey), boards);
-  return {
-    plan: withRemarks(planVoters(survey, [], boards), removalRemarks(survey, removal, bench)),
-    async carryOut(isInterrupted) {
-      await repeat(
-        change,
-        isInterrupted,
-        untilCommitted((now, progress) => remove(change, removal, now, progress)),
-      );
-    },
-  };
+  const { plan, removal } = planMemberRemoval(change, survey, bench);
+  return { plan, carryOut: (isInterrupted) => removeMembers(change, removal, isInterrupted) };
+}
+
+/** The plan to show, and the decisions that `removeMembers` keeps to. */
+export function planMemberRemoval(
+  change: Pick<Change, "boards" | "formatOf">,
+  survey: FullSurvey,
+  rack: Bench | null,
+): { readonly plan: Plan; readonly removal: RemovalPlan } {
+  const removal = planDeparture(removalStateOf(change, survey), change.boards);
+  return { plan: withRemarks(planVoters(survey, [], change.boards), removalRemarks(survey, removal, rack)), removal };
+}
+
+/** Drains the boards, and removes them from the members. Throws as `PlannedChange.carryOut` does. */
+export async function removeMembers(change: Change, removal: RemovalPlan, isInterrupted: () => boolean): Promise<void> {
+  await repeat(
+    change,
+    isInterrupted,
+    untilCommitted((now, progress) => remove(change, removal, now, progress)),
+  );
 }
 
 async function carryOutAddition(change: Change, isInterrupted: () => boolean): Promise<void> {
@@ -105,6 +116,12 @@ async function carryOutAddition(change: Change, isInterrupted: () => boolean): P
     await introduction.carryOut({ cluster, log, followMsMax: waitMs, isInterrupted });
   }
   log(`adding ${listed(boards)}`);
+  await admitMembers(change, isInterrupted);
+}
+
+/** Makes voters of boards that all members list. Throws as `PlannedChange.carryOut` does. */
+export async function admitMembers(change: Change, isInterrupted: () => boolean): Promise<void> {
+  const { boards, log, waitMs } = change;
   await repeat(
     change,
     isInterrupted,
@@ -186,7 +203,7 @@ async function remove(
   }
 }
 
-function removalStateOf({ formatOf }: Change, survey: FullSurvey): RemovalState {
+function removalStateOf({ formatOf }: Pick<Change, "formatOf">, survey: FullSurvey): RemovalState {
   const members = boardsIn(survey);
   return {
     ...clusterStateOf(survey.statuses, survey.topics),

@@ -8,7 +8,7 @@ import type { BrokerAddress } from "../../cluster/access.ts";
 import type { Hosts } from "../../cutters/hosts/command-host.ts";
 import { withBoards } from "../deploy/address-book.ts";
 import { BoardProgram } from "../deploy/board-program.ts";
-import { type DeployParts, deploy } from "../deploy/deploy.ts";
+import { deploy, type RestartParts } from "../deploy/deploy.ts";
 import { whyNotWithout } from "../deploy/order.ts";
 import { boardsIn, type Remarks, type Survey } from "./plan.ts";
 
@@ -18,7 +18,7 @@ export type Rack = { readonly bench: Bench; readonly brokers: readonly BrokerAdd
 /** The restarts after which all members and new boards list each other. */
 export type Introduction = Remarks & {
   /** @throws {BenchFailure} at the first board that fails */
-  carryOut(parts: Omit<DeployParts, "program" | "programs">): Promise<void>;
+  carryOut(parts: RestartParts): Promise<void>;
 };
 
 /** Reads the boards' files, and changes nothing. @throws {UserError} if the bench lacks a board */
