@@ -7,7 +7,7 @@
  */
 
 import { X509Certificate } from "node:crypto";
-import { mkdirSync, readdirSync, statSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import { platform } from "../../../device/board/platform.ts";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
@@ -77,6 +77,26 @@ export async function fillKeyFolder(folder: string, settings: KeyFolderSettings)
 export async function createRunKeys(folder: string, bench: Bench, hosts: readonly string[]): Promise<void> {
   const subjects = rosterOf(bench, { clients: [], hosts });
   await fillKeyFolder(folder, { authorityName: `${bench.name} authority`, subjects, days: 2, now: new Date() });
+}
+
+/** The subjects of the certificates in a folder, which may be missing, with the addresses for which each is valid. */
+export function subjectsIn(folder: string): readonly Subject[] {
+  const names = existsSync(folder) ? readdirSync(folder).flatMap((file) => /^(.+)\.pem$/.exec(file)?.[1] ?? []) : [];
+  return names.flatMap((name) => {
+    const certificate = certificateOrNull(readTextFileOrNull(keyFiles(folder, name).certificate) ?? "");
+    if (certificate === null || certificate.ca || commonNameOf(certificate) !== name) return [];
+    const places = otherPlacesOf(certificate, { name, servesAt: null });
+    return [{ name, servesAt: places.length === 0 ? null : places }];
+  });
+}
+
+/** The certificate in a PEM text; `null` if it has none. */
+export function certificateOrNull(text: string): X509Certificate | null {
+  try {
+    return new X509Certificate(text);
+  } catch {
+    return null;
+  }
 }
 
 /** The clients whose certificate was removed for renewal. No bench lists them. */
@@ -164,11 +184,9 @@ function read(folder: string, name: string): StoredKeys {
 }
 
 function parseCertificate(text: string, path: string): X509Certificate {
-  try {
-    return new X509Certificate(text);
-  } catch {
-    throw new UserError(`${path} is not a readable certificate: remove it, and a new one is created.`);
-  }
+  const certificate = certificateOrNull(text);
+  if (certificate !== null) return certificate;
+  throw new UserError(`${path} is not a readable certificate: remove it, and a new one is created.`);
 }
 
 function checkPair(certificate: X509Certificate, privateKey: string, folder: string, name: string): void {

@@ -72,6 +72,12 @@ export function recordAdoptedLogin(folder: string, board: string, hostKeys: read
   leaveToOwner(folder, [path]);
 }
 
+/** The recorded host keys of a board, each as its type and its Base64 text. */
+export function recordedHostKeys(folder: string, board: string): readonly string[] {
+  const text = readTextFileOrNull(pathOf(folder, `${board}.known_hosts`)) ?? "";
+  return Array.from(text.matchAll(/^[^#\s]+ (\S+ \S+)/gm), ([, key = ""]) => key);
+}
+
 function pathOf(folder: string, name = ""): string {
   return join(resolve(folder), "keys", "ssh", name);
 }
