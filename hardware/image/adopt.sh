@@ -83,7 +83,7 @@ set_up_admin() {
   # No password matches "*". With the default, "!", an sshd without PAM would reject keys too.
   run id "$admin" >/dev/null 2>&1 ||
     run useradd --system --no-user-group --gid nogroup --password '*' --home-dir "/var/lib/$admin" --shell /bin/sh "$admin"
-  place authorized_keys "/var/lib/$admin/.ssh/authorized_keys"
+  replace_controller_key
   # sudo ignores a name with a dot, so it never reads half a file.
   echo "$admin ALL=(ALL) NOPASSWD: ALL" | install -D -m 440 /dev/stdin "$root/etc/sudoers.d/$admin.new"
   sync
@@ -94,6 +94,19 @@ set_up_admin() {
     fail "sshd rejects its configuration. Correct that in /etc/ssh."
   fi
   reload_ssh
+}
+
+# Ends all access with an earlier key of the controller: to its own account, and to the login that "adrift flash" has set up.
+replace_controller_key() {
+  for user in root $(cut -d ' ' -f 1 "$root/etc/sudoers.d/90-adrift" 2>/dev/null); do
+    keys=$root$(grep "^$user:" "$root/etc/passwd" | cut -d: -f6)/.ssh/authorized_keys
+    if grep -qs ' adrift$' "$keys"; then sed -i "s|^ssh-ed25519 [^ ]* adrift\$|$(cat "$card/authorized_keys")|" "$keys"; fi
+  done
+  keys=/var/lib/$admin/.ssh/authorized_keys
+  if cmp -s "$card/authorized_keys" "$root$keys"; then return; fi
+  place authorized_keys "$keys"
+  # Open connections would outlive the key. This script may itself run in one.
+  if [ "${SUDO_USER:-}" != "$admin" ]; then run loginctl terminate-user "$admin" 2>/dev/null || true; fi
 }
 
 # A reload with an invalid configuration would end the server.
