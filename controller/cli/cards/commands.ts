@@ -34,13 +34,16 @@ export function addCardCommands(program: Command, shell: Shell, exitWith: ExitWi
 
   program
     .command("adopt")
-    .description("install Adrift on running Raspberry Pis over SSH")
+    .description("install Adrift on running Raspberry Pis over SSH; repeat it to add, move or replace boards")
     .argument("<logins...>", "SSH destinations, such as pi@one.local")
     .option("--bench <file>", "the bench file, created if missing", "bench.yaml")
     .option("--node <file>", "Node for the boards (node-v…-linux-arm64.tar.xz), instead of a download")
     .option("--join", "join an existing cluster that was set up from another folder")
     .option("--found", "for boards that have all lost their data: bootstrap a new, empty cluster")
-    .option("--remove", "remove Adrift from the machines, and keep the data")
+    .option("--replace", "let new machines take the places of the members that do not answer")
+    .option("--new-keys", "for lost or leaked keys: replace all keys of the cluster, and keep its data")
+    .option("--remove", "drain and remove these members, uninstall Adrift, and keep the data")
+    .option("--keep-members", "with --remove: only uninstall, without a membership change")
     .option(
       "--sudo-password-stdin",
       "read the sudo password from standard input: one line for all machines, or one for each",

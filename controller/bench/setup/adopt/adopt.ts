@@ -1,30 +1,23 @@
-/** The steps of an adoption. All machines are checked before any is changed. */
+/** An adoption from its logins to its end: observe, plan, execute. All machines are checked before any is changed. */
 
-import { existsSync, mkdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { isIP } from "node:net";
-import { dirname, join, resolve } from "node:path";
+import { dirname, resolve } from "node:path";
 import { printable } from "../../../../device/printable.ts";
-import { parseBench } from "../../../../hardware/bench.ts";
 import { BenchFailure } from "../../../base/bench.ts";
-import { readText, unwritable } from "../../../base/named-files.ts";
 import { UserError } from "../../../base/shell.ts";
-import { createFile } from "../../../base/whole-file.ts";
 import { listed } from "../../../base/words.ts";
 import { rackBrokers, splitAddress } from "../../cluster/access.ts";
-import { rackHosts } from "../../cutters/hosts/command-host.ts";
-import { defaultKeyName } from "../../keys/client-with-keys.ts";
-import { ignorePrivateFolders } from "../../keys/git-ignore.ts";
-import { fillKeyFolder } from "../../keys/key-folder.ts";
-import { rosterOf } from "../../keys/roster.ts";
-import { recordPath } from "../cards/card-record.ts";
 import { type NodeArchive, readNodeArchive } from "../cards/node-archive.ts";
-import { checkLogin } from "../doctor/logins.ts";
-import { type ConnectedMachine, installBoards, runInstaller } from "./install.ts";
+import { execute } from "./execute.ts";
+import { type ConnectedMachine, runInstaller } from "./install.ts";
 import { dataPath, inspect, type Machine, unresolvedOn } from "./machine.ts";
-import { newBenchText } from "./new-bench.ts";
 import { downloadNode, nodeReleaseUrl } from "./node-download.ts";
-import { type AdoptionPlan, checkDistinct, planAdoption } from "./plan.ts";
+import { observeBootstrap, observeCluster, observeFolder } from "./observe.ts";
+import { type Permissions, planAdoption } from "./plan.ts";
+import { planRemoval, planUninstall } from "./removal-plan.ts";
 import { type AskPassword, type Route, Session } from "./session.ts";
+import type { Plan } from "./steps.ts";
 
 /** The machines of one adoption. */
 export type Machines = readonly ConnectedMachine[];
@@ -32,24 +25,18 @@ export type Machines = readonly ConnectedMachine[];
 type Log = (line: string) => void;
 
 /** `bench` and `node` name files. */
-export type AdoptionRequest = {
+export type AdoptionRequest = Permissions & {
   readonly bench: string;
   readonly node?: string;
   readonly join?: true;
-  readonly found?: true;
+  readonly keepMembers?: true;
 };
 
-/** A plan, with the files that it needs on this machine. */
-export type PreparedAdoption = {
-  readonly plan: AdoptionPlan<ConnectedMachine>;
-  readonly machines: Machines;
-  /** The bench's file. */
-  readonly path: string;
-  /** `null` if that file exists. */
-  readonly newText: string | null;
-  /** The user's own archive of Node; `null` to download it. */
-  readonly given: ReadonlyMap<Machine, NodeArchive> | null;
-};
+/** Where a command runs. Files are relative to `base`, and new certificates last for so many `days`. */
+export type Surroundings = { readonly base: string; readonly days: number; readonly log: Log };
+
+/** A plan, and the way to carry it out. */
+export type Prepared = { readonly plan: Plan; carryOut(): Promise<void> };
 
 type Logins = {
   readonly routes: readonly Route[];
@@ -83,6 +70,14 @@ export async function withMachines<Result>(
   }
 }
 
+function checkDistinct(machines: Machines): void {
+  for (const [at, { identity, login }] of machines.entries()) {
+    const twin = machines.slice(0, at).find((other) => other.identity === identity);
+    if (twin === undefined) continue;
+    throw new UserError(printable(`${twin.login} and ${login} are the same machine. Name each machine once.`));
+  }
+}
+
 function checkRemovable(machines: Machines): void {
   const manual = machines.find((machine) => (machine.dataPath ?? dataPath) !== dataPath);
   if (manual !== undefined) {
@@ -92,48 +87,65 @@ function checkRemovable(machines: Machines): void {
   }
 }
 
-/** Reads the files, relative to `base`, and changes nothing. */
+/** Plans an installation, and changes nothing. */
 export async function prepareAdoption(
-  base: string,
   machines: Machines,
-  options: AdoptionRequest,
-): Promise<PreparedAdoption> {
-  const path = resolve(base, options.bench);
-  const newText = existsSync(path) ? null : newBenchText(machines);
-  const bench = parseBench(newText ?? readText(path, options.bench), options.bench);
-  const plan = planAdoption(bench, dirname(path), machines, options.found ? "found" : options.join ? "join" : null);
-  const { node } = options;
+  request: AdoptionRequest,
+  { base, days, log }: Surroundings,
+): Promise<Prepared> {
+  const path = resolve(base, request.bench);
+  const folder = dirname(path);
+  const files = observeFolder(path, request.bench, machines);
+  const { bootstrap, founding } = observeBootstrap(
+    folder,
+    files,
+    request.found ? "found" : request.join ? "join" : null,
+  );
+  const observed = bootstrap.hasBegun ? await observeCluster(folder, files, log) : files;
+  const plan = planAdoption(observed, bootstrap, request);
+  const { node } = request;
   const given =
     node === undefined
       ? null
       : await archivesFor(machines, (platform) => readNodeArchive(resolve(base, node), node, platform));
-  return { plan, machines, path, newText, given };
+  const { bench, steps } = plan;
+  return {
+    plan: { ...plan, notes: [...plan.notes, ...(await unknownNames(plan))] },
+    async carryOut() {
+      const archives = given ?? (await downloadArchives(log, machines));
+      await execute(steps, { bench, folder, path, days, archives, record: founding.note, log });
+    },
+  };
+}
+
+/** Plans a removal, and changes nothing. */
+export async function prepareRemoval(
+  machines: Machines,
+  request: AdoptionRequest,
+  { base, days, log }: Surroundings,
+): Promise<Prepared> {
+  const path = resolve(base, request.bench);
+  const folder = dirname(path);
+  const files = observeFolder(path, request.bench, machines);
+  const asksCluster = existsSync(path) && request.keepMembers !== true;
+  const plan = asksCluster ? planRemoval(await observeCluster(folder, files, log)) : planUninstall(files);
+  // No step installs a board, so there is no archive, and nothing to record.
+  const executor = { bench: plan.bench, folder, path, days, archives: new Map(), record: () => undefined, log };
+  return { plan, carryOut: () => execute(plan.steps, executor) };
 }
 
 /** A name may exist only on this machine. It is no obstacle, since it may also be that of a board that is still off. */
-export async function warnOfUnknownNames(
-  log: Log,
-  { bench, adoptions }: AdoptionPlan<ConnectedMachine>,
-): Promise<void> {
+async function unknownNames({ bench, steps }: Plan<ConnectedMachine>): Promise<readonly string[]> {
   const hosts = rackBrokers(bench, true).map(({ url }) => splitAddress(new URL(url).host).host);
-  for (const { machine, board } of adoptions) {
-    const names = hosts.filter((host) => isIP(host) === 0 && host !== board.address);
+  const warnings: string[] = [];
+  for (const { machine, board } of steps.filter((step) => step.kind === "install")) {
+    const own = bench.boards.find(({ name }) => name === board)?.address;
+    const names = hosts.filter((host) => isIP(host) === 0 && host !== own);
     const unknown = await unresolvedOn(machine.session, names);
     if (unknown.length === 0) continue;
-    log(`Warning: ${board.name} cannot resolve ${listed(unknown)}. Use addresses that all boards can reach.`);
+    warnings.push(`Warning: ${board} cannot resolve ${listed(unknown)}. Use addresses that all boards can reach.`);
   }
-}
-
-/** Writes the bench's folder, with certificates for so many `days`, and installs the boards. It can be repeated. */
-export async function carryOutAdoption(log: Log, prepared: PreparedAdoption, days: number): Promise<void> {
-  const { plan, machines, given } = prepared;
-  const archives = given ?? (await downloadArchives(log, machines));
-  await writeFolder(log, prepared, days);
-  await installBoards(plan, archives, log).catch((error: unknown) => {
-    if (!(error instanceof BenchFailure)) throw error;
-    throw new BenchFailure(`${error.message}\nWhen that is resolved, repeat this command. No data is lost.`);
-  });
-  await checkLogins(plan);
+  return warnings;
 }
 
 function downloadArchives(log: Log, machines: Machines): Promise<ReadonlyMap<Machine, NodeArchive>> {
@@ -159,33 +171,4 @@ async function archivesFor(
     for (const machine of machines) if (machine.platform === platform) archives.set(machine, archive);
   }
   return archives;
-}
-
-/** Writes a new bench's file, and the keys that are missing. */
-async function writeFolder(log: Log, { plan, path, newText }: PreparedAdoption, days: number): Promise<void> {
-  const { bench, folder } = plan;
-  const isTaken = [...bench.boards, ...bench.brokers].some(({ name }) => name === defaultKeyName);
-  const clients = isTaken || existsSync(recordPath(folder)) ? [] : [defaultKeyName];
-  const subjects = rosterOf(bench, { clients, hosts: [] });
-  try {
-    mkdirSync(folder, { recursive: true });
-    if (newText !== null) createFile(path, newText, 0o644);
-    ignorePrivateFolders(folder);
-    const settings = { authorityName: `authority of ${bench.name}`, subjects, days, now: new Date() };
-    const { warnings } = await fillKeyFolder(join(folder, "keys"), settings);
-    for (const warning of warnings) log(warning);
-  } catch (error) {
-    throw unwritable(folder, error);
-  }
-}
-
-/** Logs in as later commands will. */
-async function checkLogins({ bench, folder, adoptions }: AdoptionPlan): Promise<void> {
-  const hosts = rackHosts(bench, folder);
-  const checks = adoptions.map(({ board }) => checkLogin(board.name, hosts.hostOf(board.name)));
-  const findings = await Promise.all(checks).finally(() => hosts.close());
-  const problems = findings.flat().filter(({ condition }) => condition !== "ok");
-  if (problems.length === 0) return;
-  const lines = problems.map(({ where, what, advice }) => printable(`${where}: ${what}. ${advice}`));
-  throw new BenchFailure(`The boards run, but the bench's login does not work.\n${lines.join("\n")}`);
 }

@@ -1,6 +1,12 @@
 /** Reads the state of a running machine, and changes nothing. */
 
+import type { BoardConfiguration } from "../../../../device/board/configuration/configuration.ts";
+import { parseJson } from "../../../../device/json.ts";
+import { parseBootRecord } from "../../../../device/storage/boot-record.ts";
+import { BenchFailure } from "../../../base/bench.ts";
+import { type AuthorityId, authorityIdOf } from "../../keys/authority-id.ts";
 import { isNewEnough } from "../cards/node-archive.ts";
+import { configurationIn } from "../deploy/address-book.ts";
 import type { Route, Session } from "./session.ts";
 
 /** What decides whether and how a machine is adopted. */
@@ -23,14 +29,21 @@ export type Machine = Route & {
   /** `unused`: an initial member's log, with which no board has started. */
   readonly data: "none" | "unused" | "used";
   /** Whose log it has; `null` if none is readable. */
-  readonly owner: { readonly cluster: string; readonly board: string } | null;
-  /** The certificate of the authority under which Adrift was last installed; empty if it never was. */
-  readonly authority: string;
+  readonly owner: { readonly cluster: string; readonly board: string; readonly member: string } | null;
+  /** The id that tells its cluster from others of the same name; `null` if it has stored none. */
+  readonly founding: string | null;
+  /** The authority under which Adrift was last installed; `null` if it never was. */
+  readonly authority: AuthorityId | null;
+  /** Its `board.yaml`, if that is valid. */
+  readonly settings: Settings | null;
   /** The data directory in its `board.yaml`, if it has one. */
   readonly dataPath: string | null;
   /** The folder of a first boot that is still to come. */
   readonly pendingCard: string | null;
 };
+
+/** A board's `board.yaml`. */
+export type Settings = { readonly text: string; readonly configuration: BoardConfiguration };
 
 /** Where the installer puts a board's data. */
 export const dataPath = "/var/lib/adrift";
@@ -56,6 +69,8 @@ const commands = {
   free: "df -m --output=avail /opt | tail -n 1",
   data: `ls -A ${dataPath}/ | grep -vxF -e lost+found -e first-log`,
   bootRecord: `grep -a '^{' ${dataPath}/log/boot`,
+  peers: `grep -a '^{' ${dataPath}/log/peers`,
+  settings: "cat /etc/adrift/board.yaml",
   authority: `grep . /etc/adrift/keys/authority.pem || cat ${dataPath}-authority.pem`,
   dataPath: "sed -n 's/^data: *//p' /etc/adrift/board.yaml",
   pendingCard: "ls -d /boot/firmware/adrift /boot/adrift",
@@ -75,7 +90,6 @@ export async function inspect(session: Session, route: Route): Promise<Machine> 
     lines.filter((line) => line.startsWith(`${name}=`)).map((line) => line.slice(name.length + 1));
   const text = (name: keyof typeof commands): string => all(name).join("\n");
   const [version, path] = all("nodes").find(isNewEnough)?.split(" ") ?? [];
-  const [, cluster, board] = /^\{"cluster":"([^"]+)","board":"([^"]+)"/.exec(text("bootRecord")) ?? [];
   return {
     ...route,
     identity: text("identity"),
@@ -89,11 +103,28 @@ export async function inspect(session: Session, route: Route): Promise<Machine> 
     hasWifi: all("wifi").includes("up"),
     freeMegabytes: Number.parseInt(text("free"), 10),
     data: stateOfData(all("data")),
-    owner: cluster === undefined || board === undefined ? null : { cluster, board },
-    authority: text("authority"),
+    owner: parseBootRecord(parseJson(text("bootRecord"))),
+    founding: /^\{"founding":"([^"]+)"/.exec(text("peers"))?.[1] ?? null,
+    authority: authorityIdOf(text("authority")),
+    settings: parseSettings(text("settings")),
     dataPath: all("dataPath")[0] ?? null,
     pendingCard: all("pendingCard")[0] ?? null,
   };
+}
+
+/** Returns `null` if the text is not a board's configuration. */
+export function parseSettings(text: string): Settings | null {
+  try {
+    return { text, configuration: configurationIn(text) };
+  } catch (error) {
+    if (error instanceof BenchFailure) return null;
+    throw error;
+  }
+}
+
+/** The board whose data a machine has. Its settings stand in for a damaged boot record. */
+export function boardOnDisk({ data, owner, settings }: Machine): string | null {
+  return data === "none" ? null : (owner?.board ?? settings?.configuration.board ?? null);
 }
 
 /** Those of the host names that the machine cannot resolve. */

@@ -1,45 +1,48 @@
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { createTestShell } from "../../../base/shell.fixture.ts";
+import { type AuthorityId, authorityIn } from "../../keys/authority-id.ts";
 import { type Intent, recordPath } from "../cards/card-record.ts";
 import type { Machine } from "./machine.ts";
 import { newBenchText } from "./new-bench.ts";
+import { observeBootstrap, observeFolder } from "./observe.ts";
 import { planAdoption } from "./plan.ts";
+import { blankMachine } from "./rack-model.fixture.ts";
 
 const names = ["one", "two", "three"];
 const shell = createTestShell();
-let authority = "";
+let authority: AuthorityId | null = null;
 const text = newBenchText(machines());
 const bench = parseBench(text, "bench.yaml");
 
 beforeAll(async () => {
   writeFileSync(join(shell.folder, "bench.yaml"), text);
   await shell.adrift(["init"]);
-  authority = readFileSync(join(shell.folder, "keys", "authority.pem"), "utf8");
+  authority = authorityIn(join(shell.folder, "keys"));
 });
 afterEach(() => rmSync(recordPath(shell.folder), { force: true }));
 afterAll(() => shell.remove());
 
 /** Three machines, of which the first has these changes. */
 function machines(changes: Partial<Machine> = {}): readonly Machine[] {
-  return names.map((name, at) => ({
-    ...{ login: `pi@${name}.local`, host: `${name}.local`, port: 22, identity: name, hostName: name, addresses: [] },
-    ...{ platform: "linux-arm64", node: null, hostKeys: ["ssh-ed25519 AAAA"], usedPorts: [22], hasWifi: false },
-    ...{ freeMegabytes: 1_000, data: "none", owner: null, authority, dataPath: null, pendingCard: null },
-    canInstallNode: false,
-    ...(at === 0 && changes),
-  }));
+  return names.map((name, at) => ({ ...blankMachine(name), authority, ...(at === 0 && changes) }));
+}
+
+function observe(changes: Partial<Machine>, intent: Intent) {
+  const observed = observeFolder(join(shell.folder, "bench.yaml"), "bench.yaml", machines(changes));
+  return { observed, ...observeBootstrap(shell.folder, observed, intent) };
 }
 
 function initialMembers(changes: Partial<Machine> = {}, intent: Intent = null): readonly string[] {
-  const { adoptions } = planAdoption(bench, shell.folder, machines(changes), intent);
-  return adoptions.filter(({ founds }) => founds).map(({ board }) => board.name);
+  const { observed, bootstrap } = observe(changes, intent);
+  const { steps } = planAdoption(observed, bootstrap, intent === "found" ? { found: true } : {});
+  return steps.flatMap((step) => (step.kind === "install" && step.role === "bootstraps" ? [step.board] : []));
 }
 
 function record(boards: readonly string[]): void {
-  const { founding } = planAdoption(bench, shell.folder, machines(), null);
+  const { founding } = observe({}, null);
   for (const board of boards) founding.note(board, new Date(0));
 }
 
@@ -64,17 +67,25 @@ test("a new cluster in a used folder needs --found, and boards without data", ()
 });
 
 test.each<[Partial<Machine>, string]>([
-  [{ data: "used", authority: "" }, "keys are not in this folder"],
-  [{ data: "used", owner: { cluster: "other", board: "one" } }, "another cluster (other)"],
-  [{ data: "used", owner: { cluster: bench.cluster, board: "two" } }, "the data of two"],
+  [{ data: "used", authority: null }, "keys are not in this folder"],
+  [{ data: "used", owner: { cluster: "other", board: "one", member: "one" } }, "another cluster (other)"],
   [{ dataPath: "/mnt/ssd" }, "keeps the data in /mnt/ssd"],
   [{ pendingCard: "/boot/adrift" }, "first boot"],
   [{ usedPorts: [8883] }, "Port 8883"],
   [{ freeMegabytes: 100 }, "100 MB"],
   [{ host: "four.local", hostName: "four" }, "not among the bench's boards"],
-  [{ host: "192.0.2.1", hostName: "two" }, "is the board two too"],
+  [{ host: "192.0.2.1", hostName: "two" }, "not among the bench's boards"],
 ])("a machine with %j is refused", (changes, message) => {
   expect(() => initialMembers(changes)).toThrow(message);
+});
+
+test("a machine with the data of another board is that board, and a second one with that data is refused", () => {
+  const disk = { data: "used", owner: { cluster: bench.cluster, board: "two", member: "two" } } as const;
+  const { observed, bootstrap } = observe(disk, null);
+  const install = planAdoption(observed, bootstrap, {}).steps.find(({ kind }) => kind === "install");
+  expect(install).toMatchObject({ machine: { hostName: "one" }, board: "two", role: "continues" });
+  const copies = { ...observed, machines: observed.machines.map((machine) => ({ ...machine, ...disk })) };
+  expect(() => planAdoption(copies, bootstrap, {})).toThrow("has the data of two too");
 });
 
 test.each<[Partial<Machine>, string, string | null]>([

@@ -1,157 +1,171 @@
-/** Decides which board each machine becomes, and which boards bootstrap the cluster. Changes nothing. */
+/**
+ * The plan that makes a cluster match the named machines. It is a pure function of what was observed, and keeps no memory of
+ * earlier attempts: a board is what its disk says, and its address, keys and membership are brought in line with that. So after an
+ * interruption, the same command observes what is left to do, and plans that.
+ *
+ * Invariant: data stays with its board and its cluster. No step deletes any, a machine with data is never installed as another
+ * board, and no board gets a second log with a vote. What a cluster gives up with a replaced member is in `losses`.
+ */
 
-import { X509Certificate } from "node:crypto";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { readTextFileOrNull } from "../../../../device/board/text-file.ts";
-import { printable } from "../../../../device/printable.ts";
-import type { Bench, Board } from "../../../../hardware/bench.ts";
-import { commandWith } from "../../../base/advice.ts";
-import { UserError } from "../../../base/shell.ts";
-import { listed } from "../../../base/words.ts";
-import { defaultSecurePort, splitAddress } from "../../cluster/access.ts";
-import { findSshLogin } from "../../keys/ssh-logins.ts";
-import { servedProtocols } from "../../protocol-ports.ts";
-import { decideFounding, type Founding, type Intent, recordPath } from "../cards/card-record.ts";
-import { dataPath, type Machine } from "./machine.ts";
+import type { ClusterState } from "../../../../device/departure/index.ts";
+import { rackCommand } from "../../../base/advice.ts";
+import { clusterStateOf } from "../../cluster/redundancy.ts";
+import { replicationIn } from "../../cluster/replication.ts";
+import { type Draft, movedBoards, replacedBoards } from "./draft.ts";
+import { planNewKeys } from "./key-plan.ts";
+import type { Machine } from "./machine.ts";
+import { benchWith, matchBoards } from "./matching.ts";
+import { type Bootstrap, memberIdOf, membersOf, type Observed } from "./observed.ts";
+import { dataObstacles, refuse, systemObstacles } from "./obstacles.ts";
+import { absentBoards, addressNotes, lostRecords, whyNoVotes } from "./remarks.ts";
+import {
+  type Adoption,
+  inTurns,
+  type Plan,
+  type Restart,
+  type RestartStep,
+  restartNotes,
+  type Step,
+  withRoster,
+} from "./steps.ts";
 
-/** A machine and the board that it becomes. */
-export type Adoption<M extends Machine = Machine> = {
-  readonly machine: M;
-  readonly board: Board;
-  /** Whether it gets an initial member's log, unless an interrupted attempt has left that. */
-  readonly founds: boolean;
-};
-
-/** What `adrift adopt` will do. */
-export type AdoptionPlan<M extends Machine = Machine> = {
-  readonly bench: Bench;
-  /** The folder of the bench's file. */
-  readonly folder: string;
-  readonly adoptions: readonly Adoption<M>[];
-  readonly founding: Founding;
-};
-
-/** For a board's files, and for those with Node, packed and unpacked. */
-const neededMegabytes = { withoutNode: 20, withNode: 250 };
+/** The options that widen what a plan may do. */
+export type Permissions = { readonly found?: true; readonly replace?: true; readonly newKeys?: true };
 
 /** @throws {UserError} with the obstacles on all machines */
 export function planAdoption<M extends Machine>(
-  bench: Bench,
-  folder: string,
-  machines: readonly M[],
-  intent: Intent,
-): AdoptionPlan<M> {
-  const pairs = machines.map((machine) => ({ machine, board: boardOf(bench, machine) }));
-  const obstacles = pairs.flatMap(({ machine, board }, at) => {
-    const twin = pairs.slice(0, at).find((other) => other.board === board);
-    return [
-      ...(twin === undefined ? [] : [`${twin.machine.login} is the board ${board.name} too. Name only one of them.`]),
-      ...dataObstacles(bench, folder, machine, board),
-      ...systemObstacles(bench, machine, board),
-    ].map((text) => printable(`${machine.login}: ${text}`));
+  observed: Observed<M>,
+  bootstrap: Bootstrap,
+  { found, replace, newKeys }: Permissions,
+): Plan<M> {
+  const { machines, file } = observed;
+  refuse(machines.flatMap((machine) => dataObstacles(machine, observed, newKeys === true)));
+  const matches = matchBoards(observed, bootstrap, replace === true);
+  const { text, bench } = benchWith(matches, observed);
+  const adoptions = [...matches].map(([board, machine]) => adoptionOf(machine, board, observed, bootstrap));
+  const others = membersOf(observed).all.filter((board) => !matches.has(board));
+  const draft = { observed, bench, adoptions, others };
+  refuse([...unfitMachines(draft), ...missingData(draft, bootstrap, found === true)]);
+  const keys = newKeys ? planNewKeys(observed, matches) : null;
+  if (bootstrap.hasBegun) refuse(unreachableMembers(draft));
+
+  const misaddressed = misaddressedBoards(draft);
+  // Boards with old and new keys cannot talk, so none can stand in for another.
+  const serving = keys === null ? servingCluster(draft, misaddressed) : null;
+  const restarts = inTurns(restartsOf(draft), serving, observed.cluster.statuses);
+  const hindrance = whyNoVotes(draft, bootstrap, keys !== null);
+  const boards = [...matches.keys()];
+
+  const steps: Step<M>[] = [];
+  const before = file.isMissing ? null : file.text;
+  if (text !== before) steps.push({ kind: "writeBench", before, text });
+  if (keys?.createsAuthority) steps.push({ kind: "renewKeys" });
+  steps.push({ kind: "createMissingKeys" });
+  steps.push(...(misaddressed.length === 0 ? withStandIns(restarts) : restarts));
+  steps.push({ kind: "checkLogins", boards });
+  if (hindrance === null) steps.push({ kind: "admit", boards, isOptional: false });
+  return {
+    bench,
+    steps,
+    losses: [...lostRecords(draft), ...(keys?.losses ?? [])],
+    notes: [...addressNotes(draft), ...restartNotes(restarts)],
+    afterwards: [...absentBoards(draft, bootstrap), ...(hindrance === null ? [] : [hindrance])],
+  };
+}
+
+function adoptionOf<M extends Machine>(
+  machine: M,
+  board: string,
+  observed: Observed,
+  bootstrap: Bootstrap,
+): Adoption<M> {
+  // The first releases keep the initial members only in board.yaml, and the folder's record may be a later guess.
+  const own = machine.data === "used" ? machine.settings?.configuration.founders : undefined;
+  return { machine, board, role: roleOf(machine, board, observed, bootstrap), founders: own ?? bootstrap.founders };
+}
+
+function roleOf({ data, owner }: Machine, board: string, observed: Observed, { missing }: Bootstrap): Adoption["role"] {
+  if (data !== "used" && missing.includes(board)) return "bootstraps";
+  if (!membersOf(observed).all.includes(board)) return "joins";
+  const member = memberIdOf(observed.cluster, board);
+  const isOtherMember = owner !== null && member !== null && member !== owner.member;
+  return data === "none" || isOtherMember ? "replaces" : "continues";
+}
+
+function unfitMachines({ bench, adoptions }: Draft): readonly string[] {
+  return bench.boards.flatMap((board) => {
+    const machine = adoptions.find((each) => each.board === board.name)?.machine;
+    return machine === undefined ? [] : systemObstacles(machine, bench, board);
   });
-  if (obstacles.length > 0) throw new UserError(obstacles.join("\n"));
-
-  const isBlank = machines.length === bench.boards.length && machines.every(({ data }) => data !== "used");
-  if (intent === "found" && !isBlank) {
-    throw new UserError("--found needs all boards of the bench, each without data. To continue a cluster, omit it.");
-  }
-  // Unlike a second card, a repeat needs no choice: the machines show what they have.
-  const renewed = intent === "found" ? bench.boards.map(({ name }) => name) : [];
-  const assumed = isRecordLost(bench, folder, machines) ? "join" : null;
-  const founding = decideFounding(folder, bench, renewed, intent ?? assumed);
-  const adoptions = pairs.map(({ machine, board }) => ({
-    machine,
-    board,
-    founds: machine.data !== "used" && founding.founds(board.name) && founding.missing().includes(board.name),
-  }));
-  const voters = adoptions.filter(({ machine, founds }) => founds || machine.data !== "none");
-  if (isBlank && 2 * voters.length <= founding.founders.length) {
-    throw new UserError("No board has data, so there is no cluster to join. To start a new, empty one, use --found.");
-  }
-  return { bench, folder, adoptions, founding };
 }
 
-/** @throws {UserError} if two logins lead to one machine */
-export function checkDistinct(machines: readonly Machine[]): void {
-  for (const [at, { identity, login }] of machines.entries()) {
-    const twin = machines.slice(0, at).find((other) => other.identity === identity);
-    if (twin === undefined) continue;
-    throw new UserError(printable(`${twin.login} and ${login} are the same machine. Name each machine once.`));
+function missingData({ bench, adoptions }: Draft, { founders }: Bootstrap, isNewCluster: boolean): readonly string[] {
+  const isBlank = adoptions.length === bench.boards.length && adoptions.every(({ machine }) => machine.data !== "used");
+  if (isNewCluster && !isBlank) {
+    return ["--found needs all boards of the bench, each without data. To continue a cluster, omit it."];
   }
+  const voters = adoptions.filter(({ machine, role }) => role === "bootstraps" || machine.data !== "none");
+  if (!isBlank || 2 * voters.length > founders.length) return [];
+  return ["No board has data, so there is no cluster to join. To start a new, empty one, use --found."];
 }
 
-/** Whether the cluster exists, though the folder does not record which boards have had their first log. */
-function isRecordLost(bench: Bench, folder: string, machines: readonly Machine[]): boolean {
-  if (existsSync(recordPath(folder))) return false;
-  const hasLogins = bench.boards.some(({ name }) => findSshLogin(folder, name) !== null);
-  return hasLogins || machines.some(({ data }) => data === "used");
+/** The members whose `board.yaml` must change, but cannot be read. A silent one can learn of new addresses later. */
+function unreachableMembers(draft: Draft): readonly string[] {
+  const { observed, adoptions, others } = draft;
+  const { statuses, settings } = observed.cluster;
+  const joining = adoptions.filter(({ role }) => role === "joins");
+  const unread = others.filter((board) => !settings.has(board));
+  return unread.flatMap((other) => {
+    const status = statuses.get(other);
+    const lacksBoard = joining.some(({ board }) => status?.boards?.includes(board) !== true);
+    if (status !== undefined && (lacksBoard || movedBoards(draft).length > 0)) {
+      return [`${other} needs the new list of boards, but the bench's SSH login does not work there. Name it too.`];
+    }
+    const cure = `Start it, or run "${rackCommand("members", "remove", other)}".`;
+    return lacksBoard ? [`${other} does not answer, and must list each new board. ${cure}`] : [];
+  });
 }
 
-function boardOf({ boards }: Bench, { login, host, hostName, addresses }: Machine): Board {
-  for (const place of [host, ...addresses, `${hostName}.local`, hostName]) {
-    const board = boards.find(({ address }) => address?.toLowerCase() === place);
-    if (board !== undefined) return board;
-  }
-  const known = listed(boards.map(({ name, address }) => `${name} (${address ?? "no address"})`));
-  throw new UserError(
-    `${printable(login)} is not among the bench's boards, ${known}. Give a board "address: ${printable(host)}" in the ` +
-      "bench's file, or run this command in an empty folder for a new bench. If the boards run the brokers, a new board also " +
-      'needs a line under "brokers": "- { name: inbox-NUMBER, board: NAME }".',
-  );
+function restartsOf<M extends Machine>({ observed, bench, adoptions, others }: Draft<M>): readonly Restart<M>[] {
+  // The bench's other boards stay out, since a listed board joins by itself.
+  const roster = { present: [...others, ...adoptions.map(({ board }) => board)], gone: [] };
+  const outdated = others.filter((board) => {
+    const text = observed.cluster.settings.get(board)?.text;
+    return text !== undefined && withRoster(bench, roster, text) !== text;
+  });
+  return [
+    ...adoptions.map((adoption) => ({ kind: "install" as const, ...adoption })),
+    ...outdated.map((board) => ({ kind: "configure" as const, board, roster })),
+  ];
 }
 
-function dataObstacles(bench: Bench, folder: string, machine: Machine, board: Board): readonly string[] {
-  const { login, owner, pendingCard } = machine;
-  if (pendingCard !== null) {
-    return [
-      `The first boot of its card is unfinished, and may erase its log. Let it finish, or delete ${pendingCard}.`,
-    ];
-  }
-  if (machine.dataPath !== null && machine.dataPath !== dataPath) {
-    return [
-      `Its /etc/adrift/board.yaml keeps the data in ${machine.dataPath}. Move it to ${dataPath}, and change that file.`,
-    ];
-  }
-  if (machine.data === "none") return [];
-  const giveUp = `To give the data up, run "${commandWith(["adopt", "--remove", login], {})}", and move ${dataPath} aside.`;
-  const hasOurKeys = isSameAuthority(
-    machine.authority,
-    readTextFileOrNull(join(folder, "keys", "authority.pem")) ?? "",
-  );
-  if (!hasOurKeys || (owner !== null && owner.cluster !== bench.cluster)) {
-    const which = `${owner?.cluster ?? "of unknown name"}${hasOurKeys ? "" : ", whose keys are not in this folder"}`;
-    return [`It has the data of another cluster (${which}). Run this command in that cluster's folder. ${giveUp}`];
-  }
-  if (owner === null || owner.board === board.name) return [];
-  return [`It has the data of ${owner.board}, but the address of ${board.name}. Correct the bench's file. ${giveUp}`];
+/** The named boards that some member does not list at their address. An interrupted attempt may have edited only the bench. */
+function misaddressedBoards(draft: Draft): readonly string[] {
+  const { observed, bench, adoptions, others } = draft;
+  const texts = [
+    ...adoptions.map(({ machine, role }) => (role === "continues" ? machine.settings?.text : undefined)),
+    ...others.map((board) => observed.cluster.settings.get(board)?.text),
+  ].filter((text) => text !== undefined);
+  const isMislisted = (board: string): boolean =>
+    texts.some((text) => withRoster(bench, { present: [board], gone: [] }, text) !== text);
+  return [...movedBoards(draft).map(({ board }) => board), ...adoptions.map(({ board }) => board).filter(isMislisted)];
 }
 
-function isSameAuthority(one: string, other: string): boolean {
-  try {
-    return new X509Certificate(one).publicKey.equals(new X509Certificate(other).publicKey);
-  } catch {
-    return false;
-  }
+/** A misaddressed board may still have its connections, but the others do not find it after its restart. */
+function servingCluster(draft: Draft, misaddressed: readonly string[]): ClusterState | null {
+  const { observed, bench } = draft;
+  const { survey } = observed.cluster;
+  // A restarted board would not follow a leader with the other replication.
+  if (survey === null || replicationIn(survey.leader) !== (bench.raft?.replication ?? "push")) return null;
+  const cluster = clusterStateOf(survey.statuses, survey.topics);
+  const absent = [...misaddressed, ...replacedBoards(draft)];
+  return { ...cluster, up: cluster.up.filter((board) => !absent.includes(board)) };
 }
 
-function systemObstacles(bench: Bench, machine: Machine, board: Board): readonly string[] {
-  const brokers = bench.brokers
-    .filter(({ node }) => node === board.name)
-    .map(({ address }) => ({ title: "its broker", port: splitAddress(address ?? "").port ?? defaultSecurePort }));
-  const obstacles = [...brokers, ...servedProtocols(bench)]
-    .filter(({ port }) => machine.usedPorts.includes(port))
-    .map(({ title, port }) => `Port ${port}, for ${title}, is in use. Free it, or set another in the bench's file.`);
-  const needed = machine.node === null ? neededMegabytes.withNode : neededMegabytes.withoutNode;
-  if (machine.freeMegabytes < needed) {
-    obstacles.push(`It has ${machine.freeMegabytes} MB of free space, and needs ${needed} MB. Delete files on it.`);
-  }
-  if (board.console !== null) {
-    obstacles.push(
-      `A serial console needs other boot settings. Remove "console" from ${board.name}, or write its card.`,
-    );
-  }
-  if (machine.hostKeys.length === 0) obstacles.push("It has no host key in /etc/ssh. Install openssh-server on it.");
-  return obstacles;
+/** Before a restart that would pause the cluster, waits for the boards that have just started. The members must list them. */
+function withStandIns<M extends Machine>(restarts: readonly RestartStep<M>[]): readonly Step<M>[] {
+  const first = restarts.filter(({ turn }) => turn === "now");
+  if (first.length === 0 || restarts.every(({ turn }) => turn !== "pausing")) return restarts;
+  const boards = first.map(({ board }) => board);
+  return [...first, { kind: "admit", boards, isOptional: true }, ...restarts.slice(first.length)];
 }

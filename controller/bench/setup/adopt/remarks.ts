@@ -1,0 +1,67 @@
+/** What the user must know before an adoption: what is lost, what changes, and what is left to do. */
+
+import { canGo } from "../../../../device/departure/index.ts";
+import { benchCommand } from "../../../base/advice.ts";
+import { listed } from "../../../base/words.ts";
+import { clusterStateOf, partitionsText } from "../../cluster/redundancy.ts";
+import { servedProtocols } from "../../protocol-ports.ts";
+import { type Draft, movedBoards, replacedBoards } from "./draft.ts";
+import { answers, type Bootstrap, membersOf } from "./observed.ts";
+
+/** The partitions whose only copy was on a replaced board. */
+export function lostRecords(draft: Draft): readonly string[] {
+  const replaced = replacedBoards(draft);
+  if (replaced.length === 0) return [];
+  const { survey } = draft.observed.cluster;
+  const loss = `Records are lost with the former data of ${listed(replaced)}`;
+  const cure = "Those partitions start again empty. If the former card still works, put it back instead.";
+  if (survey === null) {
+    if (servedProtocols(draft.bench).every(({ name }) => name !== "kafka")) return [];
+    const list = "No board leads, so they cannot be listed. To see them, first adopt only the boards that have data.";
+    return [`${loss}, in all partitions without another replica. ${cure} ${list}`];
+  }
+  const cluster = clusterStateOf(survey.statuses, survey.topics);
+  const returning = draft.adoptions.filter(({ role }) => role === "continues").map(({ board }) => board);
+  const { onlyCopies } = canGo({ ...cluster, up: [...cluster.up, ...returning] }, replaced);
+  return onlyCopies.length === 0
+    ? []
+    : [`${loss}: no running member has all of ${partitionsText(onlyCopies)}. ${cure}`];
+}
+
+/** A sentence for each changed address. */
+export function addressNotes(draft: Draft): readonly string[] {
+  return movedBoards(draft).map(({ board, from, to }) => `The address of ${board} changes from ${from} to ${to}.`);
+}
+
+/** The members that need an adoption of their own. */
+export function absentBoards(draft: Draft, { missing }: Bootstrap): readonly string[] {
+  const { observed, others } = draft;
+  const founders = others.filter((board) => missing.includes(board));
+  const silent = others.filter((board) => !founders.includes(board) && !answers(observed.cluster, board));
+  const outdated = movedBoards(draft).length === 0 ? [] : silent;
+  return [
+    ...(founders.length === 0 ? [] : [`These initial members are still missing: ${founders.join(", ")}.`]),
+    ...outdated.map((board) => `${board} does not answer, and keeps the old addresses. Adopt it when it is back.`),
+  ];
+}
+
+/** Why the named boards will not vote when the last step ends, and what to do then; `null` if they will. */
+export function whyNoVotes(draft: Draft, { missing }: Bootstrap, hasNewKeys: boolean): string | null {
+  const { observed, bench, adoptions, others } = draft;
+  const separate = bench.brokers.filter(({ name, node }) => name === node).map(({ name }) => name);
+  const hasGrown = bench.boards.length > observed.bench.boards.length;
+  if (separate.length > 0 && (hasNewKeys || hasGrown || observed.cluster.statuses.size === 0)) {
+    return `Start or restart the broker on ${listed(separate)}, with the bench's file and the keys of this folder.`;
+  }
+  const able = [
+    ...adoptions.filter(({ role }) => role === "bootstraps" || role === "continues").map(({ board }) => board),
+    ...others.filter((board) => answers(observed.cluster, board)),
+  ];
+  const { voters } = membersOf(observed);
+  const absent = voters.filter((board) => !able.includes(board));
+  if (2 * absent.length < voters.length) return null;
+  const lack = `Without ${listed(absent)}, the cluster has no majority.`;
+  if (absent.every((board) => missing.includes(board))) return `${lack} It starts when you have adopted them too.`;
+  const recover = `"${benchCommand("recover")}" continues from the others, and loses the writes that only they had`;
+  return `${lack} Bring them back with their data. If that is gone for good, ${recover}.`;
+}
