@@ -87,14 +87,19 @@ export class Home {
     return "http://router.home.arpa/node";
   }
 
-  /** Types a line on Ada's terminal. Confirms questions, enters her password, and pulls cables on request. */
-  async attempt(line: string): Promise<Typed> {
+  /**
+   * Types a line on Ada's terminal. Confirms questions, enters her password, and pulls cables on request.
+   *
+   * @param stopAt the output at which she presses Ctrl-C
+   */
+  async attempt(line: string, stopAt?: RegExp): Promise<Typed> {
     const shell = ["script", "-qefc", `stty cols 200; cd ${workFolder}; ${line}`, "/dev/null"];
     const terminal = this.guest("laptop").spawn("runuser", "--user=ada", "--", ...shell);
     const closed = once(terminal, "close");
     let screen = "";
     let answered = 0;
     for await (const chunk of terminal.stdout.setEncoding("utf8")) {
+      if (stopAt?.test(screen + chunk) && !stopAt.test(screen)) terminal.stdin.write("\x03");
       screen += chunk;
       for (const { groups } of [...screen.matchAll(prompts)].slice(answered)) {
         const { secret, verb, cable } = groups ?? {};
