@@ -58,6 +58,8 @@ export interface Gateway {
 
   /** The records that new replicas on other boards have yet to copy from this one. */
   recordsToMove?(): number;
+  /** The partitions of which this board is known to have lost records. */
+  damagedPartitions?(): readonly string[];
 
   /** When `wake` must next be called, and then `drain`. */
   nextWakeUs(): number;

@@ -37,6 +37,8 @@ export interface Partitions {
   describe(at: PartitionId): ReplicaState | null;
   /** The records that new replicas have yet to copy from this board. */
   recordsToMove(): number;
+  /** The partitions of which this board is known to have lost records, as `orders/0`. */
+  damagedPartitions(): readonly string[];
 
   /** Handles a message from the partitions of the board `from`. Malformed ones are dropped. */
   message(from: string, message: PartitionsMessage, nowUs: number): void;

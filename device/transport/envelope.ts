@@ -136,6 +136,9 @@ export type TwinNotice = {
   readonly place: string;
 };
 
+/** A status names at most this many damaged partitions. */
+export const damagedPartitionsMax = 16;
+
 /** A board's published status. */
 export type BoardStatus = {
   readonly member: string;
@@ -171,6 +174,8 @@ export type BoardStatus = {
   readonly tooOld?: readonly string[];
   /** The records that new replicas have yet to copy from this board. Omitted if there are none. */
   readonly recordsToMove?: number;
+  /** Partitions of which it is known to have lost records, as `orders/0`. Omitted if there are none, and up to 0.5.0. */
+  readonly damagedPartitions?: readonly string[];
   /** Why a port last closed a client's connection, for a minute. `gateway/closing.ts` lists the causes. */
   readonly closed?: { readonly protocol: string; readonly cause: string };
   /** Where this board runs, and where a copy of it has run within the last minute. Omitted without a copy. */

@@ -116,6 +116,9 @@ export function readStatus(fields: Fields): BoardStatus {
     ...(fields.has("damage") ? { damage: fields.matching("damage", placePattern, "a short line of ASCII") } : {}),
     ...(fields.has("tooOld") ? { tooOld: fields.members("tooOld") } : {}),
     ...(fields.has("recordsToMove") ? { recordsToMove: fields.whole("recordsToMove") } : {}),
+    ...(fields.has("damagedPartitions")
+      ? { damagedPartitions: fields.allMatching("damagedPartitions", partitionPattern, "a list of partitions") }
+      : {}),
     ...(fields.has("closed") ? { closed: readClosed(fields.object("closed")) } : {}),
     ...(fields.has("copies") ? { copies: fields.allMatching("copies", placePattern, "a list of places") } : {}),
     ...(fields.has("timeoutInMs") ? { timeoutInMs: fields.whole("timeoutInMs") } : {}),
@@ -130,6 +133,7 @@ export function readStatus(fields: Fields): BoardStatus {
 
 const addressPattern = /^(?:(?:25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(?:\.(?!$)|$)){4}$/;
 const placePattern = /^[ -~]{1,200}$/;
+const partitionPattern = /^[\w.-]{1,249}\/\d{1,9}$/;
 
 function readClosed(fields: Fields): NonNullable<BoardStatus["closed"]> {
   return { protocol: fields.name("protocol"), cause: fields.matching("cause", /^\w{1,40}$/, "a word") };

@@ -934,6 +934,10 @@ components:
           $ref: "#/components/schemas/members"
         damage: { description: "Where its log is damaged, while it waits for a majority before it erases the log.", type: string }
         recordsToMove: { description: The records that new replicas have yet to copy from it. Missing if there are none., type: integer }
+        damagedPartitions:
+          description: Up to 16 partitions of which it is known to have lost records, as orders/0. Missing if there are none.
+          type: array
+          items: { type: string }
         tooOld:
           description: The boards whose release cannot follow this one. Missing if there are none.
           $ref: "#/components/schemas/members"

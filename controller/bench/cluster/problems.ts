@@ -4,12 +4,20 @@ import { closingTexts } from "../../../device/gateway/closing.ts";
 import { printable } from "../../../device/printable.ts";
 import { type Obstacle, obstaclesOf } from "../../../device/replica/cards/obstacles.ts";
 import { benchCommand, clientCommand } from "../../base/advice.ts";
+import { listed } from "../../base/words.ts";
 import type { BoardRow } from "./board-table.ts";
 import { type CardProblem, cardProblems, onlineStatuses } from "./cards.ts";
 
-/** Why a board does not take part or has closed a connection, and the cure. */
+/** Why a board does not take part, has lost records or has closed a connection, and the cure. */
 export type Problem = Omit<Obstacle, "kind"> & {
-  readonly kind: Obstacle["kind"] | CardProblem["kind"] | "stopped" | "unseen" | "closed" | "draining";
+  readonly kind:
+    | Obstacle["kind"]
+    | CardProblem["kind"]
+    | "stopped"
+    | "unseen"
+    | "closed"
+    | "draining"
+    | "damagedRecords";
 };
 
 /** The cure for a running board that no broker reports. */
@@ -31,6 +39,12 @@ export function problemsOf(
     const what = `its ${closed.protocol} port has closed a connection within the last minute. ${reason}`;
     return [{ board, kind: "closed", what, cure }];
   });
+  const damaged = [...statuses].flatMap(([board, { damagedPartitions }]): Problem[] => {
+    if (damagedPartitions === undefined) return [];
+    const what = `it has lost records of ${listed(damagedPartitions)} to damage on its disk`;
+    const cure = `Check its card or disk, and start any board that is down: it may have a copy. "${spell("backup", "FILE")}" saves all intact records, and names those that no board has.`;
+    return [{ board, kind: "damagedRecords", what, cure }];
+  });
   const unseen = rows.flatMap(({ board, presence }): Problem[] => {
     if (presence !== "unknown" || [...statuses.values()].some(({ pinned }) => pinned?.includes(board))) return [];
     return [{ board, kind: "unseen", what: "no broker has reported it", cure: `Start it. ${refusedByBroker}` }];
@@ -39,7 +53,7 @@ export function problemsOf(
     if (presence === "online" || failure === undefined) return [];
     return [{ board, kind: "stopped", what: "it has stopped itself", cure: printable(failure) }];
   });
-  return [...stopped, ...cardProblems(current), ...obstacles, ...unseen, ...closings];
+  return [...stopped, ...cardProblems(current), ...obstacles, ...unseen, ...damaged, ...closings];
 }
 
 /** The problem of a board whose removal is under way, or was interrupted. */

@@ -10,7 +10,7 @@ import { createRandom } from "../../random.ts";
 import type { Replica } from "../../replica/replica.ts";
 import { consensusViewOf } from "../../replica/view.ts";
 import type { SegmentDisk } from "../../storage/disk.ts";
-import type { BoardStatus } from "../../transport/envelope.ts";
+import { type BoardStatus, damagedPartitionsMax } from "../../transport/envelope.ts";
 import type { Request } from "../../transport/protocol.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { advertisedAt, type EnabledPort, enabledPorts, type ListenAddress } from "../configuration/enabled-ports.ts";
@@ -95,9 +95,14 @@ export class Gateways {
   }
 
   /** The fields that the gateways add to the board's status. */
-  get status(): Pick<BoardStatus, "closed" | "recordsToMove"> {
+  get status(): Pick<BoardStatus, "closed" | "recordsToMove" | "damagedPartitions"> {
     const recordsToMove = this.all.reduce((sum, gateway) => sum + (gateway.recordsToMove?.() ?? 0), 0);
-    return { ...this.warnings.status, ...(recordsToMove > 0 && { recordsToMove }) };
+    const damaged = this.all.flatMap((gateway) => gateway.damagedPartitions?.() ?? []);
+    return {
+      ...this.warnings.status,
+      ...(recordsToMove > 0 && { recordsToMove }),
+      ...(damaged.length > 0 && { damagedPartitions: damaged.slice(0, damagedPartitionsMax) }),
+    };
   }
 
   /** Opens the ports and returns their numbers. Rejects if one cannot be used. */

@@ -151,6 +151,10 @@ export class KafkaGateway implements Gateway {
     return this.#context.partitions?.recordsToMove() ?? 0;
   }
 
+  damagedPartitions(): readonly string[] {
+    return this.#context.partitions?.damagedPartitions() ?? [];
+  }
+
   nextWakeUs(): number {
     const { calls, waits, recordChecks, partitions, nowUs } = this.#context;
     const nextUs = Math.min(

@@ -41,6 +41,8 @@ export interface Log {
   readonly sizeBytes: number;
   /** What the last recovery cut off, at the start or in `truncate`. Each start repeats a loss until the next flush. */
   readonly damage: LogDamage | null;
+  /** Whether a read has found a damaged batch that is still in the log. A start or a truncation forgets it until the next such read. */
+  readonly hasDamagedBatch: boolean;
   /** The segments that repairs have removed, and whose batches the log has not fetched again. */
   readonly remnants: readonly Remnant[];
   /** Why a follower's `append` would fail now; `null` if it would succeed. */

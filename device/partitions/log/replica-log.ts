@@ -129,6 +129,10 @@ export class ReplicaLog implements Log {
     return this.#stored.damage;
   }
 
+  get hasDamagedBatch(): boolean {
+    return (this.#stored.damagedOffset ?? -1) >= this.startOffset;
+  }
+
   get remnants(): readonly Remnant[] {
     return findRemnants(this.#stored.remnants);
   }

@@ -36,6 +36,8 @@ export class StoredLog {
   /** That in the start file. It is lower only while the disk is too full for that file. */
   savedStartOffset = 0;
   damage: LogDamage | null = null;
+  /** The offset of the latest read that found a damaged batch. `null` after a recovery, a truncation and a reset. */
+  damagedOffset: number | null = null;
   /** Files to remove, in this order, before any other segment is removed or rewritten. */
   readonly garbage: string[] = [];
   /** The names of the remnants on the disk. */
@@ -125,7 +127,10 @@ export class StoredLog {
   *read(offset: number, boundOffset: number, bytesMax: number): Task<Read> {
     const segment = this.segmentAt(offset);
     const read = yield* attempt(this.#readSegment(segment, offset, boundOffset, bytesMax));
-    this.#awaitsRepair ||= read.ok && read.value.kind === "damaged";
+    if (read.ok && read.value.kind === "damaged") {
+      this.#awaitsRepair = true;
+      this.damagedOffset = offset;
+    }
     if (read.ok) return read.value;
     const resumeOffset = segment.points.offsets.find((each) => each > offset) ?? segment.endOffset;
     return { kind: "failed", error: read.error, resumeOffset };
@@ -266,6 +271,7 @@ export class StoredLog {
     this.recordedStartOffset = recordedStartOffset;
     this.savedStartOffset = recordedStartOffset;
     this.damage = damage;
+    this.damagedOffset = null;
     for (const file of remnants) this.remnants.add(file);
     this.#awaitsRepair = damage?.kind === "lost" && damage.offset < open.endOffset;
     this.#unflushed = [];

@@ -2,6 +2,7 @@
 
 import type { BoardNumber, Heartbeat, IsrChange, TopicsCommand } from "../../machine/topics/index.ts";
 import { checksumOfBatches } from "../batch/index.ts";
+import type { Log } from "../log/index.ts";
 import type {
   Batches,
   DeleteRecords,
@@ -150,6 +151,15 @@ export class BoardPartitions implements Partitions {
     return [...this.#roles.leaders.values()].reduce((sum, { reassigner }) => sum + reassigner.recordsToMove, 0);
   }
 
+  damagedPartitions(): readonly string[] {
+    const { replicas, leaders, view } = this.#roles;
+    const damaged = [...replicas.values()].filter(
+      // A follower fetches again what a repair has removed.
+      ({ log }) => log.hasDamagedBatch || (leaders.has(log.name) && endsBeforeRemnant(log)),
+    );
+    return damaged.map(({ id }) => `${view?.topic(id.topic)?.name ?? id.topic}/${id.partition}`);
+  }
+
   message(from: string, { header, body }: PartitionsMessage, nowUs: number): void {
     this.#input(nowUs);
     const message = parseHeader(header);
@@ -257,4 +267,9 @@ export class BoardPartitions implements Partitions {
       leaderEpoch: epoch,
     };
   }
+}
+
+/** Whether a repair has removed the end of a log, and no later records have taken its offsets. */
+function endsBeforeRemnant({ remnants, lastEpoch, endOffset }: Log): boolean {
+  return remnants.some((remnant) => remnant.epoch >= lastEpoch && remnant.endOffset > endOffset);
 }

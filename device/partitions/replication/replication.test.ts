@@ -395,6 +395,22 @@ describe("recovery", () => {
       everywhere("first second third"),
     ]);
     expect(cluster.warnings).toEqual(["b: A partition's log cannot be read. Check the board's disk."]);
+    expect(cluster.on("b").damagedPartitions()).toEqual([]);
+  });
+
+  test.each([
+    ["a read has found", 1],
+    ["a start has cut off", 1_000_000],
+  ])("the only replica reports the damage that %s", (_, segmentBytes) => {
+    const cluster = Cluster.withTopic({ segmentBytes }, {}, 1, 1);
+    for (const value of ["first", "second", "third", "fourth"]) cluster.write("a", value);
+    expect(cluster.on("a").damagedPartitions()).toEqual([]);
+    cluster.stop("a");
+    cluster.disks.a.damage("first");
+    cluster.start("a");
+    cluster.run(3_000);
+    expect(cluster.consume("a")).not.toContain("first");
+    expect(cluster.on("a").damagedPartitions()).toEqual(["t/0"]);
   });
 
   test("a leader alone in its ISR gives way to the ELR, which cannot fetch past its damaged batch", () => {
