@@ -3,17 +3,13 @@
  * message is a line of JSON. The panel's faults are leases: its readings renew them, and they end with its connection.
  */
 
-import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, realpathSync, rmSync } from "node:fs";
 import { connect, createServer, type Server, type Socket } from "node:net";
-import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import * as z from "zod/mini";
-import { platform } from "../../../device/board/platform.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { BenchFailure, type RealKind } from "../../base/bench.ts";
-import { defaultLedgerFolder } from "../cutters/leases/ledger.ts";
+import { userSocket } from "../user-socket.ts";
 import type { PanelBench } from "./panel-bench.ts";
 
 const call = z.discriminatedUnion("do", [
@@ -102,15 +98,13 @@ async function perform(bench: PanelBench, asked: Call): Promise<unknown> {
 }
 
 async function listen(server: Server, folder: string): Promise<void> {
-  const address = addressFor(folder);
-  if (address === null) return;
-  const earlier = await connectTo(address);
+  const place = userSocket("panels", folder);
+  if (place === null) return;
+  const earlier = await connectTo(place.address);
   earlier?.destroy();
   if (earlier !== null) return;
-  mkdirSync(socketFolder(), { recursive: true, mode: 0o700 });
-  // A killed process leaves its socket behind.
-  if (dirname(address) === socketFolder()) rmSync(address, { force: true });
-  await once(server.listen(address), "listening");
+  place.clear();
+  await once(server.listen(place.address), "listening");
 }
 
 /** The panel's side. */
@@ -125,8 +119,8 @@ export type OfferedBench = {
 
 /** Connects to the bench that runs in a folder; `null` if there is none, or if the signal is aborted first. */
 export async function findOfferedBench(folder: string, signal: AbortSignal): Promise<OfferedBench | null> {
-  const address = addressFor(folder);
-  const socket = address === null ? null : await connectTo(address);
+  const place = userSocket("panels", folder);
+  const socket = place === null ? null : await connectTo(place.address);
   if (socket === null) return null;
   const closing = new AbortController();
   const close = (): void => void socket.destroy();
@@ -188,14 +182,4 @@ function connectTo(address: string): Promise<Socket | null> {
     () => socket,
     () => null,
   );
-}
-
-/** Not in the bench's folder, whose path may be too long for a socket. */
-function addressFor(folder: string): string | null {
-  const name = createHash("sha256").update(realpathSync(folder)).digest("hex").slice(0, 16);
-  return platform.socketIn(socketFolder(), name);
-}
-
-function socketFolder(): string {
-  return join(dirname(defaultLedgerFolder()), "panels");
 }
