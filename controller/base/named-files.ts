@@ -72,6 +72,11 @@ export function findBenchHere(given: string | undefined, folder: string): TextFi
   return findBench(given ?? here, folder);
 }
 
+/** Whether a name has a dot or a slash, as no built-in experiment or bench has. */
+export function looksLikeFile(given: string): boolean {
+  return /[./\\]/.test(given);
+}
+
 function find(
   given: string,
   folder: string,
@@ -81,11 +86,10 @@ function find(
 ): TextFile {
   if (given === "")
     throw new UserError(`The name of the ${what} is empty: give a file, or one of ${known.join(", ")}.`);
-  const looksLikeFile = /[./\\]/.test(given);
-  const file = looksLikeFile ? null : ready(given);
+  const file = looksLikeFile(given) ? null : ready(given);
   if (file !== null) return file;
   const path = resolve(folder, given);
-  if (looksLikeFile || existsSync(path)) return { name: given, text: readText(path, given) };
+  if (looksLikeFile(given) || existsSync(path)) return { name: given, text: readText(path, given) };
   const respelt = ready(findWord(given, known) ?? given);
   if (respelt === null) throw new UserError(capitalized(unknownName(`built-in ${what}`, given, known)));
   return respelt;

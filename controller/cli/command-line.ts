@@ -246,7 +246,7 @@ export function createCommandLine(shell: Shell): CommandLine {
     .option("--yes", "with --grade, do not ask before running submissions that cannot be sandboxed")
     .option(
       "--bench <bench>",
-      "for labs 19 and 23: run your program under network partitions on local, netns or rack:FILE",
+      "for labs 19 and 23: run your program under network partitions on local, netns, rack or rack:FILE",
     )
     .option("--seed <number>", "with --grade, the first seed of the larger test cases", seedOption, 1)
     .option("--json", "print the result as JSON")
@@ -284,7 +284,7 @@ function keywordOption(text: string): string {
 }
 
 /** The benches that the page can show as they run. */
-const liveBenches = "For a live bench, write local, netns, qemu, rack:FILE or KIND:BENCH";
+const liveBenches = "For a live bench, write local, netns, qemu, rack or KIND:BENCH";
 
 /** The values of `--bench` for a run in real time. */
 const realBenches =

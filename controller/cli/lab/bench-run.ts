@@ -4,6 +4,7 @@ import { relative, resolve } from "node:path";
 import { printable } from "../../../device/printable.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
+import { chooseBench, looksLikeFile } from "../../base/named-files.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 
 /** Executes a command line of Adrift. */
@@ -24,10 +25,17 @@ export async function runOnBench(
   { program, path, bench, json }: BenchRun,
 ): Promise<ExitStatus> {
   const { folder, err } = shell;
-  const found = bench.replace(/[^:]+\.ya?ml$/i, (file) => resolve(folder, file));
+  const found = withAbsolutePath(bench, folder);
   const faults = ["--nemesis", "partition", "--nemesis-interval", "5", "--time-limit", "30"];
   const args = ["test", "-w", "lin-kv", "--bench", found, ...faults, ...(json ? ["--json"] : []), "--", ...program];
   err.write(`In ${printable(relative(folder, path))}: ${adrift} ${printable(commandText(args))}\n`);
   const status = await execute({ ...shell, folder: path }, args);
   return Object.values(exitStatus).find((each) => each === status) ?? exitStatus.fault;
+}
+
+/** A value of `--bench` that means the same in the lab folder as in the folder where it was typed. */
+function withAbsolutePath(given: string, folder: string): string {
+  const { kind, bench } = chooseBench(given, folder);
+  if (bench === null || !looksLikeFile(bench)) return given;
+  return `${kind === "simulated" ? "" : `${kind}:`}${resolve(folder, bench)}`;
 }
