@@ -1,7 +1,7 @@
 /** Finds the cluster that a command's options name, and connects to it. */
 
 import { existsSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { isProcessIdInUse } from "../../../device/board/disk/process-identity.ts";
 import {
   ConnectError,
@@ -15,11 +15,12 @@ import { controllerName } from "../../../device/transport/topics.ts";
 import { initCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { adrift } from "../../base/invocation.ts";
-import { findBench } from "../../base/named-files.ts";
-import { UserError } from "../../base/shell.ts";
+import { type Shell, UserError } from "../../base/shell.ts";
 import { type RunningCluster, rackBrokers } from "../cluster/access.ts";
 import { defaultKeyName } from "../keys/client-with-keys.ts";
 import { readUpFile } from "../local/up-file.ts";
+import { clientOfCopy } from "./client-copy.ts";
+import { chooseRack, type Rack } from "./find-rack.ts";
 
 /** What names a cluster, and how to connect to it. */
 export type ClusterOptions = {
@@ -35,17 +36,18 @@ export type ClusterOptions = {
 };
 
 /** The cluster that the options name, or else that of this folder. @throws {UserError} if there is none. */
-export async function findCluster(folder: string, options: ClusterOptions): Promise<RunningCluster> {
-  const { broker, cluster, bench, keys: given } = options;
-  const keys = given === undefined ? null : resolve(folder, given);
-  if (bench !== undefined) {
-    if (broker.length > 0 || cluster !== undefined) {
-      throw new UserError("--bench includes the brokers: leave out --broker and --cluster, or --bench.");
-    }
-    return await rackIn(folder, bench, keys);
+export async function findCluster(
+  shell: Pick<Shell, "folder" | "err">,
+  { broker, cluster, bench, keys: given }: ClusterOptions,
+): Promise<RunningCluster> {
+  const keys = given === undefined ? null : resolve(shell.folder, given);
+  if (bench !== undefined && (broker.length > 0 || cluster !== undefined)) {
+    throw new UserError("--bench includes the brokers: leave out --broker and --cluster, or --bench.");
   }
   if (broker.length === 0) {
-    const running = runningIn(folder) ?? (await rackOfFolder(folder, keys));
+    const local = runningIn(shell.folder);
+    const rack = await chooseRack(shell, bench, local !== null);
+    const running = rack === null ? local : clusterOn(rack, keys);
     if (running === null) {
       throw new UserError(
         `No cluster runs in this folder. Start one with ${adrift} up, or name brokers with --broker, or a rack with --bench.`,
@@ -61,23 +63,7 @@ export async function findCluster(folder: string, options: ClusterOptions): Prom
   return { cluster, brokers, boards: [], keys, rack: null };
 }
 
-/** The rack of this folder's `bench.yaml`; `null` if there is no such file, or its brokers have no addresses. */
-async function rackOfFolder(folder: string, keys: string | null): Promise<RunningCluster | null> {
-  // A write that is meant for an `adrift up` that has crashed must not go to real boards.
-  if (!existsSync(join(folder, "bench.yaml")) || readUpFile(folder) !== null) return null;
-  return await rackIn(folder, "bench.yaml", keys).catch((error: unknown) => {
-    if (error instanceof BenchFailure) return null;
-    throw error;
-  });
-}
-
-/** The cluster on the rack that a file describes. */
-async function rackIn(base: string, given: string, keys: string | null): Promise<RunningCluster> {
-  // The parser and the schema take longer to load than an operation takes.
-  const { parseBench } = await import("../../../hardware/bench.ts");
-  const { name, text } = findBench(given, base);
-  const bench = parseBench(text, name);
-  const folder = dirname(resolve(base, name));
+function clusterOn({ bench, folder }: Rack, keys: string | null): RunningCluster {
   const beside = join(folder, "keys");
   const found = keys ?? (existsSync(beside) ? beside : null);
   return {
@@ -116,17 +102,17 @@ export async function withClient<Result>(
   return await use(client).finally(() => client.close());
 }
 
-/** The keys of the name that `--as` gives; `null` for a cluster without keys. */
+/** The keys of the name that `--as` gives; `null` for a cluster without keys. A client's copy of a rack's folder needs no `--as`. */
 export function keysOf(
-  { keys, boards }: RunningCluster,
+  { keys, boards, rack }: RunningCluster,
   as: string | undefined,
-  byDefault = defaultKeyName,
+  byDefault?: string,
 ): Keys | null {
   if (keys === null) {
     if (as === undefined) return null;
     throw new UserError("--as needs --keys, the folder of the keys.");
   }
-  const name = as ?? byDefault;
+  const name = as ?? byDefault ?? (rack && clientOfCopy(keys, rack.bench)) ?? defaultKeyName;
   return readKeys(keys, name, initCommand(keys, [controllerName, ...boards].includes(name) ? undefined : name));
 }
 

@@ -28,7 +28,7 @@ export type Held = {
 
 /** Runs the command while this client has the lock or leads. Exits with the command's status. */
 export async function hold(shell: Shell, held: Held, options: HoldOptions): Promise<number> {
-  const cluster = await findCluster(shell.folder, options);
+  const cluster = await findCluster(shell, options);
   try {
     return await withClient(cluster, options, async (client) => {
       const first = await client.openSession({ timeoutMs: options.session });

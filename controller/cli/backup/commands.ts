@@ -40,7 +40,7 @@ function addRestoreOptions(command: Command): Command {
     .option("--data <folder>", "the --data directory of a local cluster; stop adrift up first", folderOption)
     .option(
       "--bench <file>",
-      "the rack's bench file, with its keys beside it; with --data, the same value as for adrift up",
+      "the rack's bench file, with its keys beside it (default: ./bench.yaml); with --data, the same value as for adrift up",
     )
     .addOption(
       new Option("--config <file>", "the board.yaml of a stopped board on this machine; may be repeated")

@@ -109,7 +109,7 @@ function addConnectionOptions(command: Command, keyName = "client"): Command {
     .option("--cluster <name>", "with --broker: the cluster name")
     .option(
       "--bench <file>",
-      "use the brokers in this rack's bench.yaml, and the keys beside it (default: ./bench.yaml, unless adrift up runs here)",
+      "use the brokers in this rack's bench.yaml, and the keys beside it (default: ./bench.yaml, unless a local bench runs here)",
     )
     .option("--keys <folder>", "the key directory that adrift init created")
     .option("--as <name>", `the identity to connect as (default: ${keyName})`)

@@ -75,7 +75,7 @@ function operationOf(typed: TypedOperation, { text, fence }: ClientOptions): Ope
 
 /** Connects to the cluster and executes an operation. */
 export async function execute(operation: Operation, shell: Shell, options: ClientOptions): Promise<Outcome> {
-  const cluster = await findCluster(shell.folder, options);
+  const cluster = await findCluster(shell, options);
   try {
     return { type: "ok", result: (await withClient(cluster, options, operation)) ?? null };
   } catch (error) {

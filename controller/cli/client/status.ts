@@ -17,7 +17,7 @@ import type { ClientOptions } from "./options.ts";
 
 /** Prints the table. Exits with `done` if an online board leads, otherwise with `failed`. */
 export async function status(shell: Shell, options: ClientOptions): Promise<ExitStatus> {
-  const cluster = await findCluster(shell.folder, options);
+  const cluster = await findCluster(shell, options);
   const overview = await askOverview(cluster, options);
   print(overview, cluster, shell, options);
   return overview.rows.some(isLeading) ? exitStatus.done : exitStatus.failed;

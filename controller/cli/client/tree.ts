@@ -73,7 +73,7 @@ function existing<Found>(path: string, found: Found | null): Found {
 
 /** Prints each change until Ctrl-C, or until the reader of the output closes it. */
 async function watch(shell: Shell, path: string, { after, ...options }: TreeOptions): Promise<ExitStatus> {
-  const cluster = await findCluster(shell.folder, options);
+  const cluster = await findCluster(shell, options);
   const interruption = shell.noteInterruption();
   return await withClient(cluster, options, async (client) => {
     let hasEnded = false;

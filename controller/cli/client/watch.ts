@@ -14,7 +14,7 @@ const pollEveryMs = 100;
 
 /** Shows the boards until q or Ctrl-C is pressed, or the reader of the output closes it. */
 export async function watch(shell: Shell, options: ClientOptions): Promise<ExitStatus> {
-  const cluster = await findCluster(shell.folder, options);
+  const cluster = await findCluster(shell, options);
   const display = displayFor(shell, options);
   const quit = listenForQuit(shell);
   try {

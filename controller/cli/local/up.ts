@@ -17,6 +17,7 @@ import { clientWithKeys, defaultKeyName } from "../../bench/keys/client-with-key
 import type { LocalBenchEvent } from "../../bench/local/local-bench.ts";
 import { requireNoneRunning } from "../../bench/local/up-file.ts";
 import { withAllProtocols, withProtocols } from "../../bench/protocol-ports.ts";
+import { hasRack, rackAdvice } from "../../bench/running/find-rack.ts";
 import { requireKeys, type ServedBench, withServedBench } from "../../runs/serve/up.ts";
 import { pagePort } from "../options.ts";
 import { type ProtocolOptions, protocolsChosenBy } from "./protocol-options.ts";
@@ -51,6 +52,8 @@ export async function up(shell: Shell, options: UpOptions): Promise<ExitStatus> 
   const ticker = new Ticker(shell.out, bench);
   if (options.data !== undefined) ticker.cureOf = (board) => rejoinCommand(options, board);
 
+  if (await hasRack(shell.folder))
+    shell.err.write(`While this local bench runs, the commands in this folder use it. ${rackAdvice}\n`);
   if (shell.err.isTerminal) shell.err.write(`Starting ${counts(bench)} …\n`);
   const onEvent = (event: LocalBenchEvent): void => ticker.addEvent(event);
   await withServedBench(bench, { ...options, folder: shell.folder, keys, pagePort, onEvent }, async (served) => {

@@ -36,7 +36,7 @@ export async function members(
   if ((action === "list") !== (named.length === 0)) {
     throw new UserError(action === "list" ? '"list" takes no boards.' : `Name the boards to ${action}.`);
   }
-  const target = await findCluster(shell.folder, options);
+  const target = await findCluster(shell, options);
   if (action === "list") return await list(shell, target, options);
   if ((options.as ?? controllerName) !== controllerName) {
     throw new UserError(`Only the key of ${controllerName} may change the members. Leave out --as.`);

@@ -25,7 +25,7 @@ export async function identify(shell: Shell, board: string, options: IdentifyOpt
 
 /** The reason why the board does not blink; `null` if it does. */
 async function askToBlink(shell: Shell, board: string, options: IdentifyOptions): Promise<string | null> {
-  const cluster = await findCluster(shell.folder, options);
+  const cluster = await findCluster(shell, options);
   const names = cluster.rack?.bench.boards.map(({ name }) => name);
   if (names !== undefined && !names.includes(board))
     throw new UserError(capitalized(unknownName("board", board, names)));

@@ -12,6 +12,7 @@ import { absentPerson } from "../../bench/cutters/person.ts";
 import { attendPanel } from "../../bench/panel/attend.ts";
 import { findOfferedBench, type OfferedBench } from "../../bench/panel/offer.ts";
 import type { PanelBench } from "../../bench/panel/panel-bench.ts";
+import { hasAddresses } from "../../bench/running/find-rack.ts";
 import { simulateInRealTime } from "../../bench/simulated.ts";
 import { realTime } from "../../bench/time.ts";
 import { serveBenchPage } from "../../page/live/live-page.ts";
@@ -115,7 +116,10 @@ class PanelSession {
   }
 
   #awaitOffered(): Promise<OfferedBench | null> {
-    this.#log('Waiting for a bench in this folder: start one with "up", or with "run" or "open" in real time.');
+    const how = hasAddresses(this.#settings.bench)
+      ? '"run" or "open", and --bench rack'
+      : '"up", or with "run" or "open" in real time';
+    this.#log(`Waiting for a bench in this folder: start one with ${how}.`);
     return this.#lookForOffered(this.#settings.signal);
   }
 

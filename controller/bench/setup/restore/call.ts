@@ -7,7 +7,7 @@ import { BenchFailure } from "../../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../../base/shell.ts";
 import type { BoardStatuses } from "../../cluster/agreement.ts";
 import type { Site } from "../backup/site.ts";
-import { findSite, type RestoreOptions } from "./find-site.ts";
+import { findSite, type RestoreOptions, withFolderRack } from "./find-site.ts";
 
 /** What each step of either command needs. */
 export type Call = { readonly shell: Shell; readonly site: Site; readonly options: RestoreOptions };
@@ -15,9 +15,10 @@ export type Call = { readonly shell: Shell; readonly site: Site; readonly option
 /** Opens the boards' folders for the time of `work`. */
 export async function runCall(
   shell: Shell,
-  options: RestoreOptions,
+  given: RestoreOptions,
   work: (call: Call) => Promise<void>,
 ): Promise<ExitStatus> {
+  const options = await withFolderRack(shell.folder, given);
   const site = await findSite(shell.folder, options);
   await work({ shell, site, options }).finally(() => site.close());
   return exitStatus.done;

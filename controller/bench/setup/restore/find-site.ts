@@ -2,7 +2,7 @@
 
 import { existsSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { readBoardConfiguration } from "../../../../device/board/configuration/read-configuration.ts";
 import { readTextFile } from "../../../../device/board/text-file.ts";
 import { messageOf } from "../../../../device/errors.ts";
@@ -11,13 +11,15 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { orElse, realPath, removePath } from "../../../base/file-system.ts";
 import { adrift } from "../../../base/invocation.ts";
-import { findBench, findBenchHere } from "../../../base/named-files.ts";
+import { findBenchHere } from "../../../base/named-files.ts";
 import { UserError } from "../../../base/shell.ts";
 import { listed } from "../../../base/words.ts";
 import { type RackAccess, rackAccess } from "../../cluster/access.ts";
 import type { BoardStatuses } from "../../cluster/agreement.ts";
 import { askStatus } from "../../cluster/questions.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
+import { readUpFile } from "../../local/up-file.ts";
+import { rackHere, readRack } from "../../running/find-rack.ts";
 import { dataFoldersIn, LocalFolder } from "../backup/folders.ts";
 import { openRackFolder } from "../backup/rack-folder.ts";
 import type { BoardFolder, Site } from "../backup/site.ts";
@@ -35,6 +37,13 @@ export type RestoreOptions = {
   readonly dryRun?: true;
   readonly yes?: true;
 };
+
+/** Options that name no boards mean the folder's rack, unless a local bench runs there or has crashed. */
+export async function withFolderRack(base: string, options: RestoreOptions): Promise<RestoreOptions> {
+  const isOpen = (options.data ?? options.bench ?? options.config) === undefined && readUpFile(base) === null;
+  const rack = isOpen ? await rackHere(base) : null;
+  return rack === null ? options : { ...options, bench: rack.benchFile.name };
+}
 
 /** The caller must close the result. @throws {UserError} if the options are wrong, or a board is out of reach */
 export async function findSite(base: string, { data, bench, config, without = [] }: RestoreOptions): Promise<Site> {
@@ -70,12 +79,12 @@ async function siteOfUp(base: string, data: string, file: string | undefined): P
 }
 
 async function siteOfRack(base: string, file: string, without: readonly string[]): Promise<Site> {
-  const { name, text } = findBench(file, base);
-  const bench = parseBench(text, name);
+  const { bench, benchFile, folder } = await readRack(file, base);
   if (bench.boards.every(({ address }) => address === null)) {
-    throw new UserError(`The boards of ${name} have no addresses. For the boards of "${adrift} up", add --data.`);
+    throw new UserError(
+      `The boards of ${benchFile.name} have no addresses. Add --data for a local cluster, or --config for boards that you start by hand.`,
+    );
   }
-  const folder = dirname(resolve(base, name));
   const names = bench.boards.map((board) => board.name);
   const present = boardsWithout(names, without);
   const access = rackAccess(bench, folder);
@@ -111,7 +120,7 @@ function siteByHand(files: readonly string[], without: readonly string[]): Site 
   const [first] = all;
   if (first === undefined) {
     throw new UserError(
-      `Name the boards: --data DIR for those of "${adrift} up", --bench FILE for a rack, or --config FILE for each board that you start by hand.`,
+      "Name the boards: --data DIR for a local cluster, --bench FILE for a rack, or --config FILE for each board that you start by hand.",
     );
   }
   const { cluster, brokers, keys: paths } = first;

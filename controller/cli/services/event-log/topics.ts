@@ -34,7 +34,7 @@ export async function topics(
   options: TopicsOptions,
 ): Promise<ExitStatus> {
   const request = requestOf(action, name, options);
-  const cluster = await findCluster(shell.folder, options);
+  const cluster = await findCluster(shell, options);
   const addresses = action === "list" ? [] : (options.address ?? addressesOf(cluster, shell.folder, options));
   const ports = new Ports(addresses, keysOf(cluster, options.as));
   const printJson = (fields: object) => shell.out.write(`${JSON.stringify({ op: action, name, ...fields })}\n`);
