@@ -20,9 +20,9 @@ const offsets = Array.from({ length: 30 }, (_, offset) => offset);
 const data = "--bench bench.yaml --data data";
 let stop = async (): Promise<unknown> => undefined;
 
-async function adrift(line: string): Promise<string> {
+async function adrift(line: string, expectedStatus = 0): Promise<string> {
   const { status, out, err } = await startAdrift(line.split(" "), { cwd: folder }).ended;
-  expect(status, err).toBe(0);
+  expect(status, err).toBe(expectedStatus);
   return out;
 }
 
@@ -93,11 +93,19 @@ describe.skipIf(lacks("kcat"))("given a partition with three replicas", () => {
     for (const [place, board] of boards.entries()) damage(board, 0, 3 + place, 12);
     await up();
     await untilInSync();
-    expect(await adrift("backup monday.backup --timeout 20s")).toContain("orders/0: offset 0 and offset 12\n");
+    const said = await adrift("backup monday.backup --timeout 20s", 1);
+    expect(said).toMatch(/, incomplete\.\n.*orders\/0: offset 0 and offset 12\n/s);
+    const { lost } = JSON.parse(await adrift("backup partial.backup --timeout 20s --partial --json", 1));
+    expect(lost).toHaveLength(2);
+    const { problems } = JSON.parse(await adrift("status --json"));
+    expect(problems).toContainEqual(
+      expect.objectContaining({ kind: "damagedRecords", what: expect.stringContaining("orders/0") }),
+    );
     await stop();
     expect(await adrift(`restore monday.backup ${data} --yes`)).toContain("orders/0: offset 0 and offset 12\n");
     await up();
     await expectAllBut(0, 12);
+    expect(await adrift("status --json")).not.toContain("damagedRecords");
     await stop();
     erase("data/pi-1");
     await up("--rejoin", "pi-1");
