@@ -126,6 +126,18 @@ describe.skipIf(lacks(...classroomParts, "nft"))("three boards with a broker eac
     expect(verdict).toMatchObject({ verdict: "valid", cuts: { length: 3 } });
   });
 
+  test("cut asks the person, or uses the firewall, and heal asks for a cable that is out", async () => {
+    expect(await type("npx adrift cut pi-2 --for 1s")).toMatch(
+      /Pull the cable pi-2.*pi-2 is cut.*Plug the cable pi-2/s,
+    );
+    const cutOff = "until npx adrift status | grep -E '^pi-3 +(offline|silent)'; do :; done";
+    const inBackground = "npx adrift cut pi-3 --for 10m --bench firewall.yaml </dev/null >cut.log 2>&1";
+    const healed = await type(`${inBackground} & ${cutOff}; npx adrift heal --bench firewall.yaml && wait $!`);
+    expect(healed).toContain("pi-3 is whole.");
+    room.laptop.sh("ip link set pi-1 down");
+    expect(await type("npx adrift heal")).toMatch(/Plug the cable pi-1.*shows no cut/s);
+  });
+
   test("a leader loses its address with its cable, and still serves the client on it", async () => {
     await type("echo 'protocols: { redis: { mode: best-effort, lagMax: 100 } }' >>bench.yaml && npx adrift deploy");
     for (const name of boardNames) {

@@ -15,7 +15,8 @@ export type CableEvent =
   | ({ readonly kind: "cut" } & Cut & { readonly leaseMs: number | null })
   | { readonly kind: "healed"; readonly cable: string; readonly because: "requested" | "leaseExpired" };
 
-type Cut = { readonly cable: string; readonly direction: CutDirection };
+/** A cable, and the directions in which it is cut. */
+export type Cut = { readonly cable: string; readonly direction: CutDirection };
 
 /** A cut and its end; `null` if it lasts until it is healed. */
 type Lease = { readonly direction: CutDirection; readonly endsMs: number | null; readonly timer?: NodeJS.Timeout };
@@ -72,6 +73,10 @@ export class Cabling {
     this.#topology.cut(cable, direction);
     this.#updateForwarders();
     this.#onEvent({ kind: "cut", cable, direction: combined, leaseMs });
+  }
+
+  cutAll(cuts: readonly Cut[], leaseMs: number): void {
+    for (const { cable, direction } of cuts) this.cut(cable, direction, leaseMs);
   }
 
   heal(cable: string, because: "requested" | "leaseExpired" = "requested"): void {

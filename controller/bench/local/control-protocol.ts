@@ -1,5 +1,5 @@
 /**
- * The requests of other processes of the same user to a running local bench. The socket is in a folder that only this user can
+ * The requests of other processes of the same user to a local bench or an open rack. The socket is in a folder that only this user can
  * open. Each request and each reply is a line of JSON.
  */
 
@@ -23,10 +23,11 @@ const request = z.discriminatedUnion("do", [
 /** A request. */
 export type ControlRequest = z.output<typeof request>;
 
-/** The reply to a request. `error` is for the user. */
-export type ControlReply =
-  | { readonly ok: true; readonly result: ControlResult; readonly state: BenchState }
-  | { readonly ok: false; readonly error: string };
+/** The reply to a request. `error` is for the user. `isFailure`: the request was valid, but a cutter has failed. */
+export type ControlReply = AcceptedReply | { readonly ok: false; readonly error: string; readonly isFailure?: true };
+
+/** The reply to a request that has taken effect. */
+export type AcceptedReply = { readonly ok: true; readonly result: ControlResult; readonly state: BenchState };
 
 /** The cut cables, and the state of each board's process. */
 export type BenchState = Pick<Cabling, "cuts"> & Pick<ProcessMachines, "boards">;

@@ -63,7 +63,9 @@ beforeEach(async () => {
       get cuts() {
         return Array.from(cuts, ([cable, { direction, leaseMs }]) => ({ cable, direction, remainingMs: leaseMs }));
       },
-      cut: (cable, direction, leaseMs) => void cuts.set(cable, { direction, leaseMs }),
+      cutAll(all, leaseMs) {
+        for (const { cable, direction } of all) cuts.set(cable, { direction, leaseMs });
+      },
       heal: (cable) => void cuts.delete(cable),
     },
   };

@@ -1,4 +1,4 @@
-/** Carries out the requests of other processes to a local bench. */
+/** Carries out the requests of other processes to a local bench or an open rack. */
 
 import { findWord } from "../../../device/spelling/words.ts";
 import type { Bench } from "../../../hardware/bench.ts";
@@ -12,7 +12,7 @@ import { parseTarget } from "../../experiment/file/target.ts";
 import { followersIn } from "../../experiment/resolve.ts";
 import { askBoards, QueryFailure } from "../../experiment/services/poller.ts";
 import { faultTargets, isRoleName, type RoleName } from "../../experiment/services/services.ts";
-import type { Cabling } from "./cabling.ts";
+import type { Cabling, Cut } from "./cabling.ts";
 import type { ControlReply, ControlRequest, ControlResult } from "./control-protocol.ts";
 import type { ProcessMachines } from "./machines.ts";
 import { completeGroups, groupsWith, planPartition } from "./partition.ts";
@@ -20,7 +20,11 @@ import { completeGroups, groupsWith, planPartition } from "./partition.ts";
 /** The part of a bench that requests use. */
 export type Controllable = {
   readonly bench: Bench;
-  readonly cabling: Pick<Cabling, "cuts" | "cut" | "heal">;
+  /** A rack's cutters take time. */
+  readonly cabling: Pick<Cabling, "cuts"> & {
+    cutAll(cuts: readonly Cut[], leaseMs: number): void | Promise<void>;
+    heal(cable: string): void | Promise<void>;
+  };
   readonly machines: Pick<ProcessMachines, "boards">;
   /** The cluster as the controller sees it; `null` until it has connected. */
   view(): ClusterView | null;
@@ -36,8 +40,8 @@ export async function carryOutRequest(on: Controllable, request: ControlRequest)
     const result = await perform(on, request);
     return { ok: true, result, state: { cuts: on.cabling.cuts, boards: on.machines.boards } };
   } catch (error) {
-    if (error instanceof UserError) return { ok: false, error: error.message };
-    throw error;
+    if (!(error instanceof UserError)) throw error;
+    return { ok: false, error: error.message, ...(error.kind === "failed" && { isFailure: true }) };
   }
 }
 
@@ -56,14 +60,14 @@ async function perform(on: Controllable, request: ControlRequest): Promise<Contr
       if (cables.length === 0) throw new UserError("Which cable? Name at least one.");
       // All names are checked before the first cut.
       const cuts = cables.map((cable) => ({ cable, direction: directionOf(on.bench, cable, from) }));
-      for (const { cable, direction } of cuts) on.cabling.cut(cable, direction, request.leaseMs);
+      await on.cabling.cutAll(cuts, request.leaseMs);
       return resultOf(on, cables);
     }
     case "heal": {
       const cut = on.cabling.cuts.map(({ cable }) => cable);
       const names = request.names.map((typed) => findName(on.bench, typed) ?? typed);
       const cables = names.length === 0 ? cut : cablesOf(on.bench, names);
-      for (const cable of cables) on.cabling.heal(cable);
+      await Promise.all(cables.map(async (cable) => on.cabling.heal(cable)));
       return resultOf(
         on,
         cables.filter((cable) => cut.includes(cable)),
@@ -72,7 +76,8 @@ async function perform(on: Controllable, request: ControlRequest): Promise<Contr
     case "partition": {
       const groups = completeGroups(on.bench, request.groups);
       const { cables, alone } = planPartition(on.bench, groups);
-      for (const cable of cables) on.cabling.cut(cable, "both", request.leaseMs);
+      const cuts = cables.map((cable): Cut => ({ cable, direction: "both" }));
+      await on.cabling.cutAll(cuts, request.leaseMs);
       return { ...resultOf(on, cables), alone };
     }
     case "state":

@@ -7,8 +7,8 @@ import { Fields, parseObject } from "../../../device/transport/fields.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
 import { createFile } from "../../base/whole-file.ts";
-import { askBench, NoBenchError } from "./control-client.ts";
-import type { ControlReply, ControlRequest } from "./control-protocol.ts";
+import { acceptedReply, askBench, NoBenchError } from "./control-client.ts";
+import type { AcceptedReply, ControlRequest } from "./control-protocol.ts";
 
 /** The running process, its brokers and its control socket. */
 export type UpFile = {
@@ -142,16 +142,11 @@ export async function findRunning(folder: string): Promise<UpFile | null> {
 }
 
 /** Sends a request to the bench that runs in this folder. @throws {UserError} if there is none, or it rejects the request. */
-export async function askRunning(
-  folder: string,
-  request: ControlRequest,
-): Promise<Extract<ControlReply, { readonly ok: true }>> {
+export async function askRunning(folder: string, request: ControlRequest): Promise<AcceptedReply> {
   const up = readUpFile(folder);
   if (up === null) throw noBenchError(folder);
   try {
-    const reply = await askBench(up.control, request);
-    if (!reply.ok) throw new UserError(reply.error);
-    return reply;
+    return acceptedReply(await askBench(up.control, request));
   } catch (error) {
     throw error instanceof NoBenchError ? noBenchError(folder) : error;
   }

@@ -1,4 +1,4 @@
-/** The commands that run boards and brokers on this machine, and cut cables between them. */
+/** The commands that run boards and brokers on this machine, and cut cables there or on a rack. */
 
 import { type Command, Option } from "commander";
 import type { Shell } from "../../base/shell.ts";
@@ -14,13 +14,14 @@ import {
 } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BrokerOptions } from "./broker.ts";
-import type { CutOptions, PartitionOptions } from "./faults.ts";
+import type { CutOptions, HealOptions, PartitionOptions } from "./faults.ts";
 import { protocolOptions, protocolsAdvice } from "./protocol-options.ts";
 import type { UpOptions } from "./up.ts";
 
 const defaultLeaseMs = 60_000;
 const defaultPort = 1_883;
 const json = ["--json", "print the result as JSON"] as const;
+const rack = ["--bench <file>", "a rack's bench file (default: ./bench.yaml, unless a local bench runs here)"] as const;
 
 /** The option for the duration of a cut. */
 function leaseFor(): Option {
@@ -60,13 +61,14 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
 
   program
     .command("cut")
-    .description("cut cables in the cluster that runs in this folder")
+    .description("cut cables of the local cluster or the rack of this folder")
     .argument(
       "<cables...>",
       "the cables to cut. A board, broker, switch or role (such as leader) stands for all its cables",
     )
     .addOption(leaseFor())
     .option("--from <end>", "cut one direction only: this end can receive, but not send")
+    .option(...rack)
     .option(...json)
     .action((cables: string[], options: CutOptions) =>
       exitWith(import("./faults.ts").then(({ cut }) => cut(shell, cables, options))),
@@ -76,8 +78,9 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .command("heal")
     .description("reconnect the named cables, or all cables")
     .argument("[cables...]", "the cables to heal. A board, broker or switch stands for all its cables")
+    .option(...rack)
     .option(...json)
-    .action((cables: string[], options: { json?: true }) =>
+    .action((cables: string[], options: HealOptions) =>
       exitWith(import("./faults.ts").then(({ heal }) => heal(shell, cables, options))),
     );
 
@@ -86,6 +89,7 @@ export function addLocalCommands(program: Command, shell: Shell, exitWith: ExitW
     .description("partition the network by cutting the cables between groups of boards")
     .argument("<groups...>", "separate boards with commas and groups with a bar: 'pi-1,pi-2 | pi-3,pi-4,pi-5'")
     .addOption(leaseFor())
+    .option(...rack)
     .option(...json)
     .action((groups: string[], options: PartitionOptions) =>
       exitWith(import("./faults.ts").then(({ partition }) => partition(shell, groups, options))),

@@ -2,6 +2,7 @@
 
 import type { ListeningPlace } from "../../../device/broker/loopback-server.ts";
 import type { ShownBench } from "../../base/bench.ts";
+import type { CableEvent } from "../../bench/local/cabling.ts";
 import { createPanelBench, type PanelBench } from "../../bench/panel/panel-bench.ts";
 import { realTime } from "../../bench/time.ts";
 import type { OpenedBench } from "../film/opened.ts";
@@ -21,8 +22,10 @@ export type LivePage = {
 };
 
 /** The page of a bench on which the user acts. */
-export type BenchPage = Pick<LiveRun, "note"> & {
+export type BenchPage = {
   readonly port: number;
+  /** Shows a cut or a heal of another command. */
+  note(event: CableEvent): void;
   /** For the control panel, whose acts the page shows. */
   readonly panel: PanelBench;
   close(): Promise<void>;
@@ -62,7 +65,10 @@ export async function serveBenchPage(
   return {
     port: page.port,
     panel: createPanelBench(bench, panelRun, realTime),
-    note: (action, leaseMs) => run.note(action, leaseMs),
+    note(event) {
+      if (event.kind === "cut") run.note(event, event.leaseMs);
+      else run.note({ kind: "heal", cable: event.cable });
+    },
     async close() {
       await page.close("The bench has ended. The page keeps what it has recorded.");
       await Promise.all([panelRun.close(), run.close()]);

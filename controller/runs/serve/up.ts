@@ -56,8 +56,7 @@ export async function withServedBench(
   let page: BenchPage | null = null;
   const onEvent = (event: LocalBenchEvent): void => {
     settings.onEvent(event);
-    if (event.kind === "cut") page?.note(event, event.leaseMs);
-    else if (event.kind === "healed") page?.note({ kind: "heal", cable: event.cable });
+    if (event.kind === "cut" || event.kind === "healed") page?.note(event);
   };
   const local = await start(bench, { ...settings, onEvent });
   const toClose: (() => Promise<unknown>)[] = [];
