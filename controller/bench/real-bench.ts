@@ -140,12 +140,15 @@ export function createRealBench(parts: BenchParts): Omit<ExperimentBench, "close
     statuses: () => cluster.statuses(),
     watch: (watcher) => cluster.watch(watcher),
     flightRecords: () => cluster.flightRecords(),
-    observeCable(name) {
-      const cable = bench.cables.find((each) => each.name === name);
-      const state = cable === undefined ? null : parts.stateOf(cable);
-      return state === null || state === "whole" ? state : "cut";
-    },
+    observeCable: (name) => observedState(bench, name, parts.stateOf),
   };
+}
+
+/** See `ExperimentBench.observeCable`. */
+export function observedState(bench: Bench, name: string, stateOf: BenchParts["stateOf"]): "whole" | "cut" | null {
+  const cable = bench.cables.find((each) => each.name === name);
+  const state = cable === undefined ? null : stateOf(cable);
+  return state === null || state === "whole" ? state : "cut";
 }
 
 async function carryOut(action: BenchAction, { machines, cables, cluster }: BenchParts): Promise<Refusal> {

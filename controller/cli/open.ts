@@ -1,13 +1,17 @@
 /** `adrift open`: serves the page on this machine until Ctrl-C, or writes it into a folder. */
 
+import { join } from "node:path";
 import { parseBench } from "../../hardware/bench.ts";
 import type { RealKind } from "../base/bench.ts";
 import { chooseBench, defaultBenchOf, findBench } from "../base/named-files.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
 import { enterNamespace } from "../bench/netns/namespace.ts";
+import { clientOfCopy } from "../bench/running/client-copy.ts";
+import { hasRack, readRack } from "../bench/running/find-rack.ts";
 import { withTypeService } from "../page/type-service-file.ts";
 import { serveLiveBench } from "../runs/serve/live-bench.ts";
 import { exportSite, siteOf } from "../runs/serve/site.ts";
+import { serveWatchedRack } from "../runs/serve/watched-rack.ts";
 import { announce, serveUntilInterrupted } from "./serve.ts";
 
 /** The options of `adrift open`. */
@@ -28,6 +32,9 @@ export async function open(shell: Shell, runs: readonly string[], options: OpenO
   if (choice.kind !== "simulated") return await openLive(shell, choice.kind, choice.bench, options);
   const site = await siteOf(runs, choice, shell);
   if (site === null) return exitStatus.unknown;
+  const isDefault = runs.length === 0 && (options.bench ?? options.export) === undefined;
+  if (isDefault && (await hasRack(shell.folder)))
+    shell.err.write("This page has the course and the simulator. For the rack of this folder, add --bench rack.\n");
   if (options.export === undefined) await serveUntilInterrupted(shell, site, options);
   else {
     exportSite(await withTypeService(site), shell.folder, options.export);
@@ -44,13 +51,22 @@ async function openLive(
   { port, browser, export: exported }: OpenOptions,
 ): Promise<ExitStatus> {
   if (exported !== undefined) throw new UserError("A bench that runs now cannot be exported: leave out --export.");
+  // A browser in the namespace would not reach the page.
+  const onServed = (served: number): void => announce(shell, served, browser && kind !== "netns");
+  if (kind === "rack" && given !== null) {
+    const rack = await readRack(given, shell.folder);
+    const client = clientOfCopy(join(rack.folder, "keys"), rack.bench);
+    await (client === null
+      ? serveLiveBench(shell, { kind, ...rack }, port, onServed)
+      : serveWatchedRack(shell, rack, client, port, onServed));
+    return exitStatus.done;
+  }
   const benchFile = findBench(given ?? defaultBenchOf(kind), shell.folder);
   const settings = { kind, benchFile, bench: parseBench(benchFile.text, benchFile.name) };
   if (kind === "netns") {
     const ended = await enterNamespace(port);
     if (ended !== null) return ended;
   }
-  // A browser in the namespace would not reach the page.
-  await serveLiveBench(shell, settings, port, (served) => announce(shell, served, browser && kind !== "netns"));
+  await serveLiveBench(shell, settings, port, onServed);
   return exitStatus.done;
 }

@@ -32,6 +32,12 @@ export type UndatedEvent = RunEvent extends infer Event
   : never;
 export type PresentOperation = Omit<HistoryEvent, "atUs">;
 
+/** The part of a bench that a recording needs. */
+export type ObservedBench = Pick<
+  ShownBench,
+  "kind" | "bench" | "deaths" | "pulledByHand" | "query" | "watch" | "observeCable"
+>;
+
 const updateEveryUs = 100_000;
 /** The film covers at most this much. `rows` applies to each table of a board, and to the events of each service. */
 export type FilmLimits = {
@@ -49,7 +55,7 @@ export class LiveRecorder {
   readonly cables: LiveCables;
   /** How many operations have succeeded since the start. */
   answers = 0;
-  readonly #bench: ShownBench;
+  readonly #bench: ObservedBench;
   readonly #time: Time;
   readonly #limits: FilmLimits;
   readonly #zeroUs: number;
@@ -68,7 +74,7 @@ export class LiveRecorder {
   #storyBefore: readonly StoryLine[] = [];
   #contradiction: FilmContradiction | null = null;
 
-  constructor(experiment: Experiment, bench: ShownBench, time: Time, limits = usualLimits) {
+  constructor(experiment: Experiment, bench: ObservedBench, time: Time, limits = usualLimits) {
     this.film = new Film(bench.bench);
     this.cables = new LiveCables(bench.bench.cables, bench.observeCable);
     this.#experiment = experiment;

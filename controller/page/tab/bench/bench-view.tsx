@@ -76,8 +76,9 @@ export function BenchView({ player, branch, parts, supply, view = "bench", allow
     return { ...cable, isPlanned, ...cableAt(film, name, nowUs, acts.cutCables.value.has(name), live) };
   });
   const selected = ui.selected.value;
-  const click =
+  const advice =
     ofSplit.length > 0 ? "Click the cut to heal the split." : "Click a cable to cut it, or a board for its menu.";
+  const click = live?.opened.refusal == null ? advice : "";
   const dial = !isNarrow && cards[0]?.dial ? "The number is a board's term, and the ring its timer. " : "";
   const legend = service ? `${service.legend} ` : dial;
   return (

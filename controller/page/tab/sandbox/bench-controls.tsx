@@ -114,6 +114,7 @@ function Split({ player, branch, onOpen, onBoard, onNote }: BenchControlsProps) 
   };
   const isOffering = unable === run.bench.name;
   const refusal = (): string | null => {
+    if (live?.opened.refusal != null) return live.opened.refusal;
     if (length === 1) return "One board cannot be split. Choose more boards.";
     if (sidesAt(film, player.nowUs.value).length > 1) return "The boards are apart already. Heal them first.";
     return leader === null ? "No board leads yet. Let the run play on." : null;

@@ -30,7 +30,10 @@ export function Sandbox(props: PageProps) {
           {note !== null ? (
             <p class="note">{note.text}</p>
           ) : operations.length === 0 && branch.run.experiment.workload.kind === undefined ? (
-            <p>Write a value, and watch it reach the boards. Then read it from any of them.</p>
+            <p>
+              {player.live?.opened.refusal ??
+                "Write a value, and watch it reach the boards. Then read it from any of them."}
+            </p>
           ) : (
             operations.slice(-shownMax).map(({ request, answer }, at) => (
               <p key={at}>
