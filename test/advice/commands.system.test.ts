@@ -149,7 +149,7 @@ test("the example grades a class [cli/lab/lab.ts]", async () => {
   expect(user.read("grades.csv")).toContain("14");
 });
 
-test("from init to a running bench, each step names the next [cli/keys/init.ts, cli/local/up.ts]", async () => {
+test("from init to a running bench, each step names the next [cli/keys/next-step.ts, cli/local/up.ts]", async () => {
   const next = await user.type("init 'my lab' --bench three-boards --client anna", 0);
   user.remove("my lab/keys/pi-2.pem");
   await user.follow(await user.type(commandsIn(next).join(), 64));
@@ -186,7 +186,7 @@ test("advice leads from a run to the rack's broker [runs/trial/board-trials.ts, 
 });
 
 test.skipIf(skipsCards)(
-  "a card is written after each advice [setup/cards/addresses.ts, setup/cards/board-card.ts, cli/keys/init.ts]",
+  "a card is written after each advice [setup/cards/addresses.ts, setup/cards/board-card.ts, cli/keys/next-step.ts]",
   async () => {
     const file = "my rack/bench.yaml";
     user.write(file, "boards: 1\nbrokers: [{ name: hub, address: 192.0.2.0 }]\n");

@@ -15,6 +15,7 @@ const files = [
   "controller/bench/setup/adopt/removal-plan.ts",
   "controller/cli/help.ts",
   "controller/cli/demo.ts",
+  "controller/cli/keys/init.ts",
   "controller/cli/lab/lab.ts",
   "controller/cli/local/ticker.ts",
   "controller/bench/setup/members/change.ts",

@@ -1,8 +1,11 @@
 import { X509Certificate } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, sep } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { parseBench } from "../../../hardware/bench.ts";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
+import { recordSshLogin } from "../../bench/keys/ssh-logins.ts";
+import { decideFounding } from "../../bench/setup/cards/card-record.ts";
 
 let shell: TestShell;
 beforeEach(() => {
@@ -71,6 +74,27 @@ describe("adrift init", () => {
       keys: { made: ["anna"], certified: [], warnings: [] },
     });
     expect(textOf("rack/keys/pi-1.key.pem")).toBe(key);
+  });
+
+  it("given a rack, when init runs for a client, then it names that client's files, and advises no cards", async () => {
+    await shell.adrift(["init", "rack", "--bench", "three-pis"]);
+    const { out } = await shell.adrift(["init", "rack", "--client", "anna"]);
+    const files = "rack/bench.yaml, rack/keys/authority.pem, rack/keys/anna.pem, rack/keys/anna.key.pem";
+    expect(out).toContain(`Give anna only these files: ${files.replaceAll("/", sep)}\n`);
+    expect(out).toContain("npx adrift open --bench rack\n");
+    expect(out).not.toMatch(/card|flash/);
+  });
+
+  it("given a rack whose boards were flashed or adopted, then it advises cards only for the others", async () => {
+    await shell.adrift(["init", "--bench", "three-pis"]);
+    const bench = parseBench(textOf("bench.yaml"), "bench.yaml");
+    decideFounding(shell.folder, bench, ["pi-1"], null).note("pi-1", new Date());
+    recordSshLogin(shell.folder, "pi-2", "pi");
+    expect((await shell.adrift(["init"])).out.match(/flash \S+/g)).toEqual(["flash pi-3"]);
+    recordSshLogin(shell.folder, "pi-3", "pi");
+    expect((await shell.adrift(["init"])).out).toMatch(/\nNext: npx adrift doctor\n$/);
+    rmSync(join(shell.folder, "keys"), { recursive: true });
+    expect((await shell.adrift(["init"])).out).toMatch(/\nNext: give the boards the new keys/);
   });
 
   it("given an existing bench.yaml and .gitignore, then only missing lines are added", async () => {

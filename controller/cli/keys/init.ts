@@ -3,8 +3,6 @@
 import { join, relative, resolve } from "node:path";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import type { Bench } from "../../../hardware/bench.ts";
-import { commandWith } from "../../base/advice.ts";
-import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
 import { unwritable } from "../../base/named-files.ts";
 import { painter } from "../../base/paint.ts";
@@ -12,6 +10,8 @@ import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { count } from "../../base/words.ts";
 import { type BenchFolder, type BenchFolderOptions, createBenchFolder } from "../../bench/keys/bench-folder.ts";
 import type { KeyFolderReport } from "../../bench/keys/key-folder.ts";
+import { hasAddresses } from "../../bench/running/find-rack.ts";
+import { nextStep } from "./next-step.ts";
 
 /** The options of `adrift init`. */
 export type InitOptions = BenchFolderOptions & { readonly json?: true };
@@ -21,9 +21,10 @@ export async function init(shell: Shell, given: string, options: InitOptions): P
   const created = await createBenchFolder(shell.folder, given, options).catch((error: unknown) => {
     throw unwritable(given, error);
   });
-  if (options.json === true) printDocument(shell, created);
+  const clients = options.client ?? [];
+  if (options.json === true) printDocument(shell, created, clients);
   else if (options.keys !== undefined) printKeys(shell, created.keys);
-  else print(shell, given, created);
+  else print(shell, given, created, clients);
   return exitStatus.done;
 }
 
@@ -33,12 +34,14 @@ function shownAs(folder: string, base: string): string {
   return path.startsWith("..") ? folder : path;
 }
 
-function printDocument({ out }: Shell, { folder, bench, keys }: BenchFolder): void {
-  const document = { folder, bench: bench.name, keys };
+function printDocument({ out }: Shell, { folder, bench, keys }: BenchFolder, names: readonly string[]): void {
+  const clients = names.map((name) => ({ name, files: Object.values(keyFiles(keys.folder, name)) }));
+  const document = { folder, bench: bench.name, keys, clients };
   out.write(`${JSON.stringify(document, null, 2)}\n`);
 }
 
-function print(shell: Shell, given: string, { bench, isNew, keys }: BenchFolder): void {
+function print(shell: Shell, given: string, created: BenchFolder, clients: readonly string[]): void {
+  const { bench, isNew, keys } = created;
   const { out, folder: base } = shell;
   const paint = painter(out.isColoured);
   const folder = shownAs(resolve(base, given), base);
@@ -48,8 +51,13 @@ function print(shell: Shell, given: string, { bench, isNew, keys }: BenchFolder)
   printKeys(shell, keys);
   out.write(
     "\nEach private key in keys/ proves an identity: give each machine only its own .pem and .key.pem, and\n" +
-      `authority.pem. Never copy authority.key.pem to a board.\n${brokerFiles(bench, folder)}\nNext: ${nextStep(bench, folder)}\n`,
+      `authority.pem. Never copy authority.key.pem to a board.\n${brokerFiles(bench, folder)}`,
   );
+  const isHandout = clients.length > 0 && hasAddresses(bench);
+  if (isHandout) out.write(`\n${handoutText(clients, folder)}\n`);
+  // A key for one more client needs nothing on the boards.
+  if (!isHandout || keys.made.some((name) => !clients.includes(name)))
+    out.write(`\nNext: ${nextStep(created, folder)}\n`);
 }
 
 function printKeys({ out, err }: Shell, keys: KeyFolderReport): void {
@@ -60,9 +68,7 @@ function printKeys({ out, err }: Shell, keys: KeyFolderReport): void {
   ];
   for (const { what, names } of parts) if (names.length > 0) out.write(`  ${what}: ${names.join(", ")}\n`);
   if (keys.certified.length > 0) {
-    out.write(
-      "  Install each new certificate: write that board's card again, adopt it again, or copy the .pem file.\n",
-    );
+    out.write("  Install each new certificate: adopt that board again, which keeps its data, or copy the .pem file.\n");
   }
   for (const warning of keys.warnings) err.write(`${warning}\n`);
 }
@@ -78,29 +84,16 @@ function brokerFiles({ brokers }: Bench, folder: string): string {
     .join("");
 }
 
-/** A bench with addresses is a rack, whose boards need cards. Any other bench can run on this machine. */
-function nextStep({ boards, brokers }: Bench, folder: string): string {
-  const file = join(folder, "bench.yaml");
-  const [first] = boards;
-  if (first === undefined || [...boards, ...brokers].every(({ address }) => address === null)) {
-    return `${adrift} up ${commandText(["--bench", file, "--keys", join(folder, "keys")])}`;
-  }
-  const hasOnlyBoards = brokers.every(({ name, node }) => name !== node);
-  if (hasOnlyBoards && boards.every(({ address }) => address?.endsWith(".local"))) return homeSteps(boards, folder);
-  const others = boards.length === 1 ? "" : ", and likewise for each board";
-  return `${adrift} flash ${first.name} --bench ${commandText([file])} --image FILE --node ARCHIVE --drive DRIVE${others} (docs/guide/cards.md).`;
-}
-
-/** The whole way for boards on a home router, which download Node themselves. */
-function homeSteps(boards: Bench["boards"], folder: string): string {
-  const bench = folder === "" ? undefined : join(folder, "bench.yaml");
-  const logins = boards.map(({ address }) => `USER@${address}`);
+/** Which files each client of a rack needs, and what to do with them. */
+function handoutText(clients: readonly string[], folder: string): string {
+  const filesOf = (name: string) => [
+    join(folder, "bench.yaml"),
+    ...Object.values(keyFiles(join(folder, "keys"), name)),
+  ];
   return [
-    "write a card for each board, with sudo. FILE is Raspberry Pi OS Lite (64-bit), and lsblk shows the DRIVE.",
-    ...boards.map(({ name }) => `  ${commandWith(["flash", name], { bench, image: "FILE", drive: "DRIVE" })}`),
-    "Or, if the boards already run, install over SSH:",
-    `  ${commandWith(["adopt", ...logins], { bench })}`,
-    "Connect the boards to your router by cable, switch them on, and run:",
-    `  ${commandWith(["run", "cut-leader"], { bench: bench === undefined ? "rack" : `rack:${bench}` })}`,
+    ...clients.map((name) => `Give ${name} only these files: ${filesOf(name).join(", ")}`),
+    "In a folder with that bench.yaml, and the other files in keys/, they can read and write data, and watch the rack:",
+    `  ${adrift} status`,
+    `  ${adrift} open --bench rack`,
   ].join("\n");
 }

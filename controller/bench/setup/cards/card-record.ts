@@ -138,7 +138,8 @@ export function recordPath(folder: string): string {
   return join(folder, ".adrift", "cards.json");
 }
 
-function readRecord(path: string): CardRecord | null {
+/** Reads the record; `null` if there is none. @throws {UserError} if it is damaged */
+export function readRecord(path: string): CardRecord | null {
   const text = readTextFileOrNull(path);
   if (text === null) return null;
   const parsed = record.safeParse(parseJson(text));
