@@ -87,7 +87,7 @@ class ClientsAgent implements RunningAgent {
 
 runAgent((line, place) => {
   const greeting: Greeting = {
-    problem: place.keys === null ? "has no keys. Write its SD card again, with keys." : null,
+    problem: place.keys === null ? "has no keys. Adopt it again, with keys." : null,
   };
   print(JSON.stringify(greeting));
   return greeting.problem === null ? new ClientsAgent(JSON.parse(line), place) : null;

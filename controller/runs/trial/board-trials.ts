@@ -66,6 +66,6 @@ export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): P
 function requireKeys({ kind, bench }: BoardBench, folder: string): void {
   if (kind !== "rack" || rackAccess(bench, folder).keys !== null) return;
   throw new BenchFailure(
-    `The rack ${bench.name} has no keys, so any client could give orders to your program. "${initCommand()}" creates them. Then write the SD cards again.`,
+    `The rack ${bench.name} has no keys, so any client could give orders to your program. "${initCommand()}" creates them. Then adopt the boards again.`,
   );
 }

@@ -4,7 +4,6 @@ import { sessionLimits } from "../../../../device/machine/sessions.ts";
 import type { BoardStatus, FlightRecord } from "../../../../device/transport/envelope.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
 import { benchCommand, rackCommand } from "../../../base/advice.ts";
-import { adrift } from "../../../base/invocation.ts";
 import { listed, megabytesOf } from "../../../base/words.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { BoardRow } from "../../cluster/board-table.ts";
@@ -133,7 +132,7 @@ export function cardsUnchecked(): Finding {
 function logOf(place: BoardPlace): string {
   return place === "service"
     ? "Its log (over SSH: journalctl -u adrift) shows why."
-    : `Its log shows why: for boards of "${adrift} up --data DIR" it is in DIR/logs.`;
+    : "Its log shows why: see the output of its process, or DIR/logs for a local bench with --data DIR.";
 }
 
 /** Judges the state by the leader's numbers, since the leader applies the quota. Older versions report none. */

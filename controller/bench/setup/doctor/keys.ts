@@ -99,7 +99,7 @@ function checkAuthority(folder: string, now: Date): readonly Finding[] {
   const findings: Finding[] = [];
   const end = endOf(certificate);
   if (Date.parse(end) - now.getTime() <= noticeMs) {
-    const cure = "Make a new folder of keys, and new cards: all certificates expire with it.";
+    const cure = "All certificates expire with it. Replace all keys, which keeps the data: see docs/guide/keys.md.";
     findings.push(warning(authorityFile, `its certificate expires on ${end}`, cure));
   }
   if (existsSync(privateKey) && platform.isOpenToOthers(statSync(privateKey))) {

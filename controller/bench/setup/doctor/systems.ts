@@ -81,7 +81,7 @@ function judgeCertificates(board: string, { certificates }: SystemFacts): readon
   try {
     return judgeExpiry(board, "board", expiryMsOf(...certificates.split(/^(?=-+BEGIN)/m)));
   } catch {
-    return [wrong(board, "a certificate in /etc/adrift/keys is damaged", "Write a new card for it.")];
+    return [wrong(board, "a certificate in /etc/adrift/keys is damaged", "Adopt it again, which keeps its data.")];
   }
 }
 

@@ -56,7 +56,7 @@ function problemOf(
   workspace: Workspace,
 ) {
   if (isRemote && keys === null)
-    return "has no keys, so any client could give orders to the program. Write its SD card again, with keys.";
+    return "has no keys, so any client could give orders to the program. Adopt it again, with keys.";
   if (mustConfine && workspace.unconfined !== null) return `cannot confine the program: ${workspace.unconfined}`;
   const allowedMib = Math.floor(totalmem() / 2 ** 20 / 1.5);
   if ((network?.memoryMib ?? 0) > allowedMib) return `can spare only ${allowedMib} MiB of memory. Lower the limit.`;
