@@ -66,7 +66,7 @@ describe("a board", () => {
 
   it("given a board that is not a service, then the advice names no service's log", () => {
     const [finding] = judgeBoard({ ...well, presence: "offline" }, "1.2.0", "process");
-    expect(finding?.advice).toMatch(/adrift up/);
+    expect(finding?.advice).toMatch(/DIR\/logs/);
     expect(finding?.advice).not.toMatch(/journalctl/);
   });
 
