@@ -13,8 +13,9 @@ function createRack(cutter: string) {
   const time = {
     nowUs: () => nowUs,
     wallUs: () => nowUs,
-    async sleep(us: number): Promise<void> {
+    sleep(us: number): Promise<void> {
       nowUs += us;
+      return Promise.resolve();
     },
   };
   const out = new Set<string>();
