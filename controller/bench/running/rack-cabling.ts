@@ -12,7 +12,7 @@ import { type Time, waitUntil } from "../time.ts";
 
 /** What the cabling needs. */
 export type RackCablingSettings = {
-  readonly rack: Pick<ExperimentBench, "bench" | "carryOut" | "pulledByHand" | "observeCable">;
+  readonly rack: Pick<ExperimentBench, "bench" | "carryOut" | "pulledByHand" | "observeCable" | "bypasses">;
   readonly time: Time;
   /** Called for the changes of `cutAll` and `heal`, and when a lease ends. */
   readonly onEvent: (event: CableEvent) => void;
@@ -67,11 +67,13 @@ export class RackCabling {
   /**
    * Makes all of these cuts, or none. Their time begins with the last one, since a person pulls one cable after the other.
    *
-   * @throws {UserError} if a cable has no suitable cutter, or its cutter fails
+   * @throws {UserError} if a cable has no suitable cutter, another link would bypass it, or its cutter fails
    */
   async cutAll(cuts: readonly Cut[], leaseMs: number): Promise<void> {
     const { rack, time, onEvent } = this.#settings;
     for (const cut of cuts) requireCutter(rack.bench, cut);
+    const bypasses = (await rack.bypasses?.predict(cuts.map(({ cable }) => cable))) ?? [];
+    if (bypasses.length > 0) throw new UserError(bypasses.join(" "));
     await this.#change(() => this.#cutOrUndo(cuts));
     const endsUs = time.wallUs() + leaseMs * 1_000;
     for (const { cable } of cuts) {

@@ -35,7 +35,7 @@ export type PresentOperation = Omit<HistoryEvent, "atUs">;
 /** The part of a bench that a recording needs. */
 export type ObservedBench = Pick<
   ShownBench,
-  "kind" | "bench" | "deaths" | "pulledByHand" | "query" | "watch" | "observeCable"
+  "kind" | "bench" | "deaths" | "pulledByHand" | "query" | "watch" | "observeCable" | "bypasses"
 >;
 
 const updateEveryUs = 100_000;

@@ -31,7 +31,8 @@ export async function serveWatchedRack(
       atEnd,
     );
     const detector = new CableDetector(bench);
-    detector.observe(cluster.boards);
+    const stopObserving = detector.observe(cluster);
+    atEnd(async () => stopObserving());
     const observed: ObservedBench = {
       kind: "rack",
       bench,
