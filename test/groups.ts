@@ -104,6 +104,7 @@ const rest: readonly Group[] = [
       "controller/bench/rack/*",
       "controller/bench/netns/{hands,rack}",
       "controller/bench/setup/deploy/*",
+      "controller/cli/local/rack",
       "test/{cards,serving}",
       "test/advice/*",
       "test/rack/{adopt,first-day,home-router,operating,resizing}",
@@ -114,7 +115,7 @@ const rest: readonly Group[] = [
   },
   // Its boards reserve their shares of the cores.
   { name: "slow-boards", filesAtOnce: 1, files: system("test/speed/slow-boards") },
-  // Each file boots four systems, and the first may have to build them.
+  // Each file boots up to seven systems, and the first may have to build them.
   { name: "guests", filesAtOnce: 1, minutesMax: 15, files: system("test/guests/*") },
   // It needs Wine and Node for Windows, which only its part installs.
   { name: "windows", filesAtOnce: 1, minutesMax: 15, files: system("test/windows/*") },
