@@ -8,7 +8,7 @@ import { listed } from "../../base/words.ts";
 import { defaultLedgerFolder } from "../../bench/cutters/leases/ledger.ts";
 import type { LeftoverCut } from "../../bench/cutters/leases/leftovers.ts";
 import { personAt } from "../../bench/cutters/person.ts";
-import type { AcceptedReply, ControlRequest } from "../../bench/local/control-protocol.ts";
+import type { AcceptedReply, BenchState, ControlRequest, ControlResult } from "../../bench/local/control-protocol.ts";
 import { askRunning, findRunning } from "../../bench/local/up-file.ts";
 import { chooseRack, type Rack, rackHere } from "../../bench/running/find-rack.ts";
 import { parseGroups } from "../../experiment/file/target.ts";
@@ -21,6 +21,12 @@ export type PartitionOptions = HealOptions & { readonly for: number };
 
 /** The options of `adrift cut`. */
 export type CutOptions = PartitionOptions & { readonly from?: string };
+
+/** What `--json` prints. Without a bench there are no groups. */
+type FaultDocument = Partial<ControlResult> & {
+  readonly cuts: BenchState["cuts"];
+  readonly leftovers?: readonly LeftoverCut[];
+};
 
 /** Cuts cables for a limited time. */
 export async function cut(shell: Shell, names: readonly string[], options: CutOptions): Promise<ExitStatus> {
@@ -152,6 +158,6 @@ function printStillCut(err: Shell["err"], left: readonly LeftoverCut[]): void {
   for (const { what, advice } of left) err.write(`Still cut: ${what}. ${advice}\n`);
 }
 
-function printJson({ out }: Shell, document: object): void {
+function printJson({ out }: Shell, document: FaultDocument): void {
   out.write(`${JSON.stringify(document, null, 2)}\n`);
 }
