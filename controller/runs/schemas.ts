@@ -10,7 +10,7 @@ import { broadcastPromiseNames } from "../check/workloads/orders.ts";
 import { workloadNames } from "../experiment/programs/workload-names.ts";
 
 /** The [labels](../../docs/reference/formats.md) of runs. Formats 1 to 3 all have the label 1. */
-export const labels = [1, 4, 6, 7, 8] as const;
+export const labels = [1, 4, 6, 7, 8, 9] as const;
 
 const anyRecord = z.object({
   format: z.literal(labels),

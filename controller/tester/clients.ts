@@ -83,6 +83,11 @@ export class Clients {
     for (const client of [...this.#open.keys()]) this.#complete(client, null, "info");
   }
 
+  /** Ends the open calls to one node without an answer. */
+  giveUpAt(node: string): void {
+    for (const open of [...this.#open.values()]) if (open.node === node) this.#complete(open.client, null, "info");
+  }
+
   /**
    * Receives a message from a node. Like Maelstrom, ignores all but the answer to the open request.
    *

@@ -5,6 +5,7 @@ import type { Host, HostStart } from "../../sim/nodes/node-host.ts";
 import { grouped, seconds } from "../base/words.ts";
 import type { AwaitChange } from "../check/raft/awaits.ts";
 import type { MachineStall } from "../experiment/run-result.ts";
+import type { DataDirectories } from "./disk/data-directories.ts";
 import { type Guard, Interrupted } from "./guarded.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
 import { Trial } from "./trial.ts";
@@ -57,7 +58,13 @@ export class TrialDriver {
   #continue: () => void = () => undefined;
 
   /** @param guard For a program in this process, which must be interrupted if it does not end. */
-  constructor(settings: TrialSettings, startHost: StartHost, watcher: Watcher, guard: Guard | null) {
+  constructor(
+    settings: TrialSettings,
+    startHost: StartHost,
+    watcher: Watcher,
+    guard: Guard | null,
+    directories: DataDirectories | null = null,
+  ) {
     this.#guard = guard;
     this.#isRealTime = settings.isRealTime;
     this.#watcher = watcher;
@@ -72,10 +79,12 @@ export class TrialDriver {
         this.#continue();
       },
       onCaveat: (caveat) => this.caveats.add(caveat),
+      onFileCall: (node, call) => this.trial.disks.onFileCall(node, call),
+      onBypass: (bypass) => this.trial.bypasses.push(bypass),
       onAwait: (node, isAwaiting) => this.awaits.push({ node, atUs: this.trial.world.nowUs, isAwaiting }),
       onAnswer: () => this.#continue(),
     };
-    this.trial = new Trial(settings, (start) => startHost(start, listener));
+    this.trial = new Trial(settings, (start) => startHost(start, listener), directories);
     ({ watch: this.#machine, stop: this.#stopWatching } = watchMachine());
   }
 

@@ -5,7 +5,7 @@ import { isReport } from "../../device/node/raft-reports.ts";
 import { messagesPerTurnMax } from "../../device/node/turns.ts";
 import { count } from "../base/words.ts";
 import { LogFile } from "../bench/local/log-file.ts";
-import { DataDirectories } from "./data-directories.ts";
+import { DataDirectories } from "./disk/data-directories.ts";
 import { parseMessage } from "./parse-message.ts";
 import { initiator } from "./process-host.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";

@@ -1,5 +1,6 @@
 /** A node whose program is a process. */
 
+import { platform } from "../../device/board/platform.ts";
 import { ExactNumber, parseExact, stringifyExact } from "../../device/node/exact-json.ts";
 import type { Body, Message, Turn } from "../../device/node/index.ts";
 import { isReport } from "../../device/node/raft-reports.ts";
@@ -8,11 +9,15 @@ import type { BegunTurn, Death, Host, HostStart, TurnInput } from "../../sim/nod
 import type { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { count } from "../base/words.ts";
 import type { LogFile } from "../bench/local/log-file.ts";
+import { parseFileCall } from "./disk/file-call.ts";
+import type { OutsideFiles } from "./disk/outside-files.ts";
+import { findBypasses } from "./open-resources.ts";
 import { parseMessage } from "./parse-message.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
 import { type Allowance, forStart, forTurn, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
 import type { Transcript } from "./transcript.ts";
 import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
+import type { BypassWay } from "./workload/trial-result.ts";
 
 /** The dependencies of a process host. */
 export type HostTools = {
@@ -30,6 +35,8 @@ export type HostTools = {
   readonly initFields?: Body | undefined;
   /** Default: `forStart`. */
   readonly startAllowance?: Allowance | undefined;
+  /** Set if the run has faults. The host then looks for bypasses. */
+  readonly outsideFiles?: OutsideFiles | undefined;
   /** Whether the start and the turns have no time limit, as needed for debugging. */
   readonly isPatient?: boolean;
 };
@@ -73,6 +80,8 @@ export class ProcessHost implements Host {
   #isBlocked = false;
   /** Whether the preload has ended the latest turn with pending operations. */
   #isAwaiting = false;
+  /** Set when the process is left blocked in a system call, until it is killed. */
+  #isStopped = false;
 
   /** @param keepsTurns Whether the program acts only in turns, and ends each with a line for the bench. */
   constructor(
@@ -101,6 +110,10 @@ export class ProcessHost implements Host {
   }
 
   turn({ atMs, clockMs, message }: TurnInput, done: (outcome: Turn | Death) => void): void {
+    if (this.#isStopped) {
+      done({ messages: [], wakeMs: null });
+      return;
+    }
     const { id } = this.#start;
     const begun = { node: id, isFirst: !this.#hasBegun, message };
     this.#tools.transcript?.add({ kind: "turn", atMs, ...begun });
@@ -121,8 +134,21 @@ export class ProcessHost implements Host {
   }
 
   kill(): void {
+    if (this.#tools.outsideFiles !== undefined) {
+      for (const way of findBypasses(this.#process.pids, this.#command.environment["ADRIFT_DATA"]))
+        this.#noteBypass(way);
+    }
     this.#process.kill();
     this.#open = null;
+  }
+
+  /** A program that keeps turns stands still by itself while it gets none. */
+  setPaused(isPaused: boolean): void {
+    if (this.#keepsTurns) return;
+    const reason = platform.whyNoPause;
+    if (reason !== null) this.#noteBypass({ way: "signals", reason });
+    else this.#process.signal(isPaused ? "SIGSTOP" : "SIGCONT");
+    this.setHeldUp(isPaused);
   }
 
   /** See `ProgramProcess.isHeldUp`. */
@@ -193,6 +219,8 @@ export class ProcessHost implements Host {
     if (body.type === "turns") this.#isPreloaded = true;
     if (body.type === "caveat") this.#listener.onCaveat?.(String(body["caveat"]));
     if (body.type === "save") this.#save(body);
+    if (body.type === "file") this.#noteFileCall(body);
+    if (body.type === "outside") this.#noteOutsideFile(body["use"], String(body["path"]));
     if (body.type === "leader") this.#noteLeader(body);
     if (body.type !== "turn") return;
     this.#noteAwaiting(this.#isPreloaded && body["awaits"] === true);
@@ -209,6 +237,29 @@ export class ProcessHost implements Host {
     // The state is saved as a text, so that its numbers keep their digits.
     const save = "save" in body ? stringifyExact(body["save"]) : this.#open?.save;
     this.#end({ messages, wakeMs, ...(save !== undefined && { save }) });
+  }
+
+  /** A stop ends the turn, so that what the program has printed before it still leaves. */
+  #noteFileCall(body: Body): void {
+    const [call, open] = [parseFileCall(body), this.#open];
+    if (call === null || open === null) return;
+    this.#isStopped = this.#listener.onFileCall?.(this.#start.id, call) === false;
+    if (!this.#isStopped) {
+      this.#process.send("");
+      return;
+    }
+    // Even a synchronous handler is unfinished now, and may have reported what it had yet to store.
+    this.#noteAwaiting(true);
+    this.#end({ messages: open.messages, wakeMs: null, ...(open.save !== undefined && { save: open.save }) });
+  }
+
+  #noteOutsideFile(use: unknown, file: string): void {
+    if (this.#tools.outsideFiles?.note(this.#start.id, this, use, file))
+      this.#noteBypass({ way: "outside files", file });
+  }
+
+  #noteBypass(way: BypassWay): void {
+    this.#listener.onBypass?.({ node: this.#start.id, ...way });
   }
 
   #noteAwaiting(isAwaiting: boolean): void {

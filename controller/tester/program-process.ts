@@ -7,6 +7,7 @@ import { spawn } from "cross-spawn";
 import { platform } from "../../device/board/platform.ts";
 import type { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { residentBytes } from "../base/child/memory.ts";
+import { orElse } from "../base/file-system.ts";
 import type { LogFile } from "../bench/local/log-file.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
 import { familyOf, ProcessMeter } from "./process-meter.ts";
@@ -118,6 +119,12 @@ export class ProgramProcess {
   /** Sends each line in a separate write, because some programs read only one line at a time. */
   send(line: string): void {
     this.#child.stdin?.write(`${line}\n`);
+  }
+
+  /** Signals the program's process group. Not on Windows. */
+  signal(signal: "SIGSTOP" | "SIGCONT"): void {
+    const { pid } = this.#child;
+    if (pid !== undefined && !this.#isOver) orElse(() => process.kill(-pid, signal), false);
   }
 
   /** Fails unless `clearLimit` is called in time. */

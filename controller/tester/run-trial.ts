@@ -7,8 +7,11 @@ import type { Program } from "../../device/node/index.ts";
 import { hostOf } from "../../sim/nodes/node-host.ts";
 import type { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { LogFile } from "../bench/local/log-file.ts";
-import { DataDirectories } from "./data-directories.ts";
+import { hasTrait } from "../experiment/fault-kinds.ts";
+import { DataDirectories } from "./disk/data-directories.ts";
+import { OutsideFiles } from "./disk/outside-files.ts";
 import { Abandoned, type StartHost, TrialDriver, type Watcher } from "./drive.ts";
+import { plannedKinds } from "./faults/nemesis.ts";
 import { AmplifiedFlood } from "./flood.ts";
 import { type Guard, withGuard } from "./guarded.ts";
 import { messageIds } from "./message-ids.ts";
@@ -20,7 +23,13 @@ import type { TrialResult } from "./workload/trial-result.ts";
 
 /** What runs on every node: a command, or a program that was loaded into this process. */
 export type NodeProgram =
-  | { readonly kind: "command"; readonly command: ProgramCommand; readonly keepsTurns: boolean }
+  | {
+      readonly kind: "command";
+      readonly command: ProgramCommand;
+      readonly keepsTurns: boolean;
+      /** Set if it has left virtual time for that reason. */
+      readonly usesNetwork?: boolean;
+    }
   | { readonly kind: "module"; readonly program: Program };
 
 /** The dependencies of a trial. */
@@ -43,7 +52,10 @@ export const preload = fileURLToPath(new URL("../../device/program/virtual-time/
 
 /** Runs a trial. @throws {OutsideWorld} if a program cannot keep virtual time */
 export function runTrial(settings: TrialSettings, program: NodeProgram, tools: TrialTools): Promise<TrialResult> {
-  const data = new DataDirectories(tools.cleanup);
+  const data = new DataDirectories(
+    tools.cleanup,
+    plannedKinds(settings).some((kind) => hasTrait(kind, "stops")),
+  );
   const record = (guard: Guard | null) =>
     recordTrial(
       new TrialDriver(
@@ -51,6 +63,7 @@ export function runTrial(settings: TrialSettings, program: NodeProgram, tools: T
         startHostOf(program, settings, data, tools),
         tools.watcher,
         guard,
+        data,
       ),
     );
   return program.kind === "module" ? withGuard(record) : record(null).finally(() => data.remove());
@@ -87,12 +100,15 @@ function startHostOf(
   const command = keepsTurns ? inVirtualTime(program.command, settings) : program.command;
   const idsByNode = new Map<string, () => number>();
   const savedByNode = new Map<string, string>();
+  const outsideFiles = plannedKinds(settings).length > 0 ? new OutsideFiles() : undefined;
   return (start, listener) => {
+    // Only Linux shows the sockets of a process.
+    if (program.usesNetwork === true) queueMicrotask(() => listener.onBypass?.({ node: start.id, way: "sockets" }));
     const nextMessageId = idsByNode.get(start.id) ?? messageIds(start.id, start.ids);
     idsByNode.set(start.id, nextMessageId);
     const log = new LogFile(join(logFolder, `${start.id}.log`));
     const onSave = (state: string) => savedByNode.set(start.id, state);
-    const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript };
+    const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript, outsideFiles };
     return new ProcessHost(
       { ...start, saved: savedByNode.get(start.id) ?? start.saved },
       data.commandFor(start.id, command),

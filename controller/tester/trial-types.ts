@@ -9,10 +9,11 @@ import type { ExperimentFile } from "../experiment/file/schema.ts";
 import type { ScheduledFault } from "../experiment/model.ts";
 import type { ServerSettings } from "../experiment/programs/server-settings.ts";
 import type { latencyDistributions } from "../experiment/programs/workload-names.ts";
+import type { FileCall } from "./disk/file-call.ts";
 import type { Tried } from "./faults/exploration.ts";
 import { excerpt } from "./line-break.ts";
 import type { StageCase } from "./workload/stages/schedule.ts";
-import type { NodeFaultKind } from "./workload/trial-result.ts";
+import type { Bypass, NodeFaultKind } from "./workload/trial-result.ts";
 import type { Workload, WorkloadSettings } from "./workload/workload.ts";
 
 /** The workload, bench and faults of a trial. */
@@ -81,6 +82,10 @@ export type HostListener = {
   onFailure(error: Error): void;
   /** The program has reported a limit of what the run shows, as a sentence. */
   onCaveat?(caveat: string): void;
+  /** The program waits after a system call on its data directory. Returns whether it may continue; otherwise it is killed soon. */
+  onFileCall?(node: string, call: FileCall): boolean;
+  /** The program has a way around some faults. */
+  onBypass?(bypass: Bypass): void;
   /** A turn has changed whether the program has pending asynchronous operations. */
   onAwait?(node: string, isAwaiting: boolean): void;
   /** A turn that took real time has ended, so the world can continue. */

@@ -9,8 +9,12 @@ import type { BegunTurn, StartNode } from "../../sim/nodes/node-host.ts";
 import { type Flight, NodeWorld } from "../../sim/nodes/nodes.ts";
 import { createServices } from "../../sim/nodes/services.ts";
 import { Clients } from "./clients.ts";
+import type { DataDirectories } from "./disk/data-directories.ts";
+import { DiskFaults } from "./disk/disk-faults.ts";
+import { DrawnStops, RecordedStops, type StopChoice } from "./disk/stop-choice.ts";
 import { Executor } from "./faults/executor.ts";
 import { FormerFaults } from "./faults/former-faults.ts";
+import { drawnKinds } from "./faults/nemesis.ts";
 import { SimulatedFaults } from "./faults/simulated-faults.ts";
 import { StartUps } from "./faults/start-ups.ts";
 import { Flood, FloodWatch } from "./flood.ts";
@@ -28,7 +32,7 @@ import {
   type TrialSettings,
   unknownReceiver,
 } from "./trial-types.ts";
-import type { NodeFault, TrialResult } from "./workload/trial-result.ts";
+import type { Bypass, NodeFault, TrialResult } from "./workload/trial-result.ts";
 
 /** How long a node may take to start. */
 const startUsMax = 30_000_000;
@@ -40,6 +44,9 @@ export class Trial {
   readonly nodes: readonly string[];
   readonly world: NodeWorld;
   readonly load: Load;
+  readonly disks: DiskFaults;
+  /** What the hosts have reported. */
+  readonly bypasses: Bypass[] = [];
   /** When the clients began; `null` while nodes start. */
   beganAtUs: number | null = null;
   /** The latest turn that has begun. */
@@ -63,7 +70,7 @@ export class Trial {
   readonly #preparerOf = new Map<string, string>();
 
   /** @param start Starts the program of a node. Call `isReady` when it has answered `init`. */
-  constructor(settings: TrialSettings, start: StartNode) {
+  constructor(settings: TrialSettings, start: StartNode, directories: DataDirectories | null = null) {
     const { workload, workloadSettings, seed, bench, latency, isRealTime } = settings;
     const random = createRandom(seed);
     this.#settings = settings;
@@ -81,7 +88,10 @@ export class Trial {
         if (turn.isFirst) this.#startUps.noteStart(turn.node, this.world.nowUs);
         if (!isRealTime) this.#flood.noteTurn(turn);
       },
-      onOutput: (node, message) => this.#flood.count(node, message, this.world.nowUs),
+      onOutput: (node, message) => {
+        this.#flood.count(node, message, this.world.nowUs);
+        if (message.dest !== node && !isReport(message)) this.disks.onSend(node);
+      },
       onReport: (event) => {
         if (event.report.type === "raft_role" && event.report.role === "leader") this.#leader = event.node;
         this.#director?.onReport(event);
@@ -98,7 +108,10 @@ export class Trial {
     const carry = (flight: Flight) => (this.#director === null ? world.travel(flight) : this.#director.carry(flight));
     const onDuplicate = () => this.#flood.noteDuplicate(world.nowUs);
     this.#traffic = new Traffic(settings, world, { random: shared, liars, noise, carry, onDuplicate });
-    const executor: Executor = new Executor(world, this.#traffic, liars);
+    const giveUpCalls = (node: string) => this.#clients.giveUpAt(node);
+    const choice = this.#stopChoice(random.fork("stops"));
+    this.disks = new DiskFaults({ world, traffic: this.#traffic, directories, choice, seed, giveUpCalls });
+    const executor: Executor = new Executor(world, this.#traffic, liars, this.disks);
     this.#clients = new Clients(world, workload, (request) => this.#sendRequest(request));
     const requests = workload.start(random.fork("requests"), workloadSettings);
     this.load = new Load(settings, { world, clients: this.#clients, requests, liars, random: shared });
@@ -116,7 +129,9 @@ export class Trial {
 
   /** The faults that have begun. */
   get faults(): readonly NodeFault[] {
-    return [...this.#faults.past, ...(this.#director?.faults ?? [])];
+    const planned = [...this.#faults.past, ...(this.#director?.faults ?? [])];
+    const { faults: stops } = this.disks;
+    return stops.length === 0 ? planned : [...planned, ...stops].sort((one, other) => one.fromUs - other.fromUs);
   }
 
   /** How long clients have worked. */
@@ -176,7 +191,8 @@ export class Trial {
 
   /** What was recorded, if the trial has not been interrupted and has not lagged. */
   result(failure: NodeFailure | null): TrialResult {
-    const { nodes, beganAtUs, load, faults, world } = this;
+    const { nodes, beganAtUs, load, faults, world, disks } = this;
+    const { idle, drawn } = this.#faults.plan;
     return {
       nodes,
       beganAtUs,
@@ -185,8 +201,10 @@ export class Trial {
       script: load.script,
       events: world.log,
       faults,
-      idleFaults: this.#faults.plan.idle,
-      drawn: this.#faults.plan.drawn,
+      idleFaults: [...idle, ...disks.idle],
+      drawn: drawn && [...drawn, ...disks.drawn],
+      bypasses: [...this.bypasses, ...disks.bypasses],
+      diskStops: disks.stops,
       recovery: load.recovery,
       failure: failure && { message: failure.message, lastErrors: failure.lastErrors },
       interrupted: false,
@@ -200,6 +218,20 @@ export class Trial {
       ...(!this.#settings.isRealTime && { isVirtualTime: true }),
       ...(this.#director !== null && { stage: this.#director.record }),
     };
+  }
+
+  /** An experiment lists its stops at file operations. `--nemesis` draws them, until the time limit. */
+  #stopChoice(random: Random): StopChoice {
+    const { recorded, seed, sparesMajority, durationUs } = this.#settings;
+    if (recorded !== undefined) return new RecordedStops(recorded.stops ?? []);
+    const kinds = (["power-cut", "crash"] as const).filter((kind) => drawnKinds(this.#settings).includes(kind));
+    const isCalm = (node: string): boolean =>
+      this.faults.every(({ toUs }) => toUs <= this.world.nowUs) &&
+      this.nodes.every((other) => other === node || this.#traffic.isReady(other));
+    return new DrawnStops(kinds, seed, random, {
+      successes: () => [...this.load.successes.values()].reduce((sum, count) => sum + count, 0),
+      mayStop: (node) => this.doneUs < durationUs && (sparesMajority !== true || isCalm(node)),
+    });
   }
 
   #isPrepared(node: string): void {

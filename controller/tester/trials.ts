@@ -88,7 +88,14 @@ async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools:
   if (program.kind === "boards")
     return program.use(watcher, (run) => runSeeds(plan, run, program.where, watcher, tools));
   if (program.kind === "file") return runFile(plan, program, watcher, tools);
-  const real = (why: string) => runHere(plan, { ...program, keepsTurns: false }, why, watcher, tools);
+  const real = (why: string) =>
+    runHere(
+      plan,
+      { ...program, keepsTurns: false, usesNetwork: why.endsWith("uses the network") },
+      why,
+      watcher,
+      tools,
+    );
   if (plan.isReal) return real("--real was given");
   try {
     if (!(await findWhetherItKeepsTurns(program.command, plan.settings, tools))) {

@@ -1,6 +1,7 @@
 /** One file of a simulated disk: its content, and the part that would survive a power cut. */
 
 import type { Random } from "../../device/random.ts";
+import { drawTear, sectorBytes, sectorRanges } from "./tears.ts";
 
 /** A file of a `SimDisk`. */
 export class SimFile {
@@ -90,7 +91,7 @@ export class SimFile {
 
   /** Loses all bytes that were not flushed, their end, some of their sectors, or none. */
   #tear(random: Random): void {
-    const tear = random.pick(["lost", "anywhere", "holes", "whole"] as const);
+    const tear = drawTear(random);
     if (tear === "lost") this.#length = this.#durableLength;
     else if (tear === "anywhere") this.#length = random.between(this.#durableLength, this.#length);
     else if (tear === "holes") this.#loseSectors(random);
@@ -98,11 +99,8 @@ export class SimFile {
 
   /** Loses random sectors: the sectors of one flush reach the disk in any order. */
   #loseSectors(random: Random): void {
-    let start = this.#durableLength;
-    while (start < this.#length) {
-      const end = Math.min(start - (start % sectorBytes) + sectorBytes, this.#length);
+    for (const [start, end] of sectorRanges(this.#durableLength, this.#length)) {
       if (random.chance(1, 2)) this.#bytes.fill(0, start, end);
-      start = end;
     }
   }
 
@@ -128,7 +126,6 @@ export function flipBit(bytes: Uint8Array, offset: number, bit: number): void {
   bytes[offset] = (bytes[offset] ?? 0) ^ (1 << bit);
 }
 
-const sectorBytes = 512;
 const bytesMin = 1_024;
 /** The largest room for later appends: a long run has several large files on each board. */
 const roomMax = 256 * 1_024;

@@ -16,6 +16,8 @@ export type Host = {
   turn(input: TurnInput, done: (outcome: Turn | Death) => void): void;
   /** Ends the process. */
   kill(): void;
+  /** For a host that also acts between turns. */
+  setPaused?(isPaused: boolean): void;
 };
 
 /** The start of a turn: a message, or `null` if a timer has ended. */

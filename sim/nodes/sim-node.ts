@@ -100,11 +100,13 @@ export class SimNode {
   pause(): boolean {
     if (this.#host === null || this.#backlog !== null) return false;
     this.#backlog = [];
+    this.#host.setPaused?.(true);
     return true;
   }
 
   resume(): boolean {
     if (this.#backlog === null) return false;
+    this.#host?.setPaused?.(false);
     for (const turn of this.#backlog) this.#settings.defer(turn);
     this.#backlog = null;
     return true;

@@ -7,12 +7,11 @@ import { promisify } from "node:util";
 import { errorCode } from "../../../device/errors.ts";
 import { groupBy } from "../../../device/lists.ts";
 import type { Random } from "../../../device/random.ts";
+import { sectorBytes } from "../../../sim/kernel/tears.ts";
 import { entriesIn, type FolderEntry, readBytes } from "../../base/file-system.ts";
 import { count } from "../../base/words.ts";
 import { systemEnvironment } from "./mount-space.ts";
 
-/** A disk writes a sector whole or not at all. */
-const sectorBytes = 512;
 const chunkBytes = 1 << 18;
 /** A torn append usually ends this early. More would give back whole records, whose loss a run must show. */
 const tornBytesMax = 128;

@@ -247,6 +247,31 @@ export const recordedOptions = {
   maxWritesPerKey: wholeNumber(1, 1_000_000_000),
 };
 
+const stop = z.strictObject({
+  at: duration.describe("The earliest time, since the nodes first started"),
+  node: z.string(),
+  fault: z.enum(["crash", "power-cut"]),
+  after: z
+    .enum([
+      "create",
+      "write",
+      "partial-write",
+      "truncate",
+      "flush",
+      "rename",
+      "link",
+      "symlink",
+      "remove",
+      "mkdir",
+      "send",
+    ])
+    .describe("The file operation, or the first message after one"),
+  skip: wholeNumber(0, 1_000_000_000).optional().describe("How many of these the node gets past"),
+});
+
+/** A stop of a node at one of its file operations. */
+export type RecordedStop = z.infer<typeof stop>;
+
 const recorded = z.strictObject({
   ...recordedOptions,
   allFaults: flag.describe("Whether boards drop messages instead of using cutters, as with `--nemesis all`"),
@@ -254,6 +279,7 @@ const recorded = z.strictObject({
     .array(z.strictObject({ at: duration, node: z.string() }))
     .describe("Whose role the leader takes, and when"),
   newKeys: z.array(z.strictObject({ at: duration, for: duration })).describe("When clients write keys of their own"),
+  stops: z.array(stop).max(1000).describe("The file operations at which a node is stopped, and started again"),
 });
 
 const aProgram = "a command as a list, such as [python3, raft.py], or a file with a program";

@@ -26,7 +26,7 @@ export function keepFaults(shell: Shell, runFolder: string, trial: ReportedTrial
   const name = relative(shell.folder, path);
   const command = `${adrift} ${commandText(["run", name, ...(bench === undefined ? [] : ["--bench", bench])])}`;
   const experiment = experimentText(trial, test, relative(runFolder, shell.folder).replaceAll(sep, "/"));
-  const text = `# The faults of a failing run. Delete lines of "faults" to find those that matter.\n# ${withoutFetching(command)}\n${experiment}`;
+  const text = `# The faults of a failing run. Delete lines of "faults" and "stops" to find those that matter.\n# ${withoutFetching(command)}\n${experiment}`;
   try {
     writeFileSync(path, text);
     // Some options have wider limits than an experiment.
@@ -68,6 +68,7 @@ function experimentText({ result, seed }: ReportedTrial, { settings, words, opti
       ...Object.fromEntries(Object.entries(options).filter(([option]) => option in recordedOptions)),
       leaders: linesOf("leaders"),
       newKeys: linesOf("newKeys"),
+      stops: linesOf("stops"),
     },
   });
   return document.toString({ lineWidth: 0 });

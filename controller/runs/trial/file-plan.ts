@@ -31,9 +31,11 @@ export function planOfFile(
 ): TrialPlan {
   const bench = benchOfNodes(benchFile, nodesIn(experiment));
   const { recorded } = experiment;
-  const stranger = recorded?.leaders?.find(({ node }) => bench.boards.every(({ name }) => name !== node));
-  if (stranger)
-    throw new UserError(`${fileName}: "leaders" names ${stranger.node}, which is not a node. Remove that line.`);
+  for (const list of ["leaders", "stops"] as const) {
+    const stranger = recorded?.[list]?.find(({ node }) => bench.boards.every(({ name }) => name !== node));
+    if (stranger)
+      throw new UserError(`${fileName}: "${list}" names ${stranger.node}, which is not a node. Remove that line.`);
+  }
   // Targets are parsed in lower case, but the names of nodes may have capitals.
   const spelling = new Map([...bench.boards, ...bench.cables].map(({ name }) => [name.toLowerCase(), name]));
   const respelt = (name: string): string => spelling.get(name) ?? name;
@@ -58,7 +60,7 @@ export function planOfFile(
   };
   // As in `--nemesis`, an overlap may leave a fault without effect, but each kind must happen.
   const wanted = recorded === undefined ? [] : faults.map(({ fault }) => fault);
-  const kinds = kindsTried({ faults: wanted });
+  const kinds = kindsTried({ faults: [...wanted, ...(recorded?.stops ?? []).map(({ fault }) => ({ kind: fault }))] });
   const ofAdapters = new Set(wanted.flatMap((fault) => (fault.kind === "adapter" ? adapterKind(fault.name) : [])));
   const asked = [...nodeFaultKinds.filter((kind) => kinds.has(kind)), ...ofAdapters];
   const demands = { ...settings, faults: asked, availability: recorded?.availability ?? null };

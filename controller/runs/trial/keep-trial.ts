@@ -79,7 +79,7 @@ export function keepTrial(
 function recordOf({ result, seed, realTime }: ReportedTrial, inputs: TrialInputs, shell: Shell): TrialRecord {
   const { workload, words, options, startedAt, experiment } = inputs;
   return {
-    format: 8,
+    format: 9,
     kind: "program",
     workload,
     words,

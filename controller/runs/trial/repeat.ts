@@ -12,7 +12,7 @@ import { adrift, asCalled } from "../../base/invocation.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
-import { DataDirectories } from "../../tester/data-directories.ts";
+import { DataDirectories } from "../../tester/disk/data-directories.ts";
 import { findCommand, isModule } from "../../tester/program/find-program.ts";
 import { predates } from "../../tester/trial-types.ts";
 import { runTrials, type TrialPlan } from "../../tester/trials.ts";

@@ -235,6 +235,7 @@ class BoardTrial {
       faults: log.past,
       drawn: plan.drawn,
       idleFaults: [...plan.idle, ...log.idle],
+      bypasses: this.#records.bypasses,
       offeredFaults: this.#faults.adapters.offered,
       unendedFaults: this.#unendedFaults,
       remarks: log.remarks,

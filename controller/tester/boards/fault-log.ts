@@ -83,15 +83,12 @@ export class FaultLog {
     this.#entries.add({ fault, hit: new Set() });
   }
 
-  /** A fault that spares all its nodes has not happened. A power cut has at least killed them. */
+  /** A fault that spares all its nodes has not happened. */
   spare(id: number, node: string, why: string): void {
     const entry = this.#latest.get(id);
     if (entry === undefined) return;
     const { fault, line, hit } = entry;
-    if (fault.kind === "power-cut") {
-      entry.fault = { ...fault, text: `A power cut kills ${listed([...hit])}, but no data is lost.` };
-      this.remark(node, `"power-cut" only killed the program, and what it had not flushed stayed: ${why}.`);
-    } else if (fault.kind !== "wipe" && fault.kind !== "replace" && hit.delete(node) && hit.size === 0) {
+    if (fault.kind !== "wipe" && fault.kind !== "replace" && hit.delete(node) && hit.size === 0) {
       this.#entries.delete(entry);
       this.idle.push({ kind: fault.kind, line, why });
     }

@@ -8,7 +8,7 @@ import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { BenchAction } from "../../base/bench-action.ts";
 import type { CommonSetup, Greeting } from "../../bench/agents/payloads.ts";
 import type { NetworkLimits } from "../../experiment/programs/server-settings.ts";
-import type { ProgramFailure } from "../workload/trial-result.ts";
+import type { BypassWay, ProgramFailure } from "../workload/trial-result.ts";
 
 /** A program as it is sent to boards. Paths are relative, with `/`. */
 export type Shipment = {
@@ -129,7 +129,8 @@ export type Happening =
   | { readonly kind: "call"; readonly call: OwnCall }
   /** `isLate`: it has exceeded a time limit. */
   | { readonly kind: "fails"; readonly failure: ProgramFailure; readonly isLate?: boolean }
-  /** An action is complete. `spared` ends a sentence: why its fault has not affected this node, or a power cut has only killed it. */
+  | { readonly kind: "bypass"; readonly bypass: BypassWay }
+  /** An action is complete. `spared` ends a sentence: why its fault has not affected this node. */
   | { readonly kind: "acted"; readonly fault: number | null; readonly spared: string | null }
   /** A power cut has stopped the node, which ran on until now. */
   | { readonly kind: "off"; readonly fault: number }

@@ -8,7 +8,7 @@ import { shortened } from "../../base/words.ts";
 import { StartUps } from "../faults/start-ups.ts";
 import type { TrialTools } from "../run-trial.ts";
 import { NodeFailure } from "../trial-types.ts";
-import type { LogLine } from "../workload/trial-result.ts";
+import type { Bypass, LogLine } from "../workload/trial-result.ts";
 import type { BoardClients } from "./board-clients.ts";
 import type { BoardFaults } from "./board-faults.ts";
 import { type BoardRecord, boardOf } from "./protocol.ts";
@@ -31,6 +31,7 @@ export type RecordHandlerParts = {
 export class RecordHandler {
   readonly startUps = new StartUps();
   readonly logLines: LogLine[] = [];
+  readonly bypasses: Bypass[] = [];
   readonly #parts: RecordHandlerParts;
   /** The nodes that have answered `init` at least once. */
   readonly #ready = new Set<string>();
@@ -84,6 +85,9 @@ export class RecordHandler {
         return;
       case "acted":
         if (record.fault !== null && record.spared !== null) faults.spare(record.fault, node, record.spared);
+        return;
+      case "bypass":
+        this.bypasses.push({ node, ...record.bypass });
         return;
       case "off":
         faults.noteOff(record.fault, atUs);

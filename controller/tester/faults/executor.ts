@@ -3,6 +3,7 @@
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { BenchAction, NoiseSettings } from "../../base/bench-action.ts";
 import { setCondition } from "../../experiment/simulated-bench.ts";
+import type { DiskFaults } from "../disk/disk-faults.ts";
 import type { Liars } from "../liars.ts";
 import type { Traffic } from "../traffic.ts";
 
@@ -13,14 +14,17 @@ export class Executor {
   readonly #world: NodeWorld;
   readonly #traffic: Traffic;
   readonly #liars: Liars;
+  readonly #disks: DiskFaults;
 
-  constructor(world: NodeWorld, traffic: Traffic, liars: Liars) {
+  constructor(world: NodeWorld, traffic: Traffic, liars: Liars, disks: DiskFaults) {
     this.#world = world;
     this.#traffic = traffic;
     this.#liars = liars;
+    this.#disks = disks;
   }
 
-  carryOut(action: BenchAction): void {
+  /** @param planUs The time since the clients began. */
+  carryOut(action: BenchAction, planUs = 0): void {
     const world = this.#world;
     switch (action.kind) {
       case "cut":
@@ -34,8 +38,7 @@ export class Executor {
         return;
       case "powerOff":
       case "kill":
-        this.#traffic.setUnready(action.board);
-        world.crash(action.board);
+        this.#disks.stop(action.board, action.kind === "kill" ? "crash" : "power-cut", planUs);
         return;
       case "start":
         world.start(action.board);
@@ -48,9 +51,11 @@ export class Executor {
         return;
       case "setDisk":
         setCondition(world.diskOf(action.board), action.condition);
+        this.#disks.noteDiskCondition(action.board);
         return;
       case "eraseCard":
         world.diskOf(action.board).wipe();
+        this.#disks.wipe(action.board);
         return;
       case "setClockDrift":
         world.setClockDrift(action.board, action.driftPpm);

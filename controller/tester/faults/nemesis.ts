@@ -30,6 +30,16 @@ export function drawnKinds({ faults, hasAllFaults, offeredFaults = [] }: TrialSe
   return [...new Set([...faults, ...(hasAllFaults === true ? [...survivableFaultKinds, ...offeredFaults] : [])])];
 }
 
+/** The kinds of all faults that a trial may have, drawn or from an experiment. */
+export function plannedKinds(settings: TrialSettings): readonly string[] {
+  const stops = settings.recorded?.stops ?? [];
+  return [
+    ...drawnKinds(settings),
+    ...settings.scheduled.map(({ fault }) => fault.kind),
+    ...stops.map(({ fault }) => fault),
+  ];
+}
+
 /** The plan of one run. */
 export class Nemesis implements FaultPlan {
   readonly endUs: number;

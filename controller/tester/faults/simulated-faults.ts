@@ -69,7 +69,7 @@ export class SimulatedFaults {
 
   #carryOut({ id, actions, begins, ends }: FaultChange): void {
     const { nowUs } = this.#world;
-    for (const action of actions) this.#executor.carryOut(action);
+    for (const action of actions) this.#executor.carryOut(action, nowUs - this.#zeroUs);
     if (begins !== null) {
       const { kind, text, endText } = begins;
       this.#faults.set(id, { kind, text, endText, fromUs: nowUs, toUs: this.#zeroUs + this.plan.endUs });

@@ -1,5 +1,6 @@
 /** The result of `adrift test` as JSON: `verdict.json`, and most of the output with `--json`. */
 
+import { suspectStops } from "./disk-story.ts";
 import { trialEvidence } from "./trial-evidence.ts";
 import { trialExplanationOf } from "./trial-explanation.ts";
 import { type ReportedTrial, trialCaveats, trialFigures } from "./trial-figures.ts";
@@ -21,6 +22,7 @@ export function trialDocument(trial: ReportedTrial) {
     explanation: trialExplanationOf(trial),
     advice: judged.advice,
     story: judged.story,
+    diskStops: suspectStops(trial),
     violation: judged.violation,
     steps: judged.steps.map(({ atUs, text }) => ({ atUs, text })),
     stage: result.stage?.stageCase ?? null,

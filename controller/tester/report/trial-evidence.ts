@@ -3,6 +3,7 @@
 import { groupBy } from "../../../device/lists.ts";
 import { count, grouped, listed } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
+import { effectTexts, type FaultEffects, faultEffects, reachedFaults } from "../analysis/fault-reach.ts";
 import { kindsTried } from "../analysis/trial-faults.ts";
 import { nodeFaultKinds, type TrialResult } from "../workload/trial-result.ts";
 
@@ -13,8 +14,9 @@ type Answers = { readonly sent: number; readonly ok: number };
 export type TrialEvidence = {
   /** How often each kind happened. */
   readonly faults: { readonly [kind: string]: number };
-  /** The kinds of `--nemesis` that did not happen. */
+  /** The kinds of `--nemesis` that did not happen, or did not reach the program. */
   readonly untried: readonly string[];
+  readonly effects: FaultEffects;
   /** By the start of each request: before the first fault, during any, and in the calm times after one. */
   readonly answers: Readonly<Record<"before" | "during" | "after", Answers>>;
   /** The successful final requests, and the nodes that answered all of theirs; `null` if none was sent. */
@@ -23,8 +25,9 @@ export type TrialEvidence = {
 
 /** Counts the evidence of a trial. */
 export function trialEvidence(result: TrialResult): TrialEvidence {
-  const { faults, calls, recovery } = result;
-  const tried = kindsTried(result);
+  const { calls, recovery } = result;
+  const faults = reachedFaults(result);
+  const tried = kindsTried({ faults });
   const kinds = [...nodeFaultKinds, ...(result.offeredFaults ?? [])];
   const counts: { [kind: string]: number } = {};
   for (const { kind } of faults) counts[kind] = (counts[kind] ?? 0) + 1;
@@ -42,6 +45,7 @@ export function trialEvidence(result: TrialResult): TrialEvidence {
     faults: counts,
     // A server's packets cannot be falsified.
     untried: kinds.filter((kind) => !tried.has(kind) && !(kind === "lie" && result.hasNetwork === true)),
+    effects: faultEffects(result),
     answers: { before: answersIn("before"), during: answersIn("during"), after: answersIn("after") },
     finalReads: recovery === undefined ? null : { ok: answersIn("final").ok, nodes: recovery.answering },
   };
@@ -50,18 +54,20 @@ export function trialEvidence(result: TrialResult): TrialEvidence {
 /** The same as labelled lines. None for a stage, which has its own faults, or if the clients did not begin. */
 export function evidenceRows(result: TrialResult): readonly (readonly [label: string, text: string])[] {
   if (result.stage !== undefined || result.calls.length === 0) return [];
-  const { faults, untried, answers, finalReads } = trialEvidence(result);
+  const { faults, untried, effects, answers, finalReads } = trialEvidence(result);
   const share = ({ sent, ok }: Answers): string => `${grouped(ok)} of ${grouped(sent)}`;
   const reads = ["final reads", finalReadsText(result, finalReads?.ok ?? 0)] as const;
   const none = result.idleFaults?.length ? "none has happened" : "none was tried; --nemesis adds them";
   if (result.faults.length === 0) return [["faults", none], reads];
+  const effectsText = effectTexts(effects).join(", ");
   return [
     [
       "faults",
       Object.entries(faults)
         .map(([kind, times]) => `${times} ${kind}`)
-        .join(", "),
+        .join(", ") || "none has reached the program",
     ],
+    ...(effectsText === "" ? [] : [["their effect", effectsText] as const]),
     ["not tried", untried.join(", ") || "none"],
     ["succeeded", `${share(answers.during)} requests during faults, ${share(answers.after)} after them`],
     reads,

@@ -5,9 +5,10 @@ import { quantilesOf } from "../../base/quantiles.ts";
 import { count, grouped, shortened } from "../../base/words.ts";
 import { countOutcomes } from "../../check/history/operations.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import { faultEffects, unreachedKinds } from "../analysis/fault-reach.ts";
 import type { JudgedTrial } from "../analysis/trial.ts";
 import type { TrialCosts } from "../analysis/trial-costs.ts";
-import { idleSentence, kindsTried } from "../analysis/trial-faults.ts";
+import { idleSentence, kindsTried, unreachedSentence } from "../analysis/trial-faults.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
@@ -71,8 +72,6 @@ export function milliseconds(ms: number): string {
 /** A longer lag is in the range of the timeouts that programs use. */
 const lagUsMax = 200_000;
 
-const cutKinds: ReadonlySet<string> = new Set(["partition", "one-way", "cut", "flap", "split", "isolate"]);
-
 /** The caveats that limit what the result proves. */
 export function trialCaveats({
   result,
@@ -80,11 +79,12 @@ export function trialCaveats({
   realTime,
   difference,
 }: Pick<ReportedTrial, "result" | "judged" | "realTime" | "difference">): readonly string[] {
-  const { faults, failure, interrupted } = result;
+  const { failure, interrupted } = result;
   const tried = kindsTried(result);
   // A fault that was asked for by name is a promise's reason instead.
   const idle = (result.idleFaults ?? [])
     .flatMap((fault) => (tried.has(fault.kind) ? [] : idleSentence(fault)))
+    .concat(unreachedKinds(result).map(unreachedSentence))
     .filter((sentence) => !judged.promises.some(({ reason }) => reason.includes(sentence)));
   const caveats = [...new Set(idle), ...(result.remarks ?? []), ...shortfallOf(result)];
   const { verdict, lostWrites = 0 } = judged;
@@ -92,21 +92,7 @@ export function trialCaveats({
     const why = result.hasNetwork === true ? "losses are allowed" : "its guarantee allows old reads";
     caveats.push(`The final reads lack ${count(lostWrites, "acknowledged write")}. The run is valid because ${why}.`);
   }
-  const isCut = faults.some(({ kind }) => cutKinds.has(kind));
-  if (isCut && result.hasNetwork !== true) {
-    const lostAtCuts = countLostAtCuts(result);
-    caveats.push(
-      lostAtCuts > 0
-        ? `${count(lostAtCuts, "message was", "messages were")} lost at cuts.`
-        : "No message was lost at a cut: this run shows nothing about cuts. Try more requests (--rate 100), or more runs (--runs 50).",
-    );
-  }
-  const hasLies = result.events.some(
-    (event) => event.kind === "message" && (event.meant !== undefined || event.lost === "silent sender"),
-  );
-  if (!hasLies && faults.some(({ kind }) => kind === "lie")) {
-    caveats.push("No liar sent a message with a client's number, so this run shows nothing about liars.");
-  }
+  caveats.push(...weakFaults(result));
   if (realTime !== null) {
     caveats.push(
       `This run was in real time, because ${realTime}. So it cannot be repeated exactly, and another run may end differently.`,
@@ -129,6 +115,21 @@ export function trialCaveats({
   }
   if (interrupted && failure === null) caveats.push("The run was stopped early.");
   return caveats;
+}
+
+/** Caveats about faults that count, but had little to act on. */
+function weakFaults(result: TrialResult): readonly string[] {
+  const { messagesLostAtCuts: lost, messagesFalsified } = faultEffects(result);
+  const more = "Try more requests (--rate 100), or more runs (--runs 50).";
+  const hasSockets = result.bypasses?.some(({ way }) => way === "sockets") === true;
+  return [
+    ...(lost === 0 ? [`No message was lost at a cut: this run shows nothing about cuts. ${more}`] : []),
+    ...(lost !== undefined && lost > 0 ? [`${count(lost, "message was", "messages were")} lost at cuts.`] : []),
+    ...(lost !== undefined && hasSockets ? ["The nodes also have sockets, which no cut has affected."] : []),
+    ...(messagesFalsified === 0
+      ? ["No liar sent a message with a client's number, so this run shows nothing about liars."]
+      : []),
+  ];
 }
 
 /** Fewer unsent requests than this are normal at the end of a short run. */

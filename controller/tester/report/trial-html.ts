@@ -17,7 +17,9 @@ import {
 } from "../../experiment/report/report-html.ts";
 import { lossReasons } from "../analysis/trial.ts";
 import { isClient } from "../analysis/trial-costs.ts";
+import type { DiskStop } from "../workload/trial-result.ts";
 import { bodyText } from "./body-text.ts";
+import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { faultLines } from "./reported-story.ts";
 import { evidenceRows } from "./trial-evidence.ts";
 import { trialExplanationOf } from "./trial-explanation.ts";
@@ -53,6 +55,7 @@ ${explanationHtml(explanation)}
 ${evidence.length === 0 ? null : markup`<section><h2>What the verdict rests on</h2><table class="evidence">${evidence}</table></section>`}
 ${stepsHtml(trial)}
 ${lastErrors(trial)}
+${suspectStops(trial).map(diskHtml)}
 ${trusted(framePlace)}
 ${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(trial)}</div></section>`}
 ${logsHtml(result, atUs === null ? null : { atUs, text })}
@@ -69,6 +72,13 @@ const looks = { valid: "met", invalid: "unmet", unknown: "open" } as const;
 function stepsHtml({ judged: { steps } }: ReportedTrial): Markup | null {
   const lines = steps.map(({ atUs, text }) => storyLineHtml({ atUs, kind: "board", text }));
   return steps.length === 0 ? null : markup`<section><h2>What happened</h2><ol class="story">${lines}</ol></section>`;
+}
+
+function diskHtml(stop: DiskStop): Markup {
+  const lines = diskLines(stop).map(({ atUs, text, isDamage }) =>
+    storyLineHtml({ atUs, kind: isDamage ? "fault" : "board", text }),
+  );
+  return markup`<section><h2>${diskTitle(stop)}</h2><ol class="story">${lines}</ol></section>`;
 }
 
 function lastErrors({ result: { failure } }: ReportedTrial): Markup | null {

@@ -10,6 +10,7 @@ import { explanationLines, outcomesText, verdictWord, wrapped } from "../../expe
 import { lossReasons } from "../analysis/trial.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import { bodyText } from "./body-text.ts";
+import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { faultLines } from "./reported-story.ts";
 import { evidenceRows } from "./trial-evidence.ts";
 import { trialExplanationOf } from "./trial-explanation.ts";
@@ -34,7 +35,13 @@ export function trialText(
   for (const { diagram } of promises) if (diagram) lines.push("", diagram.replaceAll(/^(?=.)/gm, "  "));
   lines.push(...explanationLines(trialExplanationOf(trial), columns));
   const { lastErrors } = result.failure ?? { lastErrors: [] };
-  if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", line)}`));
+  if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", printable(line))}`));
+  for (const stop of suspectStops(trial)) {
+    const shown = diskLines(stop).map(
+      ({ atUs, text, isDamage }) => `${timeOf(atUs, paint)}  ${isDamage ? paint("red", text) : text}`,
+    );
+    lines.push("", `${diskTitle(stop)}:`, ...shown);
+  }
   if (story.length > 0) lines.push("", ...storyLines(result, story, columns, paint));
   if (steps.length > 0) lines.push("", ...steps.map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`));
   const rule = steps.length > 0 || judged.violation !== null ? "See Figure 2 of the Raft paper. " : "";
@@ -85,20 +92,23 @@ function costLines(figures: Figures, { hasNetwork }: TrialResult): readonly stri
   ];
 }
 
-/** Messages in the order of time, and the faults between them. */
+const faultLinesMax = 10;
+
+/** Messages in the order of time, and the first faults between them. */
 function storyLines(result: TrialResult, story: readonly Flight[], columns: number, paint: Paint): readonly string[] {
   const [first, last] = [story[0]?.atUs ?? 0, story.at(-1)?.atUs ?? 0];
+  const faults = faultLines(result.faults, Infinity)
+    .filter(({ atUs }) => atUs >= first && atUs <= last)
+    .map(({ atUs, kind, text }) => ({ atUs, text: paint(kind === "fault" ? "red" : "green", printable(text)) }));
+  const [next] = faults.splice(faultLinesMax);
   const events = [
     ...story.map((flight) => ({ atUs: flight.atUs, text: messageLine(flight, columns - 14, paint) })),
-    ...faultLines(result.faults, Infinity).map(({ atUs, kind, text }) => ({
-      atUs,
-      text: paint(kind === "fault" ? "red" : "green", text),
-    })),
+    ...faults,
+    ...(next === undefined
+      ? []
+      : [{ atUs: next.atUs, text: paint("dim", "More faults follow. The report lists them.") }]),
   ];
-  return events
-    .filter(({ atUs }) => atUs >= first && atUs <= last)
-    .sort((one, other) => one.atUs - other.atUs)
-    .map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`);
+  return events.sort((one, other) => one.atUs - other.atUs).map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`);
 }
 
 function timeOf(atUs: number, paint: Paint): string {

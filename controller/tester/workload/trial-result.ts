@@ -5,6 +5,7 @@ import type { AwaitChange } from "../../check/raft/awaits.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { AdapterKind } from "../../experiment/programs/adapter-kinds.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
+import type { StoppedDisk } from "../disk/data-directory.ts";
 import type { StageRecord } from "./stages/schedule.ts";
 import type { RequestScript } from "./workload.ts";
 
@@ -40,9 +41,34 @@ export type NodeFault = {
 /** A fault that affected nothing. `why` ends a sentence; `line` is that of an experiment's file. */
 export type IdleFault = { readonly kind: string; readonly why: string; readonly line?: number | undefined };
 
+/** A way in which a program can escape some kinds of faults. `analysis/fault-reach.ts` has the kinds, and explains each way. */
+export type BypassWay = {
+  readonly way:
+    | "connections"
+    | "sockets"
+    | "unfollowed files"
+    | "outside files"
+    | "shared file system"
+    | "files"
+    | "signals";
+  readonly file?: string;
+  /** Why the bench lacks what it would need. */
+  readonly reason?: string;
+};
+
+/** Such a way, and the node at which it was seen. */
+export type Bypass = BypassWay & { readonly node: string };
+
+/** A crash or a power cut of a node that has files. */
+export type DiskStop = StoppedDisk & {
+  readonly node: string;
+  readonly kind: "crash" | "power-cut";
+  readonly atUs: number;
+};
+
 /** An element of a list in the experiment that repeats a run of `--nemesis`. */
 export type DrawnEntry = Partial<Pick<NodeFault, "kind" | "text">> & {
-  readonly list: "faults" | "leaders" | "newKeys";
+  readonly list: "faults" | "leaders" | "newKeys" | "stops";
   readonly fields: object;
 };
 
@@ -85,6 +111,9 @@ export type TrialResult = {
   readonly faults: readonly NodeFault[];
   readonly drawn?: readonly DrawnEntry[] | undefined;
   readonly idleFaults?: readonly IdleFault[];
+  readonly bypasses?: readonly Bypass[];
+  /** Missing on boards. */
+  readonly diskStops?: readonly DiskStop[];
   readonly offeredFaults?: readonly AdapterKind[];
   /** A sentence for each fault that its adapter did not end. Then there were no final requests. */
   readonly unendedFaults?: readonly string[];

@@ -10,6 +10,8 @@ const sleep = Atomics.wait.bind(Atomics, new Int32Array(new SharedArrayBuffer(4)
 
 /** Input after the last complete line. */
 let rest = "";
+/** @type {string | null} The line of the first turn, between `awaitStart` and `receive`. */
+let firstLine = null;
 /** Empty until the first line. */
 let nodeId = "";
 /** From the latest line. */
@@ -37,13 +39,8 @@ function requestRealTime(activity) {
  *   wakes it, and whether a client sent it. `init` is no request.
  */
 function receive() {
-  while (!rest.includes("\n")) {
-    const length = blocking(() => readSync(0, chunk));
-    if (length === 0) process.exit(0);
-    rest += decoder.write(chunk.subarray(0, length));
-  }
-  const line = rest.slice(0, rest.indexOf("\n") + 1);
-  rest = rest.slice(line.length);
+  const line = firstLine ?? readLine();
+  firstLine = null;
   const { at, skew = 0, src, dest } = JSON.parse(line);
   nodeId = dest;
   skewMs = skew;
@@ -53,6 +50,38 @@ function receive() {
     isRequest: /^c[1-9]/.test(src),
     line: src === "bench" ? null : line.replace(/(,"skew":[-\d.]+)?,"at":[\d.]+}\n$/, "}\n"),
   };
+}
+
+/** Blocks until the bench has begun the first turn. Before that, it may kill the process at any real moment. */
+function awaitStart() {
+  if (nodeId === "") firstLine ??= readLine();
+}
+
+/** Whether `awaitStart` has taken a line that the program has not received. */
+function holdsLine() {
+  return firstLine !== null;
+}
+
+/**
+ * Sends a report, and blocks until the bench lets the process continue. It may kill it instead.
+ *
+ * @param {object} body
+ */
+function ask(body) {
+  awaitStart();
+  send(body);
+  readLine();
+}
+
+function readLine() {
+  while (!rest.includes("\n")) {
+    const length = blocking(() => readSync(0, chunk));
+    if (length === 0) process.exit(0);
+    rest += decoder.write(chunk.subarray(0, length));
+  }
+  const line = rest.slice(0, rest.indexOf("\n") + 1);
+  rest = rest.slice(line.length);
+  return line;
 }
 
 /** @returns {number} How far a fault has set the wall clock ahead. */
@@ -74,4 +103,4 @@ function blocking(transfer) {
   }
 }
 
-module.exports = { clockSkewMs, receive, requestRealTime, send };
+module.exports = { ask, awaitStart, clockSkewMs, holdsLine, receive, requestRealTime, send };

@@ -6,20 +6,18 @@
  */
 
 const fs = require("node:fs");
-const { requestRealTime, send } = require("./bench.cjs");
+const { requestRealTime } = require("./bench.cjs");
 const { intercept, isCalledByLoader, nativeBinding } = require("./intercept.cjs");
 const { delayResult, schedule, schedulePromise } = require("./operations.cjs");
 const { currentStep, release } = require("./turns.cjs");
 
 const standardInput = new Set([0, "/dev/stdin", "/dev/fd/0"]);
 
-/** True from a restart until the first write to a file. */
-let needsCrashCaveat = Number(process.env["ADRIFT_AT"]) > 0;
-
 /** Intercepts all asynchronous file operations. */
 function delayFiles() {
   const binding = nativeBinding("fs");
   if (binding?.FSReqCallback === undefined) return requestRealTime("runs in a Node.js that hides its file operations");
+  if (process.env["ADRIFT_WATCHED_DATA"]) require("./file-calls.cjs").reportFileCalls(binding);
   for (const name of Object.keys(binding)) {
     if (name.endsWith("Job")) delayJobs(binding[name]);
     else if (/^[a-z]/.test(name)) delaySystemCall(binding, name);
@@ -35,7 +33,6 @@ function delayFiles() {
 function delaySystemCall(binding, name) {
   const takesDescriptor = /^(f|close|write|read$|readBuffers)/.test(name);
   intercept(binding, name, (call, args) => {
-    if (name.startsWith("write") && args[0] !== 1 && args[0] !== 2) noteWrite();
     if (args.includes(binding.kUsePromises)) return schedulePromise(() => call(...args));
     const request = args.find((each) => each instanceof binding.FSReqCallback);
     // Native code checks file descriptors, and must throw at once.
@@ -45,19 +42,8 @@ function delaySystemCall(binding, name) {
 }
 
 /** Newer versions of Node combine several system calls in one job. */
-function delayJobs({ name, prototype }) {
-  intercept(prototype, "run", (run, args, job) => {
-    if (name.startsWith("Write")) noteWrite();
-    scheduleRequest(job, "ondone", () => run(...args));
-  });
-}
-
-function noteWrite() {
-  if (!needsCrashCaveat) return;
-  needsCrashCaveat = false;
-  const caveat =
-    "Files kept all writes across crashes, even without a flush. No crash was tried between synchronous file operations.";
-  send({ type: "caveat", caveat });
+function delayJobs({ prototype }) {
+  intercept(prototype, "run", (run, args, job) => scheduleRequest(job, "ondone", () => run(...args)));
 }
 
 function scheduleRequest(request, callbackName, submit) {

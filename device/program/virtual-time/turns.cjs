@@ -49,7 +49,8 @@ function keepTurns() {
 
 /** Leaves standard input to a program that reads it directly. That is possible only before the first turn. */
 function release() {
-  if (phase === "inTurns" || agenda.hasOperations) bench.requestRealTime("reads its input without process.stdin");
+  const isTooLate = phase === "inTurns" || agenda.hasOperations || bench.holdsLine();
+  if (isTooLate) bench.requestRealTime("reads its input without process.stdin");
   phase = "released";
 }
 

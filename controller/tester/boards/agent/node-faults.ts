@@ -174,7 +174,9 @@ export class NodeFaults {
     };
     if (typeof card === "string") {
       switchOff();
-      return withoutCard(card);
+      if (workspace.hasData)
+        record({ kind: "bypass", bypass: { way: "shared file system", reason: withoutCard(card) } });
+      return null;
     }
     if (node.leads) await sleep(leaderLaterMs);
     node.isCardStalled = true;

@@ -5,6 +5,7 @@ import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Message } from "../../../../device/node/message.ts";
 import { orElse } from "../../../base/file-system.ts";
+import { OutsideFiles } from "../../disk/outside-files.ts";
 import { messageIds } from "../../message-ids.ts";
 import { type HostTools, ProcessHost } from "../../process-host.ts";
 import { EndlessTurn, NodeFailure, Runaway } from "../../trial-types.ts";
@@ -148,6 +149,8 @@ export class RunningNode {
         onSave: (state) => {
           this.saved = state;
         },
+        // A confined program has no network, and a server's is the one that faults affect.
+        ...(this.#workspace.unconfined !== null && this.#network === null && { outsideFiles: new OutsideFiles() }),
         ...(this.#network !== null && this.#toolsForServer(this.#network)),
       },
       {
@@ -165,6 +168,7 @@ export class RunningNode {
         },
         onMessage: (_, message) => send([message]),
         onFailure: (error) => this.#fail(error),
+        onBypass: (bypass) => record({ kind: "bypass", bypass }),
         onAnswer: () => undefined,
       },
     );

@@ -16,7 +16,7 @@ import { delimiter, dirname, join } from "node:path";
 import { platform } from "../../../../device/board/platform.ts";
 import { messageOf } from "../../../../device/errors.ts";
 import { memoryKibIn } from "../../../base/child/memory.ts";
-import { entriesIn, orElse } from "../../../base/file-system.ts";
+import { entriesIn, type FolderEntry, orElse } from "../../../base/file-system.ts";
 import { LoopCard } from "../../../bench/cards/loop-card.ts";
 import { MountSpace } from "../../../bench/cards/mount-space.ts";
 import { needsPrepared } from "../../../experiment/fault-kinds.ts";
@@ -130,6 +130,18 @@ export class Workspace {
   /** The lasting folder of a server, for this process. */
   get data(): string {
     return join(this.#home, "data");
+  }
+
+  /** Whether the program is a server, or has created or changed a file. Python's compiled modules do not count. */
+  get hasData(): boolean {
+    const files = join(this.#home, "files");
+    const shipped = new Map(this.#setup.program.files.map((file) => [join(files, file.path), file]));
+    const isOwn = ({ path, stats }: FolderEntry): boolean => {
+      const file = shipped.get(path);
+      if (!stats.isFile() || path.endsWith(".pyc") || file?.source !== undefined) return false;
+      return file?.base64 !== orElse(() => readFileSync(path, "base64"), "");
+    };
+    return this.overlay !== null || [...entriesIn(files)].some(isOwn);
   }
 
   get command(): ProgramCommand {

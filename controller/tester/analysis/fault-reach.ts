@@ -1,0 +1,143 @@
+/**
+ * Whether the faults of a trial have reached the program, on any bench.
+ *
+ * A fault counts unless the program has a way around it: a bench cuts only the messages that it carries, and loses only the writes
+ * that it sees. A program that has nothing to send or to flush needs no such way, and has passed the fault.
+ */
+
+import type { Flight } from "../../../sim/nodes/nodes.ts";
+import { count } from "../../base/words.ts";
+import type { Bypass, IdleFault, NodeFault, TrialResult } from "../workload/trial-result.ts";
+
+type Recorded = Pick<TrialResult, "faults" | "bypasses" | "events" | "nodes">;
+
+const partitions: readonly string[] = ["cut", "flap", "split", "isolate"];
+const ofMessages: readonly string[] = ["partition", "one-way", "noise", "lie"];
+const withNetwork = "add --bench netns --network (docs/guide/real-servers.md)";
+const onCards = "To cut the power of a real file system, add --bench local, as root on Linux";
+
+/** For each way, the kinds of faults that it escapes, and the end of a sentence with the setup that would work. */
+const escapes: {
+  readonly [Way in Bypass["way"]]: { readonly kinds: readonly string[]; why(bypass: Bypass): string };
+} = {
+  connections: { kinds: ofMessages, why: throughSockets },
+  sockets: { kinds: ofMessages, why: throughSockets },
+  "unfollowed files": {
+    kinds: ["power-cut"],
+    why: ({ node, file }) =>
+      `${node} has written ${file} where the simulator cannot follow, so it was only killed. That is possible only for the ` +
+      `calls of node:fs in virtual time, and files up to 256 MiB, but not for SQLite, add-ons or other languages. ${onCards}`,
+  },
+  "outside files": {
+    kinds: ["power-cut", "wipe", "replace"],
+    why: ({ node, file }) =>
+      `${node} keeps data in ${file}, which no fault affects. Keep it in the directory ADRIFT_DATA`,
+  },
+  "shared file system": {
+    kinds: ["power-cut"],
+    why: ({ node, reason }) => `${node} was only killed, and what it had not flushed stayed, because ${reason}`,
+  },
+  files: {
+    kinds: ["disk-full", "disk-slow", "disk-stall"],
+    why: ({ node }) =>
+      `${node} writes files, but in the simulator it affects only saved state. For a full disk, ${withNetwork}`,
+  },
+  signals: { kinds: ["pause"], why: ({ reason = "" }) => reason.replace(/\.$/, "") },
+};
+
+function throughSockets({ node }: Bypass): string {
+  return (
+    `${node} uses sockets, but this bench affects only the messages that it carries itself. Send through node.send or ` +
+    `standard output, or ${withNetwork}`
+  );
+}
+
+/** The name that a kind has in `--nemesis`, if it has one. */
+export function nemesisKind(kind: string): string {
+  return partitions.includes(kind) ? "partition" : kind;
+}
+
+/** The kinds of faults that have happened, but that the program has escaped. */
+export function unreachedKinds(result: Recorded): readonly IdleFault[] {
+  // Sockets without a connection between nodes may be for metrics or a database, if the nodes also send through the bench.
+  const isHarmless = ({ way }: Bypass): boolean => way === "sockets" && flightsBetweenNodes(result).length > 0;
+  const bypasses = (result.bypasses ?? []).filter(
+    (bypass, at, all) => all.findIndex(({ way }) => way === bypass.way) === at,
+  );
+  return [...new Set(result.faults.map(({ kind }) => nemesisKind(kind)))].flatMap((kind) => {
+    const bypass = bypasses.find((each) => escapes[each.way].kinds.includes(kind) && !isHarmless(each));
+    return bypass === undefined ? [] : { kind, why: escapes[bypass.way].why(bypass) };
+  });
+}
+
+/** The faults that count. A power cut that has lost nothing for lack of reach counts as a crash. */
+export function reachedFaults(result: Recorded): readonly NodeFault[] {
+  const unreached = new Set(unreachedKinds(result).map(({ kind }) => kind));
+  return result.faults.flatMap((fault) => {
+    if (!unreached.has(nemesisKind(fault.kind))) return fault;
+    return fault.kind === "power-cut" ? { ...fault, kind: "crash" } : [];
+  });
+}
+
+/** What the faults have done to the program. A field is missing if no fault could have that effect, or the bench cannot count it. */
+export type FaultEffects = {
+  readonly messagesLostAtCuts?: number;
+  readonly messagesDuringNoise?: number;
+  readonly messagesFalsified?: number;
+  readonly processesKilled?: number;
+  readonly processesPaused?: number;
+  /** The file operations that power cuts found unflushed. */
+  readonly unflushedOperations?: number;
+};
+
+/** Counts the effects of the faults that count. */
+export function faultEffects(result: Recorded & Pick<TrialResult, "diskStops" | "hasNetwork">): FaultEffects {
+  const faults = reachedFaults(result);
+  const has = (...kinds: readonly string[]): boolean => faults.some(({ kind }) => kinds.includes(nemesisKind(kind)));
+  const during = (...kinds: readonly string[]) => {
+    const periods = faults.filter(({ kind }) => kinds.includes(kind));
+    return ({ atUs }: { readonly atUs: number }) => periods.some(({ fromUs, toUs }) => fromUs <= atUs && atUs <= toUs);
+  };
+  const flights = flightsBetweenNodes(result);
+  const events = (wanted: string) => result.events.filter(({ kind }) => kind === wanted);
+  const seesMessages = result.hasNetwork !== true;
+  const lies = flights.filter(({ meant, lost }) => meant !== undefined || lost === "silent sender");
+  const unflushed = result.diskStops?.reduce((sum, stop) => sum + stop.unflushed, 0);
+  return {
+    ...(seesMessages &&
+      has("partition", "one-way") && { messagesLostAtCuts: flights.filter(({ lost }) => lost === "cut").length }),
+    ...(seesMessages && has("noise") && { messagesDuringNoise: flights.filter(during("noise")).length }),
+    ...(has("lie") && { messagesFalsified: lies.length }),
+    ...(has("crash", "power-cut") && { processesKilled: events("dies").filter(during("crash", "power-cut")).length }),
+    ...(has("pause") && { processesPaused: events("pauses").length }),
+    ...(has("power-cut") && unflushed !== undefined && { unflushedOperations: unflushed }),
+  };
+}
+
+const effectWords: { readonly [Effect in keyof FaultEffects]-?: readonly [noun: string, rest: string] } = {
+  messagesLostAtCuts: ["message", "lost at cuts"],
+  messagesDuringNoise: ["message", "sent during noise"],
+  messagesFalsified: ["message", "falsified"],
+  processesKilled: ["node", "killed"],
+  processesPaused: ["node", "paused"],
+  unflushedOperations: ["unflushed file operation", "exposed to loss"],
+};
+
+/** The effects as parts of a list, such as "3 nodes killed". */
+export function effectTexts(effects: FaultEffects): readonly string[] {
+  const counts = new Map(Object.entries(effects));
+  return Object.entries(effectWords).flatMap(([effect, [noun, rest]]) => {
+    const times = counts.get(effect);
+    return times === undefined ? [] : `${count(times, noun)} ${rest}`;
+  });
+}
+
+function flightsBetweenNodes({ events, nodes }: Recorded): readonly Flight[] {
+  return events.filter(
+    (event): event is Flight =>
+      event.kind === "message" &&
+      event.by !== event.message.dest &&
+      nodes.includes(event.by) &&
+      nodes.includes(event.message.dest),
+  );
+}

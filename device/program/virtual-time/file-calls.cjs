@@ -1,0 +1,197 @@
+"use strict";
+/**
+ * Reports each system call that changes the node's data directory, and blocks until the bench has looked at its effect. So the
+ * bench knows what was not flushed, and can kill the process between any two calls, even synchronous ones.
+ *
+ * The reports are those of `controller/tester/disk/file-call.ts`. They name no content: the bench reads it from the real files.
+ */
+
+const { constants, fstatSync, realpathSync } = require("node:fs");
+const { basename, dirname, join, relative, resolve, sep } = require("node:path");
+const bench = require("./bench.cjs");
+const { intercept } = require("./intercept.cjs");
+const { isReleased } = require("./turns.cjs");
+
+const { O_APPEND, O_CREAT, O_RDWR, O_TRUNC, O_WRONLY, O_DSYNC = 0 } = constants;
+
+/** Set by the bench if the run has faults that stop nodes. */
+const root = process.env["ADRIFT_WATCHED_DATA"];
+
+/** Modules, the caches of loaders, and devices hold no state of the program. */
+const stateless = /^\/(dev|proc|sys)\/|[\\/](node_modules|tsx-[^\\/]+)[\\/]|\.[cm]?[jt]sx?$|package\.json$/;
+
+/** The descriptors of the data directory's files. A closed one stays until its number is used again. */
+const descriptors = new Set();
+/** The uses of other files that were reported. */
+const reportedOutside = new Set();
+
+/** The reports for each native function, from its arguments and its result. */
+const reporters = {
+  open: ([path, flags], descriptor) => noteOpen(path, flags, descriptor),
+  openFileHandle: ([path, flags], handle) => noteOpen(path, flags, handle.fd),
+  readFileUtf8: ([path, flags]) => typeof path !== "number" && noteOpen(path, flags, null),
+  writeBuffer: ([descriptor, , , , position], length) => noteWrite(descriptor, position, length),
+  writeBuffers: ([descriptor, , position], length) => noteWrite(descriptor, position, length),
+  writeString: ([descriptor, , position], length) => noteWrite(descriptor, position, length),
+  writeFileUtf8: ([descriptor, text]) => noteWrite(descriptor, null, Buffer.byteLength(text)),
+  ftruncate: ([descriptor, length]) => descriptors.has(descriptor) && report({ call: "truncate", descriptor, length }),
+  fsync: ([descriptor]) => noteFlush(descriptor),
+  fdatasync: ([descriptor]) => noteFlush(descriptor),
+  rename: ([from, to]) => noteNaming("rename", from, to),
+  link: ([from, to]) => noteNaming("link", from, to),
+  unlink: ([path]) => noteChange("remove", path),
+  rmdir: ([path]) => noteChange("remove", path),
+  rmSync: ([path]) => noteChange("remove", path),
+  mkdir: ([path]) => noteChange("mkdir", path),
+  mkdtemp: (_args, path) => noteChange("mkdir", path),
+  symlink: ([, path]) => noteChange("copy", path),
+  copyFile: ([, path]) => noteChange("copy", path),
+  cpSyncOverrideFile: ([, path]) => noteChange("copy", path),
+  cpSyncCopyDir: ([, path]) => noteChange("copy", path),
+};
+
+/**
+ * Intercepts the native functions. Call it before they are delayed.
+ *
+ * @param {object} binding
+ */
+function reportFileCalls(binding) {
+  for (const name of ["fsync", "fdatasync"]) skipFlushes(binding, name);
+  for (const [name, reporter] of Object.entries(reporters)) {
+    intercept(binding, name, (call, args) => {
+      if (!isReleased() && (descriptors.has(args[0]) || isInside(args[0]) || isInside(args[1]))) bench.awaitStart();
+      return afterSuccess(binding, call, args, (result) => reporter(args, result));
+    });
+  }
+  splitWriteFileSync(binding);
+  if ("ReadFileJob" in binding) {
+    binding.ReadFileJob = new Proxy(binding.ReadFileJob, {
+      construct(Job, args) {
+        noteOutside(args[0], "read");
+        return new Job(...args);
+      },
+    });
+  }
+}
+
+/** Calls `then` with the result before the program gets it, whether that is by a return, a promise or a callback. */
+function afterSuccess(binding, call, args, then) {
+  const tap = (result) => {
+    then(result);
+    return result;
+  };
+  if (args.includes(binding.kUsePromises)) return call(...args).then(tap);
+  const request = args.find((each) => each instanceof binding.FSReqCallback);
+  if (request === undefined) return tap(call(...args));
+  const { oncomplete } = request;
+  request.oncomplete = (error, ...results) => {
+    if (!error) then(results[0]);
+    oncomplete.call(request, error, ...results);
+  };
+  return call(...args);
+}
+
+/** The real disk keeps its power, so a real flush would only take time. */
+function skipFlushes(binding, name) {
+  intercept(binding, name, (flush, [descriptor, ...rest]) => {
+    if (!descriptors.has(descriptor) || !isOpen(descriptor)) return flush(descriptor, ...rest);
+    const [request] = rest;
+    return request === binding.kUsePromises ? Promise.resolve() : request?.oncomplete(null);
+  });
+}
+
+/** For a text, `writeFileSync` opens, writes and closes in one native call. */
+function splitWriteFileSync(binding) {
+  intercept(binding, "writeFileUtf8", (write, [path, text, flags, mode]) => {
+    if (typeof path === "number") return write(path, text, flags, mode);
+    const descriptor = binding.open(path, flags, mode);
+    try {
+      return write(descriptor, text, flags, mode);
+    } finally {
+      binding.close(descriptor);
+    }
+  });
+}
+
+function noteOpen(given, flags, descriptor) {
+  const path = isInside(given) ? pathInside(realpathSync.native(given)) : null;
+  descriptors.delete(descriptor);
+  if (path === null) {
+    if (flags & (O_WRONLY | O_RDWR | O_APPEND)) noteOutside(given, "write");
+    if (!(flags & O_WRONLY)) noteOutside(given, "read");
+    return;
+  }
+  if (descriptor !== null) descriptors.add(descriptor);
+  // O_SYNC includes the bit of O_DSYNC.
+  const [creates, truncates, flushes] = [O_CREAT, O_TRUNC, O_DSYNC].map((flag) => (flags & flag) !== 0);
+  report({ call: "open", path, descriptor, creates, truncates, flushes });
+}
+
+function noteWrite(descriptor, position, length) {
+  if (!(descriptors.has(descriptor) && length > 0)) return;
+  report({ call: "write", descriptor, position: (position ?? -1) >= 0 ? Number(position) : null, length });
+}
+
+function noteFlush(descriptor) {
+  if (descriptors.has(descriptor)) report({ call: "flush", descriptor });
+}
+
+function noteNaming(call, from, to) {
+  const [source, path] = [nameInside(from), nameInside(to)];
+  if (path !== null) report({ call, source, path });
+  else noteOutside(to, "write");
+  if (path === null && source !== null && call === "rename") report({ call: "remove", path: source });
+}
+
+function noteChange(call, given) {
+  const path = nameInside(given);
+  if (path !== null) report({ call, path });
+  else if (call === "copy") noteOutside(given, "write");
+}
+
+/** The bench needs no answer to this, and finds out whether the program keeps state where no power cut reaches it. */
+function noteOutside(given, use) {
+  const path = resolve(String(given));
+  if (isInside(path) || stateless.test(path) || reportedOutside.has(use + path)) return;
+  reportedOutside.add(use + path);
+  bench.send({ type: "outside", use, path });
+}
+
+function report(call) {
+  if (!isReleased()) bench.ask({ type: "file", ...call });
+}
+
+/** Whether an argument is a path that begins with the data directory. */
+function isInside(value) {
+  return (typeof value === "string" || Buffer.isBuffer(value)) && pathInside(resolve(String(value))) !== null;
+}
+
+/** Like `pathInside`, for a name that may be a symbolic link, or gone. */
+function nameInside(given) {
+  if (!isInside(given)) return null;
+  const path = resolve(String(given));
+  try {
+    return pathInside(join(realpathSync.native(dirname(path)), basename(path)));
+  } catch {
+    return pathInside(path);
+  }
+}
+
+/** @returns {string[] | null} The names from the data directory down to an absolute path; `null` if it is outside. */
+function pathInside(given) {
+  // On Windows, Node passes paths with this prefix.
+  const path = given.replace(/^\\\\\?\\/, "");
+  if (path === root) return [];
+  return path.startsWith(root + sep) ? relative(root, path).split(sep) : null;
+}
+
+function isOpen(descriptor) {
+  try {
+    fstatSync(descriptor);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+module.exports = { reportFileCalls };
