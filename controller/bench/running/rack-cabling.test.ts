@@ -6,7 +6,7 @@ import type { Cut } from "../local/cabling.ts";
 import { RackCabling } from "./rack-cabling.ts";
 
 /** Three boards whose cutter takes two seconds for each change, in virtual time. */
-function createRack(cutter: string) {
+function createRack(cutter: string, bypasses: readonly string[] = []) {
   const boards = [1, 2, 3].map((number) => ({ name: `pi-${number}`, address: `192.0.2.${number}` }));
   const bench = parseBench(JSON.stringify({ name: "rack", boards, cutter }), "bench.yaml");
   let nowUs = 0;
@@ -36,6 +36,7 @@ function createRack(cutter: string) {
     rack: {
       bench,
       carryOut,
+      bypasses: { predict: () => Promise.resolve(bypasses) },
       pulledByHand: cablesPulledByHand(bench),
       observeCable: (cable) => (out.has(cable) ? "cut" : "whole"),
     },
@@ -58,6 +59,12 @@ describe("the cables of a rack", () => {
     await untilIdle();
     expect(done).toEqual(["cut pi-1 at 0 s", "cut pi-2 at 2 s", "heal pi-1 at 5 s", "heal pi-2 at 7 s"]);
     expect(cabling.cuts).toEqual([]);
+  });
+
+  test("a cut that another link would bypass is refused before any cable is touched", async () => {
+    const { cabling, done } = createRack("hand", ["pi-1 is also connected by wlan0."]);
+    await expect(cabling.cutAll(both("pi-1"), 1_000)).rejects.toThrow("pi-1 is also connected by wlan0.");
+    expect([done, cabling.cuts]).toEqual([[], []]);
   });
 
   test("a cut ends early when the person plugs its cable in", async () => {
