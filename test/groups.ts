@@ -38,6 +38,8 @@ export const gate: readonly Group[] = [
       "test/library",
       "device/program/virtual-time/preload",
       "controller/cli/trial/virtual-time",
+      "controller/cli/trial/fault-reach",
+      "controller/tester/disk/data-directory",
       "test/site",
       "test/groups",
     ),

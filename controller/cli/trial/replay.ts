@@ -3,8 +3,10 @@
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { printable } from "../../../device/printable.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
+import { version } from "../../base/version.ts";
 import { count } from "../../base/words.ts";
 import type { Difference } from "../../runs/comparison.ts";
+import { labels } from "../../runs/schemas.ts";
 import type { StoredTrial } from "../../runs/stored-run.ts";
 import { repeatNode, repeatTrial } from "../../runs/trial/repeat.ts";
 import { NodeFailure } from "../../tester/trial-types.ts";
@@ -42,7 +44,11 @@ function textOf(
 ): string {
   const title = `${comparisonWord(isSame, shell.out)}  ${printable(`${record.workload}, seed ${record.seed}`)}\n\n`;
   if (isSame) return `${title}All ${events.length} events and the fingerprint ${fingerprint} are identical.\n`;
-  return `${title}${differences.map(differenceText).join("")}Was the program changed since?\n`;
+  const isOwn = record.format === labels.at(-1) && record.versions.adrift === version;
+  const release = isOwn
+    ? ""
+    : " If not: another release of Adrift recorded this run, and its faults and times may differ.";
+  return `${title}${differences.map(differenceText).join("")}Was the program changed since?${release}\n`;
 }
 
 /** Repeats one node, and prints what it writes to standard error. */

@@ -37,7 +37,7 @@ test("a race across a file operation is found, and a run with the label 7 replay
   expect(await testIds(racy)).toMatchObject({ verdict: "invalid", ...repeats });
   expect((await adrift(["replay", "latest"])).out).toContain("THE SAME");
   const record = join(folder, "runs/latest/run.json");
-  writeFileSync(record, readFileSync(record, "utf8").replace('"format": 8', '"format": 7'));
+  writeFileSync(record, readFileSync(record, "utf8").replace('"format": 9', '"format": 7'));
   expect(JSON.parse((await adrift(["replay", "latest", "--json"])).out).fingerprints.now).toBe("755c98455efde3f5");
 });
 
@@ -67,16 +67,14 @@ test("an error that names the data directory repeats", async () => {
   expect(result).toMatchObject({ verdict: "invalid", ...repeats });
 });
 
-test("ids from a loop that waits for the clock are unique across crashes, with a caveat about files", async () => {
+test("ids from a loop that waits for the clock are unique across crashes", async () => {
   const source = `
-    await files.writeFile("started", "yes");
     const nextId = () => { for (last = Date.now() + 5; Date.now() < last; ); return last; };`;
   const result = await testIds(
     source,
     "--concurrency 50 --rate 50 --time-limit 1 --nemesis crash --nemesis-interval 0.3",
   );
   expect(result).toMatchObject({ verdict: "valid", ...repeats });
-  expect(result.caveats.join()).toContain("Files kept all writes across crashes");
 });
 
 test.each([

@@ -124,7 +124,6 @@ function weakFaults(result: TrialResult): readonly string[] {
   const hasSockets = result.bypasses?.some(({ way }) => way === "sockets") === true;
   return [
     ...(lost === 0 ? [`No message was lost at a cut: this run shows nothing about cuts. ${more}`] : []),
-    ...(lost !== undefined && lost > 0 ? [`${count(lost, "message was", "messages were")} lost at cuts.`] : []),
     ...(lost !== undefined && hasSockets ? ["The nodes also have sockets, which no cut has affected."] : []),
     ...(messagesFalsified === 0
       ? ["No liar sent a message with a client's number, so this run shows nothing about liars."]

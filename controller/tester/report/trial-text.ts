@@ -1,6 +1,6 @@
 /** Renders the result of a trial for a terminal. */
 
-import { printable } from "../../../device/printable.ts";
+import { printable, printableLines } from "../../../device/printable.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Paint } from "../../base/paint.ts";
 import type { Quantiles } from "../../base/quantiles.ts";
@@ -35,7 +35,7 @@ export function trialText(
   for (const { diagram } of promises) if (diagram) lines.push("", diagram.replaceAll(/^(?=.)/gm, "  "));
   lines.push(...explanationLines(trialExplanationOf(trial), columns));
   const { lastErrors } = result.failure ?? { lastErrors: [] };
-  if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", printable(line))}`));
+  if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", printableLines(line))}`));
   for (const stop of suspectStops(trial)) {
     const shown = diskLines(stop).map(
       ({ atUs, text, isDamage }) => `${timeOf(atUs, paint)}  ${isDamage ? paint("red", text) : text}`,
