@@ -26,6 +26,17 @@ test.each(["\n", "\r\n"])("a new address changes only the lines that have it, wi
   expect(withAddress(fileOf(before), "two", "192.0.2.9").text).toBe(before.replaceAll("192.0.2.2", "192.0.2.9"));
 });
 
+test.each([
+  ["keys in capitals", text.replaceAll(/\b(boards|brokers|name|address):/g, (key) => key.toUpperCase())],
+  ["the line ends of old Macs", text.replaceAll("\n", "\r")],
+  ["no-break spaces", text.replaceAll(": ", ":\u00a0")],
+  ["a Markdown fence", `\`\`\`yaml\n${text}\`\`\`\n`],
+])("a file with %s is edited like a plain one", (_form, written) => {
+  const edit = (file: BenchText) =>
+    withoutBoard(withBoard(withAddress(file, "two", "192.0.2.9"), "three", blankMachine("three")), "one").bench;
+  expect(edit(fileOf(written))).toEqual(edit(fileOf(text)));
+});
+
 test("a new board gets a broker, and taking it out restores the file", () => {
   const grown = withBoard(fileOf(text), "three", blankMachine("three"));
   expect(grown.bench.boards[2]).toMatchObject({ name: "three", address: "three.local", inbox: "inbox-3" });

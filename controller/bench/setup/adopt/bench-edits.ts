@@ -1,6 +1,8 @@
 /** Edits the text of a `bench.yaml`. Its comments stay, and so does the layout of the lines that do not change. */
 
 import { type Document, isMap, isNode, isScalar, isSeq, parseDocument, visit, type YAMLMap, YAMLSeq } from "yaml";
+import { plainPunctuation } from "../../../../device/spelling/punctuation.ts";
+import { findWord } from "../../../../device/spelling/words.ts";
 import { type Bench, parseBench, YamlFileError } from "../../../../hardware/bench.ts";
 import { UserError } from "../../../base/shell.ts";
 import { splitAddress } from "../../cluster/access.ts";
@@ -13,11 +15,12 @@ export type BenchText = { readonly name: string; readonly text: string; readonly
 /** Gives a board another address, and with it the brokers on that board. */
 export function withAddress(file: BenchText, board: string, host: string): BenchText {
   return edited(file, `Giving ${board} the address ${host}`, (document) => {
-    entryOf(document, listOf(document, "boards", file.bench), board).set("address", host);
+    const own = entryOf(document, listOf(document, "boards", file.bench), board);
+    own.set(keyIn(own, "address"), host);
     for (const { name, node, address } of file.bench.brokers) {
       if (node !== board || address === null) continue;
       const entry = entryOf(document, listOf(document, "brokers", file.bench), name);
-      entry.set("address", withPort(host, splitAddress(address).port));
+      entry.set(keyIn(entry, "address"), withPort(host, splitAddress(address).port));
     }
   });
 }
@@ -54,7 +57,7 @@ export function withoutBoard(file: BenchText, board: string): BenchText {
   return edited(file, `Taking out the board ${board}`, (document) => {
     listOf(document, "boards", file.bench);
     for (const [key, names] of Object.entries(gone)) {
-      const list = document.get(key);
+      const list = document.get(keyIn(document.contents, key));
       if (isSeq(list)) for (const name of names) removeEntry(list, name);
     }
   });
@@ -67,7 +70,7 @@ export function namesIn({ boards, brokers, switches, cables }: Bench): readonly 
 
 /** @throws {UserError} if the result is not a valid bench, as when a switch has no free port */
 function edited({ name, text: before }: BenchText, title: string, edit: (document: Document) => void): BenchText {
-  const document = parseDocument(before);
+  const document = parseDocument(plainPunctuation(before));
   edit(document);
   const text = inLayoutOf(before, document.toString({ lineWidth: 0 }));
   try {
@@ -82,19 +85,20 @@ function edited({ name, text: before }: BenchText, title: string, edit: (documen
 /** The YAML library normalizes spaces and line ends. This puts back each line that differs only in those. */
 function inLayoutOf(before: string, after: string): string {
   const essence = (line: string): string => line.replaceAll(/(?<=\S)\s+/g, "");
-  const lines = new Map(before.split(/\r?\n/).map((line) => [essence(line), line]));
+  const lines = new Map(before.split(/\r\n?|\n/).map((line) => [essence(line), line]));
   const restored = after.split(/\r?\n/).map((line) => lines.get(essence(line)) ?? line);
   return restored.join(before.includes("\r\n") ? "\r\n" : "\n");
 }
 
 /** The list under a key. A short form, such as `boards: 3`, is written out first. */
 function listOf(document: Document, key: "boards" | "brokers", bench: Bench): YAMLSeq {
-  const present = document.get(key, true);
+  const written = keyIn(document.contents, key);
+  const present = document.get(written, true);
   if (isSeq(present)) return present;
   const list = new YAMLSeq();
   for (const { name } of bench[key]) list.add(document.createNode(name));
   list.commentBefore = commentsIn(present);
-  document.set(key, list);
+  document.set(written, list);
   return list;
 }
 
@@ -135,7 +139,13 @@ function joined(comments: readonly (string | null | undefined)[]): string | null
   return comments.filter(Boolean).join("\n") || null;
 }
 
+/** A key as the mapping spells it, such as `Address`. */
+function keyIn(map: unknown, key: string): string {
+  const written = isMap(map) ? map.items.map((pair) => String(pair.key)) : [];
+  return written.find((each) => findWord(each, [key]) === key) ?? key;
+}
+
 function nameOf(item: unknown): unknown {
-  if (isMap(item)) return item.get("name");
+  if (isMap(item)) return item.get(keyIn(item, "name"));
   return isScalar(item) ? item.value : undefined;
 }
