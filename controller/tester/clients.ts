@@ -83,9 +83,9 @@ export class Clients {
     for (const client of [...this.#open.keys()]) this.#complete(client, null, "info");
   }
 
-  /** Ends the open calls to one node without an answer. */
-  giveUpAt(node: string): void {
-    for (const open of [...this.#open.values()]) if (open.node === node) this.#complete(open.client, null, "info");
+  /** Ends the chosen open calls without an answer. */
+  giveUpWhere(isChosen: (question: Question) => boolean): void {
+    for (const open of [...this.#open.values()]) if (isChosen(open)) this.#complete(open.client, null, "info");
   }
 
   /**

@@ -54,6 +54,11 @@ export class Traffic {
     return this.#ready.has(node);
   }
 
+  /** Whether a message of this client waits for its node's start. */
+  isHolding(client: string): boolean {
+    return this.#held.some(({ by }) => by === client);
+  }
+
   /** A node is ready: sends the messages that have waited for it. */
   setReady(node: string): void {
     this.#ready.add(node);

@@ -108,7 +108,8 @@ export class Trial {
     const carry = (flight: Flight) => (this.#director === null ? world.travel(flight) : this.#director.carry(flight));
     const onDuplicate = () => this.#flood.noteDuplicate(world.nowUs);
     this.#traffic = new Traffic(settings, world, { random: shared, liars, noise, carry, onDuplicate });
-    const giveUpCalls = (node: string) => this.#clients.giveUpAt(node);
+    const giveUpCalls = (node: string) =>
+      this.#clients.giveUpWhere((call) => call.node === node && !this.#traffic.isHolding(call.client));
     const choice = this.#stopChoice(random.fork("stops"));
     this.disks = new DiskFaults({ world, traffic: this.#traffic, directories, choice, seed, giveUpCalls });
     const executor: Executor = new Executor(world, this.#traffic, liars, this.disks);

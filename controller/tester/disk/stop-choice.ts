@@ -68,7 +68,7 @@ export class DrawnStops implements StopChoice {
 
   choose({ node, atUs, after, site, phase, isDirty }: Opportunity): ReturnType<StopChoice["choose"]> {
     const successes = this.#conditions.successes();
-    const isEarly = phase === "work" && successes < this.#successesAtStop + successesBetweenStops;
+    const isEarly = phase === "work" && successes < successesBetweenStops;
     if (isEarly || this.#stops[phase] >= stopsMax.all || !this.#conditions.mayStop(node)) return null;
     // Neither a flush nor a message changes what a crash leaves.
     const useful = this.#kinds.filter((kind) => (kind === "crash" ? after !== "flush" && after !== "send" : isDirty));
@@ -89,12 +89,18 @@ export class DrawnStops implements StopChoice {
     };
     this.#sites.set(key, site);
     site.visitsLeft -= 1;
-    if (site.visitsLeft >= 0 || (site.stops > 0 && this.#stops[phase] >= stopsMax.repeating)) return false;
+    if (site.visitsLeft >= 0 || (site.stops > 0 && !this.#mayRepeat(phase))) return false;
     site.stops += 1;
     // What a power cut does is random, so each distance is used twice for it.
     const distance = this.#growth ** (kind === "crash" ? site.stops : Math.ceil(site.stops / 2));
     site.visitsLeft = this.#random.between(Math.floor(distance / 2), distance);
     return true;
+  }
+
+  /** A new site needs no such pause: an interrupted compaction is often repeated at once, and then not for a long time. */
+  #mayRepeat(phase: Opportunity["phase"]): boolean {
+    const hasWorked = this.#conditions.successes() >= this.#successesAtStop + successesBetweenStops;
+    return this.#stops[phase] < stopsMax.repeating && (hasWorked || phase !== "work");
   }
 }
 
