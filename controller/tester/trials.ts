@@ -10,6 +10,7 @@ import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
 import { judgeTrial, type TrialDemands } from "./analysis/trial.ts";
 import { measureTrial } from "./analysis/trial-costs.ts";
+import { withUndeliveredFailed } from "./analysis/undelivered.ts";
 import type { Watcher } from "./drive.ts";
 import { findWhetherItKeepsTurns } from "./probe.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./program/function-file.ts";
@@ -156,11 +157,12 @@ async function runSeeds(
 ): Promise<ReportedTrial> {
   // A run in virtual time must follow from its seed alone.
   const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
-  const run = (seed: number, onMessage?: MessageLog) => {
+  const run = async (seed: number, onMessage?: MessageLog) => {
     for (const log of logsIn(tools.logFolder)) rmSync(log);
     const unfinished = { ...withoutRecords(demands, seed, killed), realTime, runs: seed - firstSeed + 1 };
     const openJournal = () => watcher.openJournal?.(unfinished);
-    return runOne({ ...settings, seed, isRealTime: realTime !== null, onMessage, tried }, { ...tools, openJournal });
+    const seeded = { ...settings, seed, isRealTime: realTime !== null, onMessage, tried };
+    return withUndeliveredFailed(await runOne(seeded, { ...tools, openJournal }));
   };
   let difference: ReportedTrial["difference"] = null;
   for (let number = 1; ; number += 1) {

@@ -31,12 +31,13 @@ export function modelCallOf({ client, request, answer, outcome, invokedAtUs, com
     outcome,
     start: invokedAtUs,
     end: completedAtUs,
-    error: outcome === "ok" ? undefined : errorOf(answer),
+    error: outcome === "ok" ? undefined : errorOf(answer, outcome),
   };
 }
 
-function errorOf(answer: Body | null): string {
-  return answer === null ? "no answer in time" : `error ${answer["code"] ?? 0} ${answer["text"] ?? ""}`.trimEnd();
+function errorOf(answer: Body | null, outcome: Call["outcome"]): string {
+  if (answer === null) return outcome === "fail" ? "never delivered" : "no answer in time";
+  return `error ${answer["code"] ?? 0} ${answer["text"] ?? ""}`.trimEnd();
 }
 
 /** An answer is always an object, so the field `value` alone stands for any other output. */
