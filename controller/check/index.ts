@@ -20,4 +20,4 @@ export { type Call, type Model, ModelError, type Transition } from "./own-model/
 export { createRecorder, type Recorder, type RecorderOptions } from "./own-model/recorder.ts";
 export { type Progress, progressOf, type Recovery, recoveryAfter } from "./progress.ts";
 export { fifoQueue, type QueueInput } from "./queue/model.ts";
-export type { FinalReads, Generate } from "./workloads/generator.ts";
+export type { FinalReads, Generate, MayWait } from "./workloads/generator.ts";

@@ -72,7 +72,12 @@ export const trialVerdictSchema = z.object({
 const requests = z.array(z.custom<Body>((value) => isObject(value) && isText(value["type"])));
 
 /** The content of `requests.json`. */
-export const requestScriptSchema = z.object({ requests, finalReads: requests, timeoutMs: z.int().min(1) });
+export const requestScriptSchema = z.object({
+  requests,
+  finalReads: requests,
+  timeoutMs: z.int().min(1),
+  waiting: requests.optional(),
+});
 
 const amount = z.int().min(0);
 const board = z.string().regex(/^\w+$/);

@@ -3,6 +3,7 @@
 import type { Random } from "../../device/random.ts";
 import type { NodeWorld } from "../../sim/nodes/nodes.ts";
 import type { Call } from "../check/workloads/calls.ts";
+import { findHang, type Records } from "./analysis/hangs.ts";
 import type { Clients } from "./clients.ts";
 import { type BoardConditions, FinalRequests } from "./final-requests.ts";
 import type { Liars } from "./liars.ts";
@@ -15,6 +16,8 @@ const patienceMs = 5_000;
 const patienceLatencies = 10;
 /** At the end, the interval between checks whether all requests are answered. */
 const pollEveryUs = 10_000;
+/** After the final requests, the interval between checks whether a request still hangs. */
+const hangPollUs = 1_000_000;
 
 /** The parts of a trial that its load uses. */
 export type LoadParts = {
@@ -23,6 +26,8 @@ export type LoadParts = {
   readonly requests: Requests;
   readonly liars: Liars;
   readonly random: Random;
+  /** What the trial has recorded so far. */
+  readonly records: () => Pick<Records, "events" | "faults">;
   /** On a rack: whether a cut separates a node from these clients. */
   readonly isOutOfReach?: (node: string) => boolean;
   readonly boards?: BoardConditions;
@@ -34,7 +39,7 @@ type ClientState = { readonly index: number; readonly node: string; name: string
 /** Decides when which client sends a request, and records the calls. */
 export class Load {
   readonly calls: Call[] = [];
-  /** Whether the final requests are answered. */
+  /** Whether the final requests have ended, and with them the wait for a request that hangs. */
   isOver = false;
   /** True while the workload makes a request. It stays true if a guard interrupts that. */
   isGenerating = false;
@@ -156,7 +161,18 @@ export class Load {
       if (this.#phase === "stopped") return;
       for (const call of calls) this.calls.push(call);
       this.recovery = recovery;
-      this.isOver = true;
+      this.#awaitLateAnswers();
     }).begin(this.successes.size > 0);
+  }
+
+  /** An answer after the client's timeout is still an answer, so only a long silence shows that a request hangs. */
+  #awaitLateAnswers(): void {
+    if (this.#phase === "stopped") return;
+    const { world, records } = this.#parts;
+    const { workload, isRealTime, network } = this.#settings;
+    const kind = { ...(!isRealTime && { isVirtualTime: true }), ...(network && { hasNetwork: true }) } as const;
+    const hang = findHang({ ...records(), ...kind, nodes: this.#nodes }, workload);
+    if (hang === null || hang.untilUs <= world.nowUs) this.isOver = true;
+    else world.queue.at(world.nowUs + hangPollUs, () => this.#awaitLateAnswers());
   }
 }

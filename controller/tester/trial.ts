@@ -115,7 +115,8 @@ export class Trial {
     const executor: Executor = new Executor(world, this.#traffic, liars, this.disks);
     this.#clients = new Clients(world, workload, (request) => this.#sendRequest(request));
     const requests = workload.start(random.fork("requests"), workloadSettings);
-    this.load = new Load(settings, { world, clients: this.#clients, requests, liars, random: shared });
+    const records = () => ({ events: world.log, faults: this.faults });
+    this.load = new Load(settings, { world, clients: this.#clients, requests, liars, random: shared, records });
     this.#attachServices(random.fork("services"));
     this.#faults = new SimulatedFaults(settings, world, random.fork("faults"), executor);
     this.#former = predates(6, settings) ? new FormerFaults(settings, world, shared, executor) : null;

@@ -20,3 +20,6 @@ export type Generate<Input extends { readonly type: string }, Output = unknown> 
 export type FinalReads<Input extends { readonly type: string }, Output = unknown> = (
   calls: readonly Call<Input, Output>[],
 ) => readonly Input[];
+
+/** Whether a request may stay unanswered without any fault, as one for a lock that is never released. */
+export type MayWait<Input extends { readonly type: string }> = (request: Input) => boolean;

@@ -44,19 +44,21 @@ export async function findWorkload(
 }
 
 function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
-  const { default: model, generate, finalReads = () => [], timeoutMs = 1_000, ...others } = exported;
-  // A misspelt `finalReads` would hide lost data.
-  const misspelt = Object.keys(others).find((name) => closest(name, ["finalReads"]) !== null);
-  if (misspelt !== undefined && !("finalReads" in exported)) {
-    throw new ModelError(`It exports "${misspelt}". Did you mean "finalReads"?`);
+  const { default: model, generate, finalReads = () => [], mayWait = () => false, timeoutMs = 1_000 } = exported;
+  // A misspelt `finalReads` would hide lost data, and a misspelt `mayWait` would fail a correct lock.
+  const missing = ["finalReads", "mayWait"].filter((name) => !(name in exported));
+  for (const name of Object.keys(exported)) {
+    const meant = closest(name, missing);
+    if (meant !== null) throw new ModelError(`It exports "${name}". Did you mean "${meant}"?`);
   }
   requireFunction(generate, 'generate(random) { return { type: "get", key: random.between(0, 5) }; }');
   requireFunction(finalReads, 'finalReads(calls) { return [{ type: "get", key: 0 }]; }');
+  requireFunction(mayWait, 'mayWait(request) { return request.type === "lock"; }');
   requireModel(model);
   if (typeof timeoutMs !== "number" || !Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > timeoutMsMax) {
     throw new ModelError(`timeoutMs must be a whole number from 1 to ${timeoutMsMax}.`);
   }
-  return { model, generate, finalReads, timeoutMs };
+  return { model, generate, finalReads, mayWait, timeoutMs };
 }
 
 function requireFunction(value: unknown, example: string): asserts value is (...given: unknown[]) => unknown {

@@ -16,6 +16,7 @@ import { linearizableStore } from "../workload/registers.ts";
 import { isLaterStage, stageNames } from "../workload/stages/names.ts";
 import type { ProgramFailure, TrialResult } from "../workload/trial-result.ts";
 import { extraField, settleUs, type Workload, type WorkloadSettings } from "../workload/workload.ts";
+import { judgeHangs } from "./hangs.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
 import { type AskedFaults, judgeFaults } from "./trial-faults.ts";
 import { judgeWithLosses } from "./trial-losses.ts";
@@ -137,6 +138,7 @@ function judgeCalls(
     hasLost ? judgeWithLosses(calls, judge, losses, network.allowsLostWrites === true) : [judge(calls)];
   return [
     ...(hasAnswers ? judgeData().map((each) => excuseIfOverdue(each, result, stalls)) : []),
+    ...(isWhole ? judgeHangs(result, workload, stalls) : []),
     judgeAnswers(counted, workload, interrupted, stalls),
     ...judgeRecovery(result, (demands.availability ?? 0) > 0, stalls),
     ...(availability === null || interrupted ? [] : [judgeAvailability(counted, availability, stalls)]),

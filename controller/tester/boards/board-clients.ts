@@ -12,6 +12,7 @@ import type { BoardConditions } from "../final-requests.ts";
 import { Liars } from "../liars.ts";
 import { Load } from "../load.ts";
 import { type TrialSettings, unknownReceiver } from "../trial-types.ts";
+import type { NodeFault } from "../workload/trial-result.ts";
 import type { Requests } from "../workload/workload.ts";
 import type { OwnCall } from "./protocol.ts";
 import type { Recording } from "./recording.ts";
@@ -25,6 +26,8 @@ export type BoardClientParts = {
   readonly isRemote: boolean;
   nowUs(): number;
   readonly conditions: BoardConditions;
+  /** The faults that have begun. */
+  faults(): readonly NodeFault[];
 };
 
 const stockSize = 12;
@@ -68,6 +71,7 @@ export class BoardClients {
       requests: this.#requests,
       liars: new Liars(),
       random: random.fork("trial"),
+      records: () => ({ events: parts.recording.events, faults: parts.faults() }),
       isOutOfReach: (name) => this.#node(name)?.isInReach !== true,
       boards: parts.conditions,
     });

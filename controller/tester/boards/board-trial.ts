@@ -118,6 +118,7 @@ class BoardTrial {
       recording,
       isRemote,
       nowUs,
+      faults: () => this.#faults.log.past,
       conditions: {
         quietSinceUs: () => this.#disturbedUs,
         stalledUs: (sinceUs) => this.#stalls.reduce((sum, { toUs, lostUs }) => sum + (toUs > sinceUs ? lostUs : 0), 0),

@@ -37,6 +37,11 @@ export class Recording {
     return latest?.[0] ?? null;
   }
 
+  /** The events so far, in the order in which their records came. */
+  get events(): readonly NodeEvent[] {
+    return this.#events;
+  }
+
   add(event: NodeEvent): void {
     if (event.kind === "starts") this.#reports.restart(event.node);
     if (event.kind === "leads") this.#leadsSinceUs.set(event.node, event.atUs);

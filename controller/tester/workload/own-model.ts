@@ -18,11 +18,14 @@ export type ModelFile = {
   readonly model: Model<unknown, Body>;
   readonly generate: (random: Random, context: object) => unknown;
   readonly finalReads: (calls: readonly Call[]) => unknown;
+  readonly mayWait: (request: Body) => unknown;
   readonly timeoutMs: number;
 };
 
 /** Runs a user's code with the time limit for that task, and reports a `ModelError`. */
-export type RunUserCode = <Result>(task: "generate" | "finalReads" | "step" | "check", work: () => Result) => Result;
+export type RunUserCode = <Result>(task: UserTask, work: () => Result) => Result;
+
+type UserTask = "generate" | "finalReads" | "mayWait" | "step" | "check";
 
 const protocol = {
   answers: {},
@@ -35,19 +38,29 @@ const rehearsedRequests = 100;
 
 /** The workload of a model file. */
 export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
+  // The end of a run asks about the same requests many times, and each call of user code starts a watchdog.
+  const waits = new Map<string, boolean>();
   return {
     ...protocol,
     patienceMs: file.timeoutMs,
+    mayWait: (request) => {
+      const key = JSON.stringify(request);
+      const mayWait = waits.get(key) ?? run("mayWait", () => askMayWait(file, request));
+      waits.set(key, mayWait);
+      return mayWait;
+    },
     start: (random) => startRequests(file, run, random),
     judge: (calls) => run("check", () => judgeByModel(file.model, calls)),
   };
 }
 
 /** Sends the requests of a stored run again, without its model file. A replay compares events, and needs no verdict. */
-export function scriptedWorkload({ requests, finalReads, timeoutMs }: RequestScript): Workload {
+export function scriptedWorkload({ requests, finalReads, timeoutMs, waiting = [] }: RequestScript): Workload {
+  const waits = new Set(waiting.map((request) => JSON.stringify(request)));
   return {
     ...protocol,
     patienceMs: timeoutMs,
+    mayWait: (request) => waits.has(JSON.stringify(request)),
     start: () => {
       let index = -1;
       return {
@@ -74,6 +87,7 @@ export function rehearse(file: ModelFile, run: RunUserCode): void {
   const again = draw();
   run("step", () => {
     for (const [index, input] of inputs.entries()) requireSame("generate", input, again[index]);
+    for (const input of inputs) askMayWait(file, input);
     const model = new GuardedModel(file.model);
     for (const call of timeCalls(inputs.map((input) => ({ input, start: 0 }))).timed) {
       model.partOf(call);
@@ -82,7 +96,8 @@ export function rehearse(file: ModelFile, run: RunUserCode): void {
   });
 }
 
-function startRequests({ generate, finalReads, timeoutMs }: ModelFile, run: RunUserCode, random: Random): Requests {
+function startRequests(file: ModelFile, run: RunUserCode, random: Random): Requests {
+  const { generate, finalReads, timeoutMs } = file;
   const calls: Call[] = [];
   const requests: Body[] = [];
   let reads: readonly Body[] = [];
@@ -100,8 +115,17 @@ function startRequests({ generate, finalReads, timeoutMs }: ModelFile, run: RunU
       reads = run("finalReads", () => callTwice("finalReads", () => readsOf(finalReads(calls))));
       return reads;
     },
-    script: () => ({ requests, finalReads: reads, timeoutMs }),
+    script: () => {
+      const waiting = run("mayWait", () => [...requests, ...reads].filter((request) => askMayWait(file, request)));
+      return { requests, finalReads: reads, timeoutMs, waiting };
+    },
   };
+}
+
+function askMayWait({ mayWait }: ModelFile, request: Body): boolean {
+  const answer = callTwice("mayWait", () => mayWait(structuredClone(request)));
+  if (typeof answer === "boolean") return answer;
+  throw new ModelError(`mayWait returned ${shown(answer)} for ${shown(request)}. It must return true or false.`);
 }
 
 /** Requests that do not follow from the seed would make the program look nondeterministic. */

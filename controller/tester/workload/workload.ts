@@ -24,6 +24,8 @@ export type Workload = {
   readonly isAlwaysAvailable?: true;
   /** How long a client waits for an answer, if it differs from the default. */
   readonly patienceMs?: number;
+  /** Whether a request may stay unanswered although no fault has touched it. Without this function, all may. */
+  readonly mayWait?: (request: Body) => boolean;
   /** Creates the request generator for a run. */
   readonly start: (random: Random, settings: WorkloadSettings) => Requests;
   /** Types of requests that complete the operation before them, and so do not count as operations. */
@@ -88,6 +90,8 @@ export type RequestScript = {
   readonly requests: readonly Body[];
   readonly finalReads: readonly Body[];
   readonly timeoutMs: number;
+  /** The requests for which `mayWait` holds. The run waits for the answers to the others. */
+  readonly waiting?: readonly Body[] | undefined;
 };
 
 /** After the faults: the quiet time before the final requests. Nodes that gossip every few seconds need all of it. */
