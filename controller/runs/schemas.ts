@@ -7,7 +7,9 @@ import { defaultRaftOptions } from "../../device/raft/index.ts";
 import { trialNames } from "../../sim/hostile/steps.ts";
 import { consistencyModels } from "../check/isolation/levels.ts";
 import { broadcastPromiseNames } from "../check/workloads/orders.ts";
+import { recordedRequests } from "../experiment/file/schema.ts";
 import { workloadNames } from "../experiment/programs/workload-names.ts";
+import type { DrawnEntry } from "../tester/workload/trial-result.ts";
 
 /** The [labels](../../docs/reference/formats.md) of runs. Formats 1 to 3 all have the label 1. */
 export const labels = [1, 4, 6, 7, 8, 9] as const;
@@ -71,12 +73,22 @@ export const trialVerdictSchema = z.object({
 /** Not `z.object`, which would change the order of the fields, and with it the events of a replay. */
 const requests = z.array(z.custom<Body>((value) => isObject(value) && isText(value["type"])));
 
+/** The part of a run that a shrunk one keeps. The parser of experiments checks the entries. */
+const variant = z.object({
+  durationUs: z.int().min(1),
+  drawn: z.array(
+    z.custom<DrawnEntry>((value) => isObject(value) && isText(value["list"]) && isObject(value["fields"])),
+  ),
+  slots: recordedRequests.optional(),
+});
+
 /** The content of `requests.json`. */
 export const requestScriptSchema = z.object({
   requests,
   finalReads: requests,
   timeoutMs: z.int().min(1),
   waiting: requests.optional(),
+  variant: variant.optional(),
 });
 
 const amount = z.int().min(0);

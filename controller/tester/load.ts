@@ -1,6 +1,7 @@
 /** The load of a trial: requests at random times while faults happen, and final requests to all nodes afterwards. */
 
 import type { Random } from "../../device/random.ts";
+import { formatDurationUs, parseDurationUs } from "../../sim/kernel/duration.ts";
 import type { NodeWorld } from "../../sim/nodes/nodes.ts";
 import type { Call } from "../check/workloads/calls.ts";
 import { findHang, type Records } from "./analysis/hangs.ts";
@@ -9,7 +10,7 @@ import { type BoardConditions, FinalRequests } from "./final-requests.ts";
 import type { Liars } from "./liars.ts";
 import type { TrialSettings } from "./trial-types.ts";
 import type { Recovery } from "./workload/trial-result.ts";
-import type { RequestScript, Requests } from "./workload/workload.ts";
+import type { RequestScript, Requests, Slot } from "./workload/workload.ts";
 
 /** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
 const patienceMs = 5_000;
@@ -34,7 +35,16 @@ export type LoadParts = {
 };
 
 /** A client always asks the same node. After an unknown outcome, it continues under a new name. */
-type ClientState = { readonly index: number; readonly node: string; name: string; isBusy: boolean };
+type ClientState = {
+  readonly index: number;
+  readonly node: string;
+  name: string;
+  isBusy: boolean;
+  /** The draws of its recorded slots that have come while it was busy. */
+  readonly due: number[];
+};
+
+type SentRequest = Omit<Slot, "at"> & { readonly atUs: number };
 
 /** Decides when which client sends a request, and records the calls. */
 export class Load {
@@ -53,6 +63,9 @@ export class Load {
   readonly #parts: LoadParts;
   readonly #nodes: readonly string[];
   readonly #clientStates: readonly ClientState[];
+  /** The requests that were sent, without the final ones. */
+  readonly #sent: SentRequest[] = [];
+  #beganUs = 0;
   #clientCount = 0;
   /** Requests that were due while all clients waited. */
   #owed = 0;
@@ -67,27 +80,16 @@ export class Load {
       node: this.#nodes[index % this.#nodes.length] ?? "",
       name: this.newClient(),
       isBusy: false,
+      due: [],
     }));
   }
 
-  /** Sends requests from now until `endUs`. */
+  /** Sends requests from now until `endUs`: at the recorded times if there are any, or else at random ones. */
   schedule(endUs: number): void {
-    const { requestsPerSecond } = this.#settings;
-    if (requestsPerSecond <= 0) return;
-    const { world, random } = this.#parts;
-    // A quarter of the requests come right after another one, since many errors need two at the same time.
-    const meanUs = 1_000_000 / requestsPerSecond;
-    const gapUs = random.chance(1, 4)
-      ? random.between(1, 200)
-      : random.between(1, Math.max(2, Math.round((8 / 3) * meanUs)));
-    const atUs = world.nowUs + gapUs;
-    if (atUs >= endUs) return;
-    world.queue.at(atUs, () => {
-      if (this.#phase !== "working") return;
-      this.#owed += 1;
-      this.#request();
-      this.schedule(endUs);
-    });
+    const slots = this.#settings.recorded?.requests;
+    this.#beganUs = this.#parts.world.nowUs;
+    if (slots === undefined) this.#scheduleRandom(endUs);
+    else for (const slot of slots) this.#scheduleSlot(slot, endUs);
   }
 
   /** Waits for the open requests, and then sends the final ones. */
@@ -107,7 +109,13 @@ export class Load {
 
   /** See `Requests.script`. */
   get script(): RequestScript | undefined {
-    return this.#parts.requests.script?.();
+    const script = this.#parts.requests.script?.();
+    const slotOf = ({ atUs, client, draw }: SentRequest): Slot => ({
+      at: formatDurationUs(atUs - this.#beganUs),
+      client,
+      draw,
+    });
+    return script && { ...script, slots: this.#sent.map(slotOf) };
   }
 
   /** Ends the load early, without final requests. */
@@ -128,18 +136,55 @@ export class Load {
     return `c${this.#clientCount}`;
   }
 
+  #scheduleRandom(endUs: number): void {
+    const { requestsPerSecond } = this.#settings;
+    if (requestsPerSecond <= 0) return;
+    const { world, random } = this.#parts;
+    // A quarter of the requests come right after another one, since many errors need two at the same time.
+    const meanUs = 1_000_000 / requestsPerSecond;
+    const gapUs = random.chance(1, 4)
+      ? random.between(1, 200)
+      : random.between(1, Math.max(2, Math.round((8 / 3) * meanUs)));
+    const atUs = world.nowUs + gapUs;
+    if (atUs >= endUs) return;
+    world.queue.at(atUs, () => {
+      if (this.#phase !== "working") return;
+      this.#owed += 1;
+      this.#request();
+      this.#scheduleRandom(endUs);
+    });
+  }
+
+  #scheduleSlot({ at, client, draw }: Slot, endUs: number): void {
+    const atUs = this.#beganUs + parseDurationUs(at);
+    if (atUs >= endUs) return;
+    this.#parts.world.queue.at(atUs, () => {
+      this.#clientStates[client % this.#clientStates.length]?.due.push(draw);
+      this.#request();
+    });
+  }
+
   /** Lets a free client send a request, if one is due. */
   #request(): void {
-    const { world, clients, requests, liars, random, isOutOfReach } = this.#parts;
+    if (this.#phase !== "working") return;
+    const { liars, random, isOutOfReach } = this.#parts;
     // Answers of a liar would mean nothing.
     const free = this.#clientStates.filter(({ isBusy, node }) => !isBusy && !liars.has(node) && !isOutOfReach?.(node));
-    if (this.#owed === 0 || free.length === 0) return;
-    this.#owed -= 1;
-    const client = random.pick(free);
+    const named = free.find(({ due }) => due.length > 0);
+    if (named !== undefined) this.#send(named, named.due.shift());
+    else if (this.#owed > 0 && free.length > 0) {
+      this.#owed -= 1;
+      this.#send(random.pick(free));
+    }
+  }
+
+  #send(client: ClientState, draw?: number): void {
+    const { world, clients, requests, liars } = this.#parts;
     const { name, node, index } = client;
+    this.#sent.push({ atUs: world.nowUs, client: index, draw: draw ?? this.#sent.length });
     client.isBusy = true;
     this.isGenerating = true;
-    const question = { client: name, node, body: requests.next(index), timeoutUs: this.patienceUs };
+    const question = { client: name, node, body: requests.next(index, draw), timeoutUs: this.patienceUs };
     this.isGenerating = false;
     liars.noteRequest(question.body);
     clients.ask(question, false, (call) => {
@@ -170,8 +215,8 @@ export class Load {
     if (this.#phase === "stopped") return;
     const { world, records } = this.#parts;
     const { workload, isRealTime, network } = this.#settings;
-    const kind = { ...(!isRealTime && { isVirtualTime: true }), ...(network && { hasNetwork: true }) } as const;
-    const hang = findHang({ ...records(), ...kind, nodes: this.#nodes }, workload);
+    const bench = { nodes: this.#nodes, isVirtualTime: !isRealTime, hasNetwork: network !== undefined };
+    const hang = findHang({ ...records(), ...bench }, workload);
     if (hang === null || hang.untilUs <= world.nowUs) this.isOver = true;
     else world.queue.at(world.nowUs + hangPollUs, () => this.#awaitLateAnswers());
   }

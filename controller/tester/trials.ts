@@ -18,6 +18,8 @@ import { loadProgram } from "./program/load-program.ts";
 import type { ProgramCommand } from "./program-process.ts";
 import type { ReportedTrial } from "./report/trial-figures.ts";
 import { logsIn, type NodeProgram, runTrial, type TrialJournal, type TrialTools } from "./run-trial.ts";
+import { type RunSize, sizeOf, type VariantRun } from "./shrink/variant.ts";
+import { smallestFailure } from "./shrink/variant-runs.ts";
 import { runStage, type StagePlan } from "./stages/stage-runs.ts";
 import { NodeFailure, OutsideWorld, predates, type TrialSettings } from "./trial-types.ts";
 import type { TrialResult } from "./workload/trial-result.ts";
@@ -33,6 +35,8 @@ export type TrialPlan = {
   readonly isReal: boolean;
   /** Replaces the load and the faults of `settings`. */
   readonly stage?: StagePlan | undefined;
+  /** Whether a run in virtual time may be replaced by a smaller one that fails. Only for the requests of a model file. */
+  readonly mayShrink?: boolean;
 };
 
 /** Runs one trial. */
@@ -56,6 +60,8 @@ export type NodeProgramGiven =
 /** Follows the runs. */
 export type TrialsWatcher = Watcher & {
   onRun(run: number, of: number): void;
+  /** See `VariantParts.onShrinking`. */
+  onShrinking?(share: number, smallest: RunSize): void;
   /** Called with each seed's run except the last. */
   readonly onPassed?: ((trial: ReportedTrial) => void) | null;
   onEnd?(finished: ReportedTrial, logFolder: string): void;
@@ -137,7 +143,7 @@ async function runHere(
 ): Promise<ReportedTrial> {
   const { stage, demands } = plan;
   if (stage === undefined)
-    return runSeeds(plan, (settings) => runTrial(settings, program, tools), realTime, watcher, tools);
+    return runSeeds(plan, (settings, given) => runTrial(settings, program, given), realTime, watcher, tools);
   const { storedFormat } = plan.settings;
   const { run, runs, again } = await runStage({ ...stage, storedFormat }, program, tools, watcher);
   const { result, judged, stageCase } = run;
@@ -149,7 +155,7 @@ async function runHere(
 const killed = { interrupted: true, benchFailure: "The test was killed before its verdict, or is still running." };
 
 async function runSeeds(
-  { settings, demands, firstSeed, runs }: TrialPlan,
+  { settings, demands, firstSeed, runs, mayShrink = false }: TrialPlan,
   runOne: RunTrial,
   realTime: string | null,
   watcher: TrialsWatcher,
@@ -164,15 +170,26 @@ async function runSeeds(
     const seeded = { ...settings, seed, isRealTime: realTime !== null, onMessage, tried };
     return withUndeliveredFailed(await runOne(seeded, { ...tools, openJournal }));
   };
+  const shrink = (original: VariantRun, seed: number) =>
+    smallestFailure(original, {
+      settings: { ...settings, seed, isRealTime: false },
+      tools,
+      runOne,
+      onShrinking: (share, smallest) => watcher.onShrinking?.(share, smallest),
+    });
   let difference: ReportedTrial["difference"] = null;
   for (let number = 1; ; number += 1) {
     watcher.onRun(number, runs);
     const seed = firstSeed + number - 1;
-    const result = await run(seed, watcher.onMessage);
-    const judged = judgeTrial(result, demands);
-    const isCutShort = !isComplete(result) || (result.failure !== null && result.isCostly === true);
-    if (number === 1 && realTime === null && !isCutShort) difference = firstDifference(result, await run(seed));
-    const trial = { result, judged, seed, runs: number, realTime, difference };
+    const whole = await run(seed, watcher.onMessage);
+    const original: VariantRun = { result: whole, judged: judgeTrial(whole, demands) };
+    const isCutShort = !isComplete(whole) || (whole.failure !== null && whole.isCostly === true);
+    const isRepeatable = realTime === null && !isCutShort;
+    if (number === 1 && isRepeatable) difference = firstDifference(whole, await run(seed));
+    const shrinks = mayShrink && isRepeatable && difference === null && whole.beganAtUs !== null;
+    const { result, judged, variant } = shrinks ? await shrink(original, seed) : original;
+    const shrunk = variant && { variant, from: sizeOf(whole) };
+    const trial = { result, judged, seed, runs: number, realTime, difference, shrunk };
     const measured = () => ({ ...trial, costs: measureTrial(result, demands.workload) });
     if (number === runs || judged.verdict !== "valid" || difference !== null) return measured();
     watcher.onPassed?.(measured());

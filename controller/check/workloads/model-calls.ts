@@ -11,10 +11,10 @@ import { findMisfit } from "./model-misfit.ts";
 const name = "linearizable";
 
 /** Checks that the calls are linearizable. @throws ModelError */
-export function judgeByModel(model: Model<unknown, Body>, calls: readonly Call[]): Judged {
+export function judgeByModel(model: Model<unknown, Body>, calls: readonly Call[], timeLimitMs?: number): Judged {
   const originals = new Map(calls.map((call) => [modelCallOf(call), call]));
   const converted = [...originals.keys()];
-  const { verdict, reason, diagram, operations } = checkModel(model, converted);
+  const { verdict, reason, diagram, operations } = checkModel(model, converted, { timeLimitMs });
   if (verdict !== "invalid") return { name, verdict, reason, calls: [] };
   const misfit = findMisfit(model, converted, operations);
   if (misfit !== null) return { name, verdict: "unknown", reason: misfit, calls: [], diagram };

@@ -18,6 +18,7 @@ import { reportedText } from "../../tester/report/reported-text.ts";
 import { trialDocument } from "../../tester/report/trial-document.ts";
 import type { ReportedTrial } from "../../tester/report/trial-figures.ts";
 import { trialText } from "../../tester/report/trial-text.ts";
+import { sizeText } from "../../tester/shrink/variant.ts";
 import { runTrials, type TrialPlan, type TrialsWatcher } from "../../tester/trials.ts";
 import { statusOf } from "../status.ts";
 
@@ -69,6 +70,7 @@ export async function runPlan(
       if (plan.stage !== undefined) bar.show(progress.run / progress.of, run);
       else bar.show(doneUs / plan.settings.durationUs, plan.runs > 1 ? `${run}, ${time}` : time);
     },
+    onShrinking: (share, smallest) => bar.show(share, `shrinking a failure: ${sizeText(smallest)}`),
     isInterrupted: () => interruption.isRequested,
     onErrorLine: showsErrors ? (node: string, line: string) => shell.err.write(`${node} | ${line}\n`) : undefined,
   };

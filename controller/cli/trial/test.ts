@@ -33,15 +33,19 @@ export async function test(
   const name = workloadNameOf(options);
   const { json = false, logStderr: showsErrors = false } = options;
   const showsMessages = { send: options.logNetSend === true, recv: options.logNetRecv === true };
-  return runPlan(shell, plan, {
-    name,
-    workload: name,
-    words,
-    options,
-    bench,
-    json,
-    junit,
-    showsErrors,
-    showsMessages,
-  });
+  return runPlan(
+    shell,
+    { ...plan, mayShrink: options.model !== undefined },
+    {
+      name,
+      workload: name,
+      words,
+      options,
+      bench,
+      json,
+      junit,
+      showsErrors,
+      showsMessages,
+    },
+  );
 }

@@ -234,6 +234,11 @@ const promise = z
   .refine(isPromise, { error: aPromise })
   .meta({ pattern: promisePattern.source });
 
+/** The requests of a shrunk run. */
+export const recordedRequests = z.array(
+  z.strictObject({ at: duration, client: wholeNumber(0, 1_000_000), draw: wholeNumber(0, 4_294_967_295) }),
+);
+
 /** The options of `adrift test` that have no other key. */
 export const recordedOptions = {
   real: flag,
@@ -274,6 +279,9 @@ export type RecordedStop = z.infer<typeof stop>;
 
 const recorded = z.strictObject({
   ...recordedOptions,
+  requests: recordedRequests.describe(
+    "In a shrunk run: when which client sends a request, and with which of the seed's random numbers",
+  ),
   allFaults: flag.describe("Whether boards drop messages instead of using cutters, as with `--nemesis all`"),
   leaders: z
     .array(z.strictObject({ at: duration, node: z.string() }))

@@ -1,6 +1,7 @@
 /** Parses an experiment that runs a learner's own nodes instead of Raft: an `experiment.yaml` with `program`. */
 
 import { YamlDocument } from "../../../device/spelling/yaml-document.ts";
+import type { Bench } from "../../../hardware/model.ts";
 import { type Origin, type Path, type Problems, readYamlFile } from "../../../hardware/yaml-file.ts";
 import { defaultWorkload } from "../../../sim/cluster/workload.ts";
 import { parseDurationUs } from "../../../sim/kernel/duration.ts";
@@ -8,7 +9,7 @@ import { checkSize, resolveHead } from "../experiment.ts";
 import { faultKinds, unknownRoles } from "../fault-kinds.ts";
 import { resolveFaults } from "../file/faults.ts";
 import { type ExperimentFile, experimentFile } from "../file/schema.ts";
-import { formatTarget } from "../file/target.ts";
+import { formatTarget, withNames } from "../file/target.ts";
 import type { Experiment, ScheduledFault, Target } from "../model.ts";
 import { isRoleName } from "../services/services.ts";
 import type { ServerSettings } from "./server-settings.ts";
@@ -70,6 +71,13 @@ export function parseProgramExperiment(text: string, fileName: string, origin: O
   checkSize(experiment, problems);
   problems.throwIfAny();
   return experiment;
+}
+
+/** The faults with the names of this bench. Targets are parsed in lower case, but the names of nodes may have capitals. */
+export function faultsSpelledFor({ boards, cables }: Bench, { faults }: ProgramExperiment): readonly ScheduledFault[] {
+  const spelling = new Map([...boards, ...cables].map(({ name }) => [name.toLowerCase(), name]));
+  const respelt = (name: string): string => spelling.get(name) ?? name;
+  return faults.map((each) => ({ ...each, fault: withNames(each.fault, respelt) }));
 }
 
 const defaultKind = "lin-kv";

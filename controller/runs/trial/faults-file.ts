@@ -1,4 +1,4 @@
-/** Leaves the faults of a failing run of `--nemesis` in its folder, as an experiment. */
+/** Leaves the faults of a failing run of `--nemesis` in its folder, as an experiment. A shrunk run adds its requests. */
 
 import { writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
@@ -20,7 +20,9 @@ type Test = Pick<TrialPlan, "settings"> & { readonly words: readonly string[]; r
 
 /** Returns the command that runs the experiment; `null` if there is none. */
 export function keepFaults(shell: Shell, runFolder: string, trial: ReportedTrial, test: Test): string | null {
-  if (trial.judged.verdict !== "invalid" || (trial.result.drawn ?? []).length === 0) return null;
+  const { judged, result, realTime } = trial;
+  const isOfModel = test.options.model !== undefined && realTime === null;
+  if (judged.verdict !== "invalid" || !(isOfModel || (result.drawn ?? []).length > 0)) return null;
   const { bench } = test.options;
   const path = join(runFolder, "faults.yaml");
   const name = relative(shell.folder, path);
@@ -38,18 +40,18 @@ export function keepFaults(shell: Shell, runFolder: string, trial: ReportedTrial
   }
 }
 
-function experimentText({ result, seed }: ReportedTrial, { settings, words, options }: Test, folder: string): string {
+function experimentText(trial: ReportedTrial, { settings, words, options }: Test, folder: string): string {
+  const { result, seed, shrunk } = trial;
   const { bin, model, network, memoryLimit, startLimit, allowLostWrites } = options;
   const kind = model === undefined ? options.workload : undefined;
   const document = new Document();
   const inOneLine = (value: unknown, comment?: string) =>
     Object.assign(document.createNode(value, { flow: true }), { comment: comment && ` ${comment}` });
   const tried = kindsTried(result);
+  const keepsAll = result.failure !== null || shrunk !== undefined;
   const linesOf = (wanted: DrawnEntry["list"]) =>
     result.drawn
-      ?.filter(
-        ({ list, kind }) => list === wanted && (kind === undefined || tried.has(kind) || result.failure !== null),
-      )
+      ?.filter(({ list, kind }) => list === wanted && (kind === undefined || tried.has(kind) || keepsAll))
       .map(({ fields, text }) => inOneLine(fields, text));
   document.contents = document.createNode({
     program: inOneLine(bin === undefined ? words : [/[/\\]/.test(bin) ? bin : `./${bin}`, ...words]),
@@ -59,13 +61,14 @@ function experimentText({ result, seed }: ReportedTrial, { settings, words, opti
     ...{ network, memoryLimit, allowLostWrites },
     startLimit: startLimit && `${startLimit}s`,
     latency: options.latency ? `${options.latency}ms` : undefined,
-    duration: formatDurationUs(settings.durationUs),
+    duration: formatDurationUs((shrunk?.variant ?? settings).durationUs),
     seed,
     workload: inOneLine({ kind, clients: settings.clientCount, operationsPerSecond: options.rate }),
     faults: linesOf("faults"),
     recorded: {
       allFaults: settings.hasAllFaults,
       ...Object.fromEntries(Object.entries(options).filter(([option]) => option in recordedOptions)),
+      ...(shrunk && { availability: undefined, requests: shrunk.variant.slots?.map((slot) => inOneLine(slot)) }),
       leaders: linesOf("leaders"),
       newKeys: linesOf("newKeys"),
       stops: linesOf("stops"),

@@ -4,9 +4,8 @@ import { YamlFileError } from "../../../hardware/bench.ts";
 import type { TextFile } from "../../base/ready.ts";
 import { UserError } from "../../base/shell.ts";
 import { problems } from "../../experiment/feasibility/problems.ts";
-import { withNames } from "../../experiment/file/target.ts";
 import { adapterKind } from "../../experiment/programs/adapter-kinds.ts";
-import type { ProgramExperiment } from "../../experiment/programs/program-experiment.ts";
+import { faultsSpelledFor, type ProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { kindsTried } from "../../tester/analysis/trial-faults.ts";
 import { benchOfNodes } from "../../tester/find-bench.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../tester/trials.ts";
@@ -36,10 +35,7 @@ export function planOfFile(
     if (stranger)
       throw new UserError(`${fileName}: "${list}" names ${stranger.node}, which is not a node. Remove that line.`);
   }
-  // Targets are parsed in lower case, but the names of nodes may have capitals.
-  const spelling = new Map([...bench.boards, ...bench.cables].map(({ name }) => [name.toLowerCase(), name]));
-  const respelt = (name: string): string => spelling.get(name) ?? name;
-  const faults = experiment.faults.map((each) => ({ ...each, fault: withNames(each.fault, respelt) }));
+  const faults = faultsSpelledFor(bench, experiment);
   const found = problems({ faults }, bench, "simulated");
   if (found.length > 0) {
     throw new YamlFileError(found.map(({ line, message }) => ({ file: fileName, line, column: 1, message })));

@@ -66,13 +66,14 @@ export function keepTrial(
 ): string | null {
   const { events, calls, script } = finished.result;
   const record = recordOf(finished, inputs, shell);
+  const requests = script && { ...script, slots: undefined, variant: finished.shrunk?.variant };
   for (const event of events) folder.addEvent(event);
   return finishFolder(folder, shell, {
     record,
     history: inputs.workload === "lin-kv" ? registerHistory(calls).events : calls,
     verdict: trialDocument(finished),
     report: renderTrialReport(finished, { ...record, name: inputs.name }),
-    others: script === undefined ? {} : { [runFiles.requests]: `${JSON.stringify(script)}\n` },
+    others: requests === undefined ? {} : { [runFiles.requests]: `${JSON.stringify(requests)}\n` },
   });
 }
 

@@ -14,12 +14,13 @@ import { LogFile } from "../../bench/local/log-file.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { DataDirectories } from "../../tester/disk/data-directories.ts";
 import { findCommand, isModule } from "../../tester/program/find-program.ts";
+import { settingsOfVariant, type Variant } from "../../tester/shrink/variant.ts";
 import { predates } from "../../tester/trial-types.ts";
 import { runTrials, type TrialPlan } from "../../tester/trials.ts";
 import { workloads } from "../../tester/workload/index.ts";
 import { scriptedWorkload } from "../../tester/workload/own-model.ts";
 import type { TrialResult } from "../../tester/workload/trial-result.ts";
-import type { Workload } from "../../tester/workload/workload.ts";
+import type { RequestScript } from "../../tester/workload/workload.ts";
 import { Comparison, type Difference } from "../comparison.ts";
 import { runFiles } from "../run-folder.ts";
 import { requestScriptSchema, trialVerdictSchema } from "../schemas.ts";
@@ -137,7 +138,9 @@ function compare({ events }: StoredTrial, result: TrialResult): readonly Differe
 /** Rebuilds the plan of a stored trial. */
 function planOfStored(shell: Shell, trial: StoredTrial): TrialPlan {
   const { record, experiment, bench } = trial;
-  const workload = workloadOfStored(trial);
+  // A model file may have changed or moved, so it is never loaded.
+  const script = scriptOfStored(trial);
+  const workload = record.workload === "model" ? scriptedWorkload(script) : workloads[record.workload];
   const { seed, words, programFolder = "" } = record;
   if (experiment !== null) {
     const program = findProgram(resolve(shell.folder, programFolder), words, undefined);
@@ -151,13 +154,16 @@ function planOfStored(shell: Shell, trial: StoredTrial): TrialPlan {
     );
   }
   const options = { ...(record.options as TestOptions), seed, runs: 1 };
-  return planOf(findProgram(shell.folder, words, options.bin), workload, options, bench);
+  const plan = planOf(findProgram(shell.folder, words, options.bin), workload, options, bench);
+  return script.variant === undefined ? plan : { ...plan, settings: settingsOfVariant(plan.settings, script.variant) };
 }
 
-/** Never loads a model file, which may have changed or moved. */
-function workloadOfStored({ record, path, events }: StoredTrial): Workload {
-  if (record.workload !== "model") return workloads[record.workload];
-  // A program that did not start got no requests.
-  if (events === "") return scriptedWorkload({ requests: [], finalReads: [], timeoutMs: 1 });
-  return scriptedWorkload(readJson(path, runFiles.requests, requestScriptSchema));
+/** Empty for a built-in workload, and for a program that did not start. */
+function scriptOfStored({
+  record,
+  path,
+  events,
+}: StoredTrial): RequestScript & { readonly variant?: Variant | undefined } {
+  if (record.workload !== "model" || events === "") return { requests: [], finalReads: [], timeoutMs: 1 };
+  return readJson(path, runFiles.requests, requestScriptSchema);
 }

@@ -17,7 +17,10 @@ import type { TrialResult } from "../workload/trial-result.ts";
 import type { Workload } from "../workload/workload.ts";
 
 /** What a trial has recorded, so far or in the end. */
-export type Records = Pick<TrialResult, "nodes" | "events" | "faults" | "isVirtualTime" | "hasNetwork">;
+export type Records = Pick<TrialResult, "nodes" | "events" | "faults"> & {
+  readonly isVirtualTime?: boolean;
+  readonly hasNetwork?: boolean;
+};
 
 /** The first request that hangs. */
 export type Hang = {

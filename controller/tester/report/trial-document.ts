@@ -28,6 +28,7 @@ export function trialDocument(trial: ReportedTrial) {
     stage: result.stage?.stageCase ?? null,
     seed,
     runs,
+    shrunkFrom: trial.shrunk?.from ?? null,
     fingerprint: realTime === null ? result.fingerprint : null,
     time: realTime === null ? "virtual" : "real",
     difference,

@@ -9,6 +9,7 @@ import { faultEffects, unreachedKinds } from "../analysis/fault-reach.ts";
 import type { JudgedTrial } from "../analysis/trial.ts";
 import type { TrialCosts } from "../analysis/trial-costs.ts";
 import { idleSentence, kindsTried, unreachedSentence } from "../analysis/trial-faults.ts";
+import type { Shrunk } from "../shrink/variant.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
@@ -26,6 +27,7 @@ export type ReportedTrial = {
    * already ended.
    */
   readonly difference: { readonly first: string | null; readonly second: string | null } | null;
+  readonly shrunk?: Shrunk | undefined;
 };
 
 /** Counts of requests and messages, and latencies. */

@@ -17,6 +17,7 @@ import {
 } from "../../experiment/report/report-html.ts";
 import { lossReasons } from "../analysis/trial.ts";
 import { isClient } from "../analysis/trial-costs.ts";
+import { sizeText } from "../shrink/variant.ts";
 import type { DiskStop } from "../workload/trial-result.ts";
 import { bodyText } from "./body-text.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
@@ -32,11 +33,12 @@ export function renderTrialReport(
   trial: ReportedTrial,
   { name, startedAt, commandLine }: { name: string; startedAt: string; commandLine: string },
 ): string {
-  const { result, judged, seed, realTime } = trial;
+  const { result, judged, seed, realTime, shrunk } = trial;
   const facts: readonly Row[] = [
     ...(judged.lostWrites === undefined ? [] : [["lost writes", String(judged.lostWrites)] as const]),
     ["nodes", String(result.nodes.length)],
     ["seed", String(seed)],
+    ...(shrunk === undefined ? [] : [["shrunk from", sizeText(shrunk.from)] as const]),
     ["time", realTime === null ? "virtual" : "real"],
     ...(realTime === null ? [["fingerprint", result.fingerprint] as const] : []),
     madeAt(startedAt),

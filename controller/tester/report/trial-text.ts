@@ -8,6 +8,7 @@ import { count, seconds } from "../../base/words.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../../experiment/report/text.ts";
 import { lossReasons } from "../analysis/trial.ts";
+import { sizeText } from "../shrink/variant.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import { bodyText } from "./body-text.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
@@ -21,10 +22,14 @@ export function trialText(
   trial: ReportedTrial,
   { columns, paint }: { readonly columns: number; readonly paint: Paint },
 ): string {
-  const { result, judged } = trial;
+  const { result, judged, shrunk } = trial;
   const { verdict, promises, story, steps, advice } = judged;
   const figures = trialFigures(trial);
-  const lines = [`${verdictWord(verdict, paint)}  ${stallsOf(result)}${summaryOf(trial, figures)}`, ""];
+  const lines = [
+    `${verdictWord(verdict, paint)}  ${stallsOf(result)}${summaryOf(trial, figures)}`,
+    ...originLines(trial),
+    "",
+  ];
   const marks = { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") };
   const width = Math.max(...promises.map(({ name }) => name.length));
   for (const { name, verdict: each, reason } of promises) {
@@ -42,14 +47,17 @@ export function trialText(
     );
     lines.push("", `${diskTitle(stop)}:`, ...shown);
   }
-  if (story.length > 0) lines.push("", ...storyLines(result, story, columns, paint));
+  if (story.length > 0 || (shrunk !== undefined && result.faults.length > 0))
+    lines.push("", ...storyLines(trial, columns, paint));
   if (steps.length > 0) lines.push("", ...steps.map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`));
   const rule = steps.length > 0 || judged.violation !== null ? "See Figure 2 of the Raft paper. " : "";
   if (advice !== null) lines.push("", ...wrapped(rule + advice, columns - 1));
   const evidence = evidenceRows(result).flatMap(([label, text]) =>
     wrapped(text, Math.max(40, columns - 20)).map((part, at) => `  ${(at === 0 ? label : "").padEnd(17)}${part}`),
   );
-  if (evidence.length > 0) lines.push("", ...evidence, ...(result.failure === null ? costLines(figures, result) : []));
+  // The figures of a shrunk run say nothing about the program.
+  if (evidence.length > 0 && shrunk === undefined)
+    lines.push("", ...evidence, ...(result.failure === null ? costLines(figures, result) : []));
   for (const caveat of trialCaveats(trial)) lines.push("", ...wrapped(caveat, columns - 1));
   return `${lines.join("\n")}\n`;
 }
@@ -78,6 +86,11 @@ function summaryOf({ result, judged, seed, runs }: ReportedTrial, figures: Figur
   return result.nodes.length === 0 ? "The program did not start as a node." : `${parts.join("; ")}.`;
 }
 
+function originLines({ shrunk, seed }: ReportedTrial): readonly string[] {
+  if (shrunk === undefined) return [];
+  return [`Shrunk from the run with seed ${seed}, which had ${sizeText(shrunk.from)}.`];
+}
+
 /** The figures by which efficiency is graded, under names close to Maelstrom's. */
 function costLines(figures: Figures, { hasNetwork }: TrialResult): readonly string[] {
   const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs } = figures;
@@ -94,9 +107,10 @@ function costLines(figures: Figures, { hasNetwork }: TrialResult): readonly stri
 
 const faultLinesMax = 10;
 
-/** Messages in the order of time, and the first faults between them. */
-function storyLines(result: TrialResult, story: readonly Flight[], columns: number, paint: Paint): readonly string[] {
-  const [first, last] = [story[0]?.atUs ?? 0, story.at(-1)?.atUs ?? 0];
+/** Messages in the order of time, and the first faults between them. In a shrunk run, all faults matter. */
+function storyLines({ result, judged, shrunk }: ReportedTrial, columns: number, paint: Paint): readonly string[] {
+  const { story } = judged;
+  const [first, last] = shrunk === undefined ? [story[0]?.atUs ?? 0, story.at(-1)?.atUs ?? 0] : [0, Infinity];
   const faults = faultLines(result.faults, Infinity)
     .filter(({ atUs }) => atUs >= first && atUs <= last)
     .map(({ atUs, kind, text }) => ({ atUs, text: paint(kind === "fault" ? "red" : "green", printable(text)) }));

@@ -50,7 +50,7 @@ export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
       return mayWait;
     },
     start: (random) => startRequests(file, run, random),
-    judge: (calls) => run("check", () => judgeByModel(file.model, calls)),
+    judge: (calls, { checkMsMax }) => run("check", () => judgeByModel(file.model, calls, checkMsMax)),
   };
 }
 
@@ -102,10 +102,10 @@ function startRequests(file: ModelFile, run: RunUserCode, random: Random): Reque
   const requests: Body[] = [];
   let reads: readonly Body[] = [];
   return {
-    next: (client) => {
+    next: (client, draw = requests.length) => {
       const index = requests.length;
-      const draw = () => requestOf("generate", generate(random.fork(String(index)), { index, client, calls }));
-      const request = run("generate", () => callTwice(`generate, with ${count(calls.length, "ended call")},`, draw));
+      const make = () => requestOf("generate", generate(random.fork(String(draw)), { index, client, calls }));
+      const request = run("generate", () => callTwice(`generate, with ${count(calls.length, "ended call")},`, make));
       requests.push(request);
       return request;
     },

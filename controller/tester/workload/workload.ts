@@ -64,12 +64,14 @@ export type WorkloadSettings = {
   readonly keyCount: number;
   readonly writesPerKeyMax: number;
   readonly transactionLengthMax: number;
+  /** For a user's model: the time limit of the check, if it differs from the default. */
+  readonly checkMsMax?: number;
 };
 
 /** The requests of one run. They depend on the seed, and for some workloads on earlier answers. */
 export type Requests = {
-  /** The next request of a client. Clients are numbered from 0, and each always uses the same node. */
-  next(client: number): Body;
+  /** The next request of a client. Clients are numbered from 0, and each always uses the same node. See `Slot` for `draw`. */
+  next(client: number, draw?: number): Body;
   /** Called with each completed call. */
   completed?(client: number, call: Call): void;
   /**
@@ -92,6 +94,17 @@ export type RequestScript = {
   readonly timeoutMs: number;
   /** The requests for which `mayWait` holds. The run waits for the answers to the others. */
   readonly waiting?: readonly Body[] | undefined;
+  /** When the requests before the final ones were sent. Not stored. */
+  readonly slots?: readonly Slot[] | undefined;
+};
+
+/** The occasion of one request. */
+export type Slot = {
+  /** The time since the clients' start, as in an experiment. */
+  readonly at: string;
+  readonly client: number;
+  /** The number of the request in the original run, which selects the random numbers of a user's generator. */
+  readonly draw: number;
 };
 
 /** After the faults: the quiet time before the final requests. Nodes that gossip every few seconds need all of it. */

@@ -1,0 +1,93 @@
+/**
+ * Searches for a small variant of a failing run, by leaving out ever shorter stretches of its faults and requests.
+ *
+ * A variant repeats no recorded request. It keeps only a request's time, client and random numbers, and the generator
+ * makes it anew from the variant's own answers and count. So each variant is a run that the generator could have made
+ * anyway, and none sends a request that has lost its meaning, such as a release with the token of a missing call.
+ */
+
+import { formatDurationUs } from "../../../sim/kernel/duration.ts";
+import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
+import { hangPromise } from "../analysis/hangs.ts";
+import type { JudgedTrial } from "../analysis/trial.ts";
+import { cutAfter, type Variant, type VariantRun, withEarlyEnd } from "./variant.ts";
+
+/** Yields the variants to run. Receives their runs, or `null` for one that could not be completed. */
+export type Shrinking = Generator<Variant, void, VariantRun | null>;
+
+/** The search for one failure. The caller may stop it at any time. */
+export class Shrinker {
+  /** The smallest run so far that fails like the first. */
+  smallest: VariantRun;
+  /** Describes `smallest`, also while that is the original run. */
+  #variant: Variant;
+  readonly #tried = new Set<string>();
+
+  constructor(failed: VariantRun, durationUs: number) {
+    this.smallest = failed;
+    this.#variant = failed.variant ?? { durationUs, drawn: failed.result.drawn ?? [] };
+  }
+
+  *search(): Shrinking {
+    const whole = { ...this.#variant, slots: this.smallest.result.script?.slots };
+    const cut = cutAfter(whole, failedAtUs(this.smallest));
+    // If both pass, only the faults shrink. Noise, for one, shares its random numbers with the times of the requests.
+    for (const variant of [withEarlyEnd(cut), whole]) if (yield* this.#attempt(variant)) break;
+    for (let before: Variant | null = null; before !== this.#variant; ) {
+      before = this.#variant;
+      yield* this.#dropStretches("drawn");
+      yield* this.#keepShownRequests();
+      yield* this.#dropStretches("slots");
+    }
+    yield* this.#attempt(withEarlyEnd(this.#variant));
+  }
+
+  /** The calls that an explanation shows often suffice, which saves most attempts. */
+  *#keepShownRequests(): Shrinking {
+    const { result, judged } = this.smallest;
+    const times = shownCalls(judged).map(({ invokedAtUs }) => formatDurationUs(invokedAtUs - (result.beganAtUs ?? 0)));
+    // A request may have been sent later than its slot, if its client was busy.
+    const draws = result.script?.slots?.filter(({ at }) => times.includes(at)).map(({ draw }) => draw) ?? [];
+    const slots = this.#variant.slots?.filter(({ draw }) => draws.includes(draw));
+    if (slots !== undefined && slots.length > 0) yield* this.#attempt({ ...this.#variant, slots });
+  }
+
+  *#dropStretches(list: "drawn" | "slots"): Shrinking {
+    const items = (): readonly unknown[] => this.#variant[list] ?? [];
+    for (let size = items().length; size > 0; size = size === 1 ? 0 : Math.ceil(Math.min(size, items().length) / 2)) {
+      for (let end = items().length; end > 0; end -= size) {
+        const rest = items().filter((_, place) => place < end - size || place >= end);
+        yield* this.#attempt({ ...this.#variant, [list]: rest });
+      }
+    }
+  }
+
+  *#attempt(variant: Variant): Generator<Variant, boolean, VariantRun | null> {
+    const key = JSON.stringify([variant.durationUs, variant.drawn, variant.slots]);
+    if (this.#tried.has(key)) return false;
+    this.#tried.add(key);
+    const run = yield variant;
+    if (run === null || kindOfFailure(run.judged) !== kindOfFailure(this.smallest.judged)) return false;
+    [this.smallest, this.#variant] = [run, variant];
+    return true;
+  }
+}
+
+/** The first broken promise. Requests that hang must have the same type, and a program must end with the same words. */
+function kindOfFailure({ promises }: JudgedTrial): string | null {
+  const wrong = promises.find(({ verdict }) => verdict === "invalid");
+  if (wrong === undefined) return null;
+  if (wrong.name === hangPromise) return `${wrong.name} ${wrong.calls[0]?.request.type}`;
+  // Names, numbers and quoted messages differ between runs.
+  return wrong.name === "program" ? wrong.reason.replaceAll(/\{.*|\S*\d\S*/gs, "") : wrong.name;
+}
+
+function shownCalls({ promises }: JudgedTrial) {
+  return promises.find(({ verdict }) => verdict === "invalid")?.calls ?? [];
+}
+
+/** When the failure was complete, counted from the clients' start. */
+function failedAtUs({ result, judged }: VariantRun): number {
+  const ends = shownCalls(judged).map((call) => Math.max(call.invokedAtUs, endOfWait(call)));
+  return (ends.length > 0 ? Math.max(...ends) : (result.events.at(-1)?.atUs ?? 0)) - (result.beganAtUs ?? 0);
+}

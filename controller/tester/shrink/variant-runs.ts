@@ -1,0 +1,101 @@
+/** Runs variants of a trial in virtual time: to decide whether a request hangs, and to make a failure small. */
+
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { YamlFileError } from "../../../hardware/bench.ts";
+import { UserError } from "../../base/shell.ts";
+import { suspectOf, worksWithOthers } from "../analysis/hangs.ts";
+import { judgeTrial } from "../analysis/trial.ts";
+import { withUndeliveredFailed } from "../analysis/undelivered.ts";
+import { logsIn, type TrialTools } from "../run-trial.ts";
+import { OutsideWorld, type TrialSettings } from "../trial-types.ts";
+import type { TrialResult } from "../workload/trial-result.ts";
+import { Shrinker } from "./shrink.ts";
+import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
+
+/** How the original run was made. */
+export type VariantParts = {
+  readonly settings: TrialSettings;
+  readonly tools: TrialTools;
+  runOne(settings: TrialSettings, tools: TrialTools): Promise<TrialResult>;
+  /** Called several times a second while a failure is shrunk, with the share of the time for that. */
+  onShrinking(share: number, smallest: RunSize): void;
+};
+
+const shrinkMsMax = 15_000;
+/** A variant whose history is harder to check is not worth the wait. */
+const checkMsMax = 5_000;
+
+/** The smallest run that fails, or the original if none does. The log folder then has the logs of that run. */
+export async function smallestFailure(original: VariantRun, parts: VariantParts): Promise<VariantRun> {
+  const failed = original.judged.verdict === "invalid" ? original : await confirmHang(original, parts);
+  return failed === null ? original : shrink(failed, parts);
+}
+
+/** Faults may excuse a request that hangs anyway. So repeats the run without those after it, and then without any. */
+async function confirmHang({ result }: VariantRun, parts: VariantParts): Promise<VariantRun | null> {
+  const { workload, durationUs } = parts.settings;
+  const suspect = result.faults.length === 0 ? null : suspectOf(result, workload);
+  if (suspect === null) return null;
+  const earlier = cutAfter({ durationUs, drawn: result.drawn ?? [] }, suspect.atUs - (result.beganAtUs ?? 0));
+  const mayDecide = earlier.drawn.length > 0 && !worksWithOthers(suspect.message.dest, result);
+  for (const variant of [...(mayDecide ? [earlier] : []), { durationUs, drawn: [] }]) {
+    const logs = readLogs(parts);
+    const run = await runVariant(variant, parts, parts.tools.watcher);
+    if (run?.judged.verdict === "invalid") return run;
+    restoreLogs(logs, parts);
+  }
+  return null;
+}
+
+async function shrink(failed: VariantRun, parts: VariantParts): Promise<VariantRun> {
+  const shrinker = new Shrinker(failed, parts.settings.durationUs);
+  const startedMs = performance.now();
+  const share = (): number => (performance.now() - startedMs) / shrinkMsMax;
+  const watcher = {
+    onProgress: () => parts.onShrinking(share(), sizeOf(shrinker.smallest.result)),
+    isInterrupted: () => share() >= 1 || parts.tools.watcher.isInterrupted(),
+  };
+  let logs = readLogs(parts);
+  const search = shrinker.search();
+  for (let next = search.next(); next.done !== true && !watcher.isInterrupted(); ) {
+    const run = await runVariant(next.value, parts, watcher);
+    // Ctrl-C within a program in this process does not reach the watcher.
+    if (run?.result.interrupted === true) break;
+    next = search.next(run);
+    if (run === shrinker.smallest) logs = readLogs(parts);
+  }
+  restoreLogs(logs, parts);
+  return shrinker.smallest;
+}
+
+/** `null` if the variant cannot be run, which must not cost the user the verdict on the original. */
+async function runVariant(
+  variant: Variant,
+  parts: VariantParts,
+  watcher: TrialTools["watcher"],
+): Promise<VariantRun | null> {
+  const { cleanup, logFolder } = parts.tools;
+  restoreLogs([], parts);
+  try {
+    const settings = settingsOfVariant(parts.settings, variant);
+    const result = withUndeliveredFailed(await parts.runOne(settings, { cleanup, logFolder, watcher }));
+    const workloadSettings = { ...settings.workloadSettings, checkMsMax };
+    // Among few requests, even a correct program may miss a share of answers.
+    const judged = judgeTrial(result, { ...settings, workloadSettings, availability: null });
+    return { result: { ...result, drawn: variant.drawn }, judged, variant };
+  } catch (error) {
+    if (error instanceof UserError || error instanceof YamlFileError || error instanceof OutsideWorld) return null;
+    throw error;
+  }
+}
+
+type Logs = readonly (readonly [path: string, content: Buffer])[];
+
+function readLogs({ tools }: VariantParts): Logs {
+  return logsIn(tools.logFolder).map((path) => [path, readFileSync(path)]);
+}
+
+function restoreLogs(logs: Logs, { tools }: VariantParts): void {
+  for (const path of logsIn(tools.logFolder)) rmSync(path);
+  for (const [path, content] of logs) writeFileSync(path, content);
+}
