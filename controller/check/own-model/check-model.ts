@@ -132,6 +132,9 @@ const noEvidence: PartVerdict = {
   reason: "No call succeeded, so the history shows nothing about the system.",
 };
 const coarseClock = "Some calls of one process counted as overlapping, because of equal times. Use a finer clock.";
+const growthAssumed =
+  "Those calls have too many orders to try each. The model's state grew in every step that was tried, so the search " +
+  "dropped each order whose state had outgrown a later answer.";
 /** How many steps may be spent on checking that `stateKey` has hidden no order. */
 const recheckStepsMax = 100_000;
 
@@ -141,7 +144,7 @@ function checkPart<State, Input, Output>(
   budget: Budget,
 ): PartVerdict {
   const orders = new Orders(model, calls, budget);
-  const verdict = search(orders, budget);
+  const verdict = search(model, orders, budget);
   const { answered, farthest } = orders;
   if (verdict === "unknown") {
     const explained = grouped(answered.filter(({ end }) => end < reachOf(farthest)).length);
@@ -154,12 +157,18 @@ function checkPart<State, Input, Output>(
   if (exact !== null) {
     const extra = budget.extra(recheckStepsMax);
     const again = new Orders(exact, calls, extra);
-    search(again, extra);
+    search(exact, again, extra);
     if (reachOf(again.farthest) > reachOf(farthest)) {
       throw new ModelError("The model's stateKey is equal for states that behave differently. Correct or remove it.");
     }
   }
-  return { verdict, order, ...explainDeadEnd(model, orders, placed) };
+  const { reason, ...picture } = explainDeadEnd(model, orders, placed);
+  return {
+    verdict: "invalid",
+    reason: verdict === "outgrown" ? `${reason} ${growthAssumed}` : reason,
+    order,
+    ...picture,
+  };
 }
 
 function checkQueuePart<State, Input, Output>(

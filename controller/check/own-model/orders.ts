@@ -75,6 +75,17 @@ export class Orders<State, Input, Output> {
     return this.#states.size + this.#characters / charactersPerValue > this.#budget.limits.valuesMax;
   }
 
+  /** Whether there are more states than one order can pass through. A register never has that many. */
+  get hasManyStates(): boolean {
+    return this.#states.size > this.answered.length + this.unanswered.length + 1;
+  }
+
+  /** The texts of all right answers to a call. It counts as a step. */
+  answersTo(state: NumberedState<State>, call: TimedCall<Input, Output>): readonly string[] {
+    this.#budget.take();
+    return this.#model.answersTo(state, call);
+  }
+
   /** The ways to continue with one of the open calls. */
   withAnswered(before: Prefix<State, Input, Output>, call: TimedCall<Input, Output>): Prefix<State, Input, Output>[] {
     if (before.open.find(({ kind }) => kind === call.kind) !== call) return [];
@@ -84,14 +95,17 @@ export class Orders<State, Input, Output> {
     });
   }
 
-  /** The ways to continue with any unanswered call. */
-  withUnanswered(before: Prefix<State, Input, Output>): Prefix<State, Input, Output>[] {
+  /** The ways to continue with any unanswered call, or with any of some. */
+  withUnanswered(
+    before: Prefix<State, Input, Output>,
+    isWanted: (call: TimedCall<Input, Output>) => boolean = () => true,
+  ): Prefix<State, Input, Output>[] {
     const { open, started, spent, spentCount } = before;
     const prefixes: Prefix<State, Input, Output>[] = [];
     const tried = new Set<number>();
     for (const [place, call] of this.unanswered.entries()) {
       if (call.start > reachOf(before)) break;
-      if (tried.has(call.kind)) continue;
+      if (tried.has(call.kind) || !isWanted(call)) continue;
       const more = spent | (1n << BigInt(place));
       if (more === spent) continue;
       tried.add(call.kind);
@@ -101,6 +115,14 @@ export class Orders<State, Input, Output> {
       }
     }
     return prefixes;
+  }
+
+  /** Extends `farthest` until no open call can follow it, as is the case after an exhaustive search. */
+  extendFarthest(): void {
+    for (let before = null; before !== this.farthest; ) {
+      before = this.farthest;
+      for (const call of before.open) this.withAnswered(before, call);
+    }
   }
 
   /** Opens the calls that start before the first open one ends. */

@@ -2,7 +2,10 @@
 
 import type { VerdictName } from "../check.ts";
 import type { Budget } from "../linearizability/budget.ts";
-import type { Orders, Prefix } from "./orders.ts";
+import type { GuardedModel } from "./guarded-model.ts";
+import { type Orders, type Prefix, reachOf } from "./orders.ts";
+import { isOutgrown } from "./outgrown.ts";
+import { repair } from "./repair.ts";
 
 /** Pauses often. Returns whether it has tried all orders, and `false` if it has given up. */
 type Search = Generator<void, boolean, void>;
@@ -10,26 +13,62 @@ type AnyPrefix = Prefix<unknown, unknown, unknown>;
 
 /** How many prefixes a search may remember, as a multiple of `frontierMax`. */
 const prefixesPerFrontier = 25;
+/** Where `guided` is needed, the others seldom succeed, so its turns are this many times as long. */
+const guidedShare = 6;
+/** For so many steps without progress, only exhaustive searches may conclude that there is no order. */
+const exactSteps = 20_000;
 
-/** Extends `orders.farthest` until it is complete, no order is left, or a limit is reached. */
-export function search<State, Input, Output>(orders: Orders<State, Input, Output>, budget: Budget): VerdictName {
-  const broad = breadthFirst(orders, budget);
-  const searches = new Set([depthFirst(orders, budget, "lazy"), depthFirst(orders, budget, "eager"), broad]);
+/**
+ * Extends `orders.farthest` until it is complete, no order is left, or a limit is reached.
+ *
+ * @returns `outgrown` if no order is left by the argument of `isOutgrown`
+ */
+export function search<State, Input, Output>(
+  model: GuardedModel<State, Input, Output>,
+  orders: Orders<State, Input, Output>,
+  budget: Budget,
+): VerdictName | "outgrown" {
+  const [broad, helper] = [breadthFirst(orders, budget), guided(model, orders, budget)];
+  const searches = new Set([depthFirst(orders, budget, "lazy"), depthFirst(orders, budget, "eager"), broad, helper]);
+  if (orders.unanswered.length === 0) searches.delete(helper);
   while (searches.size > 0) {
     for (const each of searches) {
       // If all calls have answers, it saves only memory, so it waits until the others have given up.
       if (each === broad && orders.unanswered.length === 0 && searches.size > 1) continue;
-      const turnEnd = budget.explored + 64 + 4 * orders.answered.length;
+      if (each === helper && !orders.hasManyStates && searches.size > 1) continue;
+      const turnEnd = budget.explored + (each === helper ? guidedShare : 1) * (64 + 4 * orders.answered.length);
       while (budget.explored < turnEnd && searches.has(each)) {
         const { done, value: hasTriedAll } = each.next();
         if (orders.farthest.open.length === 0) return "valid";
-        if (hasTriedAll === true) return "invalid";
+        if (hasTriedAll === true) return each === helper ? "outgrown" : "invalid";
         if (budget.isSpent || orders.isFull) return "unknown";
         if (done === true) searches.delete(each);
       }
     }
   }
   return "unknown";
+}
+
+/** Repairs an order. Once at each dead end that it cannot get past, it tries to show that no order can. */
+function* guided<State, Input, Output>(
+  model: GuardedModel<State, Input, Output>,
+  orders: Orders<State, Input, Output>,
+  budget: Budget,
+): Search {
+  let [reach, patienceEnd] = [Number.NEGATIVE_INFINITY, 0];
+  for (const _ of repair(orders)) {
+    if (reachOf(orders.farthest) > reach)
+      [reach, patienceEnd] = [reachOf(orders.farthest), budget.explored + exactSteps];
+    if (budget.explored > patienceEnd) {
+      patienceEnd = Number.POSITIVE_INFINITY;
+      if (yield* isOutgrown(model, orders, budget)) {
+        orders.extendFarthest();
+        return true;
+      }
+    }
+    yield;
+  }
+  return false;
 }
 
 /**

@@ -1,0 +1,152 @@
+/**
+ * Shows that there is no order, for a model whose state only grows. With 20 unanswered appends, no search can try all
+ * orders. But an order is hopeless as soon as its list has something that a later read lacks, which leaves very few.
+ *
+ * A model's code cannot be inspected, so its growth is observed: on the farthest order, on all calls applied again in
+ * both directions, and on each step of this search. A single step that does not grow ends the attempt. This is the only
+ * conclusion of the checker that is not exhaustive, so it is the last resort, and the verdict names it.
+ */
+
+import type { Budget } from "../linearizability/budget.ts";
+import type { TimedCall } from "./calls.ts";
+import { canGrowInto, type Growth } from "./containment.ts";
+import { type GuardedModel, type KeyedState, unlessModelFails } from "./guarded-model.ts";
+import { Orders, type Prefix, reachOf } from "./orders.ts";
+
+/** The most prefixes that an attempt follows, for each call. */
+const prefixesPerCall = 100;
+
+/** Pauses often. Returns whether no order gets past the dead end of `farthest`, or else past the next read. */
+export function* isOutgrown<State, Input, Output>(
+  model: GuardedModel<State, Input, Output>,
+  { answered, unanswered, farthest }: Orders<State, Input, Output>,
+  budget: Budget,
+): Generator<void, boolean, void> {
+  const ahead = answered.filter(({ end }) => end >= reachOf(farthest)).sort((one, other) => one.end - other.end);
+  const goal = ahead.find((call) => isRead(model, farthest.state, call)) ?? ahead[0];
+  // A state that is not data cannot be seen to grow.
+  if (goal === undefined || farthest.state.text === null) return false;
+  const calls = [...answered, ...unanswered].filter(({ start }) => start < goal.end);
+  calls.sort((one, other) => one.start - other.start);
+  for (const growth of ["at the end", "anywhere"] as const) {
+    const attempt = new Attempt(model, calls, goal, growth, budget).run(farthest);
+    // Some of its steps are in no real order, so the model need not be prepared for them.
+    let next = unlessModelFails(() => attempt.next());
+    for (; next?.done === false; next = unlessModelFails(() => attempt.next())) yield;
+    if (next?.value !== "does not grow") return next?.value === "no order";
+  }
+  return false;
+}
+
+type Conclusion = "no order" | "does not grow" | "undecided";
+
+/** The search for an order up to the goal, under one assumption about the model. */
+class Attempt<State, Input, Output> {
+  readonly #model: GuardedModel<State, Input, Output>;
+  readonly #calls: readonly TimedCall<Input, Output>[];
+  readonly #goal: TimedCall<Input, Output>;
+  readonly #growth: Growth;
+  readonly #budget: Budget;
+  /** The goal, and the earlier answered calls with the same input. */
+  readonly #reads: ReadonlySet<TimedCall<Input, Output>>;
+
+  constructor(
+    model: GuardedModel<State, Input, Output>,
+    calls: readonly TimedCall<Input, Output>[],
+    goal: TimedCall<Input, Output>,
+    growth: Growth,
+    budget: Budget,
+  ) {
+    this.#model = model;
+    this.#calls = calls;
+    this.#goal = goal;
+    this.#growth = growth;
+    this.#budget = budget;
+    this.#reads = new Set(calls.filter(({ input, end }) => input.text === goal.input.text && end <= goal.end));
+  }
+
+  *run(farthest: Prefix<State, Input, Output>): Generator<void, Conclusion, void> {
+    return (yield* this.#probe(farthest)) ? yield* this.#search() : "does not grow";
+  }
+
+  /** Applies the calls that the search may never reach, such as a removal just before a read. */
+  *#probe(farthest: Prefix<State, Input, Output>): Generator<void, boolean, void> {
+    const goal = this.#goal;
+    for (let prefix = farthest; prefix.before !== null; prefix = prefix.before) {
+      if (!this.#grows(this.#sight(prefix.before.state, goal), this.#sight(prefix.state, goal))) return false;
+      yield;
+    }
+    for (const calls of [this.#calls, this.#calls.toReversed()]) {
+      let before = this.#sight(farthest.state, goal);
+      for (const call of [...calls, ...calls]) {
+        const afters = this.#model.statesAfter(before.state, unanswered(call)).map((each) => this.#sight(each, goal));
+        if (!afters.every((after) => this.#grows(before, after))) return false;
+        before = afters.find(({ state }) => state !== before.state) ?? before;
+        yield;
+      }
+    }
+    return true;
+  }
+
+  /** An unanswered call may take effect many times here. That only adds orders, and saves remembering which are spent. */
+  *#search(): Generator<void, Conclusion, void> {
+    const orders = new Orders(this.#model, this.#calls, this.#budget);
+    const seen = new Set<string>();
+    const stack = [orders.empty];
+    for (let prefix = stack.pop(); prefix !== undefined; prefix = stack.pop()) {
+      const key = [prefix.state.id, ...prefix.open.map(({ index }) => index)].join();
+      if (seen.has(key)) continue;
+      seen.add(key);
+      if (seen.size > prefixesPerCall * this.#calls.length || orders.isFull) return "undecided";
+      const read = this.#nextRead(prefix);
+      const before = this.#sight(prefix.state, read);
+      const longer = prefix.open.flatMap((call) => orders.withAnswered(prefix, call));
+      for (const next of [...orders.withUnanswered({ ...prefix, spent: 0n }), ...longer]) {
+        if (next.call === this.#goal) return "undecided";
+        const after = next.state === prefix.state ? before : this.#sight(next.state, read);
+        if (!this.#grows(before, after)) return "does not grow";
+        if (next.call === read || canGrowInto(after.outputs[0], read.output.value, this.#growth)) stack.push(next);
+      }
+      yield;
+    }
+    return "no order";
+  }
+
+  /** A read that is still to come after the prefix. */
+  #nextRead(prefix: Prefix<State, Input, Output>): TimedCall<Input, Output> {
+    const open = prefix.open.find((call) => this.#reads.has(call));
+    return open ?? [...this.#reads].find(({ start }) => start > reachOf(prefix)) ?? this.#goal;
+  }
+
+  #sight(state: KeyedState<State>, read: TimedCall<Input, Output>): Sight<State> {
+    this.#budget.take();
+    return { state, outputs: this.#model.outputsOf(state, read) };
+  }
+
+  #grows(before: Sight<State>, after: Sight<State>): boolean {
+    return (
+      before.outputs.length === 1 &&
+      after.outputs.length === 1 &&
+      after.state.text !== null &&
+      canGrowInto(before.outputs[0], after.outputs[0], this.#growth) &&
+      canGrowInto(before.state.value, after.state.value, "anywhere")
+    );
+  }
+}
+
+/** A state, and the right outputs of a read in it. */
+type Sight<State> = { readonly state: KeyedState<State>; readonly outputs: readonly unknown[] };
+
+function isRead<State, Input, Output>(
+  model: GuardedModel<State, Input, Output>,
+  state: KeyedState<State>,
+  call: TimedCall<Input, Output>,
+): boolean {
+  const states = unlessModelFails(() => model.statesAfter(state, unanswered(call)));
+  return call.output.value !== undefined && states?.every(({ key }) => key === state.key) === true;
+}
+
+/** The call without its answer, so that it shows all its possible effects. */
+function unanswered<Input, Output>(call: TimedCall<Input, Output>): TimedCall<Input, Output> {
+  return { ...call, answer: null, output: { value: undefined, text: null } };
+}
