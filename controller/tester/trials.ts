@@ -170,10 +170,11 @@ async function runSeeds(
     const seeded = { ...settings, seed, isRealTime: realTime !== null, onMessage, tried };
     return withUndeliveredFailed(await runOne(seeded, { ...tools, openJournal }));
   };
-  const shrink = (original: VariantRun, seed: number) =>
+  const shrink = (original: VariantRun, seed: number, runMs: number) =>
     smallestFailure(original, {
       settings: { ...settings, seed, isRealTime: false },
       tools,
+      runMs,
       runOne,
       onShrinking: (share, smallest) => watcher.onShrinking?.(share, smallest),
     });
@@ -181,13 +182,15 @@ async function runSeeds(
   for (let number = 1; ; number += 1) {
     watcher.onRun(number, runs);
     const seed = firstSeed + number - 1;
+    const startedMs = performance.now();
     const whole = await run(seed, watcher.onMessage);
+    const runMs = performance.now() - startedMs;
     const original: VariantRun = { result: whole, judged: judgeTrial(whole, demands) };
     const isCutShort = !isComplete(whole) || (whole.failure !== null && whole.isCostly === true);
     const isRepeatable = realTime === null && !isCutShort;
     if (number === 1 && isRepeatable) difference = firstDifference(whole, await run(seed));
     const shrinks = mayShrink && isRepeatable && difference === null && whole.beganAtUs !== null;
-    const { result, judged, variant } = shrinks ? await shrink(original, seed) : original;
+    const { result, judged, variant } = shrinks ? await shrink(original, seed, runMs) : original;
     const shrunk = variant && { variant, from: sizeOf(whole) };
     const trial = { result, judged, seed, runs: number, realTime, difference, shrunk };
     const measured = () => ({ ...trial, costs: measureTrial(result, demands.workload) });

@@ -102,6 +102,9 @@ test.each([
   ["must not call process.exit", model + generating("process.exit(1)")],
   ["generate, with 6 ended calls, threw", model + generating('{ type: "add", amount: calls[5]?.no.field ?? 1 }')],
   ['Did you mean "finalReads"', `${model}${generate}export const finalRead = () => [];`],
+  ['Did you mean "mayWait"', `${model}${generate}export const maywait = () => true;`],
+  ["export function mayWait", `${model}${generate}export const mayWait = ["add"];`],
+  ["It must return true or false", `${model}${generate}export const mayWait = () => "add";`],
   ["must return an array", `${model}${generate}export const finalReads = () => {};`],
   ["timeoutMs must be", `${model}${generate}export const timeoutMs = "1s";`],
 ])("a faulty model file gets no verdict, but the error: %s", async (message, text) => {

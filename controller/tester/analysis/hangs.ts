@@ -15,6 +15,7 @@ import type { MachineStalls } from "../../experiment/analysis/machine-stalls.ts"
 import { bodyText } from "../report/body-text.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import type { Workload } from "../workload/workload.ts";
+import { isClient } from "./trial-costs.ts";
 
 /** What a trial has recorded, so far or in the end. */
 export type Records = Pick<TrialResult, "nodes" | "events" | "faults"> & {
@@ -99,7 +100,7 @@ export function worksWithOthers(node: string, { nodes, events, isVirtualTime, ha
   return events.some((event) => {
     if (event.kind !== "message") return false;
     const ends = [event.by, event.message.dest];
-    return ends.includes(node) && ends.some((end) => end !== node && !isClient(end, nodes));
+    return ends.includes(node) && ends.some((end) => end !== node && !isClient(end));
   });
 }
 
@@ -127,11 +128,11 @@ function isUndisturbed({ nodes, events, faults }: Records): boolean {
 type Exchange = { readonly request: Flight; answeredUs: number | null };
 
 /** Includes the final requests that were repeated, which the calls omit. */
-function exchangesOf({ nodes, events }: Records): readonly Exchange[] {
+function exchangesOf({ events }: Records): readonly Exchange[] {
   const flights = events.filter((event) => event.kind === "message");
   const exchanges = new Map<string, Exchange>();
   for (const request of flights) {
-    if (isClient(request.by, nodes))
+    if (isClient(request.by))
       exchanges.set(`${request.by} ${request.message.body.msg_id}`, { request, answeredUs: null });
   }
   for (const { message, atUs } of flights) {
@@ -146,10 +147,6 @@ function unansweredOf(exchanges: readonly Exchange[], { mayWait }: Workload): re
     .filter(({ request, answeredUs }) => answeredUs === null && request.arrivedUs !== null)
     .map(({ request }) => request)
     .filter((request) => mayWait?.(bodyOf(request)) === false);
-}
-
-function isClient(name: string, nodes: readonly string[]): boolean {
-  return /^c\d+$/.test(name) && !nodes.includes(name);
 }
 
 function bodyOf({ message }: Flight): Body {

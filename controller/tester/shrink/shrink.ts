@@ -33,6 +33,7 @@ export class Shrinker {
     const cut = cutAfter(whole, failedAtUs(this.smallest));
     // If both pass, only the faults shrink. Noise, for one, shares its random numbers with the times of the requests.
     for (const variant of [withEarlyEnd(cut), whole]) if (yield* this.#attempt(variant)) break;
+    yield* this.#keepShownRequests();
     for (let before: Variant | null = null; before !== this.#variant; ) {
       before = this.#variant;
       yield* this.#dropStretches("drawn");

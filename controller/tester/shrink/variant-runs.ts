@@ -16,12 +16,15 @@ import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type V
 export type VariantParts = {
   readonly settings: TrialSettings;
   readonly tools: TrialTools;
+  /** How long it took. */
+  readonly runMs: number;
   runOne(settings: TrialSettings, tools: TrialTools): Promise<TrialResult>;
   /** Called several times a second while a failure is shrunk, with the share of the time for that. */
   onShrinking(share: number, smallest: RunSize): void;
 };
 
-const shrinkMsMax = 15_000;
+/** The time for shrinking is that of some original runs, within these bounds. */
+const shrinkTime = { runs: 5, msMin: 15_000, msMax: 60_000 } as const;
 /** A variant whose history is harder to check is not worth the wait. */
 const checkMsMax = 5_000;
 
@@ -50,7 +53,8 @@ async function confirmHang({ result }: VariantRun, parts: VariantParts): Promise
 async function shrink(failed: VariantRun, parts: VariantParts): Promise<VariantRun> {
   const shrinker = new Shrinker(failed, parts.settings.durationUs);
   const startedMs = performance.now();
-  const share = (): number => (performance.now() - startedMs) / shrinkMsMax;
+  const limitMs = Math.min(Math.max(shrinkTime.runs * parts.runMs, shrinkTime.msMin), shrinkTime.msMax);
+  const share = (): number => (performance.now() - startedMs) / limitMs;
   const watcher = {
     onProgress: () => parts.onShrinking(share(), sizeOf(shrinker.smallest.result)),
     isInterrupted: () => share() >= 1 || parts.tools.watcher.isInterrupted(),

@@ -1,0 +1,95 @@
+/** `adrift test --model` shrinks a run that fails. */
+
+import { describe, expect, test } from "vitest";
+import { createModelRuns } from "./model-runs.fixture.ts";
+
+const runs = createModelRuns();
+
+const store = `export default {
+  initial: null,
+  step: (state, { type, value }) => (type === "put" ? { state: value } : { state, output: state }),
+  partition: ({ key }) => key,
+};
+export const generate = (random, { index }) => {
+  const key = Math.floor(index / 4);
+  return random.chance(2, 3) ? { type: "put", key, value: index } : { type: "get", key };
+};
+export const finalReads = (calls) => calls.map(({ input }) => ({ type: "get", key: input.key }));`;
+const forgetful = `const data = new Map();
+export default () => ({ put: ({ key, value }) => (data.set(key, value), {}), get: ({ key }) => ({ value: data.get(key) ?? null }) });`;
+
+/** Runs the command that a result names. */
+async function repeated({ repeat }) {
+  return JSON.parse((await runs.run(`${repeat.replace(/^.*? run /, "run ")} --json`)).out);
+}
+
+describe("given a store that forgets in a crash", () => {
+  test.each(["crash,pause", "all --time-limit 12 --rate 10"])(
+    "then one write and one fault are left of %s",
+    async (faults) => {
+      const result = await runs.test(store, forgetful, `--seed 3 --nemesis ${faults}`);
+      expect(result).toMatchObject({ seed: 3, wrong: { name: "linearizable" }, figures: { requests: 2 } });
+      expect(result.faults).toHaveLength(1);
+      expect(result.shrunkFrom.requests).toBeGreaterThan(50);
+      expect(runs.read("report.html")).toContain(`${result.shrunkFrom.requests} requests`);
+      expect((await runs.run("replay latest")).status).toBe(0);
+      expect(await repeated(result)).toMatchObject({
+        verdict: "invalid",
+        fingerprint: result.fingerprint,
+        shrunkFrom: null,
+      });
+    },
+  );
+
+  test("then the text names the original run, and shows the fault", async () => {
+    const { out } = await runs.run("test --model model.mjs --node-count 1 --nemesis crash --availability 0.1 node.mjs");
+    expect(out).toMatch(/Shrunk from the run with seed 1, which had \d+ requests and \d+ faults?\./);
+    expect(out).toMatch(/n0 .*(killed|crash)/);
+    expect(runs.read("faults.yaml")).not.toContain("availability");
+  });
+});
+
+test("a failure without faults has a command that repeats it, and keeps its kind", async () => {
+  const throwing = forgetful
+    .replace("(data.set", "(data.size > 1 && node.no.such, data.set")
+    .replace("() =>", "(node) =>");
+  const result = await runs.test(store, throwing, "--nodes A");
+  expect(result.wrong.name).toBe("program");
+  expect(result.figures.requests).toBeLessThan(12);
+  expect(await repeated(result)).toMatchObject({ verdict: "invalid", fingerprint: result.fingerprint });
+});
+
+test("requests that depend on answers and on their index still fit together, so a correct program passes the small run", async () => {
+  const lock = `export default {
+    initial: null,
+    step(holder, { type }, seen) {
+      if (type === "open") return { state: holder };
+      if (type === "release") return { state: null };
+      return holder === null ? { state: seen, output: seen } : { state: holder, output: null };
+    },
+  };
+  export const generate = (random, { index, client, calls }) => {
+    const token = calls.findLast((call) => call.process === client)?.output;
+    return index === 0 ? { type: "open" } : token ? { type: "release", token } : { type: "acquire" };
+  };`;
+  const server = (grants: string) => `let [isOpen, holder, last] = [false, null, 0];
+  export default () => ({
+    open: () => ((isOpen = true), {}),
+    acquire: () => ({ value: !isOpen ? "closed" : ${grants} ? (holder = ++last) : null }),
+    release: ({ token }) => (token === holder ? ((holder = null), {}) : { value: "not yours" }),
+  });`;
+  const result = await runs.test(lock, server("holder === null || last >= 3"));
+  expect(result.wrong.name).toBe("linearizable");
+  expect(result.figures.requests).toBeLessThan(12);
+  runs.write("node.mjs", server("holder === null"));
+  expect((await repeated(result)).verdict).toBe("valid");
+});
+
+test("a run that only misses its availability stays as it is", async () => {
+  const durable = `export default (node) => ({
+    put: ({ key, value }) => (node.save({ ...node.saved, [key]: value }), {}),
+    get: ({ key }) => ({ value: node.saved?.[key] ?? null }),
+  });`;
+  const result = await runs.test(store, durable, "--nemesis crash --availability total");
+  expect(result).toMatchObject({ wrong: { name: "availability" }, shrunkFrom: null });
+});
