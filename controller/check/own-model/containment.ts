@@ -19,6 +19,13 @@ export function canGrowInto(small: unknown, large: unknown, growth: Growth): boo
   return isSame(small, large);
 }
 
+/** Equal for values that differ only in the order of their elements. */
+export function unorderedText(value: unknown): string {
+  if (Array.isArray(value)) return `[${value.map(outputText).sort()}]`;
+  if (!isPlain(value)) return outputText(value);
+  return outputText(Object.fromEntries(Object.entries(value).map(([name, part]) => [name, unorderedText(part)])));
+}
+
 function isPartOf(small: ArrayLike<unknown>, large: ArrayLike<unknown>, growth: Growth): boolean {
   const searched = growth === "at the end" ? Math.min(small.length, large.length) : large.length;
   let found = 0;

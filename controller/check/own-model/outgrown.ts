@@ -9,7 +9,8 @@
 
 import type { Budget } from "../linearizability/budget.ts";
 import type { TimedCall } from "./calls.ts";
-import { canGrowInto, type Growth } from "./containment.ts";
+import { canGrowInto, type Growth, unorderedText } from "./containment.ts";
+import { outputText } from "./data.ts";
 import { type GuardedModel, type KeyedState, unlessModelFails } from "./guarded-model.ts";
 import { Orders, type Prefix, reachOf } from "./orders.ts";
 
@@ -66,7 +67,7 @@ class Attempt<State, Input, Output> {
   }
 
   *run(farthest: Prefix<State, Input, Output>): Generator<void, Conclusion, void> {
-    return (yield* this.#probe(farthest)) ? yield* this.#search() : "does not grow";
+    return (yield* this.#probe(farthest)) ? yield* this.#search(this.#ignoresOrder()) : "does not grow";
   }
 
   /** Applies the calls that the search may never reach, such as a removal just before a read. */
@@ -88,13 +89,26 @@ class Attempt<State, Input, Output> {
     return true;
   }
 
+  /** Whether the state keeps an order that no call shows, as a `Set` does. Compares all calls forwards with all backwards. */
+  #ignoresOrder(): boolean {
+    const model = this.#model;
+    const calls = this.#calls.map(unanswered);
+    const [forwards = model.initial, backwards = model.initial] = [calls, calls.toReversed()].map((order) =>
+      order.reduce((state, call) => model.statesAfter(state, call)[0] ?? state, model.initial),
+    );
+    const isAlike = (call: TimedCall<Input, Output>): boolean =>
+      outputText(model.outputsOf(forwards, call)) === outputText(model.outputsOf(backwards, call));
+    return forwards.key !== backwards.key && this.#calls.every(isAlike);
+  }
+
   /** An unanswered call may take effect many times here. That only adds orders, and saves remembering which are spent. */
-  *#search(): Generator<void, Conclusion, void> {
+  *#search(ignoresOrder: boolean): Generator<void, Conclusion, void> {
     const orders = new Orders(this.#model, this.#calls, this.#budget);
     const seen = new Set<string>();
     const stack = [orders.empty];
     for (let prefix = stack.pop(); prefix !== undefined; prefix = stack.pop()) {
-      const key = [prefix.state.id, ...prefix.open.map(({ index }) => index)].join();
+      const { id, value } = prefix.state;
+      const key = [ignoresOrder ? unorderedText(value) : id, ...prefix.open.map(({ index }) => index)].join();
       if (seen.has(key)) continue;
       seen.add(key);
       if (seen.size > prefixesPerCall * this.#calls.length || orders.isFull) return "undecided";

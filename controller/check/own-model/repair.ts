@@ -10,11 +10,13 @@ import type { TimedCall } from "./calls.ts";
 import { type Orders, type Prefix, reachOf } from "./orders.ts";
 
 /** Each unit stands for half the likelihood. Going back, and the age of an unanswered call, add their logarithms. */
-const costs = { otherAnswered: 2, addUnanswered: 1, dropUnanswered: 2 } as const;
+const costs = { otherAnswered: 2, addUnanswered: 1, dropUnanswered: 2, goToSource: 1 } as const;
 /** Reached only where there are hardly any choices. */
 const allowanceMax = 64;
 /** A shorter answer, such as a number, is no closer to the right one for sharing characters with it. */
 const comparedLengthMin = 16;
+/** A word in more inputs than this, such as their type, does not point to one of them. */
+const sourcesMax = 2;
 
 /** Extends `orders.farthest`, and pauses often. It ends when it gives up, which does not show that there is no order. */
 export function* repair<State, Input, Output>(orders: Orders<State, Input, Output>): Generator<void, void, void> {
@@ -42,6 +44,8 @@ class Variations<State, Input, Output> {
   readonly #orders: Orders<State, Input, Output>;
   /** For each unanswered call, how many answered ones started before it. */
   readonly #startedBefore = new Map<TimedCall<Input, Output>, number>();
+  /** For each word in an input, the same number for the calls that have it. */
+  readonly #sources = new Map<string, number[]>();
   #best: Prefix<State, Input, Output>;
   /** The `#distanceOf` the best order; `null` until it is needed. */
   #bestDistance: number | null = null;
@@ -54,17 +58,26 @@ class Variations<State, Input, Output> {
       while ((orders.answered[started]?.start ?? Infinity) < call.start) started += 1;
       this.#startedBefore.set(call, started);
     }
+    for (const [call, place] of [...this.#startedBefore, ...orders.answered.map((call, at) => [call, at] as const)]) {
+      for (const word of wordsIn(call.input.text)) {
+        const places = this.#sources.get(word) ?? [];
+        if (places.length <= sourcesMax) this.#sources.set(word, [...places, place]);
+      }
+    }
   }
 
   /** Tries the variations within the allowance, from the end backwards. Returns whether one has become the best order. */
   *improve(allowance: number): Generator<void, boolean, void> {
     const mostLeft = new Map<string, number>();
+    const sources = allowance < costs.goToSource ? [] : this.#sourcesOfDue();
     let plan: Plan<Input, Output> = null;
     for (let prefix: Prefix<State, Input, Output> | null = this.#best; prefix !== null; prefix = prefix.before) {
       const back: number = plan?.length ?? 0;
-      const left = allowance - Math.log2(1 + back);
-      if (left < 0) break;
-      const stack: Branch<State, Input, Output>[] = [{ prefix, plan, left }];
+      const placed = placedIn(prefix);
+      const shortcuts = sources.map((place) => costs.goToSource + Math.log2(1 + Math.abs(placed - place)));
+      const left = allowance - Math.min(Math.log2(1 + back), ...shortcuts);
+      if (left < 0 && sources.every((place) => place >= placed)) break;
+      const stack: Branch<State, Input, Output>[] = left < 0 ? [] : [{ prefix, plan, left }];
       for (let branch = stack.pop(); branch !== undefined; branch = stack.pop()) {
         const key = [
           branch.prefix.state.id,
@@ -80,6 +93,14 @@ class Variations<State, Input, Output> {
       if (prefix.call !== null) plan = { call: prefix.call, rest: plan, length: back + 1 };
     }
     return false;
+  }
+
+  /** Where the values of a short answer were put in. A queue shows a wrong choice only long after it. */
+  #sourcesOfDue(): readonly number[] {
+    const places = wordsIn(this.#best.open[0]?.answer ?? null)
+      .map((word) => this.#sources.get(word) ?? [])
+      .flatMap((some) => (some.length > sourcesMax ? [] : some));
+    return places.length > sourcesMax ? [] : places;
   }
 
   #adopt(prefix: Prefix<State, Input, Output>): boolean {
@@ -134,9 +155,17 @@ class Variations<State, Input, Output> {
   }
 
   /** How many calls have been placed since this one started. Most take effect at once, or never. */
-  #ageOf(call: TimedCall<Input, Output>, { started, open }: Prefix<State, Input, Output>): number {
-    return Math.max(0, started - open.length - (this.#startedBefore.get(call) ?? 0));
+  #ageOf(call: TimedCall<Input, Output>, prefix: Prefix<State, Input, Output>): number {
+    return Math.max(0, placedIn(prefix) - (this.#startedBefore.get(call) ?? 0));
   }
+}
+
+function placedIn({ started, open }: Prefix<unknown, unknown, unknown>): number {
+  return started - open.length;
+}
+
+function wordsIn(text: string | null): readonly string[] {
+  return [...new Set(text?.match(/[\w.-]+/g))];
 }
 
 /** The characters of both texts between their common beginning and their common end. */

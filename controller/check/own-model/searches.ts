@@ -16,7 +16,7 @@ const prefixesPerFrontier = 25;
 /** Where `guided` is needed, the others seldom succeed, so its turns are this many times as long. */
 const guidedShare = 6;
 /** For so many steps without progress, only exhaustive searches may conclude that there is no order. */
-const exactSteps = 20_000;
+const exactSteps = 10_000;
 
 /**
  * Extends `orders.farthest` until it is complete, no order is left, or a limit is reached.

@@ -1,0 +1,96 @@
+import { expect, inject, it } from "vitest";
+import { createRandom } from "../../../device/random.ts";
+import { Budget, checkLimits } from "../linearizability/budget.ts";
+import { timeCalls } from "./calls.ts";
+import { checkModel } from "./check-model.ts";
+import { changing, growing, historyOf } from "./growing.fixture.ts";
+import { GuardedModel } from "./guarded-model.ts";
+import { Orders } from "./orders.ts";
+import { isOutgrown } from "./outgrown.ts";
+
+/** Counted work is the same on every machine. These steps take a few seconds at most. */
+const check = (model, calls) => checkModel(model, calls, { nowMs: () => 0, limits: { configurationsMax: 150_000 } });
+const shape = { calls: 200, unanswered: 40, seed: 2 };
+
+it.each(Object.entries({ ...growing, ...changing }))("a correct %s with 40 unanswered calls is valid", (_, subject) => {
+  const { verdict, statistics } = check(subject.model, historyOf(subject, shape));
+  expect(statistics.info).toBeGreaterThanOrEqual(40);
+  expect(verdict).toBe("valid");
+});
+
+it.each(["list", "list, newest first", "string", "sorted set", "Set"])(
+  "a %s that loses one element is invalid",
+  (name) => {
+    const { verdict, reason, diagram } = check(
+      growing[name].model,
+      historyOf(growing[name], { ...shape, lostAfter: 0.8 }),
+    );
+    expect(verdict).toBe("invalid");
+    expect(reason).toContain("The model's state grew in every step");
+    expect(diagram).toMatch(/✗ +call 1[6-9]\d +read/);
+  },
+);
+
+it("a list whose last read swaps two elements is invalid", () => {
+  const calls = historyOf(growing.list, shape);
+  const read = calls.findLast(({ output }) => output !== undefined);
+  read.output = read.output.with(40, read.output[41]).with(41, read.output[40]);
+  expect(check(growing.list.model, calls).verdict).toBe("invalid");
+});
+
+const sorted = (items) => items.toSorted((one, other) => one - other);
+const append = (items, item) => [...items, item];
+
+/** Each has the calls that change its state, and what a read shows. Many look as if they only grew. */
+const small = {
+  list: { initial: [], changes: [append] },
+  "sorted list": { initial: [], changes: [append], show: sorted },
+  "length of a list": { initial: [], changes: [append], show: ({ length }) => length },
+  "end of a list": { initial: [], changes: [append], show: (items) => items.slice(-2) },
+  "bounded list": { initial: [], changes: [(items, item) => append(items, item).slice(-3)] },
+  "list with removals": {
+    initial: [],
+    changes: [append, append, (items, item) => items.filter((each) => each !== item)],
+  },
+  stack: { initial: [], changes: [append, append, (items) => items.slice(0, -1)] },
+  register: { initial: 0, changes: [(_, item) => item] },
+  maximum: { initial: 0, changes: [Math.max] },
+  counter: { initial: 0, changes: [(sum, item) => sum + item] },
+  "counter that wraps": { initial: 0, changes: [(sum, item) => (sum + item) % 12] },
+  "counter with decrements": { initial: 0, changes: [(sum, item) => sum + item, (sum) => Math.max(0, sum - 1)] },
+};
+
+function smallCase({ initial, changes, show = (state) => state }, seed) {
+  const step = (state, { type, item }) =>
+    type === "add" ? { state: changes[item % changes.length](state, item >> 1) } : { state, output: show(state) };
+  const request = (random) => (random.chance(2, 3) ? { type: "add", item: random.between(2, 12) } : { type: "read" });
+  const model = { initial, step };
+  const lostAfter = createRandom(seed).pick([0, 0.4, 1]);
+  return { model, calls: historyOf({ model, request }, { calls: 8, unanswered: 3, seed, lostAfter }) };
+}
+
+/** Stops at the first dead end, as a search that has not found the order yet would. */
+function claimsNoOrder(model, calls) {
+  const [guarded, budget] = [new GuardedModel(model), new Budget(checkLimits, null)];
+  const orders = new Orders(guarded, timeCalls(calls).timed, budget);
+  orders.extendFarthest();
+  const attempt = isOutgrown(guarded, orders, budget);
+  let next = attempt.next();
+  while (!next.done) next = attempt.next();
+  return next.value;
+}
+
+it("the argument from growth never contradicts the exhaustive search", () => {
+  const seeds = inject("isThorough") ? 2_000 : 100;
+  let claims = 0;
+  for (const [name, subject] of Object.entries(small)) {
+    for (let seed = 0; seed < seeds; seed += 1) {
+      const { model, calls } = smallCase(subject, seed);
+      if (!claimsNoOrder(model, calls)) continue;
+      claims += 1;
+      const { verdict, reason } = check(model, calls);
+      expect([verdict, reason.includes("grew")], `${name}, seed ${seed}`).toEqual(["invalid", false]);
+    }
+  }
+  expect(claims).toBeGreaterThan(seeds);
+});
