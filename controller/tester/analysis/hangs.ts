@@ -59,16 +59,17 @@ export function findHang(records: Records, workload: Workload): Hang | null {
   const busyUs = exchanges.reduce(
     (latest, { request: { atUs }, answeredUs }) =>
       answeredUs !== null && answeredUs - atUs > timeoutUs ? Math.max(latest, answeredUs) : latest,
-    request.atUs,
+    request.arrivedUs ?? request.atUs,
   );
   const untilUs = busyUs + Math.max(silenceUs, silence.timeoutsMin * timeoutUs);
   return { request, others: open.filter(({ atUs }) => atUs > request.atUs).length, untilUs };
 }
 
-/** A broken promise if a request hangs, and otherwise none. The trial must have run to its end. */
+/** A broken promise if a request hangs, and otherwise none. */
 export function judgeHangs(result: TrialResult, workload: Workload, stalls: MachineStalls): readonly Judged[] {
   const hang = findHang(result, workload);
-  if (hang === null) return [];
+  // The programs die at the end of the run, so the last event shows whether the wait was complete.
+  if (hang === null || hang.untilUs > (result.events.at(-1)?.atUs ?? 0)) return [];
   const { request, others, untilUs } = hang;
   const call = result.calls.find(({ client, invokedAtUs }) => client === request.by && invokedAtUs === request.atUs);
   const later = others === 0 ? "" : ` ${count(others, "later request")} got no answer either.`;
@@ -117,10 +118,10 @@ function untouchedAt(node: string, open: readonly Flight[], records: Records): r
   return faults.every(({ toUs }) => toUs < firstUs) ? ofThisBoot : [];
 }
 
-/** Boards can also restart or lose a message without a fault of the trial. */
+/** Boards can also restart or lose a message without a fault of the trial. Their programs end one after the other. */
 function isUndisturbed({ nodes, events, faults }: Records): boolean {
   const starts = events.filter(({ kind }) => kind === "starts").length;
-  const hasLost = events.some((event) => event.kind === "message" && event.lost !== null);
+  const hasLost = events.some((event) => event.kind === "message" && (event.lost === "cut" || event.lost === "noise"));
   return faults.length === 0 && starts <= nodes.length && !hasLost;
 }
 

@@ -31,7 +31,8 @@ const checkMsMax = 5_000;
 /** The smallest run that fails, or the original if none does. The log folder then has the logs of that run. */
 export async function smallestFailure(original: VariantRun, parts: VariantParts): Promise<VariantRun> {
   const failed = original.judged.verdict === "invalid" ? original : await confirmHang(original, parts);
-  return failed === null ? original : shrink(failed, parts);
+  if (failed === null) return original;
+  return failed.result.interrupted ? failed : shrink(failed, parts);
 }
 
 /** Faults may excuse a request that hangs anyway. So repeats the run without those after it, and then without any. */
@@ -44,7 +45,8 @@ async function confirmHang({ result }: VariantRun, parts: VariantParts): Promise
   for (const variant of [...(mayDecide ? [earlier] : []), { durationUs, drawn: [] }]) {
     const logs = readLogs(parts);
     const run = await runVariant(variant, parts, parts.tools.watcher);
-    if (run?.judged.verdict === "invalid") return run;
+    // After Ctrl-C the question is open, so the original must not count as valid.
+    if (run?.judged.verdict === "invalid" || run?.result.interrupted === true) return run;
     restoreLogs(logs, parts);
   }
   return null;
