@@ -2,8 +2,11 @@
 
 import { isIterable, isPlain, outputText } from "./data.ts";
 
-/** Where a list or a string may gain elements. */
-export type Growth = "at the end" | "anywhere";
+/** Where a list or a string may gain elements. The last one includes the others. */
+export const growths = ["at the end", "at the start", "anywhere"] as const;
+
+/** An assumption about how a model's lists and strings grow. */
+export type Growth = (typeof growths)[number];
 
 /** Holds for equal outputs, and is transitive. A missing value can grow into any other. */
 export function canGrowInto(small: unknown, large: unknown, growth: Growth): boolean {
@@ -27,9 +30,12 @@ export function unorderedText(value: unknown): string {
 }
 
 function isPartOf(small: ArrayLike<unknown>, large: ArrayLike<unknown>, growth: Growth): boolean {
-  const searched = growth === "at the end" ? Math.min(small.length, large.length) : large.length;
+  const from = growth === "at the start" ? Math.max(0, large.length - small.length) : 0;
   let found = 0;
-  for (let at = 0; at < searched && found < small.length; at += 1) if (isSame(small[found], large[at])) found += 1;
+  for (let at = from; at < large.length && found < small.length; at += 1) {
+    if (isSame(small[found], large[at])) found += 1;
+    else if (growth !== "anywhere") return false;
+  }
   return found === small.length;
 }
 

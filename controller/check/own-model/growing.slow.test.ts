@@ -4,9 +4,9 @@ import { Budget, checkLimits } from "../linearizability/budget.ts";
 import { timeCalls } from "./calls.ts";
 import { checkModel } from "./check-model.ts";
 import { changing, growing, historyOf } from "./growing.fixture.ts";
+import { searchByGrowth } from "./growth.ts";
 import { GuardedModel } from "./guarded-model.ts";
 import { Orders } from "./orders.ts";
-import { isOutgrown } from "./outgrown.ts";
 
 /** Counted work is the same on every machine. These steps take a few seconds at most. */
 const check = (model, calls) => checkModel(model, calls, { nowMs: () => 0, limits: { configurationsMax: 150_000 } });
@@ -31,6 +31,13 @@ it.each(["list", "list, newest first", "string", "sorted set", "Set"])(
   },
 );
 
+it.each(["list", "list, newest first", "Set"])("a %s that is read only in the end gets either verdict", (name) => {
+  const { model } = growing[name];
+  const request = (_, item) => (item < 197 ? { type: "add", item } : { type: "read" });
+  const verdictOf = (lostAfter) => check(model, historyOf({ model, request }, { ...shape, lostAfter })).verdict;
+  expect([verdictOf(1), verdictOf(0.8)]).toEqual(["valid", "invalid"]);
+});
+
 it("a list whose last read swaps two elements is invalid", () => {
   const calls = historyOf(growing.list, shape);
   const read = calls.findLast(({ output }) => output !== undefined);
@@ -53,6 +60,8 @@ const small = {
     changes: [append, append, (items, item) => items.filter((each) => each !== item)],
   },
   stack: { initial: [], changes: [append, append, (items) => items.slice(0, -1)] },
+  set: { initial: [], changes: [(items, item) => [...new Set(append(items, item))]], show: sorted },
+  "sum and product": { initial: 1, changes: [(sum, item) => sum + item, (product) => 2 * product] },
   register: { initial: 0, changes: [(_, item) => item] },
   maximum: { initial: 0, changes: [Math.max] },
   counter: { initial: 0, changes: [(sum, item) => sum + item] },
@@ -74,10 +83,10 @@ function claimsNoOrder(model, calls) {
   const [guarded, budget] = [new GuardedModel(model), new Budget(checkLimits, null)];
   const orders = new Orders(guarded, timeCalls(calls).timed, budget);
   orders.extendFarthest();
-  const attempt = isOutgrown(guarded, orders, budget);
+  const attempt = searchByGrowth(guarded, orders, budget);
   let next = attempt.next();
   while (!next.done) next = attempt.next();
-  return next.value;
+  return next.value === "outgrown";
 }
 
 it("the argument from growth never contradicts the exhaustive search", () => {

@@ -13,14 +13,19 @@ import { type Orders, type Prefix, reachOf } from "./orders.ts";
 const costs = { otherAnswered: 2, addUnanswered: 1, dropUnanswered: 2, goToSource: 1 } as const;
 /** Reached only where there are hardly any choices. */
 const allowanceMax = 64;
+/** Bounds the memory of a round. */
+const branchesMax = 500_000;
 /** A shorter answer, such as a number, is no closer to the right one for sharing characters with it. */
 const comparedLengthMin = 16;
 /** A word in more inputs than this, such as their type, does not point to one of them. */
 const sourcesMax = 2;
 
 /** Extends `orders.farthest`, and pauses often. It ends when it gives up, which does not show that there is no order. */
-export function* repair<State, Input, Output>(orders: Orders<State, Input, Output>): Generator<void, void, void> {
-  const variations = new Variations(orders);
+export function* repair<State, Input, Output>(
+  orders: Orders<State, Input, Output>,
+  from: Prefix<State, Input, Output>,
+): Generator<void, void, void> {
+  const variations = new Variations(orders, from);
   for (let allowance = 0; allowance <= allowanceMax; ) {
     allowance = (yield* variations.improve(allowance)) ? 0 : allowance + 1;
   }
@@ -50,9 +55,9 @@ class Variations<State, Input, Output> {
   /** The `#distanceOf` the best order; `null` until it is needed. */
   #bestDistance: number | null = null;
 
-  constructor(orders: Orders<State, Input, Output>) {
+  constructor(orders: Orders<State, Input, Output>, from: Prefix<State, Input, Output>) {
     this.#orders = orders;
-    this.#best = orders.empty;
+    this.#best = from;
     let started = 0;
     for (const call of orders.unanswered) {
       while ((orders.answered[started]?.start ?? Infinity) < call.start) started += 1;
@@ -85,7 +90,7 @@ class Variations<State, Input, Output> {
           ...branch.prefix.open.map(({ index }) => index),
         ].join();
         if ((mostLeft.get(key) ?? -1) >= branch.left) continue;
-        mostLeft.set(key, branch.left);
+        if (mostLeft.set(key, branch.left).size > branchesMax) return false;
         if (this.#adopt(branch.prefix)) return true;
         stack.push(...this.#branchesAfter(branch).sort((one, other) => one.left - other.left));
         yield;

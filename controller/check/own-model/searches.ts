@@ -2,9 +2,9 @@
 
 import type { VerdictName } from "../check.ts";
 import type { Budget } from "../linearizability/budget.ts";
+import { searchByGrowth } from "./growth.ts";
 import type { GuardedModel } from "./guarded-model.ts";
 import { type Orders, type Prefix, reachOf } from "./orders.ts";
-import { isOutgrown } from "./outgrown.ts";
 import { repair } from "./repair.ts";
 
 /** Pauses often. Returns whether it has tried all orders, and `false` if it has given up. */
@@ -13,15 +13,15 @@ type AnyPrefix = Prefix<unknown, unknown, unknown>;
 
 /** How many prefixes a search may remember, as a multiple of `frontierMax`. */
 const prefixesPerFrontier = 25;
-/** Where `guided` is needed, the others seldom succeed, so its turns are this many times as long. */
-const guidedShare = 6;
+/** Where `guided` is needed, the others seldom succeed. So it has longer turns, until no search advances for so many steps. */
+const guidedShare = { factor: 6, stalledStepsMax: 200_000 } as const;
 /** For so many steps without progress, only exhaustive searches may conclude that there is no order. */
 const exactSteps = 10_000;
 
 /**
  * Extends `orders.farthest` until it is complete, no order is left, or a limit is reached.
  *
- * @returns `outgrown` if no order is left by the argument of `isOutgrown`
+ * @returns `outgrown` if no order is left by the argument of `searchByGrowth`
  */
 export function search<State, Input, Output>(
   model: GuardedModel<State, Input, Output>,
@@ -31,12 +31,14 @@ export function search<State, Input, Output>(
   const [broad, helper] = [breadthFirst(orders, budget), guided(model, orders, budget)];
   const searches = new Set([depthFirst(orders, budget, "lazy"), depthFirst(orders, budget, "eager"), broad, helper]);
   if (orders.unanswered.length === 0) searches.delete(helper);
+  const stall = new Stall(orders, budget);
   while (searches.size > 0) {
     for (const each of searches) {
       // If all calls have answers, it saves only memory, so it waits until the others have given up.
       if (each === broad && orders.unanswered.length === 0 && searches.size > 1) continue;
       if (each === helper && !orders.hasManyStates && searches.size > 1) continue;
-      const turnEnd = budget.explored + (each === helper ? guidedShare : 1) * (64 + 4 * orders.answered.length);
+      const factor = each === helper && stall.steps() < guidedShare.stalledStepsMax ? guidedShare.factor : 1;
+      const turnEnd = budget.explored + factor * (64 + 4 * orders.answered.length);
       while (budget.explored < turnEnd && searches.has(each)) {
         const { done, value: hasTriedAll } = each.next();
         if (orders.farthest.open.length === 0) return "valid";
@@ -49,24 +51,23 @@ export function search<State, Input, Output>(
   return "unknown";
 }
 
-/** Repairs an order. Once at each dead end that it cannot get past, it tries to show that no order can. */
+/** Repairs an order. Once at each dead end that it cannot get past, it tries `searchByGrowth`. */
 function* guided<State, Input, Output>(
   model: GuardedModel<State, Input, Output>,
   orders: Orders<State, Input, Output>,
   budget: Budget,
 ): Search {
-  let [reach, patienceEnd] = [Number.NEGATIVE_INFINITY, 0];
-  for (const _ of repair(orders)) {
-    if (reachOf(orders.farthest) > reach)
-      [reach, patienceEnd] = [reachOf(orders.farthest), budget.explored + exactSteps];
-    if (budget.explored > patienceEnd) {
-      patienceEnd = Number.POSITIVE_INFINITY;
-      if (yield* isOutgrown(model, orders, budget)) {
-        orders.extendFarthest();
-        return true;
-      }
+  const stall = new Stall(orders, budget);
+  let triedReach: number | null = null;
+  for (let repairing = repair(orders, orders.empty); repairing.next().done !== true; yield) {
+    if (stall.steps() <= exactSteps || triedReach === reachOf(orders.farthest)) continue;
+    triedReach = reachOf(orders.farthest);
+    const found = yield* searchByGrowth(model, orders, budget);
+    if (found === "outgrown") {
+      orders.extendFarthest();
+      return true;
     }
-    yield;
+    if (found !== null) repairing = repair(orders, found);
   }
   return false;
 }
@@ -127,6 +128,26 @@ export function* breadthFirst<State, Input, Output>(orders: Orders<State, Input,
     level = next;
   }
   return true;
+}
+
+/** Counts the steps since an order last got farther. */
+class Stall {
+  readonly #orders: { readonly farthest: Pick<AnyPrefix, "open"> };
+  readonly #budget: Budget;
+  #reach = Number.NEGATIVE_INFINITY;
+  #exploredThen = 0;
+
+  constructor(orders: { readonly farthest: Pick<AnyPrefix, "open"> }, budget: Budget) {
+    this.#orders = orders;
+    this.#budget = budget;
+  }
+
+  /** Notices progress only when it is called. */
+  steps(): number {
+    const reach = reachOf(this.#orders.farthest);
+    if (reach > this.#reach) [this.#reach, this.#exploredThen] = [reach, this.#budget.explored];
+    return this.#budget.explored - this.#exploredThen;
+  }
 }
 
 type Spending = Pick<AnyPrefix, "spent" | "spentCount">;

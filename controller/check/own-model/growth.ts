@@ -1,6 +1,6 @@
 /**
- * Shows that there is no order, for a model whose state only grows. With 20 unanswered appends, no search can try all
- * orders. But an order is hopeless as soon as its list has something that a later read lacks, which leaves very few.
+ * A search for models whose state only grows. With 20 unanswered appends, no search can try all orders. But an order is
+ * hopeless as soon as its list has something that a later read lacks, which leaves very few.
  *
  * A model's code cannot be inspected, so its growth is observed: on the farthest order, on all calls applied again in
  * both directions, and on each step of this search. A single step that does not grow ends the attempt. This is the only
@@ -9,7 +9,7 @@
 
 import type { Budget } from "../linearizability/budget.ts";
 import type { TimedCall } from "./calls.ts";
-import { canGrowInto, type Growth, unorderedText } from "./containment.ts";
+import { canGrowInto, type Growth, growths, unorderedText } from "./containment.ts";
 import { outputText } from "./data.ts";
 import { type GuardedModel, type KeyedState, unlessModelFails } from "./guarded-model.ts";
 import { Orders, type Prefix, reachOf } from "./orders.ts";
@@ -17,29 +17,56 @@ import { Orders, type Prefix, reachOf } from "./orders.ts";
 /** The most prefixes that an attempt follows, for each call. */
 const prefixesPerCall = 100;
 
-/** Pauses often. Returns whether no order gets past the dead end of `farthest`, or else past the next read. */
-export function* isOutgrown<State, Input, Output>(
+/**
+ * Searches for an order up to the first read at or after the dead end of `orders.farthest`. Pauses often.
+ *
+ * @returns that order; `outgrown` if there is none; `null` if the model does not grow, or the search gives up
+ */
+export function* searchByGrowth<State, Input, Output>(
   model: GuardedModel<State, Input, Output>,
-  { answered, unanswered, farthest }: Orders<State, Input, Output>,
+  orders: Orders<State, Input, Output>,
   budget: Budget,
-): Generator<void, boolean, void> {
+): Generator<void, Prefix<State, Input, Output> | "outgrown" | null, void> {
+  const { answered, unanswered, farthest } = orders;
   const ahead = answered.filter(({ end }) => end >= reachOf(farthest)).sort((one, other) => one.end - other.end);
   const goal = ahead.find((call) => isRead(model, farthest.state, call)) ?? ahead[0];
   // A state that is not data cannot be seen to grow.
-  if (goal === undefined || farthest.state.text === null) return false;
+  if (goal === undefined || farthest.state.text === null) return null;
   const calls = [...answered, ...unanswered].filter(({ start }) => start < goal.end);
   calls.sort((one, other) => one.start - other.start);
-  for (const growth of ["at the end", "anywhere"] as const) {
+  for (const growth of growths) {
     const attempt = new Attempt(model, calls, goal, growth, budget).run(farthest);
     // Some of its steps are in no real order, so the model need not be prepared for them.
     let next = unlessModelFails(() => attempt.next());
     for (; next?.done === false; next = unlessModelFails(() => attempt.next())) yield;
-    if (next?.value !== "does not grow") return next?.value === "no order";
+    const conclusion = next?.value ?? null;
+    if (conclusion === null || conclusion === "outgrown") return conclusion;
+    if (conclusion !== "does not grow") return retraced(conclusion, orders);
   }
-  return false;
+  return null;
 }
 
-type Conclusion = "no order" | "does not grow" | "undecided";
+/** The same order in another graph; `null` if it uses an unanswered call twice. */
+function retraced<State, Input, Output>(
+  order: Prefix<State, Input, Output>,
+  orders: Orders<State, Input, Output>,
+): Prefix<State, Input, Output> | null {
+  const steps: Prefix<State, Input, Output>[] = [];
+  for (let step = order; step.before !== null; step = step.before) steps.push(step);
+  let prefix: Prefix<State, Input, Output> | null = orders.empty;
+  for (const { call, state } of steps.reverse()) {
+    if (prefix === null || call === null) return null;
+    const longer: Prefix<State, Input, Output>[] =
+      call.outcome === "ok"
+        ? orders.withAnswered(prefix, call)
+        : orders.withUnanswered(prefix, ({ kind }) => kind === call.kind);
+    prefix = longer.find((each) => each.state.key === state.key) ?? null;
+  }
+  return prefix;
+}
+
+/** An order that includes the goal, why there is none, or `null` if the attempt gives up. */
+type Conclusion<State, Input, Output> = Prefix<State, Input, Output> | "outgrown" | "does not grow" | null;
 
 /** The search for an order up to the goal, under one assumption about the model. */
 class Attempt<State, Input, Output> {
@@ -66,8 +93,8 @@ class Attempt<State, Input, Output> {
     this.#reads = new Set(calls.filter(({ input, end }) => input.text === goal.input.text && end <= goal.end));
   }
 
-  *run(farthest: Prefix<State, Input, Output>): Generator<void, Conclusion, void> {
-    return (yield* this.#probe(farthest)) ? yield* this.#search(this.#ignoresOrder()) : "does not grow";
+  *run(farthest: Prefix<State, Input, Output>): Generator<void, Conclusion<State, Input, Output>, void> {
+    return (yield* this.#probe(farthest)) ? yield* this.#search(this.#commutes()) : "does not grow";
   }
 
   /** Applies the calls that the search may never reach, such as a removal just before a read. */
@@ -80,7 +107,9 @@ class Attempt<State, Input, Output> {
     for (const calls of [this.#calls, this.#calls.toReversed()]) {
       let before = this.#sight(farthest.state, goal);
       for (const call of [...calls, ...calls]) {
-        const afters = this.#model.statesAfter(before.state, unanswered(call)).map((each) => this.#sight(each, goal));
+        const afters = this.#model
+          .statesAfter(before.state, withoutAnswer(call))
+          .map((each) => this.#sight(each, goal));
         if (!afters.every((after) => this.#grows(before, after))) return false;
         before = afters.find(({ state }) => state !== before.state) ?? before;
         yield;
@@ -89,41 +118,44 @@ class Attempt<State, Input, Output> {
     return true;
   }
 
-  /** Whether the state keeps an order that no call shows, as a `Set` does. Compares all calls forwards with all backwards. */
-  #ignoresOrder(): boolean {
+  /** Whether the order of the calls leaves no trace that a call shows, as in a set or a sum. Compares it with its reverse. */
+  #commutes(): boolean {
     const model = this.#model;
-    const calls = this.#calls.map(unanswered);
+    const calls = this.#calls.map(withoutAnswer);
     const [forwards = model.initial, backwards = model.initial] = [calls, calls.toReversed()].map((order) =>
       order.reduce((state, call) => model.statesAfter(state, call)[0] ?? state, model.initial),
     );
     const isAlike = (call: TimedCall<Input, Output>): boolean =>
       outputText(model.outputsOf(forwards, call)) === outputText(model.outputsOf(backwards, call));
-    return forwards.key !== backwards.key && this.#calls.every(isAlike);
+    return unorderedText(forwards.value) === unorderedText(backwards.value) && this.#calls.every(isAlike);
   }
 
   /** An unanswered call may take effect many times here. That only adds orders, and saves remembering which are spent. */
-  *#search(ignoresOrder: boolean): Generator<void, Conclusion, void> {
+  *#search(commutes: boolean): Generator<void, Conclusion<State, Input, Output>, void> {
     const orders = new Orders(this.#model, this.#calls, this.#budget);
     const seen = new Set<string>();
     const stack = [orders.empty];
     for (let prefix = stack.pop(); prefix !== undefined; prefix = stack.pop()) {
       const { id, value } = prefix.state;
-      const key = [ignoresOrder ? unorderedText(value) : id, ...prefix.open.map(({ index }) => index)].join();
+      const key = [commutes ? unorderedText(value) : id, ...prefix.open.map(({ index }) => index)].join();
       if (seen.has(key)) continue;
       seen.add(key);
-      if (seen.size > prefixesPerCall * this.#calls.length || orders.isFull) return "undecided";
+      if (seen.size > prefixesPerCall * this.#calls.length || orders.isFull) return null;
       const read = this.#nextRead(prefix);
       const before = this.#sight(prefix.state, read);
-      const longer = prefix.open.flatMap((call) => orders.withAnswered(prefix, call));
-      for (const next of [...orders.withUnanswered({ ...prefix, spent: 0n }), ...longer]) {
-        if (next.call === this.#goal) return "undecided";
+      const answered = prefix.open.map((call) => orders.withAnswered(prefix, call));
+      // If calls commute, an unanswered one can wait until an answer needs it.
+      const mayWait = commutes && answered.every(({ length }) => length > 0);
+      const unanswered = mayWait ? [] : orders.withUnanswered({ ...prefix, spent: 0n });
+      for (const next of [...unanswered, ...answered.flat().reverse()]) {
+        if (next.call === this.#goal) return next;
         const after = next.state === prefix.state ? before : this.#sight(next.state, read);
         if (!this.#grows(before, after)) return "does not grow";
         if (next.call === read || canGrowInto(after.outputs[0], read.output.value, this.#growth)) stack.push(next);
       }
       yield;
     }
-    return "no order";
+    return "outgrown";
   }
 
   /** A read that is still to come after the prefix. */
@@ -156,11 +188,11 @@ function isRead<State, Input, Output>(
   state: KeyedState<State>,
   call: TimedCall<Input, Output>,
 ): boolean {
-  const states = unlessModelFails(() => model.statesAfter(state, unanswered(call)));
+  const states = unlessModelFails(() => model.statesAfter(state, withoutAnswer(call)));
   return call.output.value !== undefined && states?.every(({ key }) => key === state.key) === true;
 }
 
 /** The call without its answer, so that it shows all its possible effects. */
-function unanswered<Input, Output>(call: TimedCall<Input, Output>): TimedCall<Input, Output> {
+function withoutAnswer<Input, Output>(call: TimedCall<Input, Output>): TimedCall<Input, Output> {
   return { ...call, answer: null, output: { value: undefined, text: null } };
 }
