@@ -45,8 +45,8 @@ const directWriters = [
   "device/program/serve.ts",
   "controller/bench/agents/agent-process.ts",
   "controller/course/grader/grader-process.ts",
-  // It names standard error only in the text of a learner's bundle.
-  "controller/tester/program/served-bundle.ts",
+  // It keeps a user's function from writing to them.
+  "controller/tester/program/captured-output.ts",
 ];
 
 const usersOfMathRandom = [

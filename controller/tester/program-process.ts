@@ -1,8 +1,8 @@
 /** Runs a learner's program as a process, and reports its output, errors and exit. */
 
-import type { ChildProcess } from "node:child_process";
+import type { ChildProcess, StdioOptions } from "node:child_process";
 import { createInterface } from "node:readline";
-import { Transform } from "node:stream";
+import { Readable } from "node:stream";
 import { spawn } from "cross-spawn";
 import { platform } from "../../device/board/platform.ts";
 import type { CleanupProcess } from "../base/child/cleanup-process.ts";
@@ -10,6 +10,8 @@ import { residentBytes } from "../base/child/memory.ts";
 import { orElse } from "../base/file-system.ts";
 import type { LogFile } from "../bench/local/log-file.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
+import { messageDescriptor } from "./program/compiled.ts";
+import { joinLogs } from "./program/join-logs.ts";
 import { familyOf, ProcessMeter } from "./process-meter.ts";
 import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
 import { NodeFailure, Runaway } from "./trial-types.ts";
@@ -26,14 +28,16 @@ export type ProgramCommand = {
   readonly preload?: string;
   /** Whether it accepts `skew` in each turn: by how many ms the board's wall clock is ahead of `at`. */
   readonly hasWallClock?: true;
-  /** The random name of the folder with its bundle, which appears in stack traces. */
+  /** Whether its standard output is a log, like its standard error. It then writes messages to `messageDescriptor`. */
+  readonly ownsOutput?: boolean;
+  /** The random name of the folder with its launcher, which appears in stack traces. */
   readonly bundleFolder?: string;
 };
 
 /** What a process reports. */
 export type ProcessListener = {
   onLine(line: string): void;
-  /** A line on standard error. */
+  /** A line of its log. */
   onErrorLine?(line: string): void;
   /** The process exited, printed too much, or used too much memory or time. Called once, after the process was killed. */
   onFailure(failure: NodeFailure): void;
@@ -41,7 +45,6 @@ export type ProcessListener = {
 
 const lineLengthMax = 16 << 20;
 const memoryMibMax = 1_024;
-const errorLineBytesMax = 64 << 10;
 const lastErrorsMax = 12;
 const lastErrorLengthMax = 1_000;
 /** The first line of an exception in Node.js or Java. Its stack trace follows. */
@@ -57,6 +60,8 @@ export class ProgramProcess {
   isHeldUp = false;
   readonly #name: string;
   readonly #child: ChildProcess;
+  readonly #messages: Readable | null;
+  readonly #logs: readonly Readable[];
   readonly #wrappers: number;
   readonly #listener: ProcessListener;
   readonly #cleanup: Pick<CleanupProcess, "watch" | "forget">;
@@ -86,18 +91,24 @@ export class ProgramProcess {
     this.#listener = listener;
     this.#command = command;
     this.#cleanup = cleanup;
-    const { file, args, folder, environment, wrappers = 0 } = command;
+    const { file, args, folder, environment, wrappers = 0, ownsOutput = false } = command;
     this.#wrappers = wrappers;
+    const descriptor = ownsOutput ? messageDescriptor : 1;
+    const stdio: StdioOptions = ownsOutput ? ["pipe", "pipe", "pipe", "pipe"] : "pipe";
+    const env = ownsOutput ? { ...environment, ADRIFT_OUTPUT: String(descriptor) } : environment;
     // Unlike Node's `spawn`, this one also starts `.cmd` files and scripts with `#!` on Windows.
-    const child = spawn(file, args, { cwd: folder, env: environment, ...platform.ownGroup });
+    const child = spawn(file, args, { cwd: folder, env, stdio, ...platform.ownGroup });
     this.#child = child;
     if (child.pid !== undefined) cleanup.watch(child.pid);
-    const errors = child.stderr.pipe(breakingLongLines());
+    const messages = child.stdio[descriptor];
+    this.#messages = messages instanceof Readable ? messages : null;
+    this.#logs = [child.stderr, ownsOutput ? child.stdout : null].filter((stream) => stream !== null);
+    const errors = joinLogs(this.#logs);
     log.follow(null, errors);
     createInterface({ input: errors }).on("line", (line) => this.#noteError(line));
-    child.stdout.setEncoding("utf8").on("data", (text: string) => this.#read(text));
+    this.#messages?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
     // The "exit" handler below reports that the process has exited.
-    child.stdin.on("error", () => undefined);
+    child.stdin?.on("error", () => undefined);
     child.once("error", (error) => this.#fail(new NodeFailure(`${name} could not be started: ${error.message}.`)));
     child.once("exit", (code, signal) => {
       const report = () => this.#fail(new NodeFailure(`${name} ended by itself${howItEnded(code, signal)}`));
@@ -141,14 +152,14 @@ export class ProgramProcess {
     // Once the process has ended, its id may be reused.
     if (this.#isOver) return;
     this.#isOver = true;
-    const { pid, stdin, stdout, stderr } = this.#child;
+    const { pid, stdin } = this.#child;
     clearInterval(this.#checks);
     platform.killGroup(this.#child);
     if (pid !== undefined) this.#cleanup.forget(pid);
     stdin?.destroy();
-    stdout?.destroy();
-    // The log still needs the last errors.
-    setTimeout(() => stderr?.destroy(), closeMsMax).unref();
+    this.#messages?.destroy();
+    // The log still needs the last lines.
+    for (const stream of this.#logs) setTimeout(() => stream.destroy(), closeMsMax).unref();
   }
 
   #read(text: string): void {
@@ -215,23 +226,6 @@ function withStablePaths(line: string, { environment, bundleFolder }: ProgramCom
   const dataDirectory = environment["ADRIFT_DATA"];
   const stable = dataDirectory ? line.replaceAll(dataDirectory, "$ADRIFT_DATA") : line;
   return bundleFolder === undefined ? stable : stable.replaceAll(bundleFolder, "adrift-program");
-}
-
-/** Breaks lines of standard error that do not end, which readers would otherwise collect until memory is full. */
-function breakingLongLines(): Transform {
-  let lineBytes = 0;
-  return new Transform({
-    transform(bytes: Buffer, _encoding, done) {
-      const end = bytes.lastIndexOf("\n");
-      lineBytes = end === -1 ? lineBytes + bytes.length : bytes.length - end - 1;
-      this.push(bytes);
-      if (lineBytes > errorLineBytesMax) {
-        this.push("\n");
-        lineBytes = 0;
-      }
-      done();
-    },
-  });
 }
 
 function howItEnded(code: number | null, signal: NodeJS.Signals | null): string {

@@ -130,7 +130,7 @@ async function runFile(
   if (predates(8, plan.settings)) return inProcess(await loadProgram(file.path, file.name));
   const asProcesses = (command: ProgramCommand) =>
     runInPossibleTime({ ...plan, program: { kind: "command", command } }, watcher, tools);
-  return (await tryInProcess(file, inProcess)) ?? withCommand(file, tools.cleanup, asProcesses);
+  return (await tryInProcess(file, inProcess, tools)) ?? withCommand(file, tools.cleanup, asProcesses);
 }
 
 /** Runs the seeds or the stage on this machine. */

@@ -31,12 +31,17 @@ const delayMsMax = 2 ** 31 - 1;
 
 /** Connects a program to standard input and output, until the input ends. The program and its handlers may be `async`. */
 export function serve(program: AsyncProgram): void {
+  serveTo((line) => process.stdout.write(line), program);
+}
+
+/** Like `serve`, but passes each outgoing line to `write`. */
+export function serveTo(write: (line: string) => void, program: AsyncProgram): void {
   if (isFormerRun) Reflect.get(process, Symbol.for("adrift.keepOwnTurns"))?.();
   let node: ServedNode | null = null;
   const input = createInterface({ input: process.stdin });
   input.on("line", (line) => {
     const message: TimedMessage = JSON.parse(line);
-    if (message.body.type === "init") node = new ServedNode(program, message);
+    if (message.body.type === "init") node = new ServedNode(program, message, write);
     else node?.receive(message);
   });
   input.on("close", () => node?.end());
@@ -57,6 +62,7 @@ type TimedMessage = Message & { readonly at?: number };
 class ServedNode implements EventLoop {
   readonly #id: string;
   readonly #init: Message;
+  readonly #write: (line: string) => void;
   readonly #turns: Turns;
   /** Also set without the bench's environment. In real time, such a process could not tell that it may save. */
   readonly #keepsTurns: boolean;
@@ -66,10 +72,11 @@ class ServedNode implements EventLoop {
   #isTurnRequested = false;
   #hasEnded = false;
 
-  constructor(program: AsyncProgram, init: TimedMessage) {
+  constructor(program: AsyncProgram, init: TimedMessage, write: (line: string) => void) {
     const { node_id: id, node_ids: ids, saved = null, seed = benchSeed ?? Math.random(), turns } = init.body;
     this.#id = id;
     this.#init = init;
+    this.#write = write;
     const lacksPreload = turns === true && virtualTime === undefined && !isFormerRun;
     this.#keepsTurns = isFormerRun || (lacksPreload && benchSeed === undefined);
     if (lacksPreload && this.#keepsTurns) this.#print("bench", { type: "caveat", caveat: withoutEnvironment });
@@ -177,6 +184,6 @@ class ServedNode implements EventLoop {
   }
 
   #print(dest: string, body: Body): void {
-    process.stdout.write(`${JSON.stringify({ src: this.#id, dest, body })}\n`);
+    this.#write(`${JSON.stringify({ src: this.#id, dest, body })}\n`);
   }
 }

@@ -33,7 +33,7 @@ export class LogFile {
 
   #followLines(stream: Readable | null, errorIn: (line: string) => string | null): void {
     if (stream === null) return;
-    stream.on("data", (bytes: Buffer) => this.#append(bytes));
+    stream.on("data", (bytes: Buffer) => this.append(bytes));
     createInterface({ input: stream }).on("line", (line) => {
       const error = errorIn(line);
       // A board that cannot start writes the reason to both.
@@ -52,7 +52,7 @@ export class LogFile {
     }
   }
 
-  #append(bytes: Buffer): void {
+  append(bytes: Buffer): void {
     if (this.#bytes + bytes.length > partBytesMax) this.#rotate();
     try {
       appendFileSync(this.path, bytes, { mode: 0o600 });

@@ -11,13 +11,13 @@ import { systemProblems } from "../../bench/system-limits.ts";
 import { faultKinds, meansOnBoards, whyImpossible } from "../../experiment/fault-kinds.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
 import { cablesToPull } from "../../experiment/feasibility/rehearse.ts";
-import { packModule } from "../../tester/boards/bundles.ts";
 import { networkProblem } from "../../tester/boards/network.ts";
+import { packProject } from "../../tester/boards/project-shipment.ts";
 import type { Shipment } from "../../tester/boards/protocol.ts";
 import { packCommand } from "../../tester/boards/shipment.ts";
 import type { RealNodeBench } from "../../tester/find-bench.ts";
 import { checkedWords, isModule } from "../../tester/program/find-program.ts";
-import { tryInProcess } from "../../tester/program/function-file.ts";
+import { projectOf, tryInProcess } from "../../tester/program/function-file.ts";
 import type { ProgramOnBoards, TrialPlan } from "../../tester/trials.ts";
 import { requirePerson } from "../real-time.ts";
 import { faultsOfBench } from "./bench-faults.ts";
@@ -55,9 +55,10 @@ export async function planOnBoards(
 async function pack({ words, bin, folder }: ProgramWords, sharesFiles: boolean): Promise<Shipment> {
   const [name = ""] = words;
   if (bin === undefined && isModule(words, folder)) {
+    const file = { path: resolve(folder, name), name, folder };
     // Reports an error in the file with its line.
-    await tryInProcess({ path: resolve(folder, name), name, folder }, async () => undefined);
-    return packModule(resolve(folder, name), name);
+    await tryInProcess(file, async () => undefined);
+    return packProject(await projectOf(file), name);
   }
   // An interpreter must be on the boards, which check that, and need not be on this machine.
   return packCommand(withPython3(checkedWords(bin, words, folder)), folder, sharesFiles);

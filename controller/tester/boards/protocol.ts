@@ -16,6 +16,8 @@ export type Shipment = {
   /** The folder in which the command starts. */
   readonly folder: string;
   readonly files: readonly ShippedFile[];
+  /** See `ProgramCommand`. */
+  readonly ownsOutput?: boolean;
 };
 
 type ShippedFile = {
@@ -24,6 +26,8 @@ type ShippedFile = {
   readonly base64: string;
   /** The absolute path of a large file, for boards on the same machine. `base64` then has only its beginning. */
   readonly source?: string;
+  /** Makes it a link to this folder, which is relative to the link. */
+  readonly link?: string;
 };
 
 /** The first line on an agent's standard input. This is the only way in which code reaches a board. */

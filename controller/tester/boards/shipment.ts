@@ -1,22 +1,20 @@
 /** Chooses the files of a learner's program that are sent to boards. */
 
-import { readdirSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, extname, isAbsolute, join, relative, resolve, sep } from "node:path";
+import { readFileSync, statSync } from "node:fs";
+import { basename, dirname, extname, isAbsolute, relative, resolve, sep } from "node:path";
 import { readBytes } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
+import { entriesMax, filesIn, portablePath } from "../program/project-files.ts";
 import type { Shipment } from "./protocol.ts";
 
-const mibMax = 64;
+/** The size of a program that boards accept. */
+export const mibMax = 64;
 /** If a program is too large to be sent, boards on this machine copy its files above this size themselves. */
 const largeBytesMin = 1 << 20;
 /** Enough to recognize a file's interpreter or processor. */
 const headBytes = 384;
 const filesMax = 1_000;
-/** A search that finds this many entries has begun in a folder such as the home. */
-const entriesMax = 20_000;
 
-/** Hidden files, results, installed packages, and secrets. */
-const leftOut = /^(?:\..*|runs|node_modules|__pycache__|venv|keys|.*\.(?:pem|password))$/;
 /** The folders of the system's programs, which each board has itself. */
 const ofSystem = /^\/(?:usr|bin|sbin|opt|dev|proc|sys|etc)\//;
 const javaScript = [".js", ".mjs", ".cjs"];
@@ -37,16 +35,17 @@ export function packCommand(words: readonly string[], folder: string, sharesFile
   const bytes = bytesOf(files.filter(isSent));
   if (files.length > filesMax || bytes > mibMax << 20) throw tooMuch(`${files.length} files with ${bytes >> 20} MiB`);
   const root = named.reduce(commonFolder, folder);
-  const portable = (from: string, path: string) => relative(from, path).split(sep).join("/");
   const command = words.map((word, at) => {
     const path = paths[at] ?? null;
-    return path !== null && (at === 0 || isAbsolute(word) || word.includes(sep)) ? `./${portable(folder, path)}` : word;
+    return path !== null && (at === 0 || isAbsolute(word) || word.includes(sep))
+      ? `./${portablePath(folder, path)}`
+      : word;
   });
   return {
     command,
-    folder: portable(root, folder),
+    folder: portablePath(root, folder),
     files: files.map((file) => ({
-      path: portable(root, file),
+      path: portablePath(root, file),
       // Windows has no such mark, so the command's own file always gets it.
       isExecutable: file === paths[0] || (statSync(file).mode & 0o100) !== 0,
       ...(isSent(file)
@@ -56,7 +55,8 @@ export function packCommand(words: readonly string[], folder: string, sharesFile
   };
 }
 
-function bytesOf(files: readonly string[]): number {
+/** The size of all these files. */
+export function bytesOf(files: readonly string[]): number {
   return files.reduce((sum, file) => sum + statSync(file).size, 0);
 }
 
@@ -74,32 +74,23 @@ function pathIn(word: string, isFirst: boolean, folder: string): string | null {
 }
 
 function filesFor(path: string): readonly string[] {
-  if (statSync(path).isDirectory()) return filesIn(path);
+  if (statSync(path).isDirectory()) return allFilesIn(path);
   const extension = extname(path);
   if (extension === "") return [path];
   const isAlike = javaScript.includes(extension)
     ? (file: string) => javaScript.includes(extname(file)) || basename(file) === "package.json"
     : (file: string) => extname(file) === extension;
-  return [path, ...filesIn(dirname(path)).filter(isAlike)];
+  return [path, ...allFilesIn(dirname(path)).filter(isAlike)];
 }
 
-/** Follows links to files, but not those to folders. */
-function filesIn(top: string): readonly string[] {
-  const files: string[] = [];
-  const folders = [top];
-  for (const folder of folders) {
-    for (const entry of readdirSync(folder, { withFileTypes: true })) {
-      const path = join(folder, entry.name);
-      if (leftOut.test(entry.name)) continue;
-      if (entry.isDirectory()) folders.push(path);
-      else if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) files.push(path);
-    }
-    if (files.length + folders.length > entriesMax) throw tooMuch(`more than ${entriesMax} files around it`);
-  }
+function allFilesIn(folder: string): readonly string[] {
+  const { files, isComplete } = filesIn(folder);
+  if (!isComplete) throw tooMuch(`more than ${entriesMax} files around it`);
   return files;
 }
 
-function commonFolder(folder: string, path: string): string {
+/** The nearest folder that contains both a folder and a path. */
+export function commonFolder(folder: string, path: string): string {
   const isInside = !relative(folder, path).startsWith("..") || dirname(folder) === folder;
   return isInside ? folder : commonFolder(dirname(folder), path);
 }

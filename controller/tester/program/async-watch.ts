@@ -39,8 +39,13 @@ export class AsyncWatch {
   }
 
   /** Imports a package of the program. */
-  import(url: string): Promise<object> {
-    return this.#activity.run("importing", () => import(url));
+  import(load: () => Promise<object>): Promise<object> {
+    return this.#activity.run("importing", load);
+  }
+
+  /** Whether the running code is the program's, or work that the program has started. */
+  get isInProgram(): boolean {
+    return this.#activity.getStore() !== undefined;
   }
 
   /** Whether the program has started asynchronous work so far. That work is abandoned. */

@@ -1,67 +1,90 @@
 /** Decides where a file with a function runs: in this process, which is fastest, or as processes if it is asynchronous. */
 
-import { mkdtempSync, realpathSync } from "node:fs";
+import { mkdtempSync, realpathSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join } from "node:path";
-import { pathToFileURL } from "node:url";
-import type { Plugin } from "esbuild";
+import { basename, join } from "node:path";
 import type { Program } from "../../../device/node/index.ts";
 import { type EventLoop, isPromiseLike, type NodeStart, startProgram, type Turns } from "../../../device/node/turns.ts";
 import type { Hosting } from "../../../sim/nodes/node-host.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { removePath } from "../../base/file-system.ts";
-import { UserError } from "../../base/shell.ts";
 import type { ProgramCommand } from "../program-process.ts";
 import { OutsideWorld } from "../trial-types.ts";
 import { AsyncWatch } from "./async-watch.ts";
-import { forNode, loadProgram, problemIn, resolvePackages } from "./load-program.ts";
-import { servedBundle } from "./served-bundle.ts";
+import { CapturedOutput, type NodeLogs } from "./captured-output.ts";
+import { compileProject, hasTopLevelAwait, type Project } from "./compile-project.ts";
+import { launcherOf } from "./launcher.ts";
+import { programOf } from "./load-program.ts";
 
 /** `name` is for messages, and `folder` is the working directory of its processes. */
 export type FunctionFile = { readonly path: string; readonly name: string; readonly folder: string };
 
+/** What a program in this process must not use, as it appears in `Project.usedCode`. */
+const signsOfProcess = [
+  // It might keep a lock or a port, before its first wait reveals it.
+  /__async/,
+  // Nodes in this process have no disk.
+  /ADRIFT_DATA|"[^"\s]*sqlite[^"\s]*"|\b(?:writeFile|appendFile|createWriteStream)\b/,
+  /\b(?:write|writev|writeFile|appendFile|open|copyFile|cp|rename|link|symlink|truncate|mkdir|mkdtemp|rm|rmdir|unlink)Sync\b/,
+  // They have no uptime and no file descriptors of their own.
+  /\bperformance\b(?:\.|\s*\})|\buptime\(|"(?:node:)?child_process"/,
+];
+
+const projects = new WeakMap<FunctionFile, Promise<Project>>();
+
+/** Compiles a file's modules, once. @throws {UserError} if they have an error */
+export function projectOf(file: FunctionFile): Promise<Project> {
+  const project = projects.get(file) ?? compileProject(file);
+  projects.set(file, project);
+  return project;
+}
+
 /**
  * Does work with the program in this process.
  *
- * @returns `null` as soon as the program turns out to be asynchronous
+ * @param logs Where the nodes' output goes. Without it, that is dropped.
+ * @returns `null` as soon as the program turns out to need processes
  * @throws {UserError} if it cannot be loaded
  */
 export async function tryInProcess<Result>(
-  { path, name }: FunctionFile,
+  file: FunctionFile,
   work: (program: Program) => Promise<Result>,
+  logs?: NodeLogs,
 ): Promise<Result | null> {
-  if (await needsProcesses(path)) return null;
+  const project = await projectOf(file);
+  if (hasTopLevelAwait(project) || signsOfProcess.some((sign) => sign.test(project.usedCode))) return null;
   const watch = new AsyncWatch();
+  const output = new CapturedOutput(watch, logs);
   try {
-    return await work(watched(await loadProgram(path, name, watch), watch));
+    return await work(watched(await programOf(project, file.name, watch), watch, output));
   } catch (error) {
     if (error instanceof OutsideWorld) return null;
     throw error;
   } finally {
+    output.stop();
     watch.stop();
   }
 }
 
-/** Does work with a command that serves the program. @throws {UserError} if it cannot be bundled */
+/** Does work with a command that serves the program. @throws {UserError} if it cannot be compiled */
 export async function withCommand<Result>(
-  { path, name, folder }: FunctionFile,
+  file: FunctionFile,
   cleanup: CleanupProcess,
   work: (command: ProgramCommand) => Promise<Result>,
 ): Promise<Result> {
-  const { build } = await import("esbuild");
+  const project = await projectOf(file);
+  const files = await launcherOf(project);
   const temporary = realpathSync(mkdtempSync(join(tmpdir(), "adrift-program-")));
   cleanup.remove(temporary);
-  const outfile = join(temporary, "program.mjs");
   try {
-    await build({ ...forNode, ...servedBundle(path), outfile, plugins: [externalPackages] }).catch((error: unknown) => {
-      throw new UserError(`${name} cannot be loaded: ${problemIn(error)}`, { cause: error });
-    });
+    for (const { name, text } of files) writeFileSync(join(temporary, name), text);
     return await work({
       file: process.execPath,
-      args: ["--enable-source-maps", outfile],
-      folder,
+      args: [join(temporary, files[0].name)],
+      folder: project.folder,
       environment: process.env,
       hasWallClock: true,
+      ownsOutput: true,
       bundleFolder: basename(temporary),
     });
   } finally {
@@ -69,42 +92,8 @@ export async function withCommand<Result>(
   }
 }
 
-/** Packages stay where they are installed, since they may load native add-ons or other files of their own. */
-const externalPackages: Plugin = {
-  name: "external-packages",
-  setup: (build) =>
-    resolvePackages(build, (path, kind) => ({
-      path: kind.startsWith("require") ? path : pathToFileURL(path).href,
-      external: true,
-    })),
-};
-
-/**
- * Whether the code that the default export uses has `async`, `await`, a timer or a data directory.
- * Such a program never starts in this process, where it might keep a lock or a port.
- * esbuild drops comments and unused code, and rewrites the rest to names that begin with `__async`.
- */
-async function needsProcesses(path: string): Promise<boolean> {
-  const { build } = await import("esbuild");
-  try {
-    const { outputFiles } = await build({
-      ...forNode,
-      stdin: { contents: `export { default } from ${JSON.stringify(path)};`, resolveDir: dirname(path) },
-      format: "esm",
-      packages: "external",
-      supported: { "async-await": false, "top-level-await": false },
-      define: { setTimeout: "__asyncTimer", setInterval: "__asyncTimer", setImmediate: "__asyncTimer" },
-      write: false,
-    });
-    return outputFiles.some(({ text }) => /__async|ADRIFT_DATA/.test(text));
-  } catch (error) {
-    // `loadProgram` reports all other errors.
-    return problemIn(error).includes("Top-level await");
-  }
-}
-
 /** The program's turns throw `OutsideWorld` once it has started asynchronous work, whatever else they return or throw. */
-function watched(program: Program, watch: AsyncWatch): Program & Hosting {
+function watched(program: Program, watch: AsyncWatch, output: CapturedOutput): Program & Hosting {
   let hasWaited = false;
   const noteWait = (): void => {
     hasWaited = true;
@@ -117,7 +106,7 @@ function watched(program: Program, watch: AsyncWatch): Program & Hosting {
     return handlers;
   };
   const requireSync = (): void => {
-    if (watch.check() || hasWaited) throw new OutsideWorld("the program is asynchronous");
+    if (watch.check() || hasWaited || output.hasEscaped) throw new OutsideWorld("the program is asynchronous");
   };
   const start = (given: NodeStart): Turns => {
     const { turn } = startProgram(checked, given, loop);
@@ -127,6 +116,7 @@ function watched(program: Program, watch: AsyncWatch): Program & Hosting {
         try {
           return watch.run(() => turn(atMs, message, clockMs));
         } finally {
+          output.flush(given.id);
           requireSync();
         }
       },

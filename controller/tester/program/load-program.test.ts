@@ -35,9 +35,9 @@ test("given imports of a package, of Node and of Adrift, then they work, as does
   const { values } = await answersOf(`import seven, { eight } from "seven";
     import path from "node:path";
     import { errorCodes } from "adrift-raft/node";
-    const value = [seven, eight, path.extname(import.meta.url), errorCodes.abort];
+    const value = [seven, eight, path.basename(import.meta.url), errorCodes.abort];
     export default () => ({ read: () => ({ value }) });`);
-  expect(values[0]).toEqual([7, 8, ".mjs", 14]);
+  expect(values[0]).toEqual([7, 8, "node.mts", 14]);
 });
 
 test("given await outside of a function, then the program runs, as the replay of an earlier run needs", async () => {

@@ -1,164 +1,120 @@
 /** Loads a user's program or model, written in TypeScript or JavaScript, into this process. */
 
-import { mkdtempSync, realpathSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { isAbsolute, join } from "node:path";
-import { pathToFileURL } from "node:url";
+import { dirname } from "node:path";
 import { format } from "node:util";
-import type { BuildOptions, ImportKind, Message, OnResolveResult, Plugin, PluginBuild } from "esbuild";
-import { messageOf } from "../../../device/errors.ts";
 import type { Program } from "../../../device/node/index.ts";
-import * as nodeModule from "../../../device/program/index.ts";
-import { removePath } from "../../base/file-system.ts";
+import * as ownExports from "../../../device/program/index.ts";
 import { UserError } from "../../base/shell.ts";
 import { Interrupted, withGuard } from "../guarded.ts";
 import type { AsyncWatch } from "./async-watch.ts";
-
-/** The name under which programs import Adrift. */
-export const ownPackage = "adrift-raft/node";
-
-/** Resolves packages as Node.js does. */
-export const forNode: BuildOptions = {
-  bundle: true,
-  platform: "node",
-  target: "node20",
-  conditions: [],
-  mainFields: ["main"],
-  logLevel: "silent",
-};
-
-/** Finds installed packages from where the program's source does, and lets `place` decide what becomes of each. */
-export function resolvePackages(
-  { onResolve, resolve }: PluginBuild,
-  place: (path: string, kind: ImportKind) => OnResolveResult,
-): void {
-  onResolve({ filter: /^[\w@]/ }, async ({ path, kind, resolveDir, pluginData }) => {
-    if (kind === "entry-point" || pluginData === place || path === ownPackage || isAbsolute(path)) return null;
-    const found = await resolve(path, { kind, resolveDir, pluginData: place });
-    return /[\\/]node_modules[\\/]/.test(found.path) ? place(found.path, kind) : null;
-  });
-}
-
-/** Leaves packages out of the bundle, and imports them. `ownPackage` is this process's own, so that its errors are recognized. */
-function importedPackages(watch: AsyncWatch | undefined): Plugin {
-  const namespace = "package";
-  const setup = (build: PluginBuild): void => {
-    build.onResolve({ filter: new RegExp(`^${ownPackage}$`) }, ({ path }) => ({ path, namespace }));
-    resolvePackages(build, (path) => ({ path: pathToFileURL(path).href, namespace }));
-    build.onLoad({ filter: /./, namespace }, async ({ path }) => {
-      const exported: object = path === ownPackage ? nodeModule : await (watch?.import(path) ?? import(path));
-      Reflect.set(globalThis, Symbol.for(path), exported);
-      const lines = Object.keys(exported).map((key, place) => {
-        const [from, name] = [JSON.stringify(path), JSON.stringify(key)];
-        return `const _${place} = globalThis[Symbol.for(${from})][${name}]; export { _${place} as ${name} };`;
-      });
-      return { contents: lines.join("\n") };
-    });
-  };
-  return { name: "imported-packages", setup };
-}
-
-/** Wraps the bundle in a function, which runs it again at each call and returns its exports. Its timers keep no command alive. */
-const asFactory: BuildOptions = {
-  format: "cjs",
-  define: { "import.meta": "__importMeta" },
-  banner: {
-    js: `import { createRequire as __createRequire } from "node:module";
-const __importMeta = import.meta, require = __createRequire(import.meta.url);
-const __unref = (set) => (...given) => set(...given).unref();
-const [setTimeout, setInterval, setImmediate] = [globalThis.setTimeout, globalThis.setInterval, globalThis.setImmediate].map(__unref);
-export default () => { const module = { exports: {} }, { exports } = module;`,
-  },
-  footer: { js: "return module.exports; };" },
-};
+import { problemIn, type ReplacedGlobals } from "./compile-module.ts";
+import { compiledOf, compileProject, hasTopLevelAwait, type Project } from "./compile-project.ts";
+import { type ModuleHost, ModuleRegistry, ProjectCode } from "./module-registry.ts";
 
 type Exports = { readonly default?: unknown };
 
 /**
- * Loads the default export of a file, together with the files that it imports. Each start of a node runs these files
- * again, as a new process would, so that nodes share no variable.
+ * The default export of a project. Each start of a node runs the user's own files again, as a new process would, so that nodes
+ * share no variable.
  *
  * @param watch Notes what the code outside of functions starts.
- * @throws {UserError} if it has an error, with the error's location
+ * @throws {UserError} if that code fails
  */
-export async function loadProgram(path: string, name: string, watch?: AsyncWatch): Promise<Program> {
-  try {
-    const instantiate = await factoryOf(path, watch);
-    const exported = await withGuard((guard) => guard(() => watch?.run(instantiate) ?? instantiate()));
-    if (typeof exported.default === "function") return (node) => (instantiate().default as Program)(node);
-  } catch (error) {
-    throw new UserError(`${name} cannot be loaded: ${problemIn(error)}`, { cause: error });
-  }
-  throw new UserError(`The default export of ${name} must be a function that takes a node and returns its handlers.`);
+export function programOf(project: Project, name: string, watch: AsyncWatch): Promise<Program> {
+  const code = codeOf(project, { aroundImport: (load) => watch.import(load) });
+  return instantiated(project, code, name, (load) => watch.run(load));
+}
+
+/** Like `programOf`, for the replay of a run before format 8. Its timers keep no command alive. */
+export async function loadProgram(path: string, name: string): Promise<Program> {
+  const timers = { setTimeout, setInterval, setImmediate };
+  const globals = Object.fromEntries(
+    Object.entries(timers).map(([key, set]) => [key, (...given: unknown[]) => Reflect.apply(set, null, given).unref()]),
+  );
+  const project = await compileFile(path, name, Object.fromEntries(Object.keys(timers).map((key) => [key, key])));
+  const code = codeOf(project, { globals });
+  if (!hasTopLevelAwait(project)) return instantiated(project, code, name, (load) => load());
+  // Such a file ran once for all nodes.
+  return programIn(await importEntry(code, name), name);
 }
 
 /** Runs a file once, and returns its default export. @throws {UserError} if it has an error, or no such export */
 export async function loadDefaultExport(path: string, name: string): Promise<unknown> {
-  return (await loadExports(path, name)).default;
+  return (await loadExports(path, name, {}, {})).default;
 }
 
 /** Like `loadDefaultExport`, for all exports of a file that must neither spoil this command's output nor set its exit status. */
 export function loadModelExports(path: string, name: string, print: (text: string) => void): Promise<Exports> {
   const log = (...values: unknown[]) => print(`${format(...values)}\n`);
-  Reflect.set(globalThis, Symbol.for("adrift.modelConsole"), {
-    ...console,
-    log,
-    info: log,
-    debug: log,
-    warn: log,
-    error: log,
-  });
-  const prelude = `const __console = globalThis[Symbol.for("adrift.modelConsole")];
-const __exit = () => { throw new Error("A model file must not call process.exit."); };`;
-  return loadExports(path, name, prelude, { console: "__console", "process.exit": "__exit" });
+  const globals = {
+    console: { ...console, log, info: log, debug: log, warn: log, error: log },
+    exit: () => {
+      throw new Error("A model file must not call process.exit.");
+    },
+  };
+  return loadExports(path, name, { console: "console", "process.exit": "exit" }, globals);
 }
 
-async function loadExports(path: string, name: string, prelude = "", define = {}): Promise<Exports> {
-  const js = `const require = process.getBuiltinModule("module").createRequire(import.meta.url);${prelude}`;
-  const exported = await importBundle(path, { format: "esm", banner: { js }, define }).catch((error: unknown) => {
-    throw new UserError(`${name} cannot be loaded: ${problemIn(error)}`, { cause: error });
-  });
+async function loadExports(path: string, name: string, replaced: ReplacedGlobals, globals: object): Promise<Exports> {
+  const exported = await importEntry(codeOf(await compileFile(path, name, replaced), { globals }), name);
   if (exported.default === undefined) throw new UserError(`${name} has no default export. Add "export default …".`);
   return exported;
 }
 
-async function factoryOf(path: string, watch: AsyncWatch | undefined): Promise<() => Exports> {
+function compileFile(path: string, name: string, replaced: ReplacedGlobals): Promise<Project> {
+  return compileProject({ path, name, folder: dirname(path) }, replaced);
+}
+
+function codeOf(project: Project, host: Omit<ModuleHost, "ownExports">): ProjectCode {
+  return new ProjectCode(compiledOf(project), project.folder, { ...host, ownExports });
+}
+
+function importEntry(code: ProjectCode, name: string): Promise<Exports> {
+  return new ModuleRegistry(code).import(code.entry, code.entry).catch((error: unknown) => {
+    throw loadFailure(name, error);
+  });
+}
+
+/** Runs the files once, to report their errors, and returns a program that runs them for each start. */
+async function instantiated(
+  project: Project,
+  code: ProjectCode,
+  name: string,
+  run: (load: () => Exports) => Exports,
+): Promise<Program> {
+  const load = (): Exports => Object(new ModuleRegistry(code).require(code.entry));
+  let exported: Exports;
   try {
-    return (await importBundle(path, asFactory, watch)).default as () => Exports;
+    // A start cannot wait for a package.
+    for (const path of packagesOf(project)) await code.importNatively(path, project.entry);
+    exported = await withGuard((guard) => guard(() => run(load)));
   } catch (error) {
-    if (!problemIn(error).includes("Top-level await")) throw error;
+    throw loadFailure(name, error);
   }
-  // Before format 8, such a file ran once for all nodes. Only replays get here.
-  const shared = await importBundle(path, { format: "esm" });
-  return () => shared;
+  programIn(exported, name);
+  return (node) => programIn(load(), name)(node);
 }
 
-async function importBundle(path: string, options: BuildOptions, watch?: AsyncWatch): Promise<Exports> {
-  const { build } = await import("esbuild");
-  // The folder of the source may be read-only.
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), "adrift-program-")));
-  const file = join(folder, "program.mjs");
-  try {
-    await build({
-      ...forNode,
-      ...options,
-      entryPoints: [path],
-      outfile: file,
-      sourcemap: "inline",
-      plugins: [importedPackages(watch)],
-    });
-    process.setSourceMapsEnabled(true);
-    return await import(pathToFileURL(file).href);
-  } finally {
-    removePath(folder);
-  }
+/** The packages that static imports reach, in the order in which Node would run them. */
+function packagesOf({ entry, modules }: Project): readonly string[] {
+  const reached = new Set<string>();
+  const visit = (path: string): void => {
+    if (reached.has(path)) return;
+    reached.add(path);
+    for (const { target, isStatic } of modules.get(path)?.requests ?? [])
+      if (isStatic && target !== null) visit(target);
+  };
+  visit(entry);
+  return [...reached].filter((path) => !modules.has(path) && !/\.(?:json|node)$/.test(path));
 }
 
-/** Describes esbuild's first error with its location, or any other error. */
-export function problemIn(error: unknown): string {
-  if (error instanceof Interrupted) return "its code outside of functions has not ended. Is there an endless loop?";
-  const [first] = error instanceof Error && "errors" in error ? (error.errors as readonly Message[]) : [];
-  if (first === undefined) return messageOf(error);
-  const { location, text } = first;
-  return location === null ? text : `${location.file}:${location.line}: ${text}\n  ${location.lineText.trim()}`;
+function programIn({ default: program }: Exports, name: string): Program {
+  if (typeof program === "function") return program as Program;
+  throw new UserError(`The default export of ${name} must be a function that takes a node and returns its handlers.`);
+}
+
+function loadFailure(name: string, error: unknown): UserError {
+  const endless = "its code outside of functions has not ended. Is there an endless loop?";
+  const problem = error instanceof Interrupted ? endless : problemIn(error);
+  return new UserError(`${name} cannot be loaded: ${problem}`, { cause: error });
 }

@@ -8,6 +8,12 @@ const decoder = new StringDecoder();
 const chunk = Buffer.alloc(64 << 10);
 const sleep = Atomics.wait.bind(Atomics, new Int32Array(new SharedArrayBuffer(4)), 0, 0);
 
+/** An exported function has a descriptor for messages, and keeps standard output for itself. */
+const output = Number(process.env["ADRIFT_OUTPUT"] ?? 1);
+
+/** The lines from `post` that are not written yet. The bench acts on them only at the end of a turn. */
+let unsent = "";
+let postedLength = 0;
 /** Input after the last complete line. */
 let rest = "";
 /** @type {string | null} The line of the first turn, between `awaitStart` and `receive`. */
@@ -19,8 +25,26 @@ let skewMs = 0;
 
 /** @param {object} body */
 function send(body) {
-  const line = `${JSON.stringify({ src: nodeId, dest: "bench", body })}\n`;
-  blocking(() => writeSync(1, line));
+  unsent += `${JSON.stringify({ src: nodeId, dest: "bench", body })}\n`;
+  flush();
+}
+
+/** @param {string} line A message of an exported function. It leaves with the next line for the bench, in one write. */
+function post(line) {
+  unsent += line;
+  postedLength += line.length;
+  if (unsent.length > chunk.length) flush();
+}
+
+function flush() {
+  const bytes = Buffer.from(unsent);
+  unsent = "";
+  blocking(() => writeSync(output, bytes));
+}
+
+/** @returns {number} Grows with each message of the program. */
+function outputSize() {
+  return output === 1 ? process.stdout.bytesWritten : postedLength;
 }
 
 /**
@@ -103,4 +127,4 @@ function blocking(transfer) {
   }
 }
 
-module.exports = { ask, awaitStart, clockSkewMs, holdsLine, receive, requestRealTime, send };
+module.exports = { ask, awaitStart, clockSkewMs, holdsLine, outputSize, post, receive, requestRealTime, send };

@@ -6,6 +6,7 @@
 
 const { createHook } = require("node:async_hooks");
 const { agenda } = require("./agenda.cjs");
+const { outputSize } = require("./bench.cjs");
 const { createRandom } = require("./seeded.cjs");
 
 const random = createRandom("inbox/");
@@ -32,7 +33,7 @@ class Inbox {
   /** Set once a handler has left work for later in its step. From then on, all messages may wait. */
   #isAsynchronous = false;
   /** @type {number | null} The size of the output when the handlers returned; `null` in a step without messages. */
-  #bytesAtReturn = null;
+  #sizeAtReturn = null;
   #window = { index: 0, messages: 0 };
   #continuationHook = createHook({
     init: (_id, type) => {
@@ -61,7 +62,7 @@ class Inbox {
   /** @param {import("node:stream").Readable} input Gets all lines before any promise continues. */
   deliver(input) {
     const hadRequest = this.#hasRequest;
-    const { bytesWritten } = process.stdout;
+    const sizeBefore = outputSize();
     this.#hasRequest = false;
     if (!this.#isAsynchronous) this.#continuationHook.enable();
     try {
@@ -69,14 +70,14 @@ class Inbox {
     } finally {
       this.#continuationHook.disable();
     }
-    this.#bytesAtReturn = process.stdout.bytesWritten;
-    this.#reactsLater ||= hadRequest && this.#bytesAtReturn === bytesWritten;
+    this.#sizeAtReturn = outputSize();
+    this.#reactsLater ||= hadRequest && this.#sizeAtReturn === sizeBefore;
   }
 
   /** Notices output after the handlers have returned, as from `process.nextTick` or `for await`. */
   endStep() {
-    this.#isAsynchronous ||= this.#bytesAtReturn !== null && process.stdout.bytesWritten > this.#bytesAtReturn;
-    this.#bytesAtReturn = null;
+    this.#isAsynchronous ||= this.#sizeAtReturn !== null && outputSize() > this.#sizeAtReturn;
+    this.#sizeAtReturn = null;
   }
 
   /** Counts a message, and returns whether it is within the quota. */

@@ -33,6 +33,11 @@ function usesServe() {
 
 /** A child process inherits this preload, but usually has another standard input. */
 function readsFromBench() {
+  if (process.env["ADRIFT_OUTPUT"] !== undefined) {
+    // This is the process of an exported function. Its children get neither its messages nor their descriptor.
+    process.env["ADRIFT_INPUT"] = "taken";
+    return true;
+  }
   const input = String(fstatSync(0).ino);
   process.env["ADRIFT_INPUT"] ??= input;
   return process.env["ADRIFT_INPUT"] === input;

@@ -32,7 +32,10 @@ function keepTurns() {
   // The end of a turn must not overtake buffered output.
   process.stdout._handle?.setBlocking(true);
   // Hooks for `serve`. Programs that were bundled with earlier releases call the second one.
-  process[Symbol.for("adrift.virtualTime")] = { wallClockMs: () => readClock() + bench.clockSkewMs() };
+  process[Symbol.for("adrift.virtualTime")] = {
+    wallClockMs: () => readClock() + bench.clockSkewMs(),
+    post: bench.post,
+  };
   process[Symbol.for("adrift.keepOwnTurns")] = () => {
     release();
     Object.defineProperty(process, "stdin", realInput);

@@ -5,10 +5,12 @@ import {
   chmodSync,
   chownSync,
   copyFileSync,
+  lchownSync,
   mkdirSync,
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { totalmem } from "node:os";
@@ -145,6 +147,10 @@ export class Workspace {
   }
 
   get command(): ProgramCommand {
+    return { ...this.#command(), ownsOutput: this.#setup.program.ownsOutput ?? false };
+  }
+
+  #command(): ProgramCommand {
     const { command, folder } = this.#setup.program;
     const variables = this.clock?.variables ?? [];
     if (this.unconfined === null)
@@ -165,10 +171,11 @@ export class Workspace {
     const files = join(this.#home, "files");
     rmSync(this.#home, { recursive: true, force: true, maxRetries: 5 });
     mkdirSync(join(files, program.folder), { recursive: true });
-    for (const { path, isExecutable, base64, source } of program.files) {
+    for (const { path, isExecutable, base64, source, link } of program.files) {
       if (source !== undefined) this.#copyLarge(source, path);
       mkdirSync(dirname(join(files, path)), { recursive: true });
-      writeFileSync(join(files, path), base64, { encoding: "base64", mode: isExecutable ? 0o755 : 0o644 });
+      if (link !== undefined) symlinkSync(link, join(files, path), "junction");
+      else writeFileSync(join(files, path), base64, { encoding: "base64", mode: isExecutable ? 0o755 : 0o644 });
     }
     mkdirSync(dirname(python));
     writeFileSync(python, sitecustomize);
@@ -176,7 +183,7 @@ export class Workspace {
     mkdirSync(join(this.#home, "bin"));
     writeFileSync(join(this.#home, "bin", "node"), "");
     for (const path of [this.#home, join(this.#home, "bin"), dirname(python), python]) chmodSync(path, 0o755);
-    for (const { path } of entriesIn(files)) chownSync(path, userId, userId);
+    for (const { path } of entriesIn(files)) lchownSync(path, userId, userId);
     if (this.#setup.network !== null) this.#prepareForServer(this.#setup.network);
     // An SD card must have the files before its power is cut.
     spawnSync("sync", ["--file-system", files]);

@@ -1,0 +1,21 @@
+/** Builds the files with which a plain `node` serves a file's function, on this machine or on a board. */
+
+import { bundle, ownModule } from "../../base/child/bundle.ts";
+import { compiledOf, type Project } from "./compile-project.ts";
+import { projectFile } from "./compiled.ts";
+
+type LauncherFile = { readonly name: string; readonly text: string };
+
+/** Files for one folder. The first is the one to run, in the project's working directory. */
+export async function launcherOf(project: Project): Promise<readonly [LauncherFile, ...LauncherFile[]]> {
+  // As CommonJS, it starts without Node's loader for ES modules.
+  const text = await bundle({
+    entryPoints: [ownModule("./launcher-main", import.meta.url)],
+    format: "cjs",
+    banner: {},
+  });
+  return [
+    { name: "launcher.cjs", text },
+    { name: projectFile, text: JSON.stringify(compiledOf(project)) },
+  ];
+}
