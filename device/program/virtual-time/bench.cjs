@@ -22,6 +22,8 @@ let firstLine = null;
 let nodeId = "";
 /** From the latest line. */
 let skewMs = 0;
+/** @type {number | undefined} From the first line. */
+let firstSkewMs;
 
 /** @param {object} body */
 function send(body) {
@@ -68,6 +70,7 @@ function receive() {
   const { at, skew = 0, src, dest } = JSON.parse(line);
   nodeId = dest;
   skewMs = skew;
+  firstSkewMs ??= skew;
   // The line is not printed anew, which would round its large numbers. The bench writes `at` last.
   return {
     atMs: at,
@@ -113,6 +116,11 @@ function clockSkewMs() {
   return skewMs;
 }
 
+/** @returns {number} How far the wall clock was ahead when this process started. */
+function startSkewMs() {
+  return firstSkewMs ?? 0;
+}
+
 /** Retries, because a launcher that shares the pipe may have made it non-blocking. */
 function blocking(transfer) {
   for (;;) {
@@ -127,4 +135,15 @@ function blocking(transfer) {
   }
 }
 
-module.exports = { ask, awaitStart, clockSkewMs, holdsLine, outputSize, post, receive, requestRealTime, send };
+module.exports = {
+  ask,
+  awaitStart,
+  clockSkewMs,
+  holdsLine,
+  outputSize,
+  post,
+  receive,
+  requestRealTime,
+  send,
+  startSkewMs,
+};

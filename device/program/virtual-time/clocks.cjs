@@ -1,22 +1,28 @@
 "use strict";
 /** Clocks that show virtual time. */
 
-const { clockSkewMs } = require("./bench.cjs");
+const { agenda } = require("./agenda.cjs");
+const { clockSkewMs, startSkewMs } = require("./bench.cjs");
 const { intercept } = require("./intercept.cjs");
 const { readClock } = require("./turns.cjs");
 
 /** The program's clock starts here, so that dates are the same in every run. */
 const epochMs = Date.UTC(2030, 0, 1);
 
+/** The machine's monotonic clock at the start of this process. `hrtime` goes on across a crash, but uptimes begin anew. */
+const startMs = agenda.nowMs;
+
+const uptimeMs = () => readClock() - startMs;
 const dateMs = () => epochMs + readClock() + clockSkewMs();
 
-/** Replaces the clocks of `Date`, `Intl`, `Temporal`, `performance` and `process`. */
+/** Replaces the clocks of `Date`, `Intl`, `Temporal`, `performance`, `process` and `os`. */
 function replaceClocks() {
   replaceDate();
   replaceDateFormats();
   if (globalThis.Temporal !== undefined) replaceTemporal(globalThis.Temporal);
   replacePerformance();
-  intercept(process, "uptime", () => readClock() / 1_000);
+  intercept(process, "uptime", () => uptimeMs() / 1_000);
+  intercept(require("node:os"), "uptime", () => readClock() / 1_000);
   replaceHrtime();
 }
 
@@ -63,13 +69,16 @@ function replaceTemporal({ Now, Instant }) {
 }
 
 function replacePerformance() {
-  Object.defineProperty(performance, "timeOrigin", { value: epochMs, configurable: true });
-  intercept(performance, "now", readClock);
-  intercept(performance, "mark", (mark, [name, options]) => mark(name, { startTime: readClock(), ...options }));
+  Object.defineProperty(performance, "timeOrigin", {
+    get: () => epochMs + startMs + startSkewMs(),
+    configurable: true,
+  });
+  intercept(performance, "now", uptimeMs);
+  intercept(performance, "mark", (mark, [name, options]) => mark(name, { startTime: uptimeMs(), ...options }));
   intercept(performance, "measure", (measure, [name, start, end]) => {
     const options = typeof start === "object" ? { ...start } : { start };
     const hasEnd = (end ?? options.end ?? options.duration) !== undefined;
-    return hasEnd ? measure(name, start, end) : measure(name, { ...options, end: readClock() });
+    return hasEnd ? measure(name, start, end) : measure(name, { ...options, end: uptimeMs() });
   });
 }
 
