@@ -1,12 +1,14 @@
 "use strict";
 /**
  * The messages that have arrived, and wait for their step. A real process often reads several at once. Only then do their
- * handlers interleave at an `await` that takes no time, so some messages wait a little for further ones.
+ * handlers interleave at an `await` that takes no time, and only then does a chunk have several lines. So if a program can notice
+ * either, some messages wait a little for further ones.
  */
 
 const { createHook } = require("node:async_hooks");
 const { agenda } = require("./agenda.cjs");
 const { outputSize } = require("./bench.cjs");
+const { pipe } = require("./pipe.cjs");
 const { createRandom } = require("./seeded.cjs");
 
 const random = createRandom("inbox/");
@@ -26,6 +28,8 @@ class Inbox {
   #lines = [];
   /** Whether one of the lines is a client's request. */
   #hasRequest = false;
+  /** Set once `init` has arrived, which never waits. */
+  #hasBegun = false;
   /** The lines wait until this time. */
   #dueMs = 0;
   /** Set once the program has not reacted to a request at once. From then on, requests may wait. */
@@ -42,7 +46,7 @@ class Inbox {
   });
 
   get isDue() {
-    return this.#lines.length > 0 && this.#dueMs <= agenda.nowMs;
+    return !pipe.isEmpty || (this.#lines.length > 0 && this.#dueMs <= agenda.nowMs);
   }
 
   /**
@@ -52,21 +56,26 @@ class Inbox {
   add(line, isRequest) {
     this.#hasRequest ||= isRequest;
     const isFirst = this.#lines.push(line) === 1;
-    const mayWait = isRequest ? this.#isAsynchronous || this.#reactsLater : this.#isAsynchronous && this.#takeQuota();
+    const interleaves = this.#isAsynchronous || (isRequest && this.#reactsLater);
+    const mayWait = (interleaves || (pipe.hasChunkReader && this.#hasBegun)) && (isRequest || this.#takeQuota());
+    this.#hasBegun = true;
     if (!(isFirst && mayWait) || random() >= waiting.share) return;
-    this.#dueMs = agenda.nowMs + 1 + Math.floor(random() * waiting.msMax);
+    this.#dueMs = agenda.nowMs + 1 + (interleaves ? Math.floor(random() * waiting.msMax) : 0);
     // This event only wakes the node.
     agenda.add({ atMs: this.#dueMs, rank: 1, run: () => undefined });
   }
 
-  /** @param {import("node:stream").Readable} input Gets all lines before any promise continues. */
+  /** @param {import("node:stream").Readable} input Gets one chunk. The rest of a cut one follows in the next step. */
   deliver(input) {
-    const hadRequest = this.#hasRequest;
+    if (pipe.isEmpty) pipe.write(this.#lines.splice(0));
+    const chunk = pipe.read();
+    // A request has arrived only with the end of its line.
+    const hadRequest = this.#hasRequest && pipe.isEmpty;
     const sizeBefore = outputSize();
-    this.#hasRequest = false;
+    if (pipe.isEmpty) this.#hasRequest = false;
     if (!this.#isAsynchronous) this.#continuationHook.enable();
     try {
-      for (const line of this.#lines.splice(0)) input.push(line);
+      input.push(chunk);
     } finally {
       this.#continuationHook.disable();
     }

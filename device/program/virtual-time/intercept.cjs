@@ -21,12 +21,24 @@ function intercept(owner, name, handle) {
  * @returns {object | null} `null` if Node denies access, as its permission model does.
  */
 function nativeBinding(name) {
+  try {
+    return withoutWarnings(() => process.binding(name));
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * Keeps warnings about the preload's own work out of the node's log.
+ *
+ * @template Result
+ * @param {() => Result} work
+ */
+function withoutWarnings(work) {
   const { emitWarning } = process;
   process.emitWarning = () => undefined;
   try {
-    return process.binding(name);
-  } catch {
-    return null;
+    return work();
   } finally {
     process.emitWarning = emitWarning;
   }
@@ -36,11 +48,19 @@ const loaders = /^node:internal\/modules\/esm\/load$|node_modules[\\/](tsx|esbui
 
 /** Whether a module loader called the replaced function. Its work depends on caches, and must not affect the run. */
 function isCalledByLoader() {
-  const { prepareStackTrace, stackTraceLimit } = Error;
-  Object.assign(Error, { prepareStackTrace: (_error, frames) => frames, stackTraceLimit: 5 });
-  const files = new Error("stack").stack.map((frame) => frame.getFileName() ?? "");
-  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
-  return loaders.test(files.find((file) => !file.startsWith(__dirname)) ?? "");
+  return loaders.test(callerFile());
 }
 
-module.exports = { intercept, isCalledByLoader, nativeBinding };
+/**
+ * @param {RegExp} [skipped] Further files that only pass the call on.
+ * @returns {string} The file whose code has called the preload; empty if it is unknown.
+ */
+function callerFile(skipped) {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  Object.assign(Error, { prepareStackTrace: (_error, frames) => frames, stackTraceLimit: 8 });
+  const files = new Error("stack").stack.map((frame) => frame.getFileName() ?? "");
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  return files.find((file) => !file.startsWith(__dirname) && !skipped?.test(file)) ?? "";
+}
+
+module.exports = { callerFile, intercept, isCalledByLoader, nativeBinding, withoutWarnings };

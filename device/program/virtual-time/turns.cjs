@@ -11,6 +11,7 @@ const bench = require("./bench.cjs");
 const { inbox } = require("./inbox.cjs");
 const { intercept } = require("./intercept.cjs");
 const { checkPatience, checkResources, renewPatience } = require("./outside.cjs");
+const { pipe } = require("./pipe.cjs");
 
 const watchEveryMs = 50;
 
@@ -87,7 +88,9 @@ function stayBusy(durationMs) {
 }
 
 function openInput() {
-  input ??= Object.assign(new Readable({ read() {} }), { fd: 0, ref: () => input, unref: () => input });
+  if (input !== null) return input;
+  input = Object.assign(new Readable({ read() {} }), { fd: 0, ref: () => input, unref: () => input });
+  pipe.watch(input);
   return input;
 }
 
