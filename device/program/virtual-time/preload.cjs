@@ -51,5 +51,6 @@ function install() {
   require("./randomness.cjs").replaceRandomness();
   require("./files.cjs").delayFiles();
   require("./thread-pool.cjs").delayThreadPool();
+  require("./sqlite.cjs").adaptSqlite();
   syncBuiltinESMExports();
 }
