@@ -16,6 +16,7 @@ import { AmplifiedFlood } from "./flood.ts";
 import { type Guard, withGuard } from "./guarded.ts";
 import { messageIds } from "./message-ids.ts";
 import { ProcessHost } from "./process-host.ts";
+import { withoutCertificates } from "./program/launcher.ts";
 import type { ProgramCommand } from "./program-process.ts";
 import type { Transcript } from "./transcript.ts";
 import { NodeFailure, predates, type TrialSettings } from "./trial-types.ts";
@@ -136,7 +137,7 @@ export function inVirtualTime(command: ProgramCommand, run: Pick<TrialSettings, 
   const former = predates(8, run) && { ADRIFT_FORMER_TIME: "1" };
   return {
     ...command,
-    environment: { ...command.environment, ...former, NODE_OPTIONS: `${options} ${require}`.trim() },
+    environment: { ...withoutCertificates(command), ...former, NODE_OPTIONS: `${options} ${require}`.trim() },
   };
 }
 

@@ -13,7 +13,7 @@ import { OutsideWorld } from "../trial-types.ts";
 import { AsyncWatch } from "./async-watch.ts";
 import { CapturedOutput, type NodeLogs } from "./captured-output.ts";
 import { compileProject, hasTopLevelAwait, type Project } from "./compile-project.ts";
-import { launcherOf } from "./launcher.ts";
+import { bundlePreload, launcherOf } from "./launcher.ts";
 import { programOf } from "./load-program.ts";
 
 /** `name` is for messages, and `folder` is the working directory of its processes. */
@@ -78,7 +78,10 @@ export async function withCommand<Result>(
   cleanup.remove(temporary);
   try {
     for (const { name, text } of files) writeFileSync(join(temporary, name), text);
+    const preload = join(temporary, "preload.cjs");
+    writeFileSync(preload, await bundlePreload());
     return await work({
+      preload,
       file: process.execPath,
       args: [join(temporary, files[0].name)],
       folder: project.folder,

@@ -12,6 +12,8 @@ import { ModuleRegistry, ProjectCode } from "./module-registry.ts";
 const virtualTime: { post(line: string): void } | undefined = Reflect.get(process, Symbol.for("adrift.virtualTime"));
 // Child processes do not inherit the descriptor.
 delete process.env["ADRIFT_OUTPUT"];
+// See `withoutCertificates`.
+if ("ADRIFT_CA_CERTS" in process.env) process.env["NODE_EXTRA_CA_CERTS"] = process.env["ADRIFT_CA_CERTS"];
 
 const code = new ProjectCode(JSON.parse(readFileSync(join(__dirname, projectFile), "utf8")), process.cwd(), {
   ownExports,
