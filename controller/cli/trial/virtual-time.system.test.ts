@@ -89,6 +89,24 @@ test.each([
   expect(result.caveats.join()).toContain(caveat);
 });
 
+test.each([
+  ["invalid", "takes each chunk for a message", "handle(chunk)"],
+  ["invalid", "takes each chunk for whole lines", 'String(chunk).trim().split("\\n").forEach(handle)'],
+  ["invalid", "reads one line of each chunk", 'if ((rest += chunk).endsWith("\\n")) { handle(rest); rest = ""; }'],
+  ["valid", "keeps the rest", 'const lines = (rest + chunk).split("\\n"); rest = lines.pop(); lines.forEach(handle)'],
+])("a synchronous program is %s if it %s", async (verdict, _how, read) => {
+  const program = `let rest = "";
+    const handle = (line) => {
+      const { src, dest, body } = JSON.parse(line);
+      console.log(JSON.stringify({ src: dest, dest: src, body: { ...body, type: body.type + "_ok", in_reply_to: body.msg_id, turns: false } }));
+    };
+    process.stdin.on("data", (chunk) => { ${read}; });`;
+  writeFileSync(join(folder, "echo.cjs"), program);
+  const options = "--node-count 1 --concurrency 10 --rate 1000 --time-limit 0.2";
+  const { out } = await adrift(`test -w echo --json ${options} -- node echo.cjs`.split(" "));
+  expect(JSON.parse(out)).toMatchObject({ verdict, ...repeats });
+});
+
 /** Tests the function `program`, bundled with `serve` into the file that ends `command`. */
 async function testServed(program: string, options: string, command = ["node", "served.cjs"]) {
   const resolveDir = fileURLToPath(new URL("../../../device/program", import.meta.url));

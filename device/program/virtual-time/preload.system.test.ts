@@ -10,16 +10,16 @@ import { prelude, scenarios } from "./scenarios.fixture.ts";
 const preload = fileURLToPath(new URL("preload.cjs", import.meta.url));
 
 /** Runs the body of an asynchronous function, in real time if there is no seed. Returns its result, or the obstacle. */
-async function resultOf(source: string, seed?: number): Promise<unknown> {
+async function resultOf(source: string, seed?: number, startMs = 0): Promise<unknown> {
   const cwd = temporaryFolder();
   const print = `console.log(JSON.stringify({ body: { result: await (async () => { ${source} })() } }));`;
   writeFileSync(join(cwd, "program.mjs"), prelude + print);
   const virtual = seed !== undefined && { NODE_OPTIONS: `-r ${JSON.stringify(preload)}`, ADRIFT_SEED: String(seed) };
-  const env = { ...process.env, ...virtual };
+  const env = { ...process.env, ...virtual, ADRIFT_AT: String(startMs) };
   const child = spawn(process.execPath, ["program.mjs"], { cwd, env, stdio: ["pipe", "pipe", "inherit"] });
   onTestFinished(() => void child.kill());
   for await (const line of createInterface({ input: child.stdout })) {
-    const { result, obstacle, wake = 0 } = JSON.parse(line).body;
+    const { result, obstacle, wake = startMs } = JSON.parse(line).body;
     if (result !== undefined || obstacle !== undefined) return result ?? obstacle;
     child.stdin.write(`${JSON.stringify({ src: "bench", dest: "n0", at: wake })}\n`);
   }
@@ -76,6 +76,45 @@ test("loading modules takes no time, and a long chain of operations takes little
   expect(await resultOf("return performance.now();", 1)).toBe(0);
   const chain = `for (let at = 0; at < 600; at += 1) await files.stat(".", { bigint: at % 2 === 0 }); return performance.now();`;
   expect(await resultOf(chain, 1)).toBeLessThan(200);
+});
+
+test("after a restart, the uptimes begin anew, and the machine's clocks go on", async () => {
+  const source = `await wait(250);
+    const machineMs = Number(process.hrtime.bigint() / 1_000_000n);
+    return [performance.now(), process.uptime(), performance.mark("a").startTime, machineMs, Date.now() - performance.timeOrigin];`;
+  expect(await resultOf(source, 1, 7_000)).toEqual([250, 0.25, 250, 7_250, 250]);
+});
+
+const hasSqlite = process.getBuiltinModule("node:sqlite") !== undefined;
+const database = `const db = new (await import("node:sqlite")).DatabaseSync(":memory:");
+  const row = (sql) => Object.values(db.prepare(sql).get());`;
+
+test.runIf(hasSqlite)("SQLite has the node's clock, also in defaults, triggers and after it was reopened", async () => {
+  const source = `${database}
+    row("select 1"); db.close(); db.open();
+    db.exec(\`create table a (made default current_timestamp, day as (date(made))); create table b (at);
+      create trigger copy after insert on a begin insert into b values (unixepoch('subsec')); end\`);
+    await wait(61_500);
+    db.exec("insert into a default values");
+    return row("select made, day, at, strftime('%M'), time('NOW', '+1 hour'), typeof(unixepoch()) from a, b");`;
+  const expected = ["2030-01-01 00:01:01", "2030-01-01", 1_893_456_061.5, "01", "01:01:01", "integer"];
+  expect(await resultOf(source, 1)).toEqual(expected);
+});
+
+test.runIf(hasSqlite)("SQLite computes other dates as in real time, and its randomness follows the seed", async () => {
+  const dates = `${database}
+    db.exec("create table a (at); create index by_day on a (date(at))");
+    return row(\`select date(null), date('x'), datetime(86400, 'unixepoch'), julianday('2000-01-01'), date(2451545.5),
+      strftime('now', 0), timediff('2001-01-01', '2000-01-01'), length(randomblob(0))\`);`;
+  expect(await resultOf(dates, 1)).toEqual(await resultOf(dates));
+  const draws = `${database} return row("select random() % 1000000, hex(randomblob(8))");`;
+  const first = await resultOf(draws, 1);
+  expect(await resultOf(draws, 1)).toEqual(first);
+  expect(await resultOf(draws, 2)).not.toEqual(first);
+});
+
+test.runIf(hasSqlite)("a program that distrusts SQLite's schema asks for real time", async () => {
+  expect(await resultOf(`${database} db.exec("pragma trusted_schema = off");`, 1)).toContain("trusted_schema");
 });
 
 test.each([
