@@ -43,7 +43,7 @@ export async function planOnBoards(
   planOf: (program: ProgramOnBoards) => TrialPlan,
 ): Promise<TrialPlan | { readonly ended: ExitStatus }> {
   const chosen = { kind, benchFile, bench: parseBench(benchFile.text, benchFile.name) };
-  const simulated = planOf(onBoards(await pack(given, kind === "netns"), chosen, shell));
+  const simulated = planOf(onBoards(await pack(given, kind === "netns", shell), chosen, shell));
   const plan = { ...simulated, settings: { ...simulated.settings, bench: chosen.bench } };
   const problem = plan.settings.network && networkProblem(kind, chosen.bench, benchFile.name);
   if (problem) throw new UserError(problem);
@@ -52,13 +52,13 @@ export async function planOnBoards(
   return ended === null ? plan : { ended };
 }
 
-async function pack({ words, bin, folder }: ProgramWords, sharesFiles: boolean): Promise<Shipment> {
+async function pack({ words, bin, folder }: ProgramWords, sharesFiles: boolean, shell: Shell): Promise<Shipment> {
   const [name = ""] = words;
   if (bin === undefined && isModule(words, folder)) {
     const file = { path: resolve(folder, name), name, folder };
     // Reports an error in the file with its line.
     await tryInProcess(file, async () => undefined);
-    return packProject(await projectOf(file), name);
+    return packProject(await projectOf(file), name, (text) => shell.err.write(`${text}\n`));
   }
   // An interpreter must be on the boards, which check that, and need not be on this machine.
   return packCommand(withPython3(checkedWords(bin, words, folder)), folder, sharesFiles);

@@ -19,29 +19,35 @@ const top = ".program";
 const leftOutOfPackages =
   /^(?:\..*|node_modules|.*\.(?:pem|password|map|d\.[cm]?ts)|(?:readme|changelog|history)\.md)$/i;
 
+/** A string that might be the name of a package, or a path within one. */
+const packageName = /"(?!adrift-raft\b)((?:@[\w.-]+\/)?[a-z][\w.-]*)(?:\/[\w./-]+)?"/g;
+
 /** Files and links to folders, by their paths on this machine. `isComplete` is false if a search gave up. */
 type Selection = { readonly paths: readonly string[]; readonly isComplete: boolean };
 
+/** A part of a project. Its `name` and `advice` are for the message that it does not fit. */
+type Part = Selection & { readonly name: string; readonly advice: string; readonly isNeeded: boolean };
+
 /**
- * Packs a project in the layout that it has on this machine. What it certainly needs must fit. What it may need is sent if it
- * fits.
+ * Packs a project in the layout that it has on this machine.
  *
- * @throws {UserError} if the boards cannot take what it needs
+ * @param warn Gets a sentence for each part that does not fit, and that the program may not need.
+ * @throws {UserError} if a part that it needs does not fit
  */
-export async function packProject(project: Project, name: string): Promise<Shipment> {
-  const { needed, useful } = selectionsOf(project);
+export async function packProject(project: Project, name: string, warn: (text: string) => void): Promise<Shipment> {
   let paths: readonly string[] = [];
-  for (const { selection, advice } of needed) {
-    paths = [...new Set([...paths, ...selection.paths])];
-    if (selection.isComplete && fits(paths)) continue;
-    const found = `${selection.isComplete ? "" : "more than "}${entriesOf(paths)} files and folders`;
-    throw new UserError(
-      `${name} needs ${found} with ${sizeOf(paths) >> 20} MiB, but boards accept ${entriesMax} with ${mibMax} MiB. ${advice}`,
-    );
-  }
-  for (const selection of useful) {
-    const more = [...new Set([...paths, ...selection.paths])];
-    if (selection.isComplete && fits(more)) paths = more;
+  for (const part of partsOf(project)) {
+    const more = [...new Set([...paths, ...part.paths])];
+    const [entries, bytes] = [new Set(more.flatMap(foldersUpFrom)).size, bytesOf(more.filter((path) => !isLink(path)))];
+    if (part.isComplete && entries <= entriesMax && bytes <= mibMax << 20) {
+      paths = more;
+      continue;
+    }
+    const problem =
+      `With ${part.name}, ${name} has ${part.isComplete ? "" : "more than "}${entries} files and folders with ${bytes >> 20} MiB, ` +
+      `but boards accept ${entriesMax} with ${mibMax} MiB.`;
+    if (part.isNeeded) throw new UserError(`${problem} ${part.advice}`);
+    warn(`${problem} So it runs without ${part.name}. ${part.advice}`);
   }
   const root = [...paths, ...project.modules.keys()].reduce(commonFolder, project.folder);
   const placeOf = (path: string) => [top, portablePath(root, path)].filter((part) => part !== "").join("/");
@@ -64,29 +70,41 @@ export async function packProject(project: Project, name: string): Promise<Shipm
   return { command: ["node", `.adrift/${launcher[0].name}`], folder, files: [...written, ...copied], ownsOutput: true };
 }
 
-function selectionsOf(project: Project) {
-  const sources = [...project.modules];
-  const imported = packagesWith(requestedBy(project.modules));
-  const manifests = [...new Set(sources.flatMap(([path]) => manifestFor(path) ?? []))];
+/** The parts that a project may use, the most important first. */
+function partsOf(project: Project): readonly Part[] {
+  const { entry, modules, candidates, usedCode } = project;
+  const fewerPackages = "Bundle the largest package, or use fewer.";
+  const imported = {
+    ...packagesWith(requestedBy(modules)),
+    name: "its packages",
+    advice: fewerPackages,
+    isNeeded: true,
+  };
+  const findsFiles = [...modules.values()].some((source) => source.usesOwnPath || source.hasComputedRequests);
+  if (!findsFiles && imported.paths.length === 0 && !/"(?:node:)?fs(?:\/promises)?"/.test(usedCode)) return [];
+
+  const manifests = [...new Set([...modules.keys()].flatMap((path) => manifestFor(path) ?? []))];
   const around = foldersOf(project).map((folder) => filesIn(folder));
   const surroundings = {
     paths: [...manifests, ...around.flatMap(({ files }) => files)],
     isComplete: around.every(({ isComplete }) => isComplete),
+    name: "the files around its source",
+    advice: "To send those, move the program into a folder of its own, and run the test there.",
+    isNeeded: findsFiles,
   };
-  const needed = [{ selection: imported, advice: "These are its packages. Bundle the largest, or import less." }];
-  const findsFiles = sources.some(([, source]) => source.usesOwnPath || source.hasComputedRequests);
-  if (findsFiles) {
-    const advice =
-      "Since it looks for files beside its source, they get the working directory and the folders of its modules, with its " +
-      "packages. Move the program into a folder of its own, and run the test there.";
-    needed.push({ selection: surroundings, advice });
-  }
-  const mayReadFiles =
-    findsFiles || imported.paths.length > 0 || /"(?:node:)?fs(?:\/promises)?"/.test(project.usedCode);
   // A package may load another by a name that it is given, as pino does with its transports.
-  const declared = manifests.flatMap(dependenciesOf);
-  const others = [...declared, ...requestedBy(project.candidates)].map((each) => packagesWith([each]));
-  return { needed, useful: mayReadFiles ? [surroundings, ...others] : [] };
+  const names = new Set([...usedCode.matchAll(packageName)].map(([, name = ""]) => name));
+  const named = [...names].filter((name) => !isBuiltin(name)).map((name) => ({ name, from: dirname(entry) }));
+  const computed = candidates.size === 0 ? [] : [...manifests.flatMap(dependenciesOf), ...requestedBy(candidates)];
+  const others = new Map([...named, ...computed].map((each) => [installedAt(each), each]));
+  others.delete(undefined);
+  const guessed = [...others.values()].map((each) => ({
+    ...packagesWith([each]),
+    name: `the package ${each.name}`,
+    advice: "That matters only if it loads this package.",
+    isNeeded: false,
+  }));
+  return [imported, surroundings, ...guessed];
 }
 
 /** A package's name, and the folder from which Node looks for it. */
@@ -118,10 +136,8 @@ function packagesWith(dependencies: readonly Dependency[]): Selection {
   const folders = new Set<string>();
   const pending = [...dependencies];
   let isComplete = true;
-  for (const { name, from } of pending) {
-    const place = foldersUpFrom(from)
-      .map((folder) => join(folder, "node_modules", name))
-      .find((path) => existsSync(path));
+  for (const dependency of pending) {
+    const place = installedAt(dependency);
     if (place === undefined) continue;
     const folder = realpathSync(place);
     const [link] = foldersUpFrom(place).filter(isLink).slice(-1);
@@ -141,14 +157,8 @@ function isLink(path: string): boolean {
   return lstatSync(path).isSymbolicLink() && statSync(path).isDirectory();
 }
 
-function fits(paths: readonly string[]): boolean {
-  return entriesOf(paths) <= entriesMax && sizeOf(paths) <= mibMax << 20;
-}
-
-function entriesOf(paths: readonly string[]): number {
-  return new Set(paths.flatMap(foldersUpFrom)).size;
-}
-
-function sizeOf(paths: readonly string[]): number {
-  return bytesOf(paths.filter((path) => !isLink(path)));
+function installedAt({ name, from }: Dependency): string | undefined {
+  return foldersUpFrom(from)
+    .map((folder) => join(folder, "node_modules", name))
+    .find((path) => existsSync(path));
 }
