@@ -2,7 +2,7 @@
 
 import type { ChildProcess, StdioOptions } from "node:child_process";
 import { createInterface } from "node:readline";
-import { Readable } from "node:stream";
+import { Readable, Transform } from "node:stream";
 import { spawn } from "cross-spawn";
 import { platform } from "../../device/board/platform.ts";
 import type { CleanupProcess } from "../base/child/cleanup-process.ts";
@@ -10,9 +10,8 @@ import { residentBytes } from "../base/child/memory.ts";
 import { orElse } from "../base/file-system.ts";
 import type { LogFile } from "../bench/local/log-file.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
-import { messageDescriptor } from "./program/compiled.ts";
-import { joinLogs } from "./program/join-logs.ts";
 import { familyOf, ProcessMeter } from "./process-meter.ts";
+import { messageDescriptor } from "./program/compiled.ts";
 import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
 import { NodeFailure, Runaway } from "./trial-types.ts";
 
@@ -45,6 +44,7 @@ export type ProcessListener = {
 
 const lineLengthMax = 16 << 20;
 const memoryMibMax = 1_024;
+const errorLineBytesMax = 64 << 10;
 const lastErrorsMax = 12;
 const lastErrorLengthMax = 1_000;
 /** The first line of an exception in Node.js or Java. Its stack trace follows. */
@@ -74,6 +74,8 @@ export class ProgramProcess {
   /** Runs while `#rest` holds the beginning of a line. */
   #lineBreakLimit: TimeLimit | null = null;
   #lastErrors: string[] = [];
+  /** The last lines of a standard output that is a log. They stay apart, since two pipes have no fixed order. */
+  #lastOutput: string[] = [];
   /** The headline of the stack trace with which `#lastErrors` begins, if it no longer fits in there. */
   #headline: string[] = [];
   #isOver = false;
@@ -103,9 +105,11 @@ export class ProgramProcess {
     const messages = child.stdio[descriptor];
     this.#messages = messages instanceof Readable ? messages : null;
     this.#logs = [child.stderr, ownsOutput ? child.stdout : null].filter((stream) => stream !== null);
-    const errors = joinLogs(this.#logs);
-    log.follow(null, errors);
-    createInterface({ input: errors }).on("line", (line) => this.#noteError(line));
+    for (const stream of this.#logs) {
+      const input = stream.pipe(breakingLongLines());
+      log.follow(null, input);
+      createInterface({ input }).on("line", (line) => this.#noteLogLine(line, stream === child.stderr));
+    }
     this.#messages?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
     // The "exit" handler below reports that the process has exited.
     child.stdin?.on("error", () => undefined);
@@ -187,11 +191,15 @@ export class ProgramProcess {
     if (overrun && this.#work !== null) this.#fail(this.#work.explain(overrun));
   }
 
-  #noteError(line: string): void {
+  #noteLogLine(line: string, isError: boolean): void {
     if (line.trim() === "") return;
     this.#listener.onErrorLine?.(line);
-    const stable = withStablePaths(line, this.#command);
-    this.#lastErrors = [...this.#lastErrors, stable.slice(0, lastErrorLengthMax)];
+    const stable = withStablePaths(line, this.#command).slice(0, lastErrorLengthMax);
+    if (!isError) {
+      this.#lastOutput = [...this.#lastOutput, stable].slice(-lastErrorsMax);
+      return;
+    }
+    this.#lastErrors = [...this.#lastErrors, stable];
     if (this.#lastErrors.length <= lastErrorsMax) return;
     const dropped = this.#lastErrors.shift() ?? "";
     // A stack trace is indented.
@@ -210,7 +218,7 @@ export class ProgramProcess {
   #fail(failure: NodeFailure): void {
     if (this.#isOver) return;
     this.kill();
-    failure.lastErrors = [...this.#headline, ...this.#lastErrors];
+    failure.lastErrors = this.#lastErrors.length > 0 ? [...this.#headline, ...this.#lastErrors] : this.#lastOutput;
     Object.assign(failure, { toJSON: () => withoutStackTrace(failure) });
     this.#listener.onFailure(failure);
   }
@@ -226,6 +234,23 @@ function withStablePaths(line: string, { environment, bundleFolder }: ProgramCom
   const dataDirectory = environment["ADRIFT_DATA"];
   const stable = dataDirectory ? line.replaceAll(dataDirectory, "$ADRIFT_DATA") : line;
   return bundleFolder === undefined ? stable : stable.replaceAll(bundleFolder, "adrift-program");
+}
+
+/** Breaks lines of a log that do not end, which readers would otherwise collect until memory is full. */
+function breakingLongLines(): Transform {
+  let lineBytes = 0;
+  return new Transform({
+    transform(bytes: Buffer, _encoding, done) {
+      const end = bytes.lastIndexOf("\n");
+      lineBytes = end === -1 ? lineBytes + bytes.length : bytes.length - end - 1;
+      this.push(bytes);
+      if (lineBytes > errorLineBytesMax) {
+        this.push("\n");
+        lineBytes = 0;
+      }
+      done();
+    },
+  });
 }
 
 function howItEnded(code: number | null, signal: NodeJS.Signals | null): string {

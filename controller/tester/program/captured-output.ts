@@ -30,7 +30,7 @@ export class CapturedOutput {
   readonly #restorers: (() => void)[] = [];
   readonly #exitListeners = new Set(process.listeners("exit"));
   /** The output since the last flush, and its size. */
-  #chunks: Buffer[] = [];
+  readonly #chunks: Buffer[] = [];
   #bytes = 0;
 
   constructor(watch: AsyncWatch, logs: NodeLogs | undefined) {
@@ -59,13 +59,18 @@ export class CapturedOutput {
   /** Writes the output of the turn that has just ended to the log of its node. */
   flush(node: string): void {
     if (this.#bytes === 0) return;
-    const bytes = Buffer.concat(this.#chunks);
-    [this.#chunks, this.#bytes] = [[], 0];
+    const bytes = this.take();
     if (this.#logs === undefined) return;
     const { logFolder, onErrorLine } = this.#logs;
     new LogFile(join(logFolder, `${node}.log`)).append(bytes);
     if (onErrorLine === undefined) return;
     for (const line of bytes.toString().split(/\r?\n/)) if (line.trim() !== "") onErrorLine(node, line);
+  }
+
+  /** Removes the output since the last flush, and returns it. */
+  take(): Buffer {
+    this.#bytes = 0;
+    return Buffer.concat(this.#chunks.splice(0));
   }
 
   /** Restores the functions, unless abandoned work of the program may still print. */

@@ -10,10 +10,13 @@ import { messageOf } from "../../../device/errors.ts";
 import type { CompiledModule, RequestKind } from "./compiled.ts";
 
 /** A compiled file whose specifiers are not resolved yet. */
-export type Translation = Pick<CompiledModule, "code" | "isEsm" | "hasTopLevelAwait"> & {
+export type Translation = Pick<CompiledModule, "code" | "isEsm" | "exportNames" | "hasTopLevelAwait"> & {
   readonly requests: readonly Request[];
+  /** The specifiers after `export * from`, whose names `exportNames` lacks. */
+  readonly starExports: readonly string[];
   /** Whether it may load a module that `requests` lacks. */
   readonly hasComputedRequests: boolean;
+  /** Whether it asks where it is, or where it runs. */
   readonly usesOwnPath: boolean;
 };
 
@@ -68,20 +71,22 @@ export async function compileModule(path: string, globals: ReplacedGlobals): Pro
     // No operator can stand in for the `await` of a loop.
     return toFactory(path, await toJavaScript(path, replaced, { "for-await": false }), fields, true);
   });
-  const { javaScript, isEsm } = plain;
+  const { javaScript, isEsm, exportNames } = plain;
   const lazy = (kind: RequestKind, pattern: RegExp) =>
     [...javaScript.matchAll(pattern)].map(([, specifier = ""]): Request => ({ specifier, kind, isStatic: false }));
   return {
     code,
     isEsm,
+    exportNames,
+    starExports: [...javaScript.matchAll(/^export \* from "(.*)";$/gm)].map(([, specifier = ""]) => specifier),
     hasTopLevelAwait,
     requests: [...imports, ...lazy("import", literalImport), ...lazy("require", literalRequire)],
     hasComputedRequests: computedRequest.test(javaScript),
-    usesOwnPath: new RegExp(String.raw`\b(?:${prefix}meta|__dirname|__filename)\b`).test(javaScript),
+    usesOwnPath: new RegExp(String.raw`\b(?:${prefix}meta|__dirname|__filename|process\.cwd)\b`).test(javaScript),
   };
 }
 
-type FirstPass = { readonly javaScript: string; readonly map: string; readonly isEsm: boolean };
+type FirstPass = { readonly javaScript: string; readonly map: string } & Pick<Translation, "isEsm" | "exportNames">;
 
 async function toJavaScript(
   path: string,
@@ -106,6 +111,7 @@ async function toJavaScript(
     javaScript: textOf(".js").replaceAll(loweredImport, `(${prefix}import((`.padEnd(loweredImport.length)),
     map: textOf(".map"),
     isEsm: Object.values(metafile.inputs).some(({ format }) => format === "esm"),
+    exportNames: Object.values(metafile.outputs).flatMap(({ exports }) => exports),
   };
 }
 

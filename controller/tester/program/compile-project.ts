@@ -59,7 +59,8 @@ export function foldersOf({ folder, modules }: Pick<Project, "folder" | "modules
 
 /** What a `ModuleRegistry` needs of a project. */
 export function compiledOf({ entry, folder, modules, candidates }: Project): CompiledProject {
-  const compiled = [...modules, ...candidates].map(([path, source]): [string, CompiledModule] => {
+  const sources = new Map([...modules, ...candidates]);
+  const compiled = [...sources].map(([path, source]): [string, CompiledModule] => {
     const { code, isEsm, hasTopLevelAwait, requests } = source;
     const targetsOf = (wanted: RequestKind) =>
       Object.fromEntries(
@@ -69,9 +70,24 @@ export function compiledOf({ entry, folder, modules, candidates }: Project): Com
       );
     const hasNodeInterop = /\.m[jt]s$/.test(path) || readManifest(manifestFor(path))["type"] === "module";
     const targets = { import: targetsOf("import"), require: targetsOf("require") };
-    return [portablePath(folder, path), { code, isEsm, hasTopLevelAwait, hasNodeInterop, targets }];
+    const exportNames = exportNamesOf(path, sources);
+    return [portablePath(folder, path), { code, isEsm, exportNames, hasTopLevelAwait, hasNodeInterop, targets }];
   });
-  return { entry: portablePath(folder, entry), modules: Object.fromEntries(compiled) };
+  const reached = [...modules.values()];
+  const hasPackages = reached.some(({ requests }) => requests.some(({ target }) => target && !modules.has(target)));
+  const mayLendFiles = hasPackages && reached.some(({ usesOwnPath }) => usesOwnPath);
+  return { entry: portablePath(folder, entry), modules: Object.fromEntries(compiled), mayLendFiles };
+}
+
+function exportNamesOf(path: string, sources: ReadonlyMap<string, Source>): readonly string[] {
+  const names = new Set<string>();
+  const files = new Set([path]);
+  for (const file of files) {
+    const { exportNames = [], starExports = [], requests = [] } = sources.get(file) ?? {};
+    for (const name of exportNames) if (file === path || name !== "default") names.add(name);
+    for (const { specifier, target } of requests) if (target && starExports.includes(specifier)) files.add(target);
+  }
+  return [...names];
 }
 
 type Resolve = PluginBuild["resolve"];
@@ -137,6 +153,8 @@ function failing(error: unknown): Translation {
     code: `module.exports = () => function* () { throw new SyntaxError(${problem}); };`,
     requests: [],
     isEsm: false,
+    exportNames: [],
+    starExports: [],
     hasTopLevelAwait: false,
     hasComputedRequests: false,
     usesOwnPath: false,

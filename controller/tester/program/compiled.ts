@@ -14,6 +14,8 @@ export type CompiledProject = {
   readonly entry: string;
   /** The user's own files, by path. Installed packages are not compiled. */
   readonly modules: { readonly [path: string]: CompiledModule };
+  /** Whether it may give a package the path of its own files, for that to import them. */
+  readonly mayLendFiles: boolean;
 };
 
 /** One of the user's files. */
@@ -21,6 +23,8 @@ export type CompiledModule = {
   /** CommonJS that exports a `ModuleFactory`, with an inline source map. */
   readonly code: string;
   readonly isEsm: boolean;
+  /** Of an ES module. Those that it exports from a package with `*` are missing. */
+  readonly exportNames: readonly string[];
   readonly hasTopLevelAwait: boolean;
   /** Whether a default import gets all exports of CommonJS, as in Node, even if those have `__esModule`. */
   readonly hasNodeInterop: boolean;

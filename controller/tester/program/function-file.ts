@@ -56,9 +56,12 @@ export async function tryInProcess<Result>(
   const watch = new AsyncWatch();
   const output = new CapturedOutput(watch, logs);
   try {
-    return await work(watched(await programOf(project, file.name, watch), watch, output));
+    const program = await programOf(project, file.name, watch);
+    // Each node runs the files again.
+    output.take();
+    return output.hasEscaped ? null : await work(watched(program, watch, output));
   } catch (error) {
-    if (error instanceof OutsideWorld) return null;
+    if (error instanceof OutsideWorld || output.hasEscaped) return null;
     throw error;
   } finally {
     output.stop();

@@ -5,8 +5,9 @@ import { join } from "node:path";
 import type { AsyncProgram } from "../../../device/node/index.ts";
 import * as ownExports from "../../../device/program/index.ts";
 import { serveTo } from "../../../device/program/serve.ts";
-import { messageDescriptor, projectFile } from "./compiled.ts";
+import { type CompiledProject, messageDescriptor, projectFile } from "./compiled.ts";
 import { ModuleRegistry, ProjectCode } from "./module-registry.ts";
+import { bridgeNodeLoader } from "./node-loader-bridge.ts";
 
 /** Set by the preload, which collects the messages of a turn. */
 const virtualTime: { post(line: string): void } | undefined = Reflect.get(process, Symbol.for("adrift.virtualTime"));
@@ -15,10 +16,10 @@ delete process.env["ADRIFT_OUTPUT"];
 // See `withoutCertificates`.
 if ("ADRIFT_CA_CERTS" in process.env) process.env["NODE_EXTRA_CA_CERTS"] = process.env["ADRIFT_CA_CERTS"];
 
-const code = new ProjectCode(JSON.parse(readFileSync(join(__dirname, projectFile), "utf8")), process.cwd(), {
-  ownExports,
-});
+const project: CompiledProject = JSON.parse(readFileSync(join(__dirname, projectFile), "utf8"));
+const code = new ProjectCode(project, process.cwd(), { ownExports });
 const registry = new ModuleRegistry(code);
+bridgeNodeLoader(code, registry, project.mayLendFiles);
 
 // The modules run at `init`, so that a top-level `await` can take virtual time.
 serveTo(virtualTime?.post ?? ((line) => writeFileSync(messageDescriptor, line)), async (node) => {

@@ -7,7 +7,7 @@ import { forNode, type Source } from "./compile-module.ts";
 import { ownPackage } from "./compiled.ts";
 import { isOwnFile } from "./project-files.ts";
 
-/** For such a specifier, esbuild would bundle every file that might match. */
+/** For such a specifier, esbuild would bundle every file that might match. A `void` before it prevents that. */
 const patternRequest = /\b(?:import|require)\s*\(\s*(?=`|(["'])[^"'\n]*\1\s*\+)/g;
 
 /**
@@ -29,7 +29,7 @@ export async function link(entry: string, modules: ReadonlyMap<string, Source>):
       return isFollowed ? null : { path, external: true };
     });
     onLoad({ filter: /\.[cm]?[jt]sx?$/ }, ({ path }) => ({
-      contents: readFileSync(path, "utf8").replace(patternRequest, "$&computed ? 0 : "),
+      contents: readFileSync(path, "utf8").replace(patternRequest, "$&void "),
       loader: "default",
     }));
   };

@@ -47,8 +47,9 @@ export class ProjectCode {
   readonly host: ModuleHost;
   /** The namespaces of the packages that Node has imported, by path. */
   readonly packages = new Map<string, object>();
+  /** By absolute path. */
+  readonly modules: ReadonlyMap<string, CompiledModule>;
   readonly #folder: string;
-  readonly #modules: ReadonlyMap<string, CompiledModule>;
   /** Node keeps a source map only as long as its `Module`. */
   readonly #loaded = new Map<string, Module>();
 
@@ -57,13 +58,13 @@ export class ProjectCode {
     this.entry = resolve(folder, entry);
     this.host = host;
     this.#folder = folder;
-    this.#modules = new Map(Object.entries(modules).map(([path, module]) => [resolve(folder, path), module]));
+    this.modules = new Map(Object.entries(modules).map(([path, module]) => [resolve(folder, path), module]));
     process.setSourceMapsEnabled(true);
   }
 
   /** `undefined` unless the path is that of a compiled module. */
   moduleAt(path: string): CompiledModule | undefined {
-    return this.#modules.get(path);
+    return this.modules.get(path);
   }
 
   factoryOf(path: string, { code }: CompiledModule): ModuleFactory {
@@ -75,13 +76,13 @@ export class ProjectCode {
   /** The path of a file, or the unchanged specifier if it is for Node to resolve. */
   locate(specifier: string, kind: RequestKind, parent: string): string {
     if (specifier === ownPackage || isBuiltin(specifier)) return specifier;
-    const targets = this.#modules.get(parent)?.targets[kind] ?? {};
+    const targets = this.modules.get(parent)?.targets[kind] ?? {};
     if (Object.hasOwn(targets, specifier)) return resolve(this.#folder, targets[specifier] ?? "");
     const path = pathIn(specifier, kind, parent);
     const guesses =
       path === null ? [] : [...endings.map((end) => resolve(path + end)), path.replace(/js(x?)$/, "ts$1")];
-    const found = guesses.find((guess) => this.#modules.has(guess)) ?? resolveQuietly(path ?? specifier, parent);
-    const isForRegistry = found !== null && (this.#modules.has(found) || found.endsWith(".json"));
+    const found = guesses.find((guess) => this.modules.has(guess)) ?? resolveQuietly(path ?? specifier, parent);
+    const isForRegistry = found !== null && (this.modules.has(found) || found.endsWith(".json"));
     return isForRegistry ? found : specifier;
   }
 
@@ -230,10 +231,11 @@ function evaluate(code: string, path: string): Module {
 
 /** A module's exports as compiled code expects those of an ES module. They stay live. */
 function view(exports: object, additions: object = {}): object {
-  const namespace = Object.create(Object.getPrototypeOf(exports), { __esModule: { value: true } });
-  for (const name of Object.keys(exports)) {
-    if (name === "__esModule" || name in additions) continue;
-    Object.defineProperty(namespace, name, { get: () => Reflect.get(exports, name), enumerable: true });
+  const namespace = Object.create(null, { __esModule: { value: true } });
+  for (const name of Object.getOwnPropertyNames(exports)) {
+    if (name === "__esModule" || Object.hasOwn(additions, name)) continue;
+    const enumerable = Object.prototype.propertyIsEnumerable.call(exports, name);
+    Object.defineProperty(namespace, name, { get: () => Reflect.get(exports, name), enumerable });
   }
   return Object.defineProperties(namespace, Object.getOwnPropertyDescriptors(additions));
 }

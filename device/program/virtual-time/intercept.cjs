@@ -44,7 +44,7 @@ function withoutWarnings(work) {
   }
 }
 
-const loaders = /^node:internal\/modules\/esm\/load$|node_modules[\\/](tsx|esbuild)[\\/]/;
+const loaders = /^node:internal\/modules\/esm\/(load|hooks)$|node_modules[\\/](tsx|esbuild)[\\/]/;
 
 /** Whether a module loader called the replaced function. Its work depends on caches, and must not affect the run. */
 function isCalledByLoader() {

@@ -39,7 +39,7 @@ function watchOutside() {
     },
   });
   intercept(Atomics, "waitAsync", (wait, args) => {
-    requestRealTime("uses Atomics.waitAsync");
+    if (!isCalledByLoader()) requestRealTime("uses Atomics.waitAsync");
     return wait(...args);
   });
   for (const { prototype } of [ChildProcess, dgram.Socket, net.Server, net.Socket]) {
