@@ -45,6 +45,17 @@ it("a list whose last read swaps two elements is invalid", () => {
   expect(check(growing.list.model, calls).verdict).toBe("invalid");
 });
 
+it("a call that may remove in states that were not tried prevents the conclusion that a list only grows", () => {
+  const { model: list } = growing.list;
+  const undo = (items, item) => ({ state: items.at(-1) === item ? items.slice(0, -1) : items });
+  const step = (items, input) => (input.type === "undo" ? undo(items, input.item) : list.step(items, input));
+  const calls = [
+    { input: { type: "undo", item: -1 }, start: 0 },
+    ...historyOf(growing.list, { ...shape, lostAfter: 0.8 }),
+  ];
+  expect(check({ ...list, step }, calls).verdict).toBe("unknown");
+});
+
 const sorted = (items) => items.toSorted((one, other) => one - other);
 const append = (items, item) => [...items, item];
 

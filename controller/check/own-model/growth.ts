@@ -3,8 +3,9 @@
  * hopeless as soon as its list has something that a later read lacks, which leaves very few.
  *
  * A model's code cannot be inspected, so its growth is observed: on the farthest order, on all calls applied again in
- * both directions, and on each step of this search. A single step that does not grow ends the attempt. This is the only
- * conclusion of the checker that is not exhaustive, so it is the last resort, and the verdict names it.
+ * both directions, and on each step of this search. A single step that does not grow ends the attempt, and so does a call
+ * that is neither the read nor seen to add something. This is the only conclusion of the checker that is not exhaustive, so
+ * it is the last resort, and the verdict names it.
  */
 
 import type { Budget } from "../linearizability/budget.ts";
@@ -40,7 +41,9 @@ export function* searchByGrowth<State, Input, Output>(
     let next = unlessModelFails(() => attempt.next());
     for (; next?.done === false; next = unlessModelFails(() => attempt.next())) yield;
     const conclusion = next?.value ?? null;
-    if (conclusion === null || conclusion === "outgrown") return conclusion;
+    if (conclusion === null) return null;
+    if (conclusion === "outgrown")
+      return calls.every((call) => isReadOrAddition(model, call, goal)) ? conclusion : null;
     if (conclusion !== "does not grow") return retraced(conclusion, orders);
   }
   return null;
@@ -190,6 +193,17 @@ function isRead<State, Input, Output>(
 ): boolean {
   const states = unlessModelFails(() => model.statesAfter(state, withoutAnswer(call)));
   return call.output.value !== undefined && states?.every(({ key }) => key === state.key) === true;
+}
+
+/** A call that changes nothing at first may remove something in a state that the search has dropped, as "remove x if it is last" does. */
+function isReadOrAddition<State, Input, Output>(
+  model: GuardedModel<State, Input, Output>,
+  call: TimedCall<Input, Output>,
+  read: TimedCall<Input, Output>,
+): boolean {
+  if (call.input.text === read.input.text) return true;
+  const states = unlessModelFails(() => model.statesAfter(model.initial, withoutAnswer(call)));
+  return states?.some(({ key }) => key !== model.initial.key) === true;
 }
 
 /** The call without its answer, so that it shows all its possible effects. */

@@ -89,6 +89,13 @@ export class DiskFaults {
     this.#kill(node, kind, `${node}/plan/${planUs}`);
   }
 
+  /** Starts a dead node. The clients of a process stop waiting, so that it gets requests in its first moments. */
+  start(node: string): void {
+    const { world, directories, giveUpCalls } = this.#parts;
+    if (!world.isAlive(node) && directories?.get(node) !== undefined) giveUpCalls(node);
+    world.start(node);
+  }
+
   wipe(node: string): void {
     this.#parts.directories?.get(node)?.wipe();
   }
@@ -134,7 +141,7 @@ export class DiskFaults {
   }
 
   #stopAndRestart(node: string, kind: StopKind, label: string): void {
-    const { world, giveUpCalls } = this.#parts;
+    const { world } = this.#parts;
     const restart = Symbol(node);
     this.#restarts.set(node, restart);
     const later = (delayUs: number, action: () => void): void =>
@@ -143,9 +150,7 @@ export class DiskFaults {
     later(1, () => this.#kill(node, kind, label));
     later(restartUs, () => {
       this.#restarts.delete(node);
-      if (world.isAlive(node)) return;
-      giveUpCalls(node);
-      world.start(node);
+      this.start(node);
     });
   }
 

@@ -41,7 +41,7 @@ export class Executor {
         this.#disks.stop(action.board, action.kind === "kill" ? "crash" : "power-cut", planUs);
         return;
       case "start":
-        world.start(action.board);
+        this.#disks.start(action.board);
         return;
       case "pause":
         world.pause(action.board);
