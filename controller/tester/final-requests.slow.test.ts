@@ -60,6 +60,7 @@ test("given a store that needs 50 s to recover, then it is valid, and the verdic
   expect(verdict).toBe("valid");
   expect(Object.fromEntries(evidenceRows(result))).toEqual({
     faults: "1 crash",
+    "their effect": "1 process killed",
     "not tried": expect.stringMatching(/^partition, one-way, noise, pause, power-cut/),
     succeeded: expect.stringMatching(/^0 of \d+ requests during faults, 0 of \d+ after them$/),
     "final reads": "every key at each node: 8 answers",

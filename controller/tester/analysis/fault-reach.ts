@@ -114,21 +114,21 @@ export function faultEffects(result: Recorded & Pick<TrialResult, "diskStops" | 
   };
 }
 
-const effectWords: { readonly [Effect in keyof FaultEffects]-?: readonly [noun: string, rest: string] } = {
-  messagesLostAtCuts: ["message", "lost at cuts"],
-  messagesDuringNoise: ["message", "sent during noise"],
-  messagesFalsified: ["message", "falsified"],
-  processesKilled: ["node", "killed"],
-  processesPaused: ["node", "paused"],
-  unflushedOperations: ["unflushed file operation", "exposed to loss"],
+const effectWords: { readonly [Effect in keyof FaultEffects]-?: (times: number) => string } = {
+  messagesLostAtCuts: (times) => `${count(times, "message")} lost at cuts`,
+  messagesDuringNoise: (times) => `${count(times, "message")} sent during noise`,
+  messagesFalsified: (times) => `${count(times, "message")} falsified`,
+  processesKilled: (times) => `${count(times, "process", "processes")} killed`,
+  processesPaused: (times) => `${count(times, "process", "processes")} paused`,
+  unflushedOperations: (times) => `${count(times, "unflushed file operation")} exposed to loss`,
 };
 
-/** The effects as parts of a list, such as "3 nodes killed". */
+/** The effects as parts of a list, such as "3 processes killed". */
 export function effectTexts(effects: FaultEffects): readonly string[] {
   const counts = new Map(Object.entries(effects));
-  return Object.entries(effectWords).flatMap(([effect, [noun, rest]]) => {
+  return Object.entries(effectWords).flatMap(([effect, textOf]) => {
     const times = counts.get(effect);
-    return times === undefined ? [] : `${count(times, noun)} ${rest}`;
+    return times === undefined ? [] : textOf(times);
   });
 }
 
