@@ -88,7 +88,9 @@ async function runVariant(
     const workloadSettings = { ...settings.workloadSettings, checkMsMax };
     // Among few requests, even a correct program may miss a share of answers.
     const judged = judgeTrial(result, { ...settings, workloadSettings, availability: null });
-    return { result: { ...result, drawn: variant.drawn }, judged, variant };
+    // Nor need each type of request succeed.
+    const promises = judged.promises.filter(({ name, verdict }) => name !== "answers" || verdict !== "unknown");
+    return { result: { ...result, drawn: variant.drawn }, judged: { ...judged, promises }, variant };
   } catch (error) {
     if (error instanceof UserError || error instanceof YamlFileError || error instanceof OutsideWorld) return null;
     throw error;
