@@ -194,9 +194,10 @@ function judgeAnswers(calls: readonly Call[], workload: Workload, interrupted: b
     if (ofType.some(({ outcome }) => outcome === "ok")) continue;
     const [first] = ofType;
     const error = ofType.find(({ answer }) => answer !== null)?.answer;
+    const slow = workload.isUserDefined === true ? " If it needs longer, export timeoutMs from the model file." : "";
     const reason =
       error === undefined
-        ? `None of ${ofType.length} requests "${type}" was answered. Does the program handle them, and reply?`
+        ? `None of ${ofType.length} requests "${type}" was answered. Does the program handle them, and reply?${slow}`
         : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${stringifyExact(error)}.`;
     // A user's generator may be at fault, or make this type too rarely.
     if (interrupted || workload.isUserDefined === true)
