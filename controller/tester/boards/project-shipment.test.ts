@@ -58,3 +58,13 @@ test("too much around a function is an error if it looks for files there, and ot
   expect(await shipped('import fs from "node:fs"; export default () => fs;', folder, warn)).toEqual([]);
   expect(warn).toHaveBeenCalledWith(expect.stringContaining("runs without the files around its source"));
 });
+
+test("a function whose packages are too large is bundled, unless it looks for files", async () => {
+  const folder = temporaryFolder();
+  writeProject(folder, { "node_modules/huge/index.js": "exports.one = 1;", "node_modules/huge/large.bin": "" });
+  truncateSync(join(folder, "node_modules/huge/large.bin"), 65 << 20);
+  const warn = vi.fn();
+  expect(await shipped('import { one } from "huge"; export default () => ({ one });', folder, warn)).toEqual([]);
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("So it is bundled"));
+  await expect(shipped(`import "huge"; ${findsFiles}`, folder)).rejects.toThrow("With its packages");
+});

@@ -1,11 +1,16 @@
 /** Chooses what boards get for an exported function: its compiled modules, its packages, and the files around it. */
 
-import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { existsSync, lstatSync, mkdtempSync, readFileSync, realpathSync, statSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { messageOf } from "../../../device/errors.ts";
 import { objectOr } from "../../../device/json.ts";
+import { bundle } from "../../base/child/bundle.ts";
+import { removePath } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
-import { foldersOf, type Project } from "../program/compile-project.ts";
+import { compileProject, foldersOf, type Project } from "../program/compile-project.ts";
+import { ownPackage } from "../program/compiled.ts";
 import { launcherOf } from "../program/launcher.ts";
 import { filesIn, foldersUpFrom, manifestFor, portablePath, readManifest } from "../program/project-files.ts";
 import type { Shipment } from "./protocol.ts";
@@ -46,9 +51,33 @@ export async function packProject(project: Project, name: string, warn: (text: s
     const problem =
       `With ${part.name}, ${name} has ${part.isComplete ? "" : "more than "}${entries} files and folders with ${bytes >> 20} MiB, ` +
       `but boards accept ${entriesMax} with ${mibMax} MiB.`;
+    if (part.isNeeded && !findsFiles(project)) {
+      warn(`${problem} So it is bundled, and packages cannot find files of their own.`);
+      return await packBundled(project, name);
+    }
     if (part.isNeeded) throw new UserError(`${problem} ${part.advice}`);
     warn(`${problem} So it runs without ${part.name}. ${part.advice}`);
   }
+  return await shipmentOf(project, paths);
+}
+
+/** Sends only the code that the program reaches, as one module. */
+async function packBundled({ entry }: Project, name: string): Promise<Shipment> {
+  const text = await bundle({ entryPoints: [entry], external: [ownPackage] }).catch((error: unknown) => {
+    throw new UserError(`${name} cannot be bundled for boards: ${messageOf(error)}`, { cause: error });
+  });
+  const folder = mkdtempSync(join(tmpdir(), "adrift-program-"));
+  try {
+    const path = join(folder, "program.mjs");
+    writeFileSync(path, text);
+    return await shipmentOf(await compileProject({ path, name, folder }), []);
+  } finally {
+    removePath(folder);
+  }
+}
+
+/** The launcher of a project, and these files. */
+async function shipmentOf(project: Project, paths: readonly string[]): Promise<Shipment> {
   const root = [...paths, ...project.modules.keys()].reduce(commonFolder, project.folder);
   const placeOf = (path: string) => [top, portablePath(root, path)].filter((part) => part !== "").join("/");
   const folder = placeOf(project.folder);
@@ -80,8 +109,7 @@ function partsOf(project: Project): readonly Part[] {
     advice: fewerPackages,
     isNeeded: true,
   };
-  const findsFiles = [...modules.values()].some((source) => source.usesOwnPath || source.hasComputedRequests);
-  if (!findsFiles && imported.paths.length === 0 && !/"(?:node:)?fs(?:\/promises)?"/.test(usedCode)) return [];
+  if (!findsFiles(project) && imported.paths.length === 0 && !/"(?:node:)?fs(?:\/promises)?"/.test(usedCode)) return [];
 
   const manifests = [...new Set([...modules.keys()].flatMap((path) => manifestFor(path) ?? []))];
   const around = foldersOf(project).map((folder) => filesIn(folder));
@@ -90,7 +118,7 @@ function partsOf(project: Project): readonly Part[] {
     isComplete: around.every(({ isComplete }) => isComplete),
     name: "the files around its source",
     advice: "To send those, move the program into a folder of its own, and run the test there.",
-    isNeeded: findsFiles,
+    isNeeded: findsFiles(project),
   };
   // A package may load another by a name that it is given, as pino does with its transports.
   const names = new Set([...usedCode.matchAll(packageName)].map(([, name = ""]) => name));
@@ -105,6 +133,11 @@ function partsOf(project: Project): readonly Part[] {
     isNeeded: false,
   }));
   return [imported, surroundings, ...guessed];
+}
+
+/** Whether its own modules may look for files, so that they must keep their places. */
+function findsFiles({ modules }: Project): boolean {
+  return [...modules.values()].some((source) => source.usesOwnPath || source.hasComputedRequests);
 }
 
 /** A package's name, and the folder from which Node looks for it. */
