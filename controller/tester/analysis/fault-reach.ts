@@ -25,8 +25,8 @@ const escapes: {
   "unfollowed files": {
     kinds: ["power-cut"],
     why: ({ node, file }) =>
-      `${node} has written ${file} where the simulator cannot follow, so it was only killed. That is possible only for the ` +
-      `calls of node:fs in virtual time, and files up to 256 MiB, but not for SQLite, add-ons or other languages. ${onCards}`,
+      `${node} has written ${file} where the simulator cannot follow, so the node was only killed. The simulator follows only the ` +
+      `calls of node:fs in virtual time, in files up to 256 MiB, and not SQLite, add-ons or other languages. ${onCards}`,
   },
   "outside files": {
     kinds: ["power-cut", "wipe", "replace"],
@@ -94,21 +94,21 @@ export type FaultEffects = {
 export function faultEffects(result: Recorded & Pick<TrialResult, "diskStops" | "hasNetwork">): FaultEffects {
   const faults = reachedFaults(result);
   const has = (...kinds: readonly string[]): boolean => faults.some(({ kind }) => kinds.includes(nemesisKind(kind)));
-  const during = (...kinds: readonly string[]) => {
-    const periods = faults.filter(({ kind }) => kinds.includes(kind));
-    return ({ atUs }: { readonly atUs: number }) => periods.some(({ fromUs, toUs }) => fromUs <= atUs && atUs <= toUs);
-  };
+  const noises = faults.filter(({ kind }) => kind === "noise");
+  const isInNoise = ({ atUs }: Flight): boolean => noises.some(({ fromUs, toUs }) => fromUs <= atUs && atUs <= toUs);
   const flights = flightsBetweenNodes(result);
   const events = (wanted: string) => result.events.filter(({ kind }) => kind === wanted);
+  // The end of the run kills each node once more, but does not start it again.
+  const restarts = Math.max(0, events("starts").length - result.nodes.length);
   const seesMessages = result.hasNetwork !== true;
   const lies = flights.filter(({ meant, lost }) => meant !== undefined || lost === "silent sender");
   const unflushed = result.diskStops?.reduce((sum, stop) => sum + stop.unflushed, 0);
   return {
     ...(seesMessages &&
       has("partition", "one-way") && { messagesLostAtCuts: flights.filter(({ lost }) => lost === "cut").length }),
-    ...(seesMessages && has("noise") && { messagesDuringNoise: flights.filter(during("noise")).length }),
+    ...(seesMessages && has("noise") && { messagesDuringNoise: flights.filter(isInNoise).length }),
     ...(has("lie") && { messagesFalsified: lies.length }),
-    ...(has("crash", "power-cut") && { processesKilled: events("dies").filter(during("crash", "power-cut")).length }),
+    ...(has("crash", "power-cut") && { processesKilled: restarts }),
     ...(has("pause") && { processesPaused: events("pauses").length }),
     ...(has("power-cut") && unflushed !== undefined && { unflushedOperations: unflushed }),
   };
