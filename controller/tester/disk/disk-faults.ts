@@ -31,7 +31,7 @@ type Trail = {
   readonly steps: string[];
   /** `null` before the first operation. */
   path: string | null;
-  /** Whether the last operation is a write that a power cut can tear in two. That makes it a site of its own. */
+  /** Whether the last operation is a write over several sectors. */
   spansSectors: boolean;
   /** Whether it has sent nothing since its last operation. */
   isSilent: boolean;
@@ -128,8 +128,8 @@ export class DiskFaults {
     trail.latest.push({ atUs, after });
     const phase = traffic.isReady(node) ? "work" : this.#stopped.has(node) ? "start" : "first start";
     const isDirty = after === "partial-write" || directories?.get(node)?.isDirty === true;
-    const site = [...trail.steps, trail.spansSectors, after].join();
-    const chosen = choice.choose({ node, atUs, after, site, phase, isDirty });
+    const [site, canTear] = [[...trail.steps, after].join(), after === "write" && trail.spansSectors];
+    const chosen = choice.choose({ node, atUs, after, site, phase, isDirty, canTear });
     if (chosen === null) return false;
     const { kind, label } = chosen;
     const text = `${node} ${kind === "crash" ? "is killed" : "loses its power"} ${when}.`;

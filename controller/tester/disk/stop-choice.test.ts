@@ -21,6 +21,12 @@ test.each([1, 2, 3, 4])("with seed %i, a rare site is tried within two visits, a
   expect(stops.length).toBeLessThan(11);
 });
 
+test("a write that can tear gets more power cuts than another", () => {
+  const stopsOf = (canTear: boolean) => stopsAmong(Array(60).fill({ ...write, canTear }), ["power-cut"], 2).length;
+  expect(stopsOf(false)).toBeLessThan(8);
+  expect(stopsOf(true)).toBeGreaterThanOrEqual(8);
+});
+
 test("endless new sites get a limited number of stops", () => {
   const opportunities = Array.from({ length: 2_000 }, (_, at) => ({ ...write, site: String(at) }));
   expect(stopsAmong(opportunities)).toHaveLength(24);

@@ -22,6 +22,8 @@ export type Opportunity = Pick<RecordedStop, "node" | "after"> & {
   readonly phase: "first start" | "start" | "work";
   /** Whether a power cut could change anything. */
   readonly isDirty: boolean;
+  /** Whether it follows a write over several sectors, which a power cut could tear in two. */
+  readonly canTear: boolean;
 };
 
 /** Decides about each opportunity of one run. */
@@ -42,8 +44,11 @@ export type StopConditions = {
 
 /** A stop finds nothing unless there is acknowledged data to lose. */
 const successesBetweenStops = 3;
-/** Each stop starts a process. These limits hold for starts and for work separately. Beyond the first, only new sites get a stop. */
-const stopsMax = { repeating: 10, all: 24 };
+/**
+ * Each stop starts a process. These limits hold for starts and for work separately. Beyond the first, only new sites get a stop, and writes that can
+ * tear: a tear does harm only if it hits the right bytes, so it gets more tries, at shorter distances.
+ */
+const stopsMax = { repeating: 10, tearing: 18, all: 24 };
 /** By this factor, the distance between the stops at one site grows. Some runs leave a node alone for long. */
 const growths = [3, 6, 40];
 
@@ -66,13 +71,14 @@ export class DrawnStops implements StopChoice {
     this.#growth = growths.at((seed - 1) % growths.length) ?? 1;
   }
 
-  choose({ node, atUs, after, site, phase, isDirty }: Opportunity): ReturnType<StopChoice["choose"]> {
+  choose(opportunity: Opportunity): ReturnType<StopChoice["choose"]> {
+    const { node, atUs, after, phase, isDirty } = opportunity;
     const successes = this.#conditions.successes();
     const isEarly = phase === "work" && successes < successesBetweenStops;
     if (isEarly || this.#stops[phase] >= stopsMax.all || !this.#conditions.mayStop(node)) return null;
     // Neither a flush nor a message changes what a crash leaves.
     const useful = this.#kinds.filter((kind) => (kind === "crash" ? after !== "flush" && after !== "send" : isDirty));
-    const kind = useful.find((each) => this.#isDue(each, phase, site));
+    const kind = useful.find((each) => this.#isDue(each, opportunity));
     if (kind === undefined) return null;
     this.#stops[phase] += 1;
     this.#successesAtStop = successes;
@@ -80,8 +86,9 @@ export class DrawnStops implements StopChoice {
   }
 
   /** Counts a visit. */
-  #isDue(kind: StopKind, phase: Opportunity["phase"], name: string): boolean {
-    const key = [kind, phase, name].join();
+  #isDue(kind: StopKind, { phase, site: name, canTear }: Opportunity): boolean {
+    const tears = canTear && kind === "power-cut";
+    const key = [kind, phase, name, tears].join();
     // A first start happens once, so each of its sites must leave a chance to the later ones.
     const site = this.#sites.get(key) ?? {
       stops: 0,
@@ -89,18 +96,18 @@ export class DrawnStops implements StopChoice {
     };
     this.#sites.set(key, site);
     site.visitsLeft -= 1;
-    if (site.visitsLeft >= 0 || (site.stops > 0 && !this.#mayRepeat(phase))) return false;
+    if (site.visitsLeft >= 0 || (site.stops > 0 && !this.#mayRepeat(phase, tears))) return false;
     site.stops += 1;
     // What a power cut does is random, so each distance is used twice for it.
     const distance = this.#growth ** (kind === "crash" ? site.stops : Math.ceil(site.stops / 2));
-    site.visitsLeft = this.#random.between(Math.floor(distance / 2), distance);
+    site.visitsLeft = tears ? site.stops - 1 : this.#random.between(Math.floor(distance / 2), distance);
     return true;
   }
 
   /** A new site needs no such pause: an interrupted compaction is often repeated at once, and then not for a long time. */
-  #mayRepeat(phase: Opportunity["phase"]): boolean {
+  #mayRepeat(phase: Opportunity["phase"], tears: boolean): boolean {
     const hasWorked = this.#conditions.successes() >= this.#successesAtStop + successesBetweenStops;
-    return this.#stops[phase] < stopsMax.repeating && (hasWorked || phase !== "work");
+    return this.#stops[phase] < (tears ? stopsMax.tearing : stopsMax.repeating) && (hasWorked || phase !== "work");
   }
 }
 
