@@ -55,6 +55,10 @@ test.each([
     'await promisify(fs.writeFile)("a", "ab"); await files.appendFile("a", "c");',
     [...written, "write 1 byte to a at 2"],
   ],
+  [
+    'await files.writeFile("a", "ab"); await promisify(fs.appendFile)("a", "c");',
+    [...written, "write 1 byte to a at 2"],
+  ],
   ['await files.writeFile("a", "ab", { flush: true });', [...written, "flush a"]],
   ['fs.writeSync(fs.openSync("a", "as"), "ab");', [...written, "flush a"]],
   ['await promisify(fs.fdatasync)(fs.openSync(".", "r"));', ["flush the data directory"]],

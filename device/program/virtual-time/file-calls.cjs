@@ -44,6 +44,7 @@ const reporters = {
   rmSync: ([path]) => noteChange("remove", path),
   mkdir: ([path]) => noteChange("mkdir", path),
   mkdtemp: (_args, path) => noteChange("mkdir", path),
+  mkstemp: (_args, [path, descriptor]) => noteOpen(path, O_RDWR | O_CREAT, descriptor),
   symlink: ([, path]) => noteChange("copy", path),
   copyFile: ([, path]) => noteChange("copy", path),
   cpSyncOverrideFile: ([, path]) => noteChange("copy", path),
@@ -64,14 +65,29 @@ function reportFileCalls(binding) {
     });
   }
   splitWriteFileSync(binding);
-  if ("ReadFileJob" in binding) {
-    binding.ReadFileJob = new Proxy(binding.ReadFileJob, {
-      construct(Job, args) {
-        noteOutside(args[0], "read");
-        return new Job(...args);
-      },
-    });
-  }
+  reportJobs(binding, "ReadFileJob", ([path]) => noteOutside(path, "read"));
+  reportJobs(binding, "CpDirJob", ([, path]) => noteChange("copy", path));
+}
+
+/** Newer versions of Node combine several system calls in one job. `reporter` gets the arguments of its constructor. */
+function reportJobs(binding, name, reporter) {
+  if (!(name in binding)) return;
+  const argumentsOf = new WeakMap();
+  intercept(binding[name].prototype, "run", (run, args, job) => {
+    const { ondone } = job;
+    job.ondone = (...results) => {
+      reporter(argumentsOf.get(job));
+      ondone.apply(job, results);
+    };
+    return run(...args);
+  });
+  binding[name] = new Proxy(binding[name], {
+    construct(Job, args) {
+      const job = new Job(...args);
+      argumentsOf.set(job, args);
+      return job;
+    },
+  });
 }
 
 /** Calls `then` with the result before the program gets it, whether that is by a return, a promise or a callback. */

@@ -64,13 +64,13 @@ function scheduleRequest(request, callbackName, submit) {
   });
 }
 
-/** Avoids the job for `writeFile`, which would make it atomic. Node uses none for an iterable or a file descriptor. */
+/** Avoids the job for `writeFile` and `appendFile`, which would make them atomic. Node uses none for an iterable or a file descriptor. */
 function splitWriteFile() {
   const { open, close } = fs;
   const isData = (data) => typeof data === "string" || ArrayBuffer.isView(data);
-  intercept(fs.promises, "writeFile", (write, [path, data, options]) =>
-    write(path, isData(data) ? [data] : data, options),
-  );
+  for (const name of ["writeFile", "appendFile"]) {
+    intercept(fs.promises, name, (write, [path, data, options]) => write(path, isData(data) ? [data] : data, options));
+  }
   intercept(fs, "writeFile", (write, args) => {
     const [path, data, options, callback] = args.length === 3 ? args.toSpliced(2, 0, {}) : args;
     const encoding = (typeof options === "string" ? options : options?.encoding) || "utf8";
