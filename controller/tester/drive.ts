@@ -5,7 +5,7 @@ import type { Host, HostStart } from "../../sim/nodes/node-host.ts";
 import { grouped, seconds } from "../base/words.ts";
 import type { AwaitChange } from "../check/raft/awaits.ts";
 import type { MachineStall } from "../experiment/run-result.ts";
-import type { DataDirectories } from "./disk/data-directories.ts";
+import type { NodeDirectories } from "./disk/node-directory.ts";
 import { type Guard, Interrupted } from "./guarded.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
 import { Trial } from "./trial.ts";
@@ -63,7 +63,7 @@ export class TrialDriver {
     startHost: StartHost,
     watcher: Watcher,
     guard: Guard | null,
-    directories: DataDirectories | null = null,
+    directories: NodeDirectories | null = null,
   ) {
     this.#guard = guard;
     this.#isRealTime = settings.isRealTime;

@@ -9,8 +9,8 @@ import type { BegunTurn, StartNode } from "../../sim/nodes/node-host.ts";
 import { type Flight, NodeWorld } from "../../sim/nodes/nodes.ts";
 import { createServices } from "../../sim/nodes/services.ts";
 import { Clients } from "./clients.ts";
-import type { DataDirectories } from "./disk/data-directories.ts";
 import { DiskFaults } from "./disk/disk-faults.ts";
+import type { NodeDirectories } from "./disk/node-directory.ts";
 import { DrawnStops, RecordedStops, type StopChoice } from "./disk/stop-choice.ts";
 import { Executor } from "./faults/executor.ts";
 import { FormerFaults } from "./faults/former-faults.ts";
@@ -70,7 +70,7 @@ export class Trial {
   readonly #preparerOf = new Map<string, string>();
 
   /** @param start Starts the program of a node. Call `isReady` when it has answered `init`. */
-  constructor(settings: TrialSettings, start: StartNode, directories: DataDirectories | null = null) {
+  constructor(settings: TrialSettings, start: StartNode, directories: NodeDirectories | null = null) {
     const { workload, workloadSettings, seed, bench, latency, isRealTime } = settings;
     const random = createRandom(seed);
     this.#settings = settings;

@@ -8,8 +8,9 @@ import { expect, onTestFinished, test } from "vitest";
 import { createRandom } from "../../../device/random.ts";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { preload } from "../run-trial.ts";
-import { DataDirectory, type StopPoint } from "./data-directory.ts";
+import { DataDirectory } from "./data-directory.ts";
 import { parseFileCall } from "./file-call.ts";
+import type { StopPoint } from "./node-directory.ts";
 import { operationText } from "./operation.ts";
 
 /** Runs the body of an asynchronous function in a new data directory, until it ends or is stopped. */

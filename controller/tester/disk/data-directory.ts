@@ -10,22 +10,9 @@ import type { Random } from "../../../device/random.ts";
 import { CallDecoder, UnreportedChange } from "./call-decoder.ts";
 import type { FileCall } from "./file-call.ts";
 import { FileTree } from "./file-tree.ts";
+import type { NodeDirectory, StoppedDisk, StopPoint } from "./node-directory.ts";
 import { type Fate, type Operation, operationText, type Path } from "./operation.ts";
 import { findDifference, realEntries, writeTree } from "./real-files.ts";
-
-/** A point at which the node could be stopped: after an operation, or after a part of a write. */
-export type StopPoint = { readonly operation: Operation; readonly isPartial: boolean };
-
-/** What a stop has found on the disk, and done to it. */
-export type StoppedDisk = {
-  /** The last operations before it, with a `fate` if a power cut found them unflushed. */
-  readonly operations: readonly { readonly atUs: number; readonly text: string; readonly fate?: Fate | undefined }[];
-  /** Of all operations: how many a power cut found unflushed, and how many of these it has lost or torn. */
-  readonly unflushed: number;
-  readonly damaged: number;
-  /** Whether the last operation has taken data away, or is incomplete. A program usually means to continue then. */
-  readonly isMidUpdate: boolean;
-};
 
 /** Linux checks for a fatal signal between the pages of a write. */
 const pageBytes = 4_096;
@@ -33,10 +20,9 @@ const recentMax = 8;
 /** The model keeps each file in memory twice. */
 const fileBytesMax = 256 << 20;
 
-/** The directory of one node, over all its starts. */
-export class DataDirectory {
+/** A real directory and its model. */
+export class DataDirectory implements NodeDirectory {
   readonly path: string;
-  /** The first file that the model could not follow; `null` while it has followed all. Only `wipe` resets it. */
   unfollowed: Path | null = null;
   #tree = new FileTree();
   /** That of the running process. */
@@ -51,7 +37,6 @@ export class DataDirectory {
     this.#decoder = new CallDecoder(path, this.#tree);
   }
 
-  /** Whether a power cut could change anything. */
   get isDirty(): boolean {
     return this.unfollowed === null && this.#tree.isDirty;
   }
@@ -61,7 +46,6 @@ export class DataDirectory {
     return first !== undefined;
   }
 
-  /** Follows a system call as far as `stopsAt` lets it come. Returns whether the process must not continue. */
   follow(call: FileCall, atUs: number, stopsAt: (point: StopPoint) => boolean): boolean {
     if (this.unfollowed !== null) return false;
     try {
@@ -82,7 +66,6 @@ export class DataDirectory {
     return false;
   }
 
-  /** Call it when the process has been killed. Without `powerCut`, all that it has written stays. */
   stop(powerCut: Random | null): StoppedDisk {
     const mayChange = powerCut !== null || this.#interrupted !== null;
     if (mayChange) this.unfollowed ??= findDifference(this.path, this.#tree, this.#interrupted);
@@ -102,7 +85,6 @@ export class DataDirectory {
     return { operations, unflushed: fates.size, damaged, isMidUpdate };
   }
 
-  /** Removes all files of a node that does not run. */
   wipe(): void {
     this.#tree = new FileTree();
     this.unfollowed = null;

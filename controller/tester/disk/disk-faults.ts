@@ -7,9 +7,8 @@ import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { RecordedStop } from "../../experiment/file/schema.ts";
 import type { Traffic } from "../traffic.ts";
 import type { Bypass, DiskStop, DrawnEntry, IdleFault, NodeFault } from "../workload/trial-result.ts";
-import type { DataDirectories } from "./data-directories.ts";
-import type { StopPoint } from "./data-directory.ts";
 import type { FileCall } from "./file-call.ts";
+import type { NodeDirectories, StopPoint } from "./node-directory.ts";
 import { type Operation, operationText, pathText } from "./operation.ts";
 import type { Opportunity, StopChoice, StopKind } from "./stop-choice.ts";
 
@@ -18,7 +17,7 @@ export type DiskFaultParts = {
   readonly world: NodeWorld;
   readonly traffic: Traffic;
   /** `null` for programs in this process. */
-  readonly directories: DataDirectories | null;
+  readonly directories: NodeDirectories | null;
   readonly choice: StopChoice;
   readonly seed: number;
   /** Ends the wait of a stopped node's clients, as a closed connection would. */

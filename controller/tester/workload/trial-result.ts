@@ -5,7 +5,7 @@ import type { AwaitChange } from "../../check/raft/awaits.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { AdapterKind } from "../../experiment/programs/adapter-kinds.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
-import type { StoppedDisk } from "../disk/data-directory.ts";
+import type { StoppedDisk } from "../disk/node-directory.ts";
 import type { StageRecord } from "./stages/schedule.ts";
 import type { RequestScript } from "./workload.ts";
 
