@@ -108,7 +108,7 @@ function checkOrigins({ sends }: RecordHistory, known: ReadonlyMap<string, Known
       const found = `${call.node} has ${keyOf(record)} at offset ${offset} of log "${log}"`;
       if (send === undefined) return broken(name, `${found}, to which no client sent it.`, [call], record);
       if (send.outcome === "fail") {
-        const why = send.answer === null ? "never received it" : "refused it with a definite error";
+        const why = send.gaveUpAtUs === undefined ? "refused it with a definite error" : "never received it";
         return broken(name, `${found}, although ${send.node} ${why}.`, [send, call], record);
       }
       const other = places.get(send);
