@@ -230,9 +230,14 @@ export class Trial {
     const isCalm = (node: string): boolean =>
       this.faults.every(({ toUs }) => toUs <= this.world.nowUs) &&
       this.nodes.every((other) => other === node || this.#traffic.isReady(other));
+    // Restarts must leave a slow program enough time to start, and to serve.
+    const hasTime = (): boolean =>
+      this.beganAtUs === null
+        ? this.world.nowUs < startUsMax / 10
+        : this.doneUs < durationUs && (this.disks.faults.length + 1) * this.#startUps.usualUs < durationUs / 3;
     return new DrawnStops(kinds, seed, random, {
       successes: () => [...this.load.successes.values()].reduce((sum, count) => sum + count, 0),
-      mayStop: (node) => this.doneUs < durationUs && (sparesMajority !== true || isCalm(node)),
+      mayStop: (node) => hasTime() && (sparesMajority !== true || isCalm(node)),
     });
   }
 

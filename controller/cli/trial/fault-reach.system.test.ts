@@ -52,6 +52,13 @@ test.each([
   expect(result.evidence.effects.processesKilled).toBeGreaterThan(2);
 });
 
+test("stops at file operations leave a slow start enough time", async () => {
+  const rewrite = [write, flushFile, rename, flushNames].join("; ");
+  const warmUp = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 9000);";
+  const source = `${storing(rewrite)} ${warmUp} for (let round = 0; round < 9; round += 1) store(String(last));`;
+  expect(await testIds(source, `--nemesis crash,power-cut ${early}`)).toMatchObject({ verdict: "valid" });
+});
+
 test("a crash within a synchronous write is explained, and its experiment repeats the run", async () => {
   const text = await testIds(storing("fs.writeFileSync(file, id)"), `--nemesis crash ${early}`, "");
   expect(text).toMatch(/truncate last to 0 bytes\n.* n0 is killed here/);

@@ -134,12 +134,14 @@ function judgeCalls(
   const counted = recovery?.reads === "every key" ? calls.filter(({ isFinal }) => !isFinal) : calls;
   // A server that was not read may have the missing writes.
   const hasLost = network !== undefined && losses !== undefined && losses.count > 0 && recovery?.lacking.length === 0;
+  // They can follow each other so closely that correct nodes have no time for a rare type of request.
+  const hasFileStops = result.drawn?.some(({ list }) => list === "stops") === true;
   const judgeData = () =>
     hasLost ? judgeWithLosses(calls, judge, losses, network.allowsLostWrites === true) : [judge(calls)];
   return [
     ...(hasAnswers ? judgeData().map((each) => excuseIfOverdue(each, result, stalls)) : []),
     ...(isWhole ? judgeHangs(result, workload, stalls) : []),
-    judgeAnswers(counted, workload, interrupted, stalls),
+    judgeAnswers(counted, workload, interrupted || hasFileStops, stalls),
     ...judgeRecovery(result, (demands.availability ?? 0) > 0, stalls),
     ...(availability === null || interrupted ? [] : [judgeAvailability(counted, availability, stalls)]),
   ];
@@ -186,8 +188,8 @@ function spanOf(calls: readonly Call[]): { readonly fromUs: number; readonly toU
   };
 }
 
-/** Checks that each type of request succeeded at least once. If one did not, an interrupted trial is undecided. */
-function judgeAnswers(calls: readonly Call[], workload: Workload, interrupted: boolean, stalls: MachineStalls): Judged {
+/** Checks that each type of request succeeded at least once. If one did not, a trial that may have been too short is undecided. */
+function judgeAnswers(calls: readonly Call[], workload: Workload, mayLackTime: boolean, stalls: MachineStalls): Judged {
   const requested = new Set(calls.map(({ request }) => request.type ?? ""));
   for (const type of requested) {
     const ofType = calls.filter(({ request }) => request.type === type);
@@ -200,7 +202,7 @@ function judgeAnswers(calls: readonly Call[], workload: Workload, interrupted: b
         ? `None of ${ofType.length} requests "${type}" was answered. Does the program handle them, and reply?${slow}`
         : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${stringifyExact(error)}.`;
     // A user's generator may be at fault, or make this type too rarely.
-    if (interrupted || workload.isUserDefined === true)
+    if (mayLackTime || workload.isUserDefined === true)
       return { name: "answers", verdict: "unknown", reason, calls: [] };
     const judged = broken("answers", reason, first === undefined ? [] : [first]);
     const { fromUs, toUs } = spanOf(ofType);

@@ -45,8 +45,8 @@ export type StopConditions = {
 /** A stop finds nothing unless there is acknowledged data to lose. */
 const successesBetweenStops = 3;
 /**
- * Each stop starts a process. These limits hold for starts and for work separately. Beyond the first, only new sites get a stop, and writes that can
- * tear: a tear does harm only if it hits the right bytes, so it gets more tries, at shorter distances.
+ * Each stop costs the start of a process, so each phase has limits. Beyond `repeating`, only new sites get a stop, and up to `tearing`
+ * writes that can tear. A tear does harm only if it hits the right bytes, so it gets more tries, at shorter distances.
  */
 const stopsMax = { repeating: 10, tearing: 18, all: 24 };
 /** By this factor, the distance between the stops at one site grows. Some runs leave a node alone for long. */
