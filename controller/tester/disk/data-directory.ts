@@ -10,7 +10,7 @@ import type { Random } from "../../../device/random.ts";
 import { CallDecoder, UnreportedChange } from "./call-decoder.ts";
 import type { FileCall } from "./file-call.ts";
 import { FileTree } from "./file-tree.ts";
-import type { NodeDirectory, StoppedDisk, StopPoint } from "./node-directory.ts";
+import type { NodeDirectory, StopPoint, StoppedDisk } from "./node-directory.ts";
 import { type Fate, type Operation, operationText, type Path } from "./operation.ts";
 import { findDifference, realEntries, writeTree } from "./real-files.ts";
 
