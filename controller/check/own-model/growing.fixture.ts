@@ -7,8 +7,7 @@ type Input = { readonly type: string; readonly item?: number };
 
 /** A model, and the request with this number. */
 export type Subject = {
-  // biome-ignore lint/suspicious/noExplicitAny: each model has its own type of state
-  readonly model: Model<any, Input>;
+  readonly model: Model<unknown, Input>;
   readonly request: (random: Random, index: number) => Input;
 };
 

@@ -13,7 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { orElse, removePath } from "../../base/file-system.ts";
+import { namesIn, orElse, removePath } from "../../base/file-system.ts";
 import type { FileTree, Inode } from "./file-tree.ts";
 import type { Path } from "./operation.ts";
 
@@ -23,7 +23,7 @@ export function* realEntries(root: string, top: Path = []): Generator<readonly [
   if (stats === null || !(stats.isFile() || stats.isDirectory() || stats.isSymbolicLink())) return;
   yield [top, stats];
   if (!stats.isDirectory()) return;
-  for (const name of orElse(() => readdirSync(join(root, ...top)), []).sort()) yield* realEntries(root, [...top, name]);
+  for (const name of orElse(() => namesIn(join(root, ...top)), [])) yield* realEntries(root, [...top, name]);
 }
 
 /** A path at which the real files differ from the model; `null` if there is none. Ignores all that is above or below `except`. */

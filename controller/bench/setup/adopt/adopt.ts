@@ -93,9 +93,7 @@ export async function prepareAdoption(
   request: AdoptionRequest,
   { base, days, log }: Surroundings,
 ): Promise<Prepared> {
-  const path = resolve(base, request.bench);
-  const folder = dirname(path);
-  const files = observeFolder(path, request.bench, machines);
+  const { path, folder, files } = observeBench(base, request.bench, machines);
   const { bootstrap, founding } = observeBootstrap(
     folder,
     files,
@@ -124,14 +122,18 @@ export async function prepareRemoval(
   request: AdoptionRequest,
   { base, days, log }: Surroundings,
 ): Promise<Prepared> {
-  const path = resolve(base, request.bench);
-  const folder = dirname(path);
-  const files = observeFolder(path, request.bench, machines);
+  const { path, folder, files } = observeBench(base, request.bench, machines);
   const asksCluster = existsSync(path) && request.keepMembers !== true;
   const plan = asksCluster ? planRemoval(await observeCluster(folder, files, log)) : planUninstall(files);
   // No step installs a board, so there is no archive, and nothing to record.
   const executor = { bench: plan.bench, folder, path, days, archives: new Map(), record: () => undefined, log };
   return { plan, carryOut: () => execute(plan.steps, executor) };
+}
+
+/** Locates the bench's file, and reads it with the records beside it. */
+function observeBench(base: string, file: string, machines: Machines) {
+  const path = resolve(base, file);
+  return { path, folder: dirname(path), files: observeFolder(path, file, machines) };
 }
 
 /** A name may exist only on this machine. It is no obstacle, since it may also be that of a board that is still off. */
