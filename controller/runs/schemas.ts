@@ -71,7 +71,8 @@ export const trialVerdictSchema = z.object({
 });
 
 /** Not `z.object`, which would change the order of the fields, and with it the events of a replay. */
-const requests = z.array(z.custom<Body>((value) => isObject(value) && isText(value["type"])));
+const request = z.custom<Body>((value) => isObject(value) && isText(value["type"]));
+const requests = z.array(request);
 
 /** The part of a run that a shrunk one keeps. The parser of experiments checks the entries. */
 const variant = z.object({
@@ -88,6 +89,9 @@ export const requestScriptSchema = z.object({
   finalReads: requests,
   timeoutMs: z.int().min(1),
   waiting: requests.optional(),
+  changedOutcomes: z
+    .array(z.object({ request, ending: z.string(), outcome: z.literal(["ok", "fail", "info"]) }))
+    .optional(),
   variant: variant.optional(),
 });
 

@@ -127,7 +127,8 @@ export class Clients {
           `Copy "msg_id" from the request into "in_reply_to".`,
       );
     }
-    this.#complete(client, null, "info");
+    const outcome = open && this.#workload.http?.outcomeOf(open.body, null);
+    this.#complete(client, null, outcome ?? "info");
   }
 
   #complete(client: string, answer: Body | null, outcome: Call["outcome"]): void {
@@ -153,9 +154,11 @@ export class Clients {
 /** The content of an answer, and what it means. @throws {NodeFailure} if it is malformed */
 export function readAnswer(
   workload: Workload,
-  { type = "" }: Body,
+  request: Body,
   { src, body }: Message,
 ): Pick<Call, "outcome"> & { readonly answer: Body } {
+  if (workload.http !== undefined) return { answer: body, outcome: workload.http.outcomeOf(request, body) };
+  const { type = "" } = request;
   const fields = workload.answers[type] ?? {};
   const answer = body.type === "error" ? body : withEmptyFields(body, fields);
   const shown = () => `${src} answered "${type}" with ${stringifyExact(answer)}`;

@@ -3,6 +3,7 @@
 import { messageOf } from "../../../device/errors.ts";
 import { listed } from "../../base/words.ts";
 import { excerpt } from "../history/history.ts";
+import { isHttpRequest } from "../workloads/http-calls.ts";
 import type { TimedCall } from "./calls.ts";
 import { exactText, type Held, hasFields, isPlain, NotData, outputText } from "./data.ts";
 import { type Model, ModelError, type Transition } from "./model.ts";
@@ -181,6 +182,8 @@ function shapeOf(value: unknown): string {
 }
 
 function wordsOf(input: unknown): string {
+  if (isPlain(input) && isHttpRequest(input))
+    return wordsOf({ method: input.method, path: input.path, body: input.body });
   const parts = isPlain(input) ? Object.values(input).filter((part) => (part ?? null) !== null) : [input];
   return parts.map((part) => (typeof part === "string" && /^\S+$/.test(part) ? part : exactText(part))).join(" ");
 }

@@ -2,9 +2,13 @@
 
 import type { Random } from "../../../device/random.ts";
 import type { Call } from "../own-model/model.ts";
+import type { HttpRequest } from "./http-calls.ts";
+
+/** A message for a node, or a request to an HTTP server. */
+type Request = { readonly type: string } | HttpRequest;
 
 /** Returns the next request, which is also the model's input. It must be JSON, and depend only on the arguments. */
-export type Generate<Input extends { readonly type: string }, Output = unknown> = (
+export type Generate<Input extends Request, Output = unknown> = (
   random: Random,
   context: {
     /** The number of the request in its run, from 0. Use it for unique values. */
@@ -17,9 +21,9 @@ export type Generate<Input extends { readonly type: string }, Output = unknown> 
 ) => Input;
 
 /** Returns the requests that each node gets after all faults. They may be repeated, so they must change nothing. */
-export type FinalReads<Input extends { readonly type: string }, Output = unknown> = (
+export type FinalReads<Input extends Request, Output = unknown> = (
   calls: readonly Call<Input, Output>[],
 ) => readonly Input[];
 
 /** Whether a request may stay unanswered without any fault, as one for a lock that is never released. */
-export type MayWait<Input extends { readonly type: string }> = (request: Input) => boolean;
+export type MayWait<Input extends Request> = (request: Input) => boolean;

@@ -6,6 +6,7 @@ import type { Body } from "../../../device/node/message.ts";
 import { checkModel } from "../own-model/check-model.ts";
 import type { Model, Call as ModelCall } from "../own-model/model.ts";
 import { broken, type Call, type Judged } from "./calls.ts";
+import { isHttpResponse, responseOf } from "./http-calls.ts";
 import { findMisfit } from "./model-misfit.ts";
 
 const name = "linearizable";
@@ -37,17 +38,20 @@ export function modelCallOf({ client, request, answer, outcome, invokedAtUs, com
 
 function errorOf(answer: Body | null, outcome: Call["outcome"]): string {
   if (answer === null) return outcome === "fail" ? "never delivered" : "no answer in time";
+  if (isHttpResponse(answer)) return `status ${answer.status}`;
   return `error ${answer["code"] ?? 0} ${answer["text"] ?? ""}`.trimEnd();
 }
 
 /** An answer is always an object, so the field `value` alone stands for any other output. */
-function outputOf({ type, msg_id: _, in_reply_to: __, ...fields }: Body): unknown {
+function outputOf(answer: Body): unknown {
+  if (isHttpResponse(answer)) return responseOf(answer);
+  const { type, msg_id: _, in_reply_to: __, ...fields } = answer;
   if (type === "error") return { error: fields["code"] };
   return Object.keys(fields).every((field) => field === "value") ? fields["value"] : fields;
 }
 
 /** Rounding would make different 64-bit ids equal, so these become bigints. */
-function withPlainNumbers(value: unknown): unknown {
+export function withPlainNumbers(value: unknown): unknown {
   if (value instanceof ExactNumber) return magnitudeOf(value);
   if (Array.isArray(value)) return value.map(withPlainNumbers);
   if (!isObject(value)) return value;

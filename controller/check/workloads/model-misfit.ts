@@ -4,6 +4,7 @@ import { groupBy } from "../../../device/lists.ts";
 import type { Body } from "../../../device/node/message.ts";
 import { isPlain } from "../own-model/data.ts";
 import type { Call, Model, Transition } from "../own-model/model.ts";
+import { isHttpRequest } from "./http-calls.ts";
 
 /** A recorded output, and some that the model can give for the same input. */
 type Sample = { readonly type: string; readonly output: unknown; readonly possible: readonly unknown[] };
@@ -15,10 +16,12 @@ export function findMisfit(
   suspects: readonly Call<Body>[],
 ): string | null {
   for (const [type, samples] of groupBy(samplesOf(model, calls), (sample) => sample.type)) {
-    if (!suspects.some(({ input }) => input.type === type)) continue;
+    const suspect = suspects.find(({ input }) => input.type === type);
+    if (suspect === undefined) continue;
     const outputs = samples.map(({ output }) => output);
     const possible = samples.flatMap((sample) => sample.possible);
-    const problem = compareForms(outputs, possible);
+    const problem =
+      (isHttpRequest(suspect.input) ? compareResponses(outputs, possible) : null) ?? compareForms(outputs, possible);
     if (problem !== null) return `The model does not fit the requests "${type}": ${problem}`;
   }
   return null;
@@ -34,6 +37,20 @@ export function findNonJson(value: unknown, isAllowed: (part: unknown) => boolea
   const isJson = value === null || typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
   if (isJson || isAllowed(value)) return undefined;
   return value === undefined || typeof value === "number" ? String(value) : `a ${Object(value).constructor.name}`;
+}
+
+/** A model that never expects a body where the server always sends one is unfinished. */
+function compareResponses(outputs: readonly unknown[], possible: readonly unknown[]): string | null {
+  const expected = possible.filter(isPlain).filter(({ status }) => typeof status === "number");
+  if (expected.length < possible.length) return "its output must be a response, such as { status: 200, body: 7 }.";
+  for (const [status, responses] of groupBy(outputs.filter(isPlain), (response) => response["status"])) {
+    const alike = expected.filter((response) => response["status"] === status);
+    const lacksBody = alike.length > 0 && alike.every(({ body }) => formOf(body) === "missing");
+    if (lacksBody && responses.every(({ body }) => formOf(body) !== "missing")) {
+      return `its output with the status ${status} has no body, but the server sends one. Add it, or copy it from step's argument "seen".`;
+    }
+  }
+  return null;
 }
 
 function compareForms(outputs: readonly unknown[], possible: readonly unknown[]): string | null {

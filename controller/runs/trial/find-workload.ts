@@ -10,7 +10,13 @@ import { ModelError } from "../../check/own-model/model.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import { loadModelExports } from "../../tester/program/load-program.ts";
 import { workloads } from "../../tester/workload/index.ts";
-import { type ModelFile, modelWorkload, type RunUserCode, rehearse } from "../../tester/workload/own-model.ts";
+import {
+  type ModelFile,
+  modelWorkload,
+  type RunUserCode,
+  rehearse,
+  speaksHttp,
+} from "../../tester/workload/own-model.ts";
 import type { Workload } from "../../tester/workload/workload.ts";
 import { checkTimeoutMs, runModel } from "../checker/model-file.ts";
 
@@ -38,7 +44,10 @@ export async function findWorkload(
   const exported = await loadModelExports(path, name, (text) => err.write(text));
   const run: RunUserCode = (task, work) =>
     task === "check" ? runModel(name, checkTimeoutMs(), work) : runModel(name, callMsMax, work, task);
-  const file = run("check", () => modelFileOf(exported));
+  const plain = run("check", () => modelFileOf(exported));
+  const file = speaksHttp(plain, run)
+    ? { ...plain, outcomeOf: run("check", () => outcomeFunctionOf(exported)) }
+    : plain;
   rehearse(file, run);
   return modelWorkload(file, run);
 }
@@ -46,11 +55,7 @@ export async function findWorkload(
 function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
   const { default: model, generate, finalReads = () => [], mayWait = () => false, timeoutMs = 1_000 } = exported;
   // A misspelt `finalReads` would hide lost data, and a misspelt `mayWait` would fail a correct lock.
-  const missing = ["finalReads", "mayWait"].filter((name) => !(name in exported));
-  for (const name of Object.keys(exported)) {
-    const meant = closest(name, missing);
-    if (meant !== null) throw new ModelError(`It exports "${name}". Did you mean "${meant}"?`);
-  }
+  refuseMisspelt(exported, ["finalReads", "mayWait"]);
   requireFunction(generate, 'generate(random) { return { type: "get", key: random.between(0, 5) }; }');
   requireFunction(finalReads, 'finalReads(calls) { return [{ type: "get", key: 0 }]; }');
   requireFunction(mayWait, 'mayWait(request) { return request.type === "lock"; }');
@@ -59,6 +64,21 @@ function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
     throw new ModelError(`timeoutMs must be a whole number from 1 to ${timeoutMsMax}.`);
   }
   return { model, generate, finalReads, mayWait, timeoutMs };
+}
+
+function outcomeFunctionOf(exported: Readonly<Record<string, unknown>>): ModelFile["outcomeOf"] {
+  const { outcomeOf = () => undefined } = exported;
+  refuseMisspelt(exported, ["outcomeOf"]);
+  requireFunction(outcomeOf, 'outcomeOf({ status }) { return status === 503 ? "fail" : undefined; }');
+  return outcomeOf;
+}
+
+function refuseMisspelt(exported: Readonly<Record<string, unknown>>, optional: readonly string[]): void {
+  const missing = optional.filter((name) => !(name in exported));
+  for (const name of Object.keys(exported)) {
+    const meant = closest(name, missing);
+    if (meant !== null) throw new ModelError(`It exports "${name}". Did you mean "${meant}"?`);
+  }
 }
 
 function requireFunction(value: unknown, example: string): asserts value is (...given: unknown[]) => unknown {

@@ -9,8 +9,10 @@ import { timeCalls } from "../../check/own-model/calls.ts";
 import { isPlain } from "../../check/own-model/data.ts";
 import { GuardedModel } from "../../check/own-model/guarded-model.ts";
 import { type Call, type Model, ModelError } from "../../check/own-model/model.ts";
+import type { HttpEnding } from "../../check/workloads/http-calls.ts";
 import { judgeByModel, modelCallOf } from "../../check/workloads/model-calls.ts";
 import { findNonJson } from "../../check/workloads/model-misfit.ts";
+import { checkedOutcome, HttpOutcomes, httpMessageOf } from "./http-model.ts";
 import type { RequestScript, Requests, Workload } from "./workload.ts";
 
 /** The exports of a model file. The results of its functions are not yet validated. */
@@ -20,12 +22,14 @@ export type ModelFile = {
   readonly finalReads: (calls: readonly Call[]) => unknown;
   readonly mayWait: (request: Body) => unknown;
   readonly timeoutMs: number;
+  /** Set if the requests are for HTTP servers. */
+  readonly outcomeOf?: ((ending: HttpEnding, request: Body) => unknown) | undefined;
 };
 
 /** Runs a user's code with the time limit for that task, and reports a `ModelError`. */
 export type RunUserCode = <Result>(task: UserTask, work: () => Result) => Result;
 
-type UserTask = "generate" | "finalReads" | "mayWait" | "step" | "check";
+type UserTask = "generate" | "finalReads" | "mayWait" | "outcomeOf" | "step" | "check";
 
 const protocol = {
   answers: {},
@@ -40,8 +44,10 @@ const rehearsedRequests = 100;
 export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
   // The end of a run asks about the same requests many times, and each call of user code starts a watchdog.
   const waits = new Map<string, boolean>();
+  const http = httpOutcomesOf(file, run);
   return {
     ...protocol,
+    http,
     patienceMs: file.timeoutMs,
     mayWait: (request) => {
       const key = JSON.stringify(request);
@@ -49,16 +55,18 @@ export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
       waits.set(key, mayWait);
       return mayWait;
     },
-    start: (random) => startRequests(file, run, random),
+    start: (random) => startRequests(file, run, random, http),
     judge: (calls, { checkMsMax }) => run("check", () => judgeByModel(file.model, calls, checkMsMax)),
   };
 }
 
 /** Sends the requests of a stored run again, without its model file. A replay compares events, and needs no verdict. */
-export function scriptedWorkload({ requests, finalReads, timeoutMs, waiting = [] }: RequestScript): Workload {
+export function scriptedWorkload(script: RequestScript): Workload {
+  const { requests, finalReads, timeoutMs, waiting = [], changedOutcomes } = script;
   const waits = new Set(waiting.map((request) => JSON.stringify(request)));
   return {
     ...protocol,
+    http: changedOutcomes && new HttpOutcomes(() => undefined, changedOutcomes),
     patienceMs: timeoutMs,
     mayWait: (request) => waits.has(JSON.stringify(request)),
     start: () => {
@@ -75,6 +83,13 @@ export function scriptedWorkload({ requests, finalReads, timeoutMs, waiting = []
     },
     judge: () => ({ name: "linearizable", verdict: "unknown", reason: "A replay has no model.", calls: [] }),
   };
+}
+
+/** Whether the generator's first request is one for an HTTP server, which has a method and a path but no type. */
+export function speaksHttp({ generate }: Pick<ModelFile, "generate">, run: RunUserCode): boolean {
+  const make = () => generate(createRandom("rehearsal").fork("0"), { index: 0, client: 0, calls: [] });
+  const first = run("generate", () => callTwice(`generate, with ${count(0, "ended call")},`, make));
+  return isPlain(first) && first["type"] === undefined && ("method" in first || "path" in first);
 }
 
 /** Tries the generator and the model on each other, so that most mistakes show before any node starts. */
@@ -96,7 +111,16 @@ export function rehearse(file: ModelFile, run: RunUserCode): void {
   });
 }
 
-function startRequests(file: ModelFile, run: RunUserCode, random: Random): Requests {
+function httpOutcomesOf({ outcomeOf }: ModelFile, run: RunUserCode): HttpOutcomes | undefined {
+  if (outcomeOf === undefined) return undefined;
+  return new HttpOutcomes((ending, request) => {
+    const ask = () => checkedOutcome(outcomeOf(structuredClone(ending), structuredClone(request)), ending);
+    return run("outcomeOf", () => callTwice("outcomeOf", ask));
+  });
+}
+
+function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?: HttpOutcomes): Requests {
+  const check = file.outcomeOf === undefined ? requestOf : httpRequestOf;
   const { generate, finalReads, timeoutMs } = file;
   const calls: Call[] = [];
   const requests: Body[] = [];
@@ -104,7 +128,7 @@ function startRequests(file: ModelFile, run: RunUserCode, random: Random): Reque
   return {
     next: (client, draw = requests.length) => {
       const index = requests.length;
-      const make = () => requestOf("generate", generate(random.fork(String(draw)), { index, client, calls }));
+      const make = () => check("generate", generate(random.fork(String(draw)), { index, client, calls }));
       const request = run("generate", () => callTwice(`generate, with ${count(calls.length, "ended call")},`, make));
       requests.push(request);
       return request;
@@ -112,12 +136,13 @@ function startRequests(file: ModelFile, run: RunUserCode, random: Random): Reque
     completed: (client, call) => calls.push({ ...modelCallOf(call), process: client }),
     final: () => null,
     readBack: () => {
-      reads = run("finalReads", () => callTwice("finalReads", () => readsOf(finalReads(calls))));
+      reads = run("finalReads", () => callTwice("finalReads", () => readsOf(finalReads(calls), check)));
       return reads;
     },
     script: () => {
-      const waiting = run("mayWait", () => [...requests, ...reads].filter((request) => askMayWait(file, request)));
-      return { requests, finalReads: reads, timeoutMs, waiting };
+      const all = [...requests, ...reads];
+      const waiting = run("mayWait", () => all.filter((request) => askMayWait(file, request)));
+      return { requests, finalReads: reads, timeoutMs, waiting, ...(http && { changedOutcomes: http.changesOf(all) }) };
     },
   };
 }
@@ -148,16 +173,25 @@ function requireSame(name: string, first: unknown, second: unknown): void {
   );
 }
 
-function readsOf(value: unknown): readonly Body[] {
+function readsOf(value: unknown, check: typeof requestOf): readonly Body[] {
   if (!Array.isArray(value)) throw new ModelError("finalReads must return an array of requests.");
-  const reads = value.map((each) => requestOf("finalReads", each));
+  const reads = value.map((each) => check("finalReads", each));
   return [...new Map(reads.map((read) => [JSON.stringify(read), read])).values()];
+}
+
+function httpRequestOf(name: string, value: unknown): Body {
+  // `finalReads` may return the input of an earlier call, with the type that it got here.
+  const isRequest = isPlain(value) && (value["type"] === undefined || /^[A-Z-]+ \//.test(String(value["type"])));
+  const example = '{ method: "GET", path: "/keys/1" }';
+  const message = isRequest ? httpMessageOf(value) : `${shown(value)}. An HTTP request has no type, as in ${example}`;
+  if (typeof message === "string") throw new ModelError(`${name} returned ${message}.`);
+  return requestOf(name, message);
 }
 
 function requestOf(name: string, value: unknown): Body {
   const refuse = (problem: string) => new ModelError(`${name} returned ${problem}.`);
   if (!isPlain(value) || typeof value["type"] !== "string" || value["type"] === "") {
-    const example = '{ type: "get", key: 1 }';
+    const example = '{ type: "get", key: 1 }, or one for HTTP, such as { method: "GET", path: "/keys/1" }';
     throw refuse(`${findNonJson(value) ?? shown(value)}. A request is an object with a type, such as ${example}`);
   }
   const { type } = value;

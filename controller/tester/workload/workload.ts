@@ -9,6 +9,7 @@ import type { Losses } from "../../check/workloads/losses.ts";
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
 import type { SetHistory } from "../../check/workloads/sets.ts";
 import type { TopologyName } from "../../experiment/programs/topology.ts";
+import type { ChangedOutcome, HttpOutcomes } from "./http-model.ts";
 
 /** A workload. */
 export type Workload = {
@@ -20,6 +21,8 @@ export type Workload = {
   readonly answeringErrors?: { readonly [type: string]: readonly number[] };
   /** Set if a user defines the API. Answers may then have any fields, a type may be rare, and replicas may converge late. */
   readonly isUserDefined?: true;
+  /** Set if the nodes are HTTP servers. */
+  readonly http?: Pick<HttpOutcomes, "outcomeOf"> | undefined;
   /** Whether every request must succeed, in a run without faults. */
   readonly isAlwaysAvailable?: true;
   /** How long a client waits for an answer, if it differs from the default. */
@@ -94,6 +97,8 @@ export type RequestScript = {
   readonly timeoutMs: number;
   /** The requests for which `mayWait` holds. The run waits for the answers to the others. */
   readonly waiting?: readonly Body[] | undefined;
+  /** Set if the requests are for HTTP servers. */
+  readonly changedOutcomes?: readonly ChangedOutcome[] | undefined;
   /** When the requests before the final ones were sent. Not stored. */
   readonly slots?: readonly Slot[] | undefined;
 };

@@ -1,0 +1,50 @@
+/** HTTP requests and responses, as the bodies of a trial's messages and as a user's model sees them. */
+
+import type { Body } from "../../../device/node/message.ts";
+
+/** A request from `generate`. Further fields are not sent, but the model sees them. */
+export type HttpRequest = {
+  readonly method: string;
+  /** Begins with `/`, and may have a query. */
+  readonly path: string;
+  /** Sent as JSON. A string is sent as it is if `headers` has another content type. */
+  // biome-ignore lint/suspicious/noExplicitAny: a model reads the fields of its own requests without casts.
+  readonly body?: any;
+  readonly headers?: { readonly [name: string]: string };
+};
+
+/** The output of an HTTP call. `body` is parsed if its content type is JSON, and missing if it is empty. */
+// biome-ignore lint/suspicious/noExplicitAny: as above.
+export type HttpResponse = { readonly status: number; readonly body?: any };
+
+/** How a request ended: with a response, or with an `error` instead. */
+export type HttpEnding =
+  | (HttpResponse & { readonly error?: undefined })
+  | { readonly error: "timeout" | "reset"; readonly status?: undefined; readonly body?: undefined };
+
+/** The export `outcomeOf` of a model file. `undefined` keeps the default. */
+export type OutcomeOf<Input = HttpRequest> = (ending: HttpEnding, request: Input) => "ok" | "fail" | "info" | undefined;
+
+/**
+ * The type of a request's message, such as `PUT /keys`. Each type must succeed once in a run, so it omits what looks like
+ * an id: all but the first segment of the path, and that too if it has a digit.
+ */
+export function httpTypeOf({ method, path }: HttpRequest): string {
+  return `${method} /${/^\/([^/?\d]*)(?:[/?]|$)/.exec(path)?.[1] ?? ""}`;
+}
+
+/** Whether a client's message stands for an HTTP request. */
+export function isHttpRequest(body: Body): body is Body & HttpRequest {
+  const { type, method, path } = body;
+  return typeof method === "string" && typeof path === "string" && type === httpTypeOf({ method, path });
+}
+
+/** Whether a message stands for an HTTP response. It repeats the method and the path of its request. */
+export function isHttpResponse(body: Body): body is Body & HttpRequest & HttpResponse {
+  return body.type === "http" && typeof body["status"] === "number" && typeof body["path"] === "string";
+}
+
+/** The part of a response's message that a model sees. */
+export function responseOf({ status, body }: HttpResponse): HttpResponse {
+  return body === undefined ? { status } : { status, body };
+}

@@ -1,0 +1,28 @@
+/** Where the nodes of a trial listen, and the environment variables from which they learn that. */
+
+/** The port of each node that has an address of its own. */
+export const serverPort = 8080;
+
+/** A node's name, and the host and port at which the other nodes reach it. */
+export type NodeAddress = { readonly name: string; readonly host: string; readonly port: number };
+
+/** The addresses in a network in which each node's name is its host name. */
+export function namedAddresses(nodes: readonly string[]): readonly NodeAddress[] {
+  return nodes.map((name) => ({ name, host: name, port: serverPort }));
+}
+
+/** The variables of one node, except for `PORT`. */
+export function addressVariables(node: string, addresses: readonly NodeAddress[]): Readonly<Record<string, string>> {
+  const listOf = (some: readonly NodeAddress[]) => some.map(({ host, port }) => `${host}:${port}`).join();
+  return {
+    ADRIFT_NODE: node,
+    ADRIFT_NODES: addresses.map(({ name }) => name).join(),
+    ADRIFT_ADDRESS: listOf(addresses.filter(({ name }) => name === node)),
+    ADRIFT_PEERS: listOf(addresses.filter(({ name }) => name !== node)),
+  };
+}
+
+/** The variables of an HTTP server. Other programs keep the user's own `PORT`. */
+export function serverVariables(node: string, addresses: readonly NodeAddress[]): Readonly<Record<string, string>> {
+  return { ...addressVariables(node, addresses), PORT: String(addresses.find(({ name }) => name === node)?.port) };
+}
