@@ -90,8 +90,9 @@ async function isFree(port: number): Promise<boolean> {
   return !(platform.canShadowPorts && (await accepts(port)));
 }
 
-function accepts(port: number): Promise<boolean> {
-  const socket = connect({ host: "127.0.0.1", port });
+/** Whether a server accepts a connection, which is closed at once. */
+export function accepts(port: number, host = "127.0.0.1"): Promise<boolean> {
+  const socket = connect({ host, port });
   return once(socket, "connect")
     .then(
       () => true,
