@@ -9,7 +9,8 @@ import { DataDirectories } from "./disk/data-directories.ts";
 import { parseMessage } from "./parse-message.ts";
 import { initiator } from "./process-host.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
-import { inVirtualTime, type TrialTools } from "./run-trial.ts";
+import { inVirtualTime, type TrialTools, withSimulatedNetwork } from "./run-trial.ts";
+import { namedAddresses } from "./sockets/addresses.ts";
 import { type Allowance, forStart, lateStart, lateTurn } from "./time-limit.ts";
 import { EndlessTurn, NodeFailure, OutsideWorld, Runaway, type TrialSettings } from "./trial-types.ts";
 
@@ -56,7 +57,10 @@ async function probe(
   const start = { node, isFirst: true, message: null };
   const log = new LogFile(join(logFolder, "start.log"));
   const environment = offersTurns
-    ? { ...inVirtualTime(command, settings).environment, ADRIFT_SEED: "0" }
+    ? {
+        ...withSimulatedNetwork(inVirtualTime(command, settings), node, namedAddresses(nodes)).environment,
+        ADRIFT_SEED: "0",
+      }
     : command.environment;
   const probed = new DataDirectories(cleanup).commandFor(node, { ...command, environment });
   const trial: { process: ProgramProcess | null } = { process: null };

@@ -117,7 +117,7 @@ export class ProcessHost implements Host {
     const { id } = this.#start;
     const begun = { node: id, isFirst: !this.#hasBegun, message };
     this.#tools.transcript?.add({ kind: "turn", atMs, ...begun });
-    const next = begun.isFirst ? this.#init() : message;
+    const next = begun.isFirst && this.#command.isServer !== true ? this.#init() : message;
     const line = next === null ? null : { ...next, id: this.#tools.nextMessageId() };
     if (begun.isFirst && next !== null) this.#listener.onHandshake?.(next);
     this.#hasBegun = true;
@@ -159,7 +159,9 @@ export class ProcessHost implements Host {
   #setLimit(begun: BegunTurn): void {
     const explain = (overrun: Overrun) => {
       this.#isBlocked = this.#isPreloaded && overrun.activity === "waiting";
-      return this.#hasAnswered ? lateTurn(begun, overrun) : lateStart(begun.node, overrun);
+      return this.#hasAnswered || this.#command.isServer === true
+        ? lateTurn(begun, overrun)
+        : lateStart(begun.node, overrun);
     };
     if (begun.isFirst) this.#process.setLimit(this.#tools.startAllowance ?? forStart, explain);
     else if (this.#keepsTurns) this.#process.setLimit(forTurn, explain);
@@ -221,6 +223,8 @@ export class ProcessHost implements Host {
     if (body.type === "save") this.#save(body);
     if (body.type === "file") this.#noteFileCall(body);
     if (body.type === "outside") this.#noteOutsideFile(body["use"], String(body["path"]));
+    if (body.type === "socket" && this.#isPreloaded)
+      this.#open?.messages.push({ src: this.#start.id, dest: "bench", body });
     if (body.type === "leader") this.#noteLeader(body);
     if (body.type !== "turn") return;
     this.#noteAwaiting(this.#isPreloaded && body["awaits"] === true);

@@ -12,6 +12,7 @@ import type { LogFile } from "../bench/local/log-file.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
 import { familyOf, ProcessMeter } from "./process-meter.ts";
 import { messageDescriptor } from "./program/compiled.ts";
+import { splitOutput } from "./shared-output.ts";
 import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
 import { NodeFailure, Runaway } from "./trial-types.ts";
 
@@ -29,6 +30,8 @@ export type ProgramCommand = {
   readonly hasWallClock?: true;
   /** Whether its standard output is a log, like its standard error. It then writes messages to `messageDescriptor`. */
   readonly ownsOutput?: boolean;
+  /** Whether it is an HTTP server in virtual time. It gets no `init`, and shares its standard output with the preload. */
+  readonly isServer?: boolean;
   /** The random name of the folder with its launcher, which appears in stack traces. */
   readonly bundleFolder?: string;
 };
@@ -61,7 +64,6 @@ export class ProgramProcess {
   readonly #name: string;
   readonly #child: ChildProcess;
   readonly #messages: Readable | null;
-  readonly #logs: readonly Readable[];
   readonly #wrappers: number;
   readonly #listener: ProcessListener;
   readonly #cleanup: Pick<CleanupProcess, "watch" | "forget">;
@@ -102,10 +104,11 @@ export class ProgramProcess {
     const child = spawn(file, args, { cwd: folder, env, stdio, ...platform.ownGroup });
     this.#child = child;
     if (child.pid !== undefined) cleanup.watch(child.pid);
-    const messages = child.stdio[descriptor];
+    const shared = command.isServer === true && child.stdout !== null ? splitOutput(child.stdout) : null;
+    const messages = shared?.messages ?? child.stdio[descriptor];
     this.#messages = messages instanceof Readable ? messages : null;
-    this.#logs = [child.stderr, ownsOutput ? child.stdout : null].filter((stream) => stream !== null);
-    for (const stream of this.#logs) {
+    const logs = [child.stderr, ownsOutput ? child.stdout : (shared?.log ?? null)].filter((stream) => stream !== null);
+    for (const stream of logs) {
       const input = stream.pipe(breakingLongLines());
       log.follow(null, input);
       createInterface({ input }).on("line", (line) => this.#noteLogLine(line, stream === child.stderr));
@@ -115,7 +118,7 @@ export class ProgramProcess {
     child.stdin?.on("error", () => undefined);
     child.once("error", (error) => this.#fail(new NodeFailure(`${name} could not be started: ${error.message}.`)));
     child.once("exit", (code, signal) => {
-      const report = () => this.#fail(new NodeFailure(`${name} ended by itself${howItEnded(code, signal)}`));
+      const report = () => this.#fail(new NodeFailure(`${name} ended by itself${howItEnded(code, signal, command)}`));
       // Its last output may still be in the pipes.
       child.once("close", report);
       setTimeout(report, closeMsMax).unref();
@@ -156,14 +159,16 @@ export class ProgramProcess {
     // Once the process has ended, its id may be reused.
     if (this.#isOver) return;
     this.#isOver = true;
-    const { pid, stdin } = this.#child;
+    const { pid, stdin, stdout, stderr } = this.#child;
     clearInterval(this.#checks);
     platform.killGroup(this.#child);
     if (pid !== undefined) this.#cleanup.forget(pid);
     stdin?.destroy();
-    this.#messages?.destroy();
+    if (this.#command.isServer !== true) this.#messages?.destroy();
     // The log still needs the last lines.
-    for (const stream of this.#logs) setTimeout(() => stream.destroy(), closeMsMax).unref();
+    setTimeout(() => {
+      for (const stream of [stdout, stderr]) stream?.destroy();
+    }, closeMsMax).unref();
   }
 
   #read(text: string): void {
@@ -253,8 +258,10 @@ function breakingLongLines(): Transform {
   });
 }
 
-function howItEnded(code: number | null, signal: NodeJS.Signals | null): string {
+function howItEnded(code: number | null, signal: NodeJS.Signals | null, { isServer }: ProgramCommand): string {
   if (signal !== null) return `, by the signal ${signal}.`;
+  if (code === 0 && isServer === true)
+    return ". A server must keep listening on the port in the environment variable PORT.";
   return code === 0
     ? ". A node must run until its standard input ends."
     : `, with the exit status ${code}. Its last output on standard error follows.`;

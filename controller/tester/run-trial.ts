@@ -18,6 +18,7 @@ import { messageIds } from "./message-ids.ts";
 import { ProcessHost } from "./process-host.ts";
 import { withoutCertificates } from "./program/launcher.ts";
 import type { ProgramCommand } from "./program-process.ts";
+import { addressVariables, type NodeAddress, namedAddresses, simulatedVariables } from "./sockets/addresses.ts";
 import type { Transcript } from "./transcript.ts";
 import { NodeFailure, predates, type TrialSettings } from "./trial-types.ts";
 import type { TrialResult } from "./workload/trial-result.ts";
@@ -28,8 +29,10 @@ export type NodeProgram =
       readonly kind: "command";
       readonly command: ProgramCommand;
       readonly keepsTurns: boolean;
-      /** Set if it has left virtual time for that reason. */
-      readonly usesNetwork?: boolean;
+      /** Set if its real sockets are certain to carry traffic. */
+      readonly bypass?: "sockets" | "connections" | undefined;
+      /** Set in real time, where the nodes share this machine's ports. */
+      readonly addresses?: readonly NodeAddress[];
     }
   | { readonly kind: "module"; readonly program: Program };
 
@@ -97,14 +100,19 @@ function startHostOf(
   { cleanup, logFolder, onErrorLine, transcript }: TrialTools,
 ): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
-  const { keepsTurns } = program;
+  const { keepsTurns, bypass, addresses = namedAddresses(settings.bench.boards.map(({ name }) => name)) } = program;
   const command = keepsTurns ? inVirtualTime(program.command, settings) : program.command;
+  // A stage decides the fate of each message, which it cannot do for packets.
+  const commandOf = (node: string): ProgramCommand =>
+    keepsTurns && settings.stageCase === undefined
+      ? withSimulatedNetwork(command, node, addresses)
+      : { ...command, environment: { ...command.environment, ...addressVariables(node, addresses) } };
   const idsByNode = new Map<string, () => number>();
   const savedByNode = new Map<string, string>();
   const outsideFiles = plannedKinds(settings).length > 0 ? new OutsideFiles() : undefined;
   return (start, listener) => {
     // Only Linux shows the sockets of a process.
-    if (program.usesNetwork === true) queueMicrotask(() => listener.onBypass?.({ node: start.id, way: "sockets" }));
+    if (bypass !== undefined) queueMicrotask(() => listener.onBypass?.({ node: start.id, way: bypass }));
     const nextMessageId = idsByNode.get(start.id) ?? messageIds(start.id, start.ids);
     idsByNode.set(start.id, nextMessageId);
     const log = new LogFile(join(logFolder, `${start.id}.log`));
@@ -112,7 +120,7 @@ function startHostOf(
     const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript, outsideFiles };
     return new ProcessHost(
       { ...start, saved: savedByNode.get(start.id) ?? start.saved },
-      data.commandFor(start.id, command),
+      data.commandFor(start.id, commandOf(start.id)),
       keepsTurns,
       tools,
       listener,
@@ -139,6 +147,16 @@ export function inVirtualTime(command: ProgramCommand, run: Pick<TrialSettings, 
     ...command,
     environment: { ...withoutCertificates(command), ...former, NODE_OPTIONS: `${options} ${require}`.trim() },
   };
+}
+
+/** The command with an environment in which the sockets of Node.js programs in virtual time are simulated. */
+export function withSimulatedNetwork(
+  command: ProgramCommand,
+  node: string,
+  addresses: readonly NodeAddress[],
+): ProgramCommand {
+  const variables = simulatedVariables(node, addresses, command.isServer === true);
+  return { ...command, environment: { ...command.environment, ...variables } };
 }
 
 /** The paths of the nodes' logs in a folder. */

@@ -94,6 +94,19 @@ export class Traffic {
     else this.#disturb(flight, noise);
   }
 
+  /** What noise or a withheld direction does to a packet: why it is lost, or the delay of each copy. */
+  fateOf(from: string, to: string): "cut" | "noise" | readonly number[] {
+    if (this.#withheld.has(`${from} ${to}`)) return "cut";
+    const { random, onDuplicate } = this.#conditions;
+    const noise = this.#conditions.noise();
+    if (noise === null) return [0];
+    if (random.chance(...noise.lost)) return "noise";
+    const delayUs = random.chance(...noise.late) ? random.between(0, Math.max(1, noise.lateUsMax)) : 0;
+    if (!random.chance(...noise.repeated)) return [delayUs];
+    onDuplicate();
+    return [0, delayUs];
+  }
+
   /** A program that has not answered `init` yet may not know its own name, so messages to it wait. */
   #holdUntilReady(flight: Flight): boolean {
     const { dest } = flight.message;

@@ -111,7 +111,8 @@ export class Runaway extends NodeFailure {}
 export class EndlessTurn extends Runaway {
   /** @param sign What it does instead, as in "it has computed for 10 s". */
   constructor({ node, message, isFirst }: BegunTurn, sign: string) {
-    const cause = message === null ? "a timer" : `the message ${excerpt(stringifyExact(message))}`;
+    const input = message?.src === "bench" ? "an event of a socket" : `the message ${excerpt(stringifyExact(message))}`;
+    const cause = message === null ? "a timer" : input;
     super(
       `${node} does not finish ${isFirst ? "its start" : `its work on ${cause}`}: ${sign}. Is there an endless loop?`,
     );

@@ -11,7 +11,7 @@ import { createServices } from "../../sim/nodes/services.ts";
 import { Clients } from "./clients.ts";
 import { DiskFaults } from "./disk/disk-faults.ts";
 import type { NodeDirectories } from "./disk/node-directory.ts";
-import { DrawnStops, RecordedStops, type StopChoice } from "./disk/stop-choice.ts";
+import { DrawnStops, RecordedStops, type StopChoice, type StopKind } from "./disk/stop-choice.ts";
 import { Executor } from "./faults/executor.ts";
 import { FormerFaults } from "./faults/former-faults.ts";
 import { drawnKinds } from "./faults/nemesis.ts";
@@ -21,6 +21,7 @@ import { Flood, FloodWatch } from "./flood.ts";
 import { travelUs } from "./latency.ts";
 import { Liars } from "./liars.ts";
 import { Load } from "./load.ts";
+import { hasServers, TrialSockets } from "./sockets/trial-sockets.ts";
 import { Director } from "./stages/director.ts";
 import { scheduledNoise, Traffic } from "./traffic.ts";
 import {
@@ -54,6 +55,7 @@ export class Trial {
 
   readonly #settings: TrialSettings;
   readonly #traffic: Traffic;
+  readonly #sockets: TrialSockets;
   readonly #flood: FloodWatch;
   readonly #clients: Clients;
   readonly #faults: SimulatedFaults;
@@ -86,12 +88,15 @@ export class Trial {
       onTurn: (turn) => {
         this.turn = turn;
         if (turn.isFirst) this.#startUps.noteStart(turn.node, this.world.nowUs);
+        if (turn.isFirst) this.#sockets.start(turn.node);
         if (!isRealTime) this.#flood.noteTurn(turn);
       },
       onOutput: (node, message) => {
         this.#flood.count(node, message, this.world.nowUs);
         if (message.dest !== node && !isReport(message)) this.disks.onSend(node);
       },
+      onSocketCalls: (node, calls) => this.#sockets.carryOut(node, calls),
+      onNodeMessage: hasServers(settings) ? (request) => this.#sockets.request(request) : undefined,
       onReport: (event) => {
         if (event.report.type === "raft_role" && event.report.role === "leader") this.#leader = event.node;
         this.#director?.onReport(event);
@@ -108,10 +113,19 @@ export class Trial {
     const carry = (flight: Flight) => (this.#director === null ? world.travel(flight) : this.#director.carry(flight));
     const onDuplicate = () => this.#flood.noteDuplicate(world.nowUs);
     this.#traffic = new Traffic(settings, world, { random: shared, liars, noise, carry, onDuplicate });
+    this.#sockets = new TrialSockets(settings, {
+      world,
+      traffic: this.#traffic,
+      random: random.fork("sockets"),
+      onReady: (node) => this.isReady(node),
+      onSend: (node) => this.disks.onSend(node),
+      onDeparture: (message) => this.#flood.count(message.src, message, world.nowUs),
+    });
+    const onStop = (node: string, kind: StopKind) => this.#sockets.stop(node, kind);
     const giveUpCalls = (node: string) =>
       this.#clients.giveUpWhere((call) => call.node === node && !this.#traffic.isHolding(call.client));
     const choice = this.#stopChoice(random.fork("stops"));
-    this.disks = new DiskFaults({ world, traffic: this.#traffic, directories, choice, seed, giveUpCalls });
+    this.disks = new DiskFaults({ world, traffic: this.#traffic, directories, choice, seed, giveUpCalls, onStop });
     const executor: Executor = new Executor(world, this.#traffic, liars, this.disks);
     this.#clients = new Clients(world, workload, (request) => this.#sendRequest(request));
     const requests = workload.start(random.fork("requests"), workloadSettings);
@@ -125,7 +139,8 @@ export class Trial {
     this.#director = stageCase === undefined ? null : new Director(settings, stageCase, parts);
     world.queue.at(startUsMax, () => {
       const late = this.#traffic.unreadyNode;
-      if (this.beganAtUs === null && late !== undefined) throw silence(late, "init", startUsMax);
+      if (this.beganAtUs !== null || late === undefined) return;
+      throw hasServers(settings) ? this.#sockets.silenceOf(late, startUsMax) : silence(late, "init", startUsMax);
     });
   }
 
@@ -153,7 +168,7 @@ export class Trial {
     else this.world.travel(flight);
   }
 
-  /** A node has answered `init`. */
+  /** A node has answered `init`, or a server listens on its port. */
   isReady(node: string): void {
     const { workload, workloadSettings } = this.#settings;
     const setup = workload.setup?.(this.nodes, workloadSettings);

@@ -12,6 +12,9 @@ import { judgeTrial, type TrialDemands } from "./analysis/trial.ts";
 import { measureTrial } from "./analysis/trial-costs.ts";
 import { withUndeliveredFailed } from "./analysis/undelivered.ts";
 import type { Watcher } from "./drive.ts";
+import { withAdapter } from "./http/adapter.ts";
+import { localAddresses } from "./http/local-ports.ts";
+import { findWhetherServerKeepsTurns } from "./http/server-probe.ts";
 import { findWhetherItKeepsTurns } from "./probe.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./program/function-file.ts";
 import { loadProgram } from "./program/load-program.ts";
@@ -51,9 +54,11 @@ export type ProgramOnBoards = {
   use<Result>(watcher: TrialsWatcher, work: (run: RunTrial) => Promise<Result>): Promise<Result>;
 };
 
+type CommandProgram = Extract<NodeProgram, { readonly kind: "command" }>;
+
 /** A program that has not yet been probed for whether it acts in turns. */
 export type NodeProgramGiven =
-  | Omit<Extract<NodeProgram, { readonly kind: "command" }>, "keepsTurns">
+  | Pick<CommandProgram, "kind" | "command">
   | ({ readonly kind: "file" } & FunctionFile)
   | ProgramOnBoards;
 
@@ -89,26 +94,27 @@ export async function runTrials(plan: TrialPlan, watcher: TrialsWatcher, logFold
   }
 }
 
+/** Why a program that has passed its probe runs in real time. */
+const withoutTurns = {
+  node: 'the program does not answer "init" with "turns": true, as the libraries for Python and Go do',
+  server: "only servers in Node.js can use virtual time, and only if NODE_OPTIONS reaches them",
+} as const;
+
 /** Uses virtual time if the program supports it. */
 async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools: TrialTools): Promise<ReportedTrial> {
   const { program } = plan;
   if (program.kind === "boards")
     return program.use(watcher, (run) => runSeeds(plan, run, program.where, watcher, tools));
   if (program.kind === "file") return runFile(plan, program, watcher, tools);
-  const real = (why: string) =>
-    runHere(
-      plan,
-      { ...program, keepsTurns: false, usesNetwork: why.endsWith("uses the network") },
-      why,
-      watcher,
-      tools,
-    );
+  const isServer = plan.settings.workload.http !== undefined;
+  const command = { ...program.command, ...(isServer && { isServer, hasWallClock: true as const }) };
+  const real = (why: string) => runInRealTime(plan, program.command, why, watcher, tools);
   if (plan.isReal) return real("--real was given");
   try {
-    if (!(await findWhetherItKeepsTurns(program.command, plan.settings, tools))) {
-      return await real('the program does not answer "init" with "turns": true, as the libraries for Python and Go do');
+    if (!(await (isServer ? findWhetherServerKeepsTurns : findWhetherItKeepsTurns)(command, plan.settings, tools))) {
+      return await real(withoutTurns[isServer ? "server" : "node"]);
     }
-    return await runHere(plan, { ...program, keepsTurns: true }, null, watcher, tools);
+    return await runHere(plan, { kind: "command", command, keepsTurns: true }, null, watcher, tools);
   } catch (error) {
     if (error instanceof NodeFailure) {
       const failure = { message: error.message, lastErrors: error.lastErrors };
@@ -117,6 +123,23 @@ async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools:
     if (!(error instanceof OutsideWorld)) throw error;
     return real(error.message);
   }
+}
+
+/** Runs a command with real sockets, on the ports of this machine. */
+async function runInRealTime(
+  plan: TrialPlan,
+  command: ProgramCommand,
+  why: string,
+  watcher: TrialsWatcher,
+  tools: TrialTools,
+): Promise<ReportedTrial> {
+  const nodes = plan.settings.bench.boards.map(({ name }) => name);
+  const run = (program: Pick<CommandProgram, "command" | "bypass" | "addresses">) =>
+    runHere(plan, { ...program, kind: "command", keepsTurns: false }, why, watcher, tools);
+  if (plan.settings.workload.http !== undefined)
+    return withAdapter(command, nodes, tools.cleanup, (adapter) => run({ command: adapter, bypass: "connections" }));
+  const bypass = why.includes("uses the network") ? "sockets" : undefined;
+  return run({ command, bypass, addresses: await localAddresses(nodes) });
 }
 
 /** Runs a file with a function in this process, or as processes if it is asynchronous. */

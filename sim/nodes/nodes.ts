@@ -42,6 +42,10 @@ export type NodeWorldSettings = {
   /** Whether `onDeparture` also gets the messages that a node sends to itself. Default: no. */
   readonly holdsOwnMessages?: boolean;
   readonly witness?: Witness | undefined;
+  /** Takes a turn's calls on sockets, when its messages leave. */
+  readonly onSocketCalls?: (node: string, calls: readonly Body[]) => void;
+  /** Takes the messages that arrive for nodes, if their programs read none. */
+  readonly onNodeMessage?: ((message: Message) => void) | undefined;
 };
 
 /** Follows a run without changing it. */
@@ -89,8 +93,23 @@ export type Flight = {
   readonly by: string;
   /** `null` if it is lost or still on its way. */
   arrivedUs: number | null;
-  lost: "cut" | "noise" | "dead receiver" | "dying sender" | "silent sender" | "unknown receiver" | null;
+  lost: Loss | null;
+  /** Set if the message stands for bytes on a socket: a hash of all that the socket has sent, for the run's fingerprint. */
+  checksum?: string;
+  /** Set if TCP has sent it again after a loss. */
+  isRetransmitted?: true;
 };
+
+/** Why a message did not arrive. */
+export type Loss =
+  | "cut"
+  | "noise"
+  | "dead receiver"
+  | "dying sender"
+  | "silent sender"
+  | "unknown receiver"
+  | "refused"
+  | "closed connection";
 
 /** The name of the cable between two nodes of `meshOf`, whose order does not matter. */
 export function cableBetween(one: string, other: string): string {
@@ -188,6 +207,11 @@ export class NodeWorld {
     this.#node(id).act(null);
   }
 
+  /** Runs a turn for a message from the bench itself, which is not among the events. */
+  notify(id: string, body: Body): void {
+    this.#node(id).act({ src: "bench", dest: id, body });
+  }
+
   /** Whether the cables let a message pass from one node to another. */
   reaches(from: string, to: string): boolean {
     return from === to || this.#topology.reaches(this.#topology.indexOf(from), this.#topology.indexOf(to));
@@ -260,11 +284,17 @@ export class NodeWorld {
       flight.lost = "dead receiver";
       return;
     }
+    this.noteArrival(flight);
+    const receive = neighbour?.receive ?? this.#settings.onNodeMessage;
+    if (receive === undefined) this.#node(message.dest).act(message);
+    else receive(message);
+  }
+
+  /** Notes that a message arrives now. The caller hands it over. */
+  noteArrival(flight: Flight): void {
     flight.arrivedUs = this.nowUs;
     this.#settings.witness?.onArrival(this, flight);
-    this.#settings.onMessage?.("recv", message, this.nowUs);
-    if (neighbour === undefined) this.#node(message.dest).act(message);
-    else neighbour.receive(message);
+    this.#settings.onMessage?.("recv", flight.message, this.nowUs);
   }
 
   // Faults. A call that does not change the state of a node has no effect.
@@ -354,8 +384,11 @@ export class NodeWorld {
   }
 
   /** Sends the messages of a node's turn. Those to other nodes wait for `onDeparture`, if there is one. */
-  #sendFrom(id: string, messages: readonly Message[]): void {
-    const { onOutput, onDeparture, holdsOwnMessages = false } = this.#settings;
+  #sendFrom(id: string, output: readonly Message[]): void {
+    const { onOutput, onDeparture, onSocketCalls, holdsOwnMessages = false } = this.#settings;
+    const calls = onSocketCalls === undefined ? [] : output.filter(isSocketCall).map(({ body }) => body);
+    const messages = calls.length === 0 ? output : output.filter((message) => !isSocketCall(message));
+    if (calls.length > 0) onSocketCalls?.(id, calls);
     for (const message of messages) onOutput?.(id, message);
     for (const message of messages) if (isReport(message)) this.report(id, message);
     const flights = messages.filter((message) => !isReport(message)).map((message) => this.depart(message, id));
@@ -377,6 +410,10 @@ export class NodeWorld {
       throw new RangeError(`There is no node ${id}; there are ${[...this.#nodes.keys()].join(", ")}.`);
     return node;
   }
+}
+
+function isSocketCall({ dest, body }: Message): boolean {
+  return dest === "bench" && body.type === "socket";
 }
 
 /** Flushes take no time: what a node saves is durable when its turn ends. */

@@ -10,9 +10,10 @@ import type { StoryLine } from "../../base/story-line.ts";
 import { listed } from "../../base/words.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { Judged } from "../../check/workloads/calls.ts";
+import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { hasReports, nodeLanesOf, termOf } from "../../tester/analysis/node-lanes.ts";
 import { lossReasons } from "../../tester/analysis/trial.ts";
-import { bodyText } from "../../tester/report/body-text.ts";
+import { bodyText, flightRemark } from "../../tester/report/body-text.ts";
 import { faultLines, reportedStoryOf } from "../../tester/report/reported-story.ts";
 import type { trialDocument } from "../../tester/report/trial-document.ts";
 import { Columns } from "./columns.ts";
@@ -73,7 +74,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
   for (const [row, { flight, endUs: atUs }] of shown.entries()) {
     if (story.has(keyOf(flight))) explaining.push(row);
     const { by, message, arrivedUs, lost } = flight;
-    const text = `${bodyText(message.body, textLengthMax)}${flight.meant === undefined ? "" : ", a lie"}`;
+    const text = `${bodyText(message.body, textLengthMax)}${flightRemark(flight, ", ")}`;
     const number = texts.get(text) ?? texts.size;
     texts.set(text, number);
     const vote = votes.get(flight);
@@ -83,7 +84,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
       from: places.get(by) ?? 0,
       to: places.get(message.dest) ?? 0,
       kind: messageKinds.indexOf(vote === undefined ? "other" : "vote"),
-      isReply: Number(vote?.isGranted ?? message.body.in_reply_to !== undefined),
+      isReply: Number(vote?.isGranted ?? (message.body.in_reply_to !== undefined || isHttpResponse(message.body))),
       granted: Number(vote?.isGranted === true),
       fate: fates.indexOf(lost !== null ? "lost" : arrivedUs === null ? "unobserved" : "arrived"),
       term: vote?.term ?? termOf(flight),
@@ -199,9 +200,10 @@ function storyOf(
   }
   // Sort lost messages last: among messages sent at the same moment, the last one becomes the headline.
   const flights = verdict.story.toSorted((one, other) => Number(one.lost !== null) - Number(other.lost !== null));
-  for (const { atUs, by, message, lost, meant } of flights) {
+  for (const flight of flights) {
+    const { atUs, by, message, lost } = flight;
     if (!nodes.includes(by) || !nodes.includes(message.dest)) continue;
-    const end = lost !== null ? `, which is lost: ${lossReasons[lost]}` : meant !== undefined ? ", a lie" : "";
+    const end = lost !== null ? `, which is lost: ${lossReasons[lost]}` : flightRemark(flight, ", ");
     const text = `${by} sends ${message.dest} “${bodyText(message.body, textLengthMax)}”${end}.`;
     sentences.push({ atUs, kind: "board", text });
   }

@@ -3,18 +3,21 @@
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
+import type { Body } from "../../../device/node/message.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { UserError } from "../../base/shell.ts";
 import { historyOf } from "../../check/history/operations.ts";
 import type { Call } from "../../check/workloads/calls.ts";
+import { isHttpResponse, responseOf } from "../../check/workloads/http-calls.ts";
 import type { OpenedRun } from "../../page/film/opened.ts";
 import type { FilmOperation } from "../../page/film/operation-list.ts";
 import { filmOperations } from "../../page/film/summary.ts";
 import { filmOfTrial } from "../../page/film/trial-film.ts";
 import { readFreeExperiment } from "../../page/site.ts";
 import { meshBench, nodeBench } from "../../tester/node-bench.ts";
+import { httpText } from "../../tester/report/body-text.ts";
 import { parseLines, type StoredTrial } from "../stored-run.ts";
 
 /** @throws {UserError} if the program did not start, so that there is nothing to see. */
@@ -87,10 +90,15 @@ const textLengthMax = 60;
 
 /** `add 17`, or `read → [3,17]`. */
 function textOf({ request, answer }: Call): string {
-  const question = valuesOf(request);
-  const reply = answer === null ? "" : valuesOf(answer.type === "error" ? answer : { ...answer, type: "" });
+  const question = httpText(request) ?? valuesOf(request);
+  const reply = answer === null ? "" : replyOf(answer);
   const text = reply === "" ? question : `${question} → ${reply}`;
   return text.length <= textLengthMax ? text : `${text.slice(0, textLengthMax - 1)}…`;
+}
+
+function replyOf(answer: Body): string {
+  if (isHttpResponse(answer)) return valuesOf(responseOf(answer));
+  return valuesOf(answer.type === "error" ? answer : { ...answer, type: "" });
 }
 
 /** The type and the values of a message, without their names. */

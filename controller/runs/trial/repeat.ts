@@ -11,7 +11,9 @@ import { commandText } from "../../base/command-text.ts";
 import { adrift, asCalled } from "../../base/invocation.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
+import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
+import { isOfSocket } from "../../tester/analysis/socket-traffic.ts";
 import { DataDirectories } from "../../tester/disk/data-directories.ts";
 import { findCommand, isModule } from "../../tester/program/find-program.ts";
 import { settingsOfVariant, type Variant } from "../../tester/shrink/variant.ts";
@@ -66,13 +68,16 @@ export async function repeatNode(
   const { record } = trial;
   const options = record.options as Partial<TestOptions>;
   const { experiment: file } = trial;
-  if ((options.network ?? (file && parseProgramExperiment(file.text, file.name, file).network)) != null) {
+  const events = parseLines<NodeEvent>(trial, "events");
+  const hasSockets = events.some(
+    (each) => each.kind === "message" && (isOfSocket(each) || isHttpResponse(each.message.body)),
+  );
+  if (hasSockets || (options.network ?? (file && parseProgramExperiment(file.text, file.name, file).network)) != null) {
     throw new UserError(
-      "The nodes of this run used the network, which is not recorded, so none can be repeated alone.",
+      "The nodes of this run used the network, whose bytes are not recorded, so none can be repeated alone.",
     );
   }
   const folder = resolve(shell.folder, record.programFolder ?? "");
-  const events = parseLines<NodeEvent>(trial, "events");
   const ids = [...new Set(events.flatMap((event) => (event.kind === "starts" ? [event.node] : [])))];
   if (!ids.includes(node)) throw new UserError(`There is no node "${node}" in this run. It had ${ids.join(", ")}.`);
   const { bin, words } = program.length > 0 ? { words: program } : { bin: options.bin, words: record.words };

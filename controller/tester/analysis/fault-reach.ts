@@ -8,6 +8,7 @@
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { count } from "../../base/words.ts";
 import type { Bypass, IdleFault, NodeFault, TrialResult } from "../workload/trial-result.ts";
+import { isOfSocket } from "./socket-traffic.ts";
 
 type Recorded = Pick<TrialResult, "faults" | "bypasses" | "events" | "nodes">;
 
@@ -22,6 +23,11 @@ const escapes: {
 } = {
   connections: { kinds: ofMessages, why: throughSockets },
   sockets: { kinds: ofMessages, why: throughSockets },
+  "simulated sockets": {
+    kinds: ["lie"],
+    why: ({ node }) =>
+      `${node} sends through sockets, but a liar changes only messages of node.send or standard output`,
+  },
   "unfollowed files": {
     kinds: ["power-cut"],
     why: ({ node, file }) =>
@@ -47,8 +53,8 @@ const escapes: {
 
 function throughSockets({ node }: Bypass): string {
   return (
-    `${node} uses sockets, but this bench affects only the messages that it carries itself. Send through node.send or ` +
-    `standard output, or ${withNetwork}`
+    `${node} uses sockets, but outside virtual time this bench affects only the messages that it carries itself. To cut real ` +
+    `connections, ${withNetwork}`
   );
 }
 
@@ -61,7 +67,9 @@ export function nemesisKind(kind: string): string {
 export function unreachedKinds(result: Recorded): readonly IdleFault[] {
   // Sockets without a connection between nodes may be for metrics or a database, if the nodes also send through the bench.
   const isHarmless = ({ way }: Bypass): boolean => way === "sockets" && flightsBetweenNodes(result).length > 0;
-  const bypasses = (result.bypasses ?? []).filter(
+  const ofSocket = flightsBetweenNodes(result).find(isOfSocket);
+  const simulated: readonly Bypass[] = ofSocket === undefined ? [] : [{ node: ofSocket.by, way: "simulated sockets" }];
+  const bypasses = [...(result.bypasses ?? []), ...simulated].filter(
     (bypass, at, all) => all.findIndex(({ way }) => way === bypass.way) === at,
   );
   return [...new Set(result.faults.map(({ kind }) => nemesisKind(kind)))].flatMap((kind) => {

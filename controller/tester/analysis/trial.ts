@@ -1,7 +1,7 @@
 /** Judges a trial of a learner's nodes, and finds the messages that explain what went wrong. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
-import type { Flight } from "../../../sim/nodes/nodes.ts";
+import type { Flight, Loss } from "../../../sim/nodes/nodes.ts";
 import { capitalized, count, listed, seconds } from "../../base/words.ts";
 import type { VerdictName } from "../../check/check.ts";
 import { slackOf } from "../../check/raft/boots.ts";
@@ -18,6 +18,7 @@ import type { ProgramFailure, TrialResult } from "../workload/trial-result.ts";
 import { extraField, settleUs, type Workload, type WorkloadSettings } from "../workload/workload.ts";
 import { judgeHangs } from "./hangs.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
+import { type Exchange, isOfSocket, trafficDuring } from "./socket-traffic.ts";
 import { type AskedFaults, judgeFaults } from "./trial-faults.ts";
 import { judgeWithLosses } from "./trial-losses.ts";
 
@@ -249,6 +250,7 @@ function explain(
 ): Pick<JudgedTrial, "story" | "advice"> {
   const flights = events.filter((event) => event.kind === "message");
   const shown = new Set<Flight>();
+  const exchanges: Exchange[] = [];
   for (const { client, invokedAtUs, request } of calls) {
     const isRequest = ({ by, atUs, message: { body } }: Flight) =>
       by === client && atUs === invokedAtUs && body.type === request.type;
@@ -256,8 +258,14 @@ function explain(
     const id = sent?.message.body.msg_id;
     const answer = flights.find(({ message: { dest, body } }) => dest === client && body.in_reply_to === id);
     for (const flight of [sent, answer]) if (flight !== undefined) shown.add(flight);
+    if (sent !== undefined)
+      exchanges.push({ node: sent.message.dest, fromUs: invokedAtUs, toUs: answer?.atUs ?? invokedAtUs });
   }
-  if (about === undefined || hasNetwork === true) return { story: inOrder(shown), advice: null };
+  const ofSockets = flights.filter(isOfSocket);
+  for (const flight of trafficDuring(exchanges, ofSockets)) shown.add(flight);
+  // The bytes on a socket may encode an element in any way.
+  if (about === undefined || hasNetwork === true || ofSockets.length > 0)
+    return { story: inOrder(shown), advice: null };
   const carriers = flights.filter((flight) => carries(flight, nodes, about));
   const last = calls.at(-1);
   const receiver = last?.isFinal === true ? last.node : null;
@@ -286,7 +294,9 @@ export const lossReasons = {
   "dying sender": "the sender died",
   "silent sender": "its sender kept it back",
   "unknown receiver": "there is no such receiver",
-} as const satisfies { readonly [Loss in NonNullable<Flight["lost"]>]: string };
+  refused: "nothing listened on that port",
+  "closed connection": "the receiver no longer had this connection",
+} as const satisfies Record<Loss, string>;
 
 function adviceFor(
   node: string,

@@ -22,6 +22,7 @@ export type DiskFaultParts = {
   readonly seed: number;
   /** Ends the wait of a stopped node's clients, as a closed connection would. */
   giveUpCalls(node: string): void;
+  onStop(node: string, kind: StopKind): void;
 };
 
 /** What a process has done since its start. */
@@ -154,9 +155,10 @@ export class DiskFaults {
   }
 
   #kill(node: string, kind: StopKind, label: string): void {
-    const { world, traffic, directories, seed } = this.#parts;
+    const { world, traffic, directories, seed, onStop } = this.#parts;
     traffic.setUnready(node);
     world.crash(node);
+    onStop(node, kind);
     this.#trails.delete(node);
     this.#stopped.add(node);
     const directory = directories?.get(node);

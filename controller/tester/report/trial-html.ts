@@ -19,7 +19,7 @@ import { lossReasons } from "../analysis/trial.ts";
 import { isClient } from "../analysis/trial-costs.ts";
 import { sizeText } from "../shrink/variant.ts";
 import type { DiskStop } from "../workload/trial-result.ts";
-import { bodyText } from "./body-text.ts";
+import { bodyText, flightRemark } from "./body-text.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { faultLines } from "./reported-story.ts";
 import { evidenceRows } from "./trial-evidence.ts";
@@ -136,12 +136,8 @@ function diagram({ result, judged: { story } }: ReportedTrial): Markup {
 ${lanes}${arrows}</svg>`;
 }
 
-function arrow(
-  { by, message, lost, meant, atUs }: Flight,
-  y: number,
-  x: (name: string) => number,
-  right: number,
-): Markup {
+function arrow(flight: Flight, y: number, x: (name: string) => number, right: number): Markup {
+  const { by, message, lost, atUs } = flight;
   const [from, to] = [x(by), x(message.dest)];
   const end = lost === null ? to : (from + to) / 2;
   const colour = lost === null ? "currentColor" : "#d33";
@@ -149,7 +145,7 @@ function arrow(
     lost === null
       ? null
       : markup`<text x="${end}" y="${y + 5}" text-anchor="middle" fill="#d33" font-size="18">✕</text>`;
-  const why = lost !== null ? `, lost: ${lossReasons[lost]}` : meant !== undefined ? ", a lie" : "";
+  const why = lost !== null ? `, lost: ${lossReasons[lost]}` : flightRemark(flight, ", ");
   return markup`<text x="0" y="${y + 4}" opacity="0.7">${seconds(atUs)}</text>
 <line x1="${from}" x2="${end}" y1="${y}" y2="${y}" stroke="${colour}" stroke-width="1.5" marker-end="${lost === null ? "url(#head)" : ""}"/>
 <circle cx="${from}" cy="${y}" r="3" fill="${colour}"/>${cross}

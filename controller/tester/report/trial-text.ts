@@ -10,7 +10,7 @@ import { explanationLines, outcomesText, verdictWord, wrapped } from "../../expe
 import { lossReasons } from "../analysis/trial.ts";
 import { sizeText } from "../shrink/variant.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
-import { bodyText } from "./body-text.ts";
+import { bodyText, flightRemark } from "./body-text.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { faultLines } from "./reported-story.ts";
 import { evidenceRows } from "./trial-evidence.ts";
@@ -129,9 +129,11 @@ function timeOf(atUs: number, paint: Paint): string {
   return paint("dim", seconds(atUs).padStart(10));
 }
 
-function messageLine({ by, message: { dest, body }, lost, meant }: Flight, columns: number, paint: Paint): string {
+function messageLine(flight: Flight, columns: number, paint: Paint): string {
+  const { by, message, lost } = flight;
+  const { dest, body } = message;
   const route = printable(`${by} ${lost === null ? "→" : "✂"} ${dest}`).padEnd(12);
-  const loss = lost !== null ? `  lost: ${lossReasons[lost]}` : meant !== undefined ? "  a lie" : "";
+  const loss = lost !== null ? `  lost: ${lossReasons[lost]}` : flightRemark(flight, "  ");
   const text = `${route}${bodyText(body, Math.max(20, columns - 14 - loss.length))}${loss}`;
   return loss === "" ? text : paint("red", text);
 }

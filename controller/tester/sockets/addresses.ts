@@ -26,3 +26,18 @@ export function addressVariables(node: string, addresses: readonly NodeAddress[]
 export function serverVariables(node: string, addresses: readonly NodeAddress[]): Readonly<Record<string, string>> {
   return { ...addressVariables(node, addresses), PORT: String(addresses.find(({ name }) => name === node)?.port) };
 }
+
+/** The variables with which a Node.js program in virtual time gets the simulated network. */
+export function simulatedVariables(
+  node: string,
+  addresses: readonly NodeAddress[],
+  isServer: boolean,
+): Readonly<Record<string, string>> {
+  const variables = (isServer ? serverVariables : addressVariables)(node, addresses);
+  return { ...variables, ADRIFT_NETWORK: isServer ? "server" : "node" };
+}
+
+/** The IP address of the node at this position, in the simulated network. The preload numbers the nodes in the same way. */
+export function simulatedAddress(index: number): string {
+  return `10.80.0.${index + 1}`;
+}

@@ -46,6 +46,7 @@ export type BypassWay = {
   readonly way:
     | "connections"
     | "sockets"
+    | "simulated sockets"
     | "unfollowed files"
     | "outside files"
     | "shared file system"

@@ -11,6 +11,11 @@ const sleep = Atomics.wait.bind(Atomics, new Int32Array(new SharedArrayBuffer(4)
 /** An exported function has a descriptor for messages, and keeps standard output for itself. */
 const output = Number(process.env["ADRIFT_OUTPUT"] ?? 1);
 
+/** A server logs to standard output, which is the only descriptor that launchers pass on. So this marks the bench's lines. */
+const mark = process.env["ADRIFT_NETWORK"] === "server" ? "\0adrift\0" : "";
+
+/** @type {object[]} The calls on sockets that are not written yet. The bench accepts them only within a turn. */
+let socketCalls = [];
 /** The lines from `post` that are not written yet. The bench acts on them only at the end of a turn. */
 let unsent = "";
 let postedLength = 0;
@@ -27,8 +32,21 @@ let firstSkewMs;
 
 /** @param {object} body */
 function send(body) {
-  unsent += `${JSON.stringify({ src: nodeId, dest: "bench", body })}\n`;
+  if (nodeId !== "") {
+    for (const call of socketCalls) unsent += lineOf({ type: "socket", ...call });
+    socketCalls = [];
+  }
+  unsent += lineOf(body);
   flush();
+}
+
+function lineOf(body) {
+  return `${mark}${JSON.stringify({ src: nodeId, dest: "bench", body })}\n`;
+}
+
+/** @param {{ call: string, id: number }} call A call on a simulated socket. It leaves with the next line for the bench. */
+function callSocket(call) {
+  socketCalls.push(call);
 }
 
 /** @param {string} line A message of an exported function. It leaves with the next line for the bench, in one write. */
@@ -41,7 +59,11 @@ function post(line) {
 function flush() {
   const bytes = Buffer.from(unsent);
   unsent = "";
-  blocking(() => writeSync(output, bytes));
+  for (let written = 0; written < bytes.length; ) {
+    const length = blocking(() => writeSync(output, bytes, written));
+    if (length === 0) return;
+    written += length;
+  }
 }
 
 /** @returns {number} Grows with each message of the program. */
@@ -61,13 +83,13 @@ function requestRealTime(activity) {
 /**
  * Waits for the next turn. Ends the process if the bench has ended.
  *
- * @returns {{ atMs: number, line: string | null, isRequest: boolean }} The line for the program, unless the bench only
- *   wakes it, and whether a client sent it. `init` is no request.
+ * @returns {{ atMs: number, line: string | null, isRequest: boolean, socketEvents: object[] }} The line for the program,
+ *   unless it is the bench's own, and whether a client sent it. `init` is no request.
  */
 function receive() {
   const line = firstLine ?? readLine();
   firstLine = null;
-  const { at, skew = 0, src, dest } = JSON.parse(line);
+  const { at, skew = 0, src, dest, body } = JSON.parse(line);
   nodeId = dest;
   skewMs = skew;
   firstSkewMs ??= skew;
@@ -75,6 +97,7 @@ function receive() {
   return {
     atMs: at,
     isRequest: /^c[1-9]/.test(src),
+    socketEvents: (src === "bench" && body?.events) || [],
     line: src === "bench" ? null : line.replace(/(,"skew":[-\d.]+)?,"at":[\d.]+}\n$/, "}\n"),
   };
 }
@@ -138,6 +161,7 @@ function blocking(transfer) {
 module.exports = {
   ask,
   awaitStart,
+  callSocket,
   clockSkewMs,
   holdsLine,
   outputSize,

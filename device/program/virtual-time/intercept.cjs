@@ -17,7 +17,7 @@ function intercept(owner, name, handle) {
 /**
  * The native half of a built-in module.
  *
- * @param {"fs" | "zlib"} name
+ * @param {string} name
  * @returns {object | null} `null` if Node denies access, as its permission model does.
  */
 function nativeBinding(name) {

@@ -2,9 +2,6 @@
 /** Detects work that virtual time cannot control, and asks for real time instead of risking a wrong verdict. */
 
 const { AsyncResource, asyncWrapProviders, createHook } = require("node:async_hooks");
-const { ChildProcess } = require("node:child_process");
-const dgram = require("node:dgram");
-const net = require("node:net");
 const { basename } = require("node:path");
 const threads = require("node:worker_threads");
 const { requestRealTime, send } = require("./bench.cjs");
@@ -13,7 +10,6 @@ const { intercept, isCalledByLoader } = require("./intercept.cjs");
 const realNowMs = performance.now.bind(performance);
 
 const activitiesByResource = [
-  [/TCP|UDP|GetAddrInfo|QueryReq|HTTP/i, "uses the network"],
   [/ProcessWrap/, "starts other processes"],
   [/FSEventWrap|StatWatcher/, "watches files"],
 ];
@@ -30,8 +26,17 @@ const gapMsMax = 250;
 let busyMs = 0;
 let checkedMs = realNowMs();
 
-/** Watches for worker threads, waits for them, resources in the background, and native add-ons. */
-function watchOutside() {
+/**
+ * Watches for worker threads, waits for them, resources in the background, and native add-ons.
+ *
+ * @param {boolean} hasNetwork Whether sockets are simulated.
+ */
+function watchOutside(hasNetwork) {
+  const resources = [require("node:child_process").ChildProcess];
+  if (!hasNetwork) {
+    activitiesByResource.unshift([/TCP|UDP|GetAddrInfo|QueryReq|HTTP/i, "uses the network"]);
+    resources.push(require("node:dgram").Socket, require("node:net").Server, require("node:net").Socket);
+  }
   threads.Worker = new Proxy(threads.Worker, {
     construct(...args) {
       if (!isCalledByLoader()) requestRealTime("starts a worker thread");
@@ -42,7 +47,7 @@ function watchOutside() {
     if (!isCalledByLoader()) requestRealTime("uses Atomics.waitAsync");
     return wait(...args);
   });
-  for (const { prototype } of [ChildProcess, dgram.Socket, net.Server, net.Socket]) {
+  for (const { prototype } of resources) {
     intercept(prototype, "unref", (unref) => {
       // Afterwards, Node no longer lists this resource.
       if (!isCalledByLoader()) checkResources();
@@ -66,7 +71,7 @@ function watchOutside() {
   });
 }
 
-/** Asks for real time if the program has a socket, a child process or a file watcher. */
+/** Asks for real time if the program has a real socket, a child process or a file watcher. */
 function checkResources() {
   const resources = process.getActiveResourcesInfo().join();
   for (const [names, activity] of activitiesByResource) if (names.test(resources)) requestRealTime(activity);

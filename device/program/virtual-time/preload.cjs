@@ -4,7 +4,7 @@
  * node, with `--require`. The folder may import only Node's own modules, because confined programs get a copy of it.
  */
 
-const { fstatSync, readFileSync } = require("node:fs");
+const { fstatSync, readFileSync, realpathSync } = require("node:fs");
 const { syncBuiltinESMExports } = require("node:module");
 const { isMainThread } = require("node:worker_threads");
 
@@ -13,12 +13,26 @@ const [, entry = ""] = process.argv;
 const isDenied = "Deno" in globalThis && globalThis.Deno.permissions.querySync({ name: "env" }).state !== "granted";
 const isFormerRun = !isDenied && "ADRIFT_FORMER_TIME" in process.env;
 
-/** Launchers such as npx need real time. So do worker threads, since loaders such as tsx run in one. */
-const isTool = /[\\/]node_modules[\\/]/.test(entry) && (isFormerRun || !usesServe());
+/** Programs that only start the real one. A server's command may also be that of a package, so these are listed. */
+const launchers = /node_modules[\\/](?:npm|pnpm|yarn|corepack|tsx|cross-env|dotenv-cli|env-cmd|npm-run-all2?)[\\/]/;
 
-if (isMainThread && !isTool && !isDenied) {
+// Worker threads need real time, since loaders such as tsx run in one.
+if (isMainThread && !isDenied && !isTool()) {
   if (isFormerRun) require("./former.cjs");
   else if (readsFromBench()) install();
+}
+
+/** Whether this process is a launcher such as npx, which needs real time. */
+function isTool() {
+  if (process.env["ADRIFT_NETWORK"] !== "server") {
+    return /[\\/]node_modules[\\/]/.test(entry) && (isFormerRun || !usesServe());
+  }
+  try {
+    return launchers.test(realpathSync(entry));
+  } catch {
+    // The argument may lack its extension.
+    return false;
+  }
 }
 
 /** Whether the entry point imports `serve`, or is a bundle that contains it. */
@@ -44,9 +58,11 @@ function readsFromBench() {
 }
 
 function install() {
-  require("./turns.cjs").keepTurns();
-  require("./outside.cjs").watchOutside();
+  // Timers come first, because `node:net` keeps those that it finds when it is loaded.
   require("./timers.cjs").replaceTimers();
+  require("./turns.cjs").keepTurns();
+  const hasNetwork = "ADRIFT_NETWORK" in process.env && require("./sockets/index.cjs").simulateSockets();
+  require("./outside.cjs").watchOutside(hasNetwork);
   require("./clocks.cjs").replaceClocks();
   require("./randomness.cjs").replaceRandomness();
   require("./files.cjs").delayFiles();

@@ -12,6 +12,7 @@ const { inbox } = require("./inbox.cjs");
 const { intercept } = require("./intercept.cjs");
 const { checkPatience, checkResources, renewPatience } = require("./outside.cjs");
 const { pipe } = require("./pipe.cjs");
+const { dispatch, hasLiveSockets, hasUsedSockets } = require("./sockets/open-sockets.cjs");
 
 const watchEveryMs = 50;
 
@@ -53,7 +54,7 @@ function keepTurns() {
 
 /** Leaves standard input to a program that reads it directly. That is possible only before the first turn. */
 function release() {
-  const isTooLate = phase === "inTurns" || agenda.hasOperations || bench.holdsLine();
+  const isTooLate = phase === "inTurns" || agenda.hasOperations || hasUsedSockets() || bench.holdsLine();
   if (isTooLate) bench.requestRealTime("reads its input without process.stdin");
   phase = "released";
 }
@@ -96,7 +97,7 @@ function openInput() {
 
 /** Whether the program waits for something that only a turn can bring. */
 function isWaiting() {
-  return !isReleased() && (input !== null || agenda.hasRef);
+  return !isReleased() && (input !== null || hasLiveSockets() || agenda.hasRef);
 }
 
 function watch() {
@@ -132,9 +133,10 @@ function awaitTurn(wakeMs) {
   const awaits = agenda.pendingOperations > 0;
   bench.send(phase === "loading" ? { type: "turns" } : { type: "turn", wake: wakeMs, ...(awaits && { awaits }) });
   phase = "inTurns";
-  const { atMs, line, isRequest } = bench.receive();
+  const { atMs, line, isRequest, socketEvents } = bench.receive();
   agenda.nowMs = atMs;
   if (line !== null) inbox.add(line, isRequest);
+  dispatch(socketEvents);
 }
 
 module.exports = { currentStep, isReleased, keepTurns, readClock, release, stayBusy };

@@ -1,0 +1,50 @@
+/** Starts an HTTP server once before its trials, to find out whether it can run in virtual time. */
+
+import { join } from "node:path";
+import { LogFile } from "../../bench/local/log-file.ts";
+import { DataDirectories } from "../disk/data-directories.ts";
+import { type ProgramCommand, ProgramProcess } from "../program-process.ts";
+import { inVirtualTime, type TrialTools, withSimulatedNetwork } from "../run-trial.ts";
+import { forStart, lateTurn, type Overrun } from "../time-limit.ts";
+import { Runaway, type TrialSettings } from "../trial-types.ts";
+import { isListening, localAddresses } from "./local-ports.ts";
+
+const pollEveryMs = 50;
+
+/**
+ * Returns `true` at the first line of the preload, and `false` if a real port opens instead.
+ *
+ * @throws {NodeFailure} if neither happens
+ */
+export async function findWhetherServerKeepsTurns(
+  command: ProgramCommand,
+  settings: Pick<TrialSettings, "bench" | "storedFormat">,
+  { cleanup, logFolder }: TrialTools,
+): Promise<boolean> {
+  const addresses = await localAddresses(settings.bench.boards.map(({ name }) => name));
+  const [{ name: node, port } = { name: "", port: 0 }] = addresses;
+  const simulated = withSimulatedNetwork(inVirtualTime(command, settings), node, addresses);
+  const probed = new DataDirectories(cleanup).commandFor(node, simulated);
+  const log = new LogFile(join(logFolder, "start.log"));
+  let stop: () => void = () => undefined;
+  try {
+    return await new Promise<boolean>((resolve, onFailure) => {
+      const server = new ProgramProcess(node, probed, log, cleanup, { onLine: () => resolve(true), onFailure });
+      const polls = setInterval(async () => (await isListening(port)) && resolve(false), pollEveryMs);
+      server.setLimit(forStart, (overrun) => lateServer(node, overrun));
+      stop = () => {
+        clearInterval(polls);
+        server.kill();
+      };
+    });
+  } finally {
+    stop();
+  }
+}
+
+function lateServer(node: string, overrun: Overrun): Runaway {
+  if (overrun.activity === "computing") return lateTurn({ node, isFirst: true, message: null }, overrun);
+  return new Runaway(
+    `${node} did not listen within ${overrun.seconds} s. Let the server take its port from the environment variable PORT.`,
+  );
+}

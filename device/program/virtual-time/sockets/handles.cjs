@@ -1,0 +1,60 @@
+"use strict";
+/** Puts a simulated socket behind each native handle of a class. */
+
+const { agenda } = require("../agenda.cjs");
+const { nativeBinding } = require("../intercept.cjs");
+
+/** libuv's error numbers, such as `uv.UV_EPIPE`. */
+const uv = nativeBinding("uv");
+
+/**
+ * Forwards the calls of native handles to objects that have the same methods.
+ *
+ * @template Socket
+ * @param {Function} Handle
+ * @param {{ create(handle: object): Socket, methods: string[], getters: string[] }} replacement A socket's `close` runs before
+ *   that of its handle, and may return a function that cancels its pending requests afterwards.
+ * @returns {(handle: object) => Socket} Finds the socket of a handle.
+ */
+function replaceHandles({ prototype }, { create, methods, getters }) {
+  const sockets = new WeakMap();
+  const socketOf = (handle) => sockets.get(handle) ?? sockets.set(handle, create(handle)).get(handle);
+  const define = (name, property) => Object.defineProperty(prototype, name, { ...property, configurable: true });
+  for (const name of methods.filter((each) => each in prototype)) {
+    define(name, {
+      writable: true,
+      value(...args) {
+        return socketOf(this)[name](...args);
+      },
+    });
+  }
+  for (const name of getters) {
+    define(name, {
+      get() {
+        return socketOf(this)[name];
+      },
+    });
+  }
+  const { close } = prototype;
+  prototype.close = function (onClosed) {
+    const cancel = socketOf(this).close();
+    close.call(this, () => {
+      cancel?.();
+      onClosed?.call(this);
+    });
+  };
+  return socketOf;
+}
+
+/**
+ * Runs a callback of a socket as a step of its own.
+ *
+ * @param {import("node:async_hooks").AsyncResource} context
+ * @param {() => void} callback
+ * @param {number} [delayMs]
+ */
+function inStep(context, callback, delayMs = 0) {
+  agenda.add({ atMs: agenda.nowMs + delayMs, rank: 1, run: () => context.runInAsyncScope(callback) });
+}
+
+module.exports = { inStep, replaceHandles, uv };

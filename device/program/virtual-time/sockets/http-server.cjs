@@ -1,0 +1,54 @@
+"use strict";
+/** Puts the two things on virtual time for which Node's HTTP server reads the real clock: the header `Date`, and slow requests. */
+
+const { agenda } = require("../agenda.cjs");
+const { intercept } = require("../intercept.cjs");
+
+/** @type {WeakMap<object, number>} For each parser: when its connection opened, or its latest request began. */
+const startsMs = new WeakMap();
+let isInstalled = false;
+
+/** @param {object} handle That of a connection which the program has just accepted. Has no effect unless it speaks HTTP. */
+function adaptHttpServer(handle) {
+  const { parser, server } = propertyOf(handle, "owner_symbol") ?? {};
+  if (parser === undefined || parser === null) return;
+  if (!isInstalled) install(propertyOf(server, "http.server.connections"));
+  const noteStart = () => void startsMs.set(parser, agenda.nowMs);
+  noteStart();
+  parser[parser.constructor.kOnMessageBegin] = noteStart;
+}
+
+/** Runs only now, because loading `node:http` would slow down the start of every other program. */
+function install(connections) {
+  isInstalled = true;
+  intercept(require("node:http").OutgoingMessage.prototype, "_storeHeader", storeHeaderWithDate);
+  if (connections === undefined) return;
+  intercept(Object.getPrototypeOf(connections), "expired", (_original, [headersMs, requestMs], list) =>
+    list.active().filter((parser) => {
+      const waitedMs = agenda.nowMs - startsMs.get(parser);
+      const hasHeaders = parser.incoming?.complete === false;
+      return (requestMs > 0 && waitedMs > requestMs) || (headersMs > 0 && !hasHeaders && waitedMs > headersMs);
+    }),
+  );
+}
+
+function storeHeaderWithDate(store, args, message) {
+  if (!message.sendDate) return store(...args);
+  message.sendDate = false;
+  try {
+    store(...args);
+  } finally {
+    message.sendDate = true;
+  }
+  // Node's own place for it is before the headers that it adds itself.
+  const date = `\r\nDate: ${new Date().toUTCString()}`;
+  if (!/\r\ndate:/i.test(message._header))
+    message._header = message._header.replace(/(?=\r\n(?:Connection: |\r\n$))/, date);
+}
+
+/** Node keeps its internal fields under symbols. */
+function propertyOf(owner, name) {
+  return owner[Object.getOwnPropertySymbols(owner).find(({ description }) => description === name)];
+}
+
+module.exports = { adaptHttpServer };

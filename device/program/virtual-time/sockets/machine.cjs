@@ -1,0 +1,126 @@
+"use strict";
+/** The addresses and ports of this node's simulated machine. */
+
+const { requestRealTime } = require("../bench.cjs");
+const { createRandom } = require("../seeded.cjs");
+
+/** An HTTP server gets its requests over the network. Any other program reads them from standard input. */
+const isServer = process.env["ADRIFT_NETWORK"] === "server";
+const nodes = (process.env["ADRIFT_NODES"] ?? "").split(",");
+const ownName = process.env["ADRIFT_NODE"] ?? "";
+
+/** The bench numbers the nodes in the same way. */
+const nodeAddresses = nodes.map((_name, index) => `10.80.0.${index + 1}`);
+const ownAddress = nodeAddresses[nodes.indexOf(ownName)];
+const loopback = { v4: "127.0.0.1", v6: "::1" };
+
+/** Linux's range. */
+const ephemeralPorts = { first: 32_768, count: 28_232 };
+let lastEphemeral = Math.floor(createRandom("ports/")() * ephemeralPorts.count);
+
+/** @typedef {{ address: string, port: number }} Place */
+
+/** The ports of one protocol. */
+class Ports {
+  /** @type {Set<{ addresses: string[], port: number }>} */
+  #bindings = new Set();
+  /** Each port that this process has ever bound, and that of `ADRIFT_ADDRESS`. */
+  #own = new Set([Number(process.env["ADRIFT_ADDRESS"]?.split(":").at(-1))]);
+
+  /** @returns {number} A port that no socket has bound. */
+  nextFree() {
+    for (;;) {
+      lastEphemeral = (lastEphemeral + 1) % ephemeralPorts.count;
+      const port = ephemeralPorts.first + lastEphemeral;
+      if (![...this.#bindings].some((binding) => binding.port === port)) return port;
+    }
+  }
+
+  /**
+   * @param {string[]} addresses
+   * @param {number} port
+   * @param {boolean} [isShared] Whether other sockets may have the port too.
+   * @returns {(() => void) | null} Frees the port; `null` if it is in use.
+   */
+  take(addresses, port, isShared = false) {
+    const overlaps = (other) => other.port === port && other.addresses.some((each) => addresses.includes(each));
+    if ([...this.#bindings].some((other) => overlaps(other) && !(isShared && other.isShared))) return null;
+    const binding = { addresses, port, isShared };
+    this.#bindings.add(binding);
+    this.#own.add(port);
+    return () => this.#bindings.delete(binding);
+  }
+
+  /**
+   * Finds the simulated place of a destination. A loopback port that this process never had belongs to another program on
+   * the real machine, such as a database. For that, and for all that is no node, the test must change to real time.
+   *
+   * @param {string} given
+   * @param {number} port
+   * @returns {Place | null}
+   */
+  route(given, port) {
+    const address = { "0.0.0.0": loopback.v4, "::": loopback.v6 }[given] ?? withoutMapping(given);
+    if (nodeAddresses.includes(address) || (isLoopback(address) && this.#own.has(port))) return { address, port };
+    requestRealTime(`uses the network outside the test (${given}, port ${port})`);
+    return null;
+  }
+}
+
+/**
+ * The addresses at which a socket receives. Changes the test to real time for an address of the real machine.
+ *
+ * @param {string} given What it is bound to.
+ * @param {boolean} isOnlyV6
+ * @returns {string[]} Empty if this machine lacks the address.
+ */
+function addressesOf(given, isOnlyV6) {
+  const address = withoutMapping(given);
+  if (address === "0.0.0.0") return [ownAddress, loopback.v4];
+  if (address === "::") return isOnlyV6 ? [loopback.v6] : [ownAddress, loopback.v4, loopback.v6];
+  if (address === ownAddress || isLoopback(address)) return [address];
+  if (!nodeAddresses.includes(address)) requestRealTime(`uses the network outside the test (${given})`);
+  return [];
+}
+
+/**
+ * @param {string} destination
+ * @returns {string} The address from which this machine reaches it.
+ */
+function sourceFor(destination) {
+  return isLoopback(destination) ? destination : ownAddress;
+}
+
+/**
+ * A place as Node reports it. A socket of IPv6 shows an IPv4 address in its mapped form.
+ *
+ * @param {Place} place
+ * @param {boolean} isV6
+ */
+function socketAddress({ address, port }, isV6) {
+  const shown = isV6 && !address.includes(":") ? `::ffff:${address}` : address;
+  return { address: shown, family: isV6 ? "IPv6" : "IPv4", port };
+}
+
+/** @param {string} address */
+function isLoopback(address) {
+  return address === loopback.v4 || address === loopback.v6;
+}
+
+function withoutMapping(address) {
+  return address.replace(/^::ffff:(?=\d+\.)/i, "");
+}
+
+module.exports = {
+  Ports,
+  addressesOf,
+  isLoopback,
+  isServer,
+  loopback,
+  nodeAddresses,
+  nodes,
+  ownAddress,
+  ownName,
+  socketAddress,
+  sourceFor,
+};

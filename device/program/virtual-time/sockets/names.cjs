@@ -1,0 +1,65 @@
+"use strict";
+/** Name lookups. Only the nodes and `localhost` have names in the simulated network; any other changes the test to real time. */
+
+const { AsyncResource } = require("node:async_hooks");
+const os = require("node:os");
+const { requestRealTime } = require("../bench.cjs");
+const { intercept, nativeBinding } = require("../intercept.cjs");
+const { inStep, uv } = require("./handles.cjs");
+const { isLoopback, loopback, nodeAddresses, nodes, ownAddress, ownName } = require("./machine.cjs");
+
+const ttlSeconds = 60;
+
+/** Replaces the system's resolver, and the DNS client behind `dns.resolve`. */
+function replaceLookups() {
+  const binding = nativeBinding("cares_wrap");
+  intercept(binding, "getaddrinfo", (_original, [request, name, family]) => {
+    if (name.toLowerCase() === "localhost") return answer(request, 0, [family === 6 ? loopback.v6 : loopback.v4]);
+    const address = addressOf(name);
+    if (address === undefined) return leave(name);
+    return family === 6 ? answer(request, uv.UV_EAI_NODATA, null) : answer(request, 0, [address]);
+  });
+  intercept(binding, "getnameinfo", (_original, [request, address, port]) => {
+    const name = isLoopback(address) ? "localhost" : nodes[nodeAddresses.indexOf(address)];
+    return name === undefined ? leave(address) : answer(request, 0, name, String(port));
+  });
+  const { prototype } = binding.ChannelWrap;
+  for (const query of Object.getOwnPropertyNames(prototype).filter((name) => /^(?:query|getHostBy)/.test(name))) {
+    intercept(prototype, query, (_original, [request, name]) => {
+      const address = addressOf(name);
+      if (address === undefined) return leave(name);
+      return query === "queryA" ? answer(request, 0, [address], [ttlSeconds]) : answer(request, "ENODATA");
+    });
+  }
+}
+
+/** Gives the process the name and the address of its node, from which servers often derive what they announce to peers. */
+function replaceHost() {
+  const interfaceOf = (address, netmask, bits, internal) => [
+    { address, netmask, family: "IPv4", mac: "00:00:00:00:00:00", internal, cidr: `${address}/${bits}` },
+  ];
+  intercept(os, "hostname", () => ownName);
+  intercept(os, "networkInterfaces", () => ({
+    lo: interfaceOf(loopback.v4, "255.0.0.0", 8, true),
+    eth0: interfaceOf(ownAddress, "255.255.255.0", 24, false),
+  }));
+}
+
+/** URLs have their host names in lower case. */
+function addressOf(name) {
+  const index = nodes.includes(name) ? nodes.indexOf(name) : nodes.findIndex((node) => node.toLowerCase() === name);
+  return nodeAddresses[index];
+}
+
+function answer(request, ...results) {
+  inStep(new AsyncResource("Lookup"), () => request.oncomplete(...results));
+  return 0;
+}
+
+/** The lookup gets no answer, since the bench kills this process. */
+function leave(name) {
+  requestRealTime(`uses the network outside the test (${name})`);
+  return 0;
+}
+
+module.exports = { replaceHost, replaceLookups };

@@ -1,0 +1,23 @@
+"use strict";
+/** Puts `socket.setTimeout` on virtual time. Node starts that timer through an internal function, which cannot be replaced. */
+
+const net = require("node:net");
+const timers = require("node:timers");
+const { intercept } = require("../intercept.cjs");
+
+/** Swaps Node's timer for a virtual one, which Node then refreshes and clears as its own. */
+function replaceSocketTimers() {
+  const { setTimeout, clearTimeout } = timers;
+  intercept(net.Socket.prototype, "setTimeout", (start, args, socket) => {
+    const slot = Object.getOwnPropertySymbols(socket).find(({ description }) => description === "timeout");
+    start(...args);
+    const real = socket[slot];
+    if (typeof real?._onTimeout !== "function") return socket;
+    const delayMs = real._idleTimeout;
+    clearTimeout(real);
+    socket[slot] = setTimeout(() => socket._onTimeout(), delayMs).unref();
+    return socket;
+  });
+}
+
+module.exports = { replaceSocketTimers };

@@ -1,0 +1,111 @@
+"use strict";
+/** The sending half of a TCP socket. A write completes at once while the window has room, and otherwise when the peer has read. */
+
+const { AsyncResource } = require("node:async_hooks");
+const { setImmediate } = require("node:timers");
+const bench = require("../bench.cjs");
+const { nativeBinding } = require("../intercept.cjs");
+const { inStep, uv } = require("./handles.cjs");
+
+const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = nativeBinding("stream_wrap");
+
+/** How much may be written that the peer has not read. It stands for the buffers of both machines. */
+const windowBytes = 1 << 20;
+/** Node's implementation of HTTP/2 has native timers and clocks. */
+const http2Preface = Buffer.from("PRI * HTTP/2.0\r\n");
+
+class StreamWriter {
+  bytesWritten = 0;
+  hasEnded = false;
+  #context;
+  #call;
+  #freeBytes = windowBytes;
+  /** @type {{ rest: Buffer, request: object, context: AsyncResource } | null} Node begins no write before the last has completed. */
+  #pending = null;
+  /** The error of the next write; 0 if the connection is whole. */
+  #status = 0;
+  #isStopped = false;
+
+  /** @param {(fields: object) => void} call Makes a call on this socket. */
+  constructor(context, call) {
+    this.#context = context;
+    this.#call = call;
+  }
+
+  get queuedBytes() {
+    return this.#pending?.rest.length ?? 0;
+  }
+
+  /**
+   * @param {object | null} given Newer versions of Node give no request, and expect one back if the write is pending.
+   * @param {Uint8Array} bytes
+   * @returns {number | object}
+   */
+  write(given, bytes) {
+    streamBaseState[kBytesWritten] = bytes.length;
+    streamBaseState[kLastWriteWasAsync] = 0;
+    if (this.#status !== 0 || this.hasEnded) return this.#takeStatus();
+    const all = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    if (this.bytesWritten === 0 && http2Preface.equals(all.subarray(0, http2Preface.length)))
+      bench.requestRealTime("uses the network with HTTP/2");
+    this.bytesWritten += all.length;
+    const rest = this.#send(all);
+    if (rest.length === 0) return 0;
+    this.#pending = { rest, request: given ?? { writeStatus: null }, context: new AsyncResource("Write") };
+    streamBaseState[kLastWriteWasAsync] = 1;
+    streamBaseState[kLastWriteErr] = 0;
+    return given === null ? this.#pending.request : 0;
+  }
+
+  /** @param {() => void} onEnded */
+  end(onEnded) {
+    this.hasEnded = true;
+    this.#call({ call: "end" });
+    setImmediate(onEnded);
+  }
+
+  /** @param {number} bytes How much more the peer has read. */
+  extendWindow(bytes) {
+    this.#freeBytes += bytes;
+    inStep(this.#context, () => {
+      if (this.#pending === null || this.#isStopped) return;
+      this.#pending.rest = this.#send(this.#pending.rest);
+      if (this.#pending.rest.length === 0) this.complete(0);
+    });
+  }
+
+  /** The connection has broken. A reader has its step first, as in libuv. */
+  break(status) {
+    this.#status = status;
+    if (this.#pending !== null) inStep(this.#context, () => this.#isStopped || this.complete(this.#takeStatus()));
+  }
+
+  /** Sends nothing more, because the socket is being closed. */
+  stop() {
+    this.#isStopped = true;
+  }
+
+  /** Completes the pending write, if there is one. */
+  complete(status) {
+    const pending = this.#pending;
+    this.#pending = null;
+    pending?.context.runInAsyncScope(() => pending.request.oncomplete(status));
+  }
+
+  /** A socket reports its own error only once. */
+  #takeStatus() {
+    const status = this.#status || uv.UV_EPIPE;
+    this.#status = uv.UV_EPIPE;
+    return status;
+  }
+
+  /** @returns {Buffer} What does not fit into the window. */
+  #send(bytes) {
+    const length = Math.min(bytes.length, this.#freeBytes);
+    this.#freeBytes -= length;
+    if (length > 0) this.#call({ call: "write", base64: bytes.toString("base64", 0, length) });
+    return bytes.subarray(length);
+  }
+}
+
+module.exports = { StreamWriter };

@@ -1,0 +1,269 @@
+"use strict";
+/** A native TCP handle in the simulated network: it listens, or is one end of a connection. Methods return 0 or an error number. */
+
+const { AsyncResource } = require("node:async_hooks");
+const bench = require("../bench.cjs");
+const { nativeBinding } = require("../intercept.cjs");
+const { inStep, replaceHandles, uv } = require("./handles.cjs");
+const { adaptHttpServer } = require("./http-server.cjs");
+const { Ports, addressesOf, isLoopback, isServer, socketAddress, sourceFor } = require("./machine.cjs");
+const { register, unregister } = require("./open-sockets.cjs");
+const { StreamReader } = require("./stream-reader.cjs");
+const { StreamWriter } = require("./stream-writer.cjs");
+
+const { TCP, constants } = nativeBinding("tcp_wrap");
+const ports = new Ports();
+
+/** What libuv and Linux use unless the program gives a value. */
+const keepAliveDefaults = { idleSeconds: 7_200, intervalSeconds: 1, probes: 10 };
+
+const encodings = { Ascii: "latin1", Latin1: "latin1", Utf8: "utf8", Ucs2: "utf16le" };
+
+/** @type {(handle: object) => TcpSocket} */
+let socketOf;
+
+class TcpSocket {
+  /** Without this mark, Node's HTTP parser reads through JavaScript instead of the native socket. */
+  isStreamBase = false;
+  #handle;
+  #context = new AsyncResource("Socket");
+  /** Set once it listens, connects or is accepted. */
+  #id = null;
+  #isV6 = false;
+  /** @type {(import("./machine.cjs").Place & { addresses?: string[] }) | null} */
+  #local = null;
+  /** @type {import("./machine.cjs").Place | null} Set when it is connected. */
+  #remote = null;
+  /** Node's request, until the connection is established or has failed. */
+  #connecting = null;
+  /** Set while it listens. */
+  #freePort = null;
+  #isClosed = false;
+  #reader;
+  #writer;
+
+  constructor(handle) {
+    this.#handle = handle;
+    const call = (fields) => bench.callSocket({ id: this.#id, ...fields });
+    this.#reader = new StreamReader(handle, this.#context, call);
+    this.#writer = new StreamWriter(this.#context, call);
+  }
+
+  get keepsAlive() {
+    const isActive = this.#freePort !== null || this.#connecting !== null || this.#reader.isReading;
+    return (isActive || this.#writer.queuedBytes > 0) && this.#handle.hasRef();
+  }
+
+  get bytesRead() {
+    return this.#reader.bytesRead;
+  }
+
+  get bytesWritten() {
+    return this.#writer.bytesWritten;
+  }
+
+  get writeQueueSize() {
+    return this.#writer.queuedBytes;
+  }
+
+  open() {
+    bench.requestRealTime("uses the network through a descriptor");
+    return 0;
+  }
+
+  bind(address, port, flags = 0) {
+    const addresses = addressesOf(address, (flags & constants.UV_TCP_IPV6ONLY) !== 0);
+    if (addresses.length === 0) return uv.UV_EADDRNOTAVAIL;
+    this.#isV6 = address.includes(":");
+    this.#local = { address, addresses, port: port || ports.nextFree(), isChosen: port > 0 };
+    return 0;
+  }
+
+  bind6(address, port, flags) {
+    return this.bind(address, port, flags);
+  }
+
+  listen() {
+    const { addresses, port, isChosen } = this.#local;
+    // No other node could find this port, so it is meant for programs on the real machine.
+    if (!isServer && (!isChosen || addresses.every(isLoopback)))
+      bench.requestRealTime("uses the network of this machine");
+    if (this.#freePort !== null) return 0;
+    this.#freePort = ports.take(addresses, port);
+    if (this.#freePort === null) return uv.UV_EADDRINUSE;
+    this.#id = register(this);
+    bench.callSocket({ call: "listen", id: this.#id, protocol: "tcp", addresses, port });
+    return 0;
+  }
+
+  connect(request, address, port) {
+    const remote = ports.route(address, port);
+    if (remote === null) return 0;
+    this.#isV6 = address.includes(":");
+    this.#local = { address: sourceFor(remote.address), port: this.#local?.port ?? ports.nextFree() };
+    this.#connecting = { request, remote, context: new AsyncResource("Connect") };
+    this.#id = register(this);
+    bench.callSocket({ call: "connect", id: this.#id, local: this.#local, remote });
+    return 0;
+  }
+
+  connect6(request, address, port) {
+    return this.connect(request, address, port);
+  }
+
+  getsockname(result) {
+    if (this.#local === null) return uv.UV_EBADF;
+    Object.assign(result, socketAddress(this.#local, this.#isV6));
+    return 0;
+  }
+
+  getpeername(result) {
+    if (this.#remote === null) return uv.UV_ENOTCONN;
+    Object.assign(result, socketAddress(this.#remote, this.#isV6));
+    return 0;
+  }
+
+  setNoDelay() {
+    return 0;
+  }
+
+  setTypeOfService() {
+    return 0;
+  }
+
+  getTypeOfService() {
+    return 0;
+  }
+
+  setKeepAlive(isEnabled, idleSeconds, intervalSeconds, probes) {
+    const keepAlive = {
+      idleSeconds: idleSeconds || keepAliveDefaults.idleSeconds,
+      intervalSeconds: intervalSeconds || keepAliveDefaults.intervalSeconds,
+      probes: probes || keepAliveDefaults.probes,
+    };
+    // Node calls this again once it is connected.
+    if (this.#remote !== null)
+      bench.callSocket({ call: "keepAlive", id: this.#id, keepAlive: isEnabled ? keepAlive : null });
+    return 0;
+  }
+
+  readStart() {
+    if (this.#remote === null) return uv.UV_ENOTCONN;
+    this.#reader.start();
+    return 0;
+  }
+
+  readStop() {
+    this.#reader.stop();
+    return 0;
+  }
+
+  hasPendingRead() {
+    return this.#reader.hasUnread;
+  }
+
+  useUserBuffer(buffer) {
+    this.#reader.userBuffer = buffer;
+  }
+
+  writeBuffer(request, bytes) {
+    return this.#remote === null ? uv.UV_EBADF : this.#writer.write(request, bytes);
+  }
+
+  /** @param {unknown[]} chunks Unless `areBuffers`, each chunk is followed by its encoding. */
+  writev(request, chunks, areBuffers) {
+    const bufferOf = (chunk, at) => (typeof chunk === "string" ? Buffer.from(chunk, chunks[at + 1]) : chunk);
+    const buffers = areBuffers ? chunks : chunks.flatMap((chunk, at) => (at % 2 === 0 ? [bufferOf(chunk, at)] : []));
+    return this.writeBuffer(request, Buffer.concat(buffers));
+  }
+
+  shutdown(request) {
+    if (this.#remote === null) return uv.UV_ENOTCONN;
+    this.#writer.end(() => request.oncomplete(0));
+    return 0;
+  }
+
+  reset(onClosed) {
+    if (this.#writer.hasEnded) {
+      this.#handle.close(onClosed);
+      return uv.UV_EINVAL;
+    }
+    this.#release(true);
+    this.#handle.close(onClosed);
+    return 0;
+  }
+
+  close() {
+    // As in Linux, closing a socket with unread data resets its connection.
+    this.#release(this.#reader.hasUnread);
+    return () => this.#writer.complete(uv.UV_ECANCELED);
+  }
+
+  receive(event) {
+    const { kind } = event;
+    if (kind === "accepted") this.#accept(event);
+    else if (this.#connecting !== null) this.#finishConnect(kind === "error" ? uv[`UV_${event.code}`] : 0);
+    else if (kind === "data") this.#reader.add(Buffer.from(event.base64, "base64"));
+    else if (kind === "window") this.#writer.extendWindow(event.bytes);
+    else if (kind === "end") this.#reader.end(uv.UV_EOF);
+    else if (kind === "error") this.#break(uv[`UV_${event.code}`]);
+  }
+
+  #release(isReset) {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#reader.stop();
+    this.#writer.stop();
+    this.#freePort?.();
+    if (this.#id === null) return;
+    unregister(this.#id);
+    bench.callSocket({ call: isReset ? "reset" : "close", id: this.#id });
+  }
+
+  /** The new socket exists at once, since further events for it may follow in the same turn. */
+  #accept({ acceptedId, local, remote }) {
+    const handle = this.#context.runInAsyncScope(() => new TCP(constants.SOCKET));
+    const socket = this.#context.runInAsyncScope(() => socketOf(handle));
+    socket.#id = register(socket, acceptedId);
+    socket.#isV6 = this.#isV6;
+    socket.#local = local;
+    socket.#remote = remote;
+    inStep(this.#context, () => {
+      if (this.#isClosed) return void handle.reset();
+      this.#handle.onconnection(0, handle);
+      adaptHttpServer(handle);
+    });
+  }
+
+  #finishConnect(status) {
+    const { request, remote, context } = this.#connecting;
+    this.#connecting = null;
+    if (status === 0) this.#remote = remote;
+    inStep(context, () => {
+      if (!this.#isClosed) request.oncomplete?.(status, this.#handle, request, status === 0, status === 0);
+    });
+  }
+
+  /** As in Linux, a reset after the peer's FIN shows only when the program writes. */
+  #break(status) {
+    const writeStatus = this.#reader.hasEnded && status === uv.UV_ECONNRESET ? uv.UV_EPIPE : status;
+    this.#reader.end(status);
+    this.#writer.break(writeStatus);
+  }
+}
+
+for (const [name, encoding] of Object.entries(encodings)) {
+  TcpSocket.prototype[`write${name}String`] = function (request, text) {
+    return this.writeBuffer(request, Buffer.from(text, encoding));
+  };
+}
+
+/** Replaces the methods of Node's TCP handles. */
+function replaceTcp() {
+  const getters = ["isStreamBase", "bytesRead", "bytesWritten", "writeQueueSize"];
+  const others = ["constructor", "close", ...getters];
+  const methods = Object.getOwnPropertyNames(TcpSocket.prototype).filter((name) => !others.includes(name));
+  socketOf = replaceHandles(TCP, { create: (handle) => new TcpSocket(handle), methods, getters });
+}
+
+module.exports = { replaceTcp };

@@ -1,0 +1,161 @@
+"use strict";
+/** A native UDP handle in the simulated network. Methods return 0 or an error number. */
+
+const { AsyncResource } = require("node:async_hooks");
+const { constants: system } = require("node:os");
+const bench = require("../bench.cjs");
+const { nativeBinding } = require("../intercept.cjs");
+const { inStep, replaceHandles, uv } = require("./handles.cjs");
+const { Ports, addressesOf, socketAddress, sourceFor } = require("./machine.cjs");
+const { register, unregister } = require("./open-sockets.cjs");
+
+const { UDP, constants } = nativeBinding("udp_wrap");
+const ports = new Ports();
+
+const payloadBytesMax = { v4: 65_507, v6: 65_527 };
+/** Linux's default. It doubles a size that a program sets. */
+const bufferBytesDefault = 212_992;
+
+const multicastMethods = ["addMembership", "addSourceSpecificMembership"];
+/** These options change nothing in a network without routers. */
+const ignoredMethods = [
+  "dropMembership",
+  "dropSourceSpecificMembership",
+  "getSendQueueCount",
+  "getSendQueueSize",
+  "setBroadcast",
+  "setMulticastInterface",
+  "setMulticastLoopback",
+  "setMulticastTTL",
+  "setTTL",
+];
+
+class UdpSocket {
+  #handle;
+  #context = new AsyncResource("Socket");
+  /** These four are set when it is bound. */
+  #id = null;
+  #local = null;
+  #isV6 = false;
+  #freePort = null;
+  /** @type {import("./machine.cjs").Place | null} Set while it is connected. */
+  #remote = null;
+  #isReceiving = false;
+  #bufferBytes = { receive: bufferBytesDefault, send: bufferBytesDefault };
+
+  constructor(handle) {
+    this.#handle = handle;
+  }
+
+  get keepsAlive() {
+    return this.#isReceiving && this.#handle.hasRef();
+  }
+
+  open() {
+    bench.requestRealTime("uses the network through a descriptor");
+    return 0;
+  }
+
+  bind(address, givenPort, flags = 0) {
+    const addresses = addressesOf(address, (flags & constants.UV_UDP_IPV6ONLY) !== 0);
+    if (addresses.length === 0) return uv.UV_EADDRNOTAVAIL;
+    const port = givenPort || ports.nextFree();
+    this.#freePort = ports.take(addresses, port, (flags & system.UV_UDP_REUSEADDR) !== 0);
+    if (this.#freePort === null) return uv.UV_EADDRINUSE;
+    this.#local = { address, port };
+    this.#isV6 = address.includes(":");
+    this.#id = register(this);
+    bench.callSocket({ call: "listen", id: this.#id, protocol: "udp", addresses, port });
+    return 0;
+  }
+
+  connect(address, port) {
+    this.#remote = ports.route(address, port);
+    return 0;
+  }
+
+  disconnect() {
+    this.#remote = null;
+    return 0;
+  }
+
+  getsockname(result) {
+    if (this.#local === null) return uv.UV_EBADF;
+    const address = this.#remote === null ? this.#local.address : sourceFor(this.#remote.address);
+    Object.assign(result, socketAddress({ ...this.#local, address }, this.#isV6));
+    return 0;
+  }
+
+  getpeername(result) {
+    if (this.#remote === null) return uv.UV_ENOTCONN;
+    Object.assign(result, socketAddress(this.#remote, this.#isV6));
+    return 0;
+  }
+
+  /** @returns {number} The length plus 1, which tells Node that the datagram has left. A connected socket gets no address. */
+  send(_request, chunks, _count, port, address) {
+    const bytes = Buffer.concat(chunks);
+    if (bytes.length > payloadBytesMax[this.#isV6 ? "v6" : "v4"]) return uv.UV_EMSGSIZE;
+    const remote = typeof address === "string" ? ports.route(address, port) : this.#remote;
+    if (remote !== null) {
+      const local = { address: sourceFor(remote.address), port: this.#local.port };
+      const isConnected = this.#remote !== null;
+      bench.callSocket({ call: "send", id: this.#id, local, remote, isConnected, base64: bytes.toString("base64") });
+    }
+    return bytes.length + 1;
+  }
+
+  recvStart() {
+    this.#isReceiving = true;
+    return 0;
+  }
+
+  recvStop() {
+    this.#isReceiving = false;
+    return 0;
+  }
+
+  /** A size of 0 only reads it. */
+  bufferSize(bytes, isForReceiving) {
+    const buffer = isForReceiving ? "receive" : "send";
+    if (bytes > 0) this.#bufferBytes[buffer] = 2 * bytes;
+    return this.#bufferBytes[buffer];
+  }
+
+  close() {
+    this.#isReceiving = false;
+    this.#freePort?.();
+    if (this.#id === null) return;
+    unregister(this.#id);
+    bench.callSocket({ call: "close", id: this.#id });
+  }
+
+  receive({ kind, code, remote, base64 }) {
+    inStep(this.#context, () => {
+      if (!this.#isReceiving) return;
+      if (kind === "error") return void this.#handle.onmessage(uv[`UV_${code}`], this.#handle);
+      const peer = this.#remote ?? remote;
+      if (peer.address !== remote.address || peer.port !== remote.port) return;
+      const bytes = Buffer.from(base64, "base64");
+      this.#handle.onmessage(bytes.length, this.#handle, bytes, socketAddress(remote, this.#isV6));
+    });
+  }
+}
+
+for (const name of ["bind", "connect", "send"]) UdpSocket.prototype[`${name}6`] = UdpSocket.prototype[name];
+for (const name of ignoredMethods) UdpSocket.prototype[name] = () => 0;
+for (const name of multicastMethods) {
+  UdpSocket.prototype[name] = () => {
+    bench.requestRealTime("uses the network with multicast");
+    return 0;
+  };
+}
+
+/** Replaces the methods of Node's UDP handles. */
+function replaceUdp() {
+  const others = ["constructor", "close"];
+  const methods = Object.getOwnPropertyNames(UdpSocket.prototype).filter((name) => !others.includes(name));
+  replaceHandles(UDP, { create: (handle) => new UdpSocket(handle), methods, getters: [] });
+}
+
+module.exports = { replaceUdp };
