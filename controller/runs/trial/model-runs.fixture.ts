@@ -21,5 +21,5 @@ export function createModelRuns() {
     const result = JSON.parse(out);
     return { ...result, wrong: result.promises.find(({ verdict }: { verdict: string }) => verdict === "invalid") };
   };
-  return { run, write, read, test };
+  return { folder, run, write, read, test };
 }

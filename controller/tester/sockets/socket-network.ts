@@ -54,21 +54,7 @@ export class SocketNetwork {
 
   /** Carries out the calls of one turn. */
   carryOut(node: string, calls: readonly SocketCall[]): void {
-    const process = this.#processOf(node);
-    // All that a turn writes to a socket leaves together, so that a message is shown whole.
-    const writes = new Map<number, string>();
-    const flush = (id: number): void => {
-      process.connections.get(id)?.write(writes.get(id) ?? "");
-      writes.delete(id);
-    };
-    for (const call of calls) {
-      if (call.call === "write") writes.set(call.id, (writes.get(call.id) ?? "") + atob(call.base64));
-      else {
-        flush(call.id);
-        this.#carryOut(process, call);
-      }
-    }
-    for (const id of writes.keys()) flush(id);
+    for (const call of calls) this.#carryOut(this.#processOf(node), call);
   }
 
   /** Connects a client that is on the node's machine, so that no cut affects it. */
@@ -98,7 +84,7 @@ export class SocketNetwork {
     this.#wire.unpowered.delete(node);
   }
 
-  #carryOut(process: Process, call: Exclude<SocketCall, { readonly call: "write" }>): void {
+  #carryOut(process: Process, call: SocketCall): void {
     const { id } = call;
     const endpoint = process.connections.get(id);
     switch (call.call) {
@@ -109,6 +95,8 @@ export class SocketNetwork {
         return this.#connect(process, id, call.local, call.remote);
       case "send":
         return this.#sendDatagram(process, id, call);
+      case "write":
+        return endpoint?.write(atob(call.base64));
       case "read":
         return endpoint?.extendWindow(call.bytes);
       case "keepAlive":

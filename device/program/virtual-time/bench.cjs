@@ -3,6 +3,7 @@
 
 const { readSync, writeSync } = require("node:fs");
 const { StringDecoder } = require("node:string_decoder");
+const { takeCalls } = require("./sockets/socket-calls.cjs");
 
 const decoder = new StringDecoder();
 const chunk = Buffer.alloc(64 << 10);
@@ -14,8 +15,6 @@ const output = Number(process.env["ADRIFT_OUTPUT"] ?? 1);
 /** A server logs to standard output, which is the only descriptor that launchers pass on. So this marks the bench's lines. */
 const mark = process.env["ADRIFT_NETWORK"] === "server" ? "\0adrift\0" : "";
 
-/** @type {object[]} The calls on sockets that are not written yet. The bench accepts them only within a turn. */
-let socketCalls = [];
 /** The lines from `post` that are not written yet. The bench acts on them only at the end of a turn. */
 let unsent = "";
 let postedLength = 0;
@@ -32,21 +31,14 @@ let firstSkewMs;
 
 /** @param {object} body */
 function send(body) {
-  if (nodeId !== "") {
-    for (const call of socketCalls) unsent += lineOf({ type: "socket", ...call });
-    socketCalls = [];
-  }
+  // The bench accepts calls only within a turn.
+  if (nodeId !== "") for (const call of takeCalls()) unsent += lineOf({ type: "socket", ...call });
   unsent += lineOf(body);
   flush();
 }
 
 function lineOf(body) {
   return `${mark}${JSON.stringify({ src: nodeId, dest: "bench", body })}\n`;
-}
-
-/** @param {{ call: string, id: number }} call A call on a simulated socket. It leaves with the next line for the bench. */
-function callSocket(call) {
-  socketCalls.push(call);
 }
 
 /** @param {string} line A message of an exported function. It leaves with the next line for the bench, in one write. */
@@ -161,7 +153,6 @@ function blocking(transfer) {
 module.exports = {
   ask,
   awaitStart,
-  callSocket,
   clockSkewMs,
   holdsLine,
   outputSize,

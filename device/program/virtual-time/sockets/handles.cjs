@@ -35,7 +35,12 @@ function replaceHandles({ prototype }, { create, methods, getters }) {
       },
     });
   }
-  const { close } = prototype;
+  const { close, getAsyncId } = prototype;
+  // Node calls this when it creates a handle, so the socket gets the same asynchronous context.
+  prototype.getAsyncId = function () {
+    socketOf(this);
+    return getAsyncId.call(this);
+  };
   prototype.close = function (onClosed) {
     const cancel = socketOf(this).close();
     close.call(this, () => {

@@ -19,10 +19,11 @@ const ephemeralPorts = { first: 32_768, count: 28_232 };
 let lastEphemeral = Math.floor(createRandom("ports/")() * ephemeralPorts.count);
 
 /** @typedef {{ address: string, port: number }} Place */
+/** @typedef {{ addresses: string[], port: number, isShared?: boolean }} Binding `isShared` lets other sockets have the port too. */
 
 /** The ports of one protocol. */
 class Ports {
-  /** @type {Set<{ addresses: string[], port: number }>} */
+  /** @type {Set<Binding>} */
   #bindings = new Set();
   /** Each port that this process has ever bound, and that of `ADRIFT_ADDRESS`. */
   #own = new Set([Number(process.env["ADRIFT_ADDRESS"]?.split(":").at(-1))]);
@@ -36,18 +37,20 @@ class Ports {
     }
   }
 
+  /** @param {Binding} binding */
+  isFree({ addresses, port, isShared }) {
+    const overlaps = (other) => other.port === port && other.addresses.some((each) => addresses.includes(each));
+    return [...this.#bindings].every((other) => !overlaps(other) || (isShared && other.isShared));
+  }
+
   /**
-   * @param {string[]} addresses
-   * @param {number} port
-   * @param {boolean} [isShared] Whether other sockets may have the port too.
+   * @param {Binding} binding
    * @returns {(() => void) | null} Frees the port; `null` if it is in use.
    */
-  take(addresses, port, isShared = false) {
-    const overlaps = (other) => other.port === port && other.addresses.some((each) => addresses.includes(each));
-    if ([...this.#bindings].some((other) => overlaps(other) && !(isShared && other.isShared))) return null;
-    const binding = { addresses, port, isShared };
+  take(binding) {
+    if (!this.isFree(binding)) return null;
     this.#bindings.add(binding);
-    this.#own.add(port);
+    this.#own.add(binding.port);
     return () => this.#bindings.delete(binding);
   }
 

@@ -7,6 +7,7 @@
 const { nativeBinding } = require("../intercept.cjs");
 const { createRandom } = require("../seeded.cjs");
 const { inStep } = require("./handles.cjs");
+const { callSocket } = require("./socket-calls.cjs");
 
 const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = nativeBinding("stream_wrap");
 
@@ -24,7 +25,7 @@ class StreamReader {
   userBuffer = null;
   #handle;
   #context;
-  #call;
+  #idOf;
   /** @type {Buffer[]} */
   #unread = [];
   /** @type {number | null} The end of the stream, or the error, that follows the unread bytes. Never changes again. */
@@ -33,11 +34,11 @@ class StreamReader {
   /** The value of `bytesRead` at the last window update. */
   #reportedBytes = 0;
 
-  /** @param {(fields: object) => void} call Makes a call on this socket. */
-  constructor(handle, context, call) {
+  /** @param {() => number} idOf The socket gets its id only when it connects. */
+  constructor(handle, context, idOf) {
     this.#handle = handle;
     this.#context = context;
-    this.#call = call;
+    this.#idOf = idOf;
   }
 
   get hasUnread() {
@@ -100,7 +101,7 @@ class StreamReader {
     this.#unread = length < all.length ? [all.subarray(length)] : [];
     this.bytesRead += length;
     if (this.bytesRead - this.#reportedBytes >= windowUpdateBytes) {
-      this.#call({ call: "read", bytes: this.bytesRead - this.#reportedBytes });
+      callSocket({ call: "read", id: this.#idOf(), bytes: this.bytesRead - this.#reportedBytes });
       this.#reportedBytes = this.bytesRead;
     }
     return all.subarray(0, length);

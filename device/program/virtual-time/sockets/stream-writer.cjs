@@ -3,9 +3,10 @@
 
 const { AsyncResource } = require("node:async_hooks");
 const { setImmediate } = require("node:timers");
-const bench = require("../bench.cjs");
+const { requestRealTime } = require("../bench.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { inStep, uv } = require("./handles.cjs");
+const { callSocket, writeSocket } = require("./socket-calls.cjs");
 
 const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = nativeBinding("stream_wrap");
 
@@ -18,7 +19,7 @@ class StreamWriter {
   bytesWritten = 0;
   hasEnded = false;
   #context;
-  #call;
+  #idOf;
   #freeBytes = windowBytes;
   /** @type {{ rest: Buffer, request: object, context: AsyncResource } | null} Node begins no write before the last has completed. */
   #pending = null;
@@ -26,10 +27,10 @@ class StreamWriter {
   #status = 0;
   #isStopped = false;
 
-  /** @param {(fields: object) => void} call Makes a call on this socket. */
-  constructor(context, call) {
+  /** @param {() => number} idOf The socket gets its id only when it connects. */
+  constructor(context, idOf) {
     this.#context = context;
-    this.#call = call;
+    this.#idOf = idOf;
   }
 
   get queuedBytes() {
@@ -47,7 +48,7 @@ class StreamWriter {
     if (this.#status !== 0 || this.hasEnded) return this.#takeStatus();
     const all = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     if (this.bytesWritten === 0 && http2Preface.equals(all.subarray(0, http2Preface.length)))
-      bench.requestRealTime("uses the network with HTTP/2");
+      requestRealTime("uses the network with HTTP/2");
     this.bytesWritten += all.length;
     const rest = this.#send(all);
     if (rest.length === 0) return 0;
@@ -60,7 +61,7 @@ class StreamWriter {
   /** @param {() => void} onEnded */
   end(onEnded) {
     this.hasEnded = true;
-    this.#call({ call: "end" });
+    callSocket({ call: "end", id: this.#idOf() });
     setImmediate(onEnded);
   }
 
@@ -103,7 +104,7 @@ class StreamWriter {
   #send(bytes) {
     const length = Math.min(bytes.length, this.#freeBytes);
     this.#freeBytes -= length;
-    if (length > 0) this.#call({ call: "write", base64: bytes.toString("base64", 0, length) });
+    if (length > 0) writeSocket(this.#idOf(), bytes.subarray(0, length));
     return bytes.subarray(length);
   }
 }

@@ -2,12 +2,13 @@
 /** A native TCP handle in the simulated network: it listens, or is one end of a connection. Methods return 0 or an error number. */
 
 const { AsyncResource } = require("node:async_hooks");
-const bench = require("../bench.cjs");
+const { requestRealTime } = require("../bench.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { inStep, replaceHandles, uv } = require("./handles.cjs");
 const { adaptHttpServer } = require("./http-server.cjs");
 const { Ports, addressesOf, isLoopback, isServer, socketAddress, sourceFor } = require("./machine.cjs");
 const { register, unregister } = require("./open-sockets.cjs");
+const { callSocket } = require("./socket-calls.cjs");
 const { StreamReader } = require("./stream-reader.cjs");
 const { StreamWriter } = require("./stream-writer.cjs");
 
@@ -44,9 +45,8 @@ class TcpSocket {
 
   constructor(handle) {
     this.#handle = handle;
-    const call = (fields) => bench.callSocket({ id: this.#id, ...fields });
-    this.#reader = new StreamReader(handle, this.#context, call);
-    this.#writer = new StreamWriter(this.#context, call);
+    this.#reader = new StreamReader(handle, this.#context, () => this.#id);
+    this.#writer = new StreamWriter(this.#context, () => this.#id);
   }
 
   get keepsAlive() {
@@ -67,13 +67,14 @@ class TcpSocket {
   }
 
   open() {
-    bench.requestRealTime("uses the network through a descriptor");
+    requestRealTime("uses the network through a descriptor");
     return 0;
   }
 
   bind(address, port, flags = 0) {
     const addresses = addressesOf(address, (flags & constants.UV_TCP_IPV6ONLY) !== 0);
     if (addresses.length === 0) return uv.UV_EADDRNOTAVAIL;
+    if (!ports.isFree({ addresses, port })) return uv.UV_EADDRINUSE;
     this.#isV6 = address.includes(":");
     this.#local = { address, addresses, port: port || ports.nextFree(), isChosen: port > 0 };
     return 0;
@@ -86,13 +87,12 @@ class TcpSocket {
   listen() {
     const { addresses, port, isChosen } = this.#local;
     // No other node could find this port, so it is meant for programs on the real machine.
-    if (!isServer && (!isChosen || addresses.every(isLoopback)))
-      bench.requestRealTime("uses the network of this machine");
+    if (!isServer && (!isChosen || addresses.every(isLoopback))) requestRealTime("uses the network of this machine");
     if (this.#freePort !== null) return 0;
-    this.#freePort = ports.take(addresses, port);
+    this.#freePort = ports.take({ addresses, port });
     if (this.#freePort === null) return uv.UV_EADDRINUSE;
     this.#id = register(this);
-    bench.callSocket({ call: "listen", id: this.#id, protocol: "tcp", addresses, port });
+    callSocket({ call: "listen", id: this.#id, protocol: "tcp", addresses, port });
     return 0;
   }
 
@@ -103,7 +103,7 @@ class TcpSocket {
     this.#local = { address: sourceFor(remote.address), port: this.#local?.port ?? ports.nextFree() };
     this.#connecting = { request, remote, context: new AsyncResource("Connect") };
     this.#id = register(this);
-    bench.callSocket({ call: "connect", id: this.#id, local: this.#local, remote });
+    callSocket({ call: "connect", id: this.#id, local: this.#local, remote });
     return 0;
   }
 
@@ -142,8 +142,7 @@ class TcpSocket {
       probes: probes || keepAliveDefaults.probes,
     };
     // Node calls this again once it is connected.
-    if (this.#remote !== null)
-      bench.callSocket({ call: "keepAlive", id: this.#id, keepAlive: isEnabled ? keepAlive : null });
+    if (this.#remote !== null) callSocket({ call: "keepAlive", id: this.#id, keepAlive: isEnabled ? keepAlive : null });
     return 0;
   }
 
@@ -217,13 +216,13 @@ class TcpSocket {
     this.#freePort?.();
     if (this.#id === null) return;
     unregister(this.#id);
-    bench.callSocket({ call: isReset ? "reset" : "close", id: this.#id });
+    callSocket({ call: isReset ? "reset" : "close", id: this.#id });
   }
 
   /** The new socket exists at once, since further events for it may follow in the same turn. */
   #accept({ acceptedId, local, remote }) {
-    const handle = this.#context.runInAsyncScope(() => new TCP(constants.SOCKET));
-    const socket = this.#context.runInAsyncScope(() => socketOf(handle));
+    const handle = new TCP(constants.SOCKET);
+    const socket = socketOf(handle);
     socket.#id = register(socket, acceptedId);
     socket.#isV6 = this.#isV6;
     socket.#local = local;

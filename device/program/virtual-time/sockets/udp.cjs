@@ -3,11 +3,12 @@
 
 const { AsyncResource } = require("node:async_hooks");
 const { constants: system } = require("node:os");
-const bench = require("../bench.cjs");
+const { requestRealTime } = require("../bench.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { inStep, replaceHandles, uv } = require("./handles.cjs");
 const { Ports, addressesOf, socketAddress, sourceFor } = require("./machine.cjs");
 const { register, unregister } = require("./open-sockets.cjs");
+const { callSocket } = require("./socket-calls.cjs");
 
 const { UDP, constants } = nativeBinding("udp_wrap");
 const ports = new Ports();
@@ -17,17 +18,13 @@ const payloadBytesMax = { v4: 65_507, v6: 65_527 };
 const bufferBytesDefault = 212_992;
 
 const multicastMethods = ["addMembership", "addSourceSpecificMembership"];
-/** These options change nothing in a network without routers. */
-const ignoredMethods = [
+const optionMethods = [
   "dropMembership",
   "dropSourceSpecificMembership",
-  "getSendQueueCount",
-  "getSendQueueSize",
   "setBroadcast",
   "setMulticastInterface",
   "setMulticastLoopback",
   "setMulticastTTL",
-  "setTTL",
 ];
 
 class UdpSocket {
@@ -52,7 +49,7 @@ class UdpSocket {
   }
 
   open() {
-    bench.requestRealTime("uses the network through a descriptor");
+    requestRealTime("uses the network through a descriptor");
     return 0;
   }
 
@@ -60,12 +57,12 @@ class UdpSocket {
     const addresses = addressesOf(address, (flags & constants.UV_UDP_IPV6ONLY) !== 0);
     if (addresses.length === 0) return uv.UV_EADDRNOTAVAIL;
     const port = givenPort || ports.nextFree();
-    this.#freePort = ports.take(addresses, port, (flags & system.UV_UDP_REUSEADDR) !== 0);
+    this.#freePort = ports.take({ addresses, port, isShared: (flags & system.UV_UDP_REUSEADDR) !== 0 });
     if (this.#freePort === null) return uv.UV_EADDRINUSE;
     this.#local = { address, port };
     this.#isV6 = address.includes(":");
     this.#id = register(this);
-    bench.callSocket({ call: "listen", id: this.#id, protocol: "udp", addresses, port });
+    callSocket({ call: "listen", id: this.#id, protocol: "udp", addresses, port });
     return 0;
   }
 
@@ -100,7 +97,7 @@ class UdpSocket {
     if (remote !== null) {
       const local = { address: sourceFor(remote.address), port: this.#local.port };
       const isConnected = this.#remote !== null;
-      bench.callSocket({ call: "send", id: this.#id, local, remote, isConnected, base64: bytes.toString("base64") });
+      callSocket({ call: "send", id: this.#id, local, remote, isConnected, base64: bytes.toString("base64") });
     }
     return bytes.length + 1;
   }
@@ -115,8 +112,22 @@ class UdpSocket {
     return 0;
   }
 
-  /** A size of 0 only reads it. */
-  bufferSize(bytes, isForReceiving) {
+  /** The result of setting an option that changes nothing in a network without routers. */
+  setOption() {
+    return this.#local === null ? uv.UV_EBADF : 0;
+  }
+
+  setTTL(hops) {
+    return hops >= 1 && hops <= 255 ? this.setOption() : uv.UV_EINVAL;
+  }
+
+  /** A size of 0 only reads it. A failure is described in `error`. */
+  bufferSize(bytes, isForReceiving, error) {
+    if (this.#local === null) {
+      const syscall = `uv_${isForReceiving ? "recv" : "send"}_buffer_size`;
+      Object.assign(error, { errno: uv.UV_EBADF, code: "EBADF", message: "bad file descriptor", syscall });
+      return undefined;
+    }
     const buffer = isForReceiving ? "receive" : "send";
     if (bytes > 0) this.#bufferBytes[buffer] = 2 * bytes;
     return this.#bufferBytes[buffer];
@@ -127,7 +138,7 @@ class UdpSocket {
     this.#freePort?.();
     if (this.#id === null) return;
     unregister(this.#id);
-    bench.callSocket({ call: "close", id: this.#id });
+    callSocket({ call: "close", id: this.#id });
   }
 
   receive({ kind, code, remote, base64 }) {
@@ -143,10 +154,10 @@ class UdpSocket {
 }
 
 for (const name of ["bind", "connect", "send"]) UdpSocket.prototype[`${name}6`] = UdpSocket.prototype[name];
-for (const name of ignoredMethods) UdpSocket.prototype[name] = () => 0;
+for (const name of optionMethods) UdpSocket.prototype[name] = UdpSocket.prototype.setOption;
 for (const name of multicastMethods) {
   UdpSocket.prototype[name] = () => {
-    bench.requestRealTime("uses the network with multicast");
+    requestRealTime("uses the network with multicast");
     return 0;
   };
 }
