@@ -3,7 +3,9 @@
 import { alignedRows, count } from "../../base/words.ts";
 import { barsOf } from "../explain.ts";
 import { excerpt } from "../history/history.ts";
+import { isHttpRequest } from "../workloads/http-calls.ts";
 import type { TimedCall } from "./calls.ts";
+import { isPlain } from "./data.ts";
 import { differences, textAt } from "./differences.ts";
 import type { GuardedModel, KeyedState } from "./guarded-model.ts";
 import type { Orders } from "./orders.ts";
@@ -44,7 +46,7 @@ export function explainDeadEnd<State, Input, Output>(
   const rows = placed.map(([at, { call, state }]) => ({
     call,
     mark: String(at + 1),
-    text: words(call, call.output.value === undefined && call.answer !== null ? "" : excerpt(call.answer ?? "?")),
+    text: words(call, call.output.value === undefined && call.answer !== null ? "" : excerpt(answerText(call))),
     note: describeState(order[at - 1]?.state ?? model.initial, state),
   }));
   for (const call of farthest.open.slice(0, blockedMax)) {
@@ -112,9 +114,18 @@ function describeState(before: KeyedState<unknown>, after: KeyedState<unknown>):
 /** The answer of a call beside the right ones. `expected` is empty if there is none. */
 function contrast(call: TimedCall<unknown, unknown>, right: readonly string[]): { got: string; expected: string } {
   const distinct = [...new Set(right)];
-  const [got = "", ...expected] = whereDifferent([call.answer ?? "?", ...distinct.slice(0, answersMax)]);
+  const [got = "", ...expected] = whereDifferent([
+    answerText(call),
+    ...distinct.slice(0, answersMax).map((answer) => answerText(call, answer)),
+  ]);
   if (distinct.length > answersMax) expected.push(count(distinct.length - answersMax, "other"));
   return { got, expected: [...new Set(expected)].join(" or ") };
+}
+
+/** The text of an answer to a call. That of an HTTP response begins with its status: `200 {"id":1}`. */
+function answerText({ input, answer: recorded }: TimedCall<unknown, unknown>, answer = recorded ?? "?"): string {
+  if (!(isPlain(input.value) && isHttpRequest(input.value))) return answer;
+  return answer.replace(/^\{(?:"body":(.*),)?"status":(\d+)\}$/, "$2 $1").trimEnd();
 }
 
 /** Cuts long texts to the part where they begin to differ. */

@@ -45,20 +45,18 @@ export async function findWorkload(
   const run: RunUserCode = (task, work) =>
     task === "check" ? runModel(name, checkTimeoutMs(), work) : runModel(name, callMsMax, work, task);
   const plain = run("check", () => modelFileOf(exported));
-  const file = speaksHttp(plain, run)
-    ? { ...plain, outcomeOf: run("check", () => outcomeFunctionOf(exported)) }
-    : plain;
+  const file = speaksHttp(plain, run) ? { ...plain, http: run("check", () => httpExportsOf(exported)) } : plain;
   rehearse(file, run);
   return modelWorkload(file, run);
 }
 
 function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
-  const { default: model, generate, finalReads = () => [], mayWait = () => false, timeoutMs = 1_000 } = exported;
+  const { default: model, generate, finalReads = () => [], mayWait, timeoutMs = 1_000 } = exported;
   // A misspelt `finalReads` would hide lost data, and a misspelt `mayWait` would fail a correct lock.
   refuseMisspelt(exported, ["finalReads", "mayWait"]);
   requireFunction(generate, 'generate(random) { return { type: "get", key: random.between(0, 5) }; }');
   requireFunction(finalReads, 'finalReads(calls) { return [{ type: "get", key: 0 }]; }');
-  requireFunction(mayWait, 'mayWait(request) { return request.type === "lock"; }');
+  if (mayWait !== undefined) requireFunction(mayWait, 'mayWait(request) { return request.type === "lock"; }');
   requireModel(model);
   if (typeof timeoutMs !== "number" || !Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > timeoutMsMax) {
     throw new ModelError(`timeoutMs must be a whole number from 1 to ${timeoutMsMax}.`);
@@ -66,11 +64,12 @@ function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
   return { model, generate, finalReads, mayWait, timeoutMs };
 }
 
-function outcomeFunctionOf(exported: Readonly<Record<string, unknown>>): ModelFile["outcomeOf"] {
-  const { outcomeOf = () => undefined } = exported;
+function httpExportsOf(exported: Readonly<Record<string, unknown>>): NonNullable<ModelFile["http"]> {
+  const { outcomeOf } = exported;
   refuseMisspelt(exported, ["outcomeOf"]);
+  if (outcomeOf === undefined) return {};
   requireFunction(outcomeOf, 'outcomeOf({ status }) { return status === 503 ? "fail" : undefined; }');
-  return outcomeOf;
+  return { outcomeOf };
 }
 
 function refuseMisspelt(exported: Readonly<Record<string, unknown>>, optional: readonly string[]): void {

@@ -419,8 +419,8 @@ export const scenarios: Readonly<Record<string, string>> = {
     first.setSendBufferSize(1e4);
     seen.push(first.getRecvBufferSize() >= 1e4, first.getSendBufferSize() >= 1e4, first.getSendQueueCount());
     await close(first);
-    await once(second.bind(port, host), "listening");
-    return [seen, await close(second)];`,
+    await once(second.bind(String(port), host), "listening");
+    return [seen, second.address().port === port, await close(second)];`,
   "looking up localhost": `
     const all = await dns.promises.lookup("localhost", { all: true });
     return [

@@ -20,10 +20,10 @@ export type ModelFile = {
   readonly model: Model<unknown, Body>;
   readonly generate: (random: Random, context: object) => unknown;
   readonly finalReads: (calls: readonly Call[]) => unknown;
-  readonly mayWait: (request: Body) => unknown;
+  readonly mayWait?: ((request: Body) => unknown) | undefined;
   readonly timeoutMs: number;
   /** Set if the requests are for HTTP servers. */
-  readonly outcomeOf?: ((ending: HttpEnding, request: Body) => unknown) | undefined;
+  readonly http?: { readonly outcomeOf?: ((ending: HttpEnding, request: Body) => unknown) | undefined };
 };
 
 /** Runs a user's code with the time limit for that task, and reports a `ModelError`. */
@@ -50,6 +50,7 @@ export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
     http,
     patienceMs: file.timeoutMs,
     mayWait: (request) => {
+      if (file.mayWait === undefined) return false;
       const key = JSON.stringify(request);
       const mayWait = waits.get(key) ?? run("mayWait", () => askMayWait(file, request));
       waits.set(key, mayWait);
@@ -111,16 +112,18 @@ export function rehearse(file: ModelFile, run: RunUserCode): void {
   });
 }
 
-function httpOutcomesOf({ outcomeOf }: ModelFile, run: RunUserCode): HttpOutcomes | undefined {
-  if (outcomeOf === undefined) return undefined;
+function httpOutcomesOf({ http }: ModelFile, run: RunUserCode): HttpOutcomes | undefined {
+  if (http === undefined) return undefined;
+  const { outcomeOf } = http;
   return new HttpOutcomes((ending, request) => {
+    if (outcomeOf === undefined) return undefined;
     const ask = () => checkedOutcome(outcomeOf(structuredClone(ending), structuredClone(request)), ending);
     return run("outcomeOf", () => callTwice("outcomeOf", ask));
   });
 }
 
 function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?: HttpOutcomes): Requests {
-  const check = file.outcomeOf === undefined ? requestOf : httpRequestOf;
+  const check = file.http === undefined ? requestOf : httpRequestOf;
   const { generate, finalReads, timeoutMs } = file;
   const calls: Call[] = [];
   const requests: Body[] = [];
@@ -148,6 +151,7 @@ function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?:
 }
 
 function askMayWait({ mayWait }: ModelFile, request: Body): boolean {
+  if (mayWait === undefined) return false;
   const answer = callTwice("mayWait", () => mayWait(structuredClone(request)));
   if (typeof answer === "boolean") return answer;
   throw new ModelError(`mayWait returned ${shown(answer)} for ${shown(request)}. It must return true or false.`);

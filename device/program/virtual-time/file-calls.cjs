@@ -6,7 +6,7 @@
  * The reports are those of `controller/tester/disk/file-call.ts`. They name no content: the bench reads it from the real files.
  */
 
-const { constants, fstatSync, realpathSync } = require("node:fs");
+const { constants, realpathSync } = require("node:fs");
 const { basename, dirname, join, relative, resolve, sep } = require("node:path");
 const bench = require("./bench.cjs");
 const { intercept } = require("./intercept.cjs");
@@ -57,7 +57,6 @@ const reporters = {
  * @param {object} binding
  */
 function reportFileCalls(binding) {
-  for (const name of ["fsync", "fdatasync"]) skipFlushes(binding, name);
   for (const [name, reporter] of Object.entries(reporters)) {
     intercept(binding, name, (call, args) => {
       if (!isReleased() && (descriptors.has(args[0]) || isInside(args[0]) || isInside(args[1]))) bench.awaitStart();
@@ -105,15 +104,6 @@ function afterSuccess(binding, call, args, then) {
     oncomplete.call(request, error, ...results);
   };
   return call(...args);
-}
-
-/** The real disk keeps its power, so a real flush would only take time. */
-function skipFlushes(binding, name) {
-  intercept(binding, name, (flush, [descriptor, ...rest]) => {
-    if (!descriptors.has(descriptor) || !isOpen(descriptor)) return flush(descriptor, ...rest);
-    const [request] = rest;
-    return request === binding.kUsePromises ? Promise.resolve() : request?.oncomplete(null);
-  });
 }
 
 /** For a text, `writeFileSync` opens, writes and closes in one native call. */
@@ -199,15 +189,6 @@ function pathInside(given) {
   const path = given.replace(/^\\\\\?\\/, "");
   if (path === root) return [];
   return path.startsWith(root + sep) ? relative(root, path).split(sep) : null;
-}
-
-function isOpen(descriptor) {
-  try {
-    fstatSync(descriptor);
-    return true;
-  } catch {
-    return false;
-  }
 }
 
 module.exports = { reportFileCalls };

@@ -17,6 +17,7 @@ const standardInput = new Set([0, "/dev/stdin", "/dev/fd/0"]);
 function delayFiles() {
   const binding = nativeBinding("fs");
   if (binding?.FSReqCallback === undefined) return requestRealTime("runs in a Node.js that hides its file operations");
+  for (const name of ["fsync", "fdatasync"]) skipFlushes(binding, name);
   if (process.env["ADRIFT_WATCHED_DATA"]) require("./file-calls.cjs").reportFileCalls(binding);
   for (const name of Object.keys(binding)) {
     if (name.endsWith("Job")) delayJobs(binding[name]);
@@ -28,6 +29,15 @@ function delayFiles() {
   exemptLoaders();
   noticeDirectInput();
   for (const bigint of [false, true]) noticeTimestamps(fs.statSync(__dirname, { bigint }));
+}
+
+/** The real disk keeps its power, so a real flush would only take time. */
+function skipFlushes(binding, name) {
+  intercept(binding, name, (flush, [descriptor, ...rest]) => {
+    if (!isOnDisk(descriptor)) return flush(descriptor, ...rest);
+    const [request] = rest;
+    return request === binding.kUsePromises ? Promise.resolve() : request?.oncomplete(null);
+  });
 }
 
 function delaySystemCall(binding, name) {
@@ -127,6 +137,16 @@ function noticeTimestamps(sample) {
       Object.defineProperty(this, name, { get, set, configurable: true, enumerable: true });
     };
     Object.defineProperty(Object.getPrototypeOf(sample), name, { set, configurable: true });
+  }
+}
+
+/** Whether a descriptor is that of an open file. For any other, a flush may fail, as it does for a directory on Windows. */
+function isOnDisk(descriptor) {
+  try {
+    const stats = fs.fstatSync(descriptor);
+    return stats.isFile() || (stats.isDirectory() && process.platform !== "win32");
+  } catch {
+    return false;
   }
 }
 

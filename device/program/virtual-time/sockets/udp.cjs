@@ -56,7 +56,8 @@ class UdpSocket {
   bind(address, givenPort, flags = 0) {
     const addresses = addressesOf(address, (flags & constants.UV_UDP_IPV6ONLY) !== 0);
     if (addresses.length === 0) return uv.UV_EADDRNOTAVAIL;
-    const port = givenPort || ports.nextFree();
+    // Node does not validate this port. Its native code makes 16 bits of any value, such as a text from the environment.
+    const port = givenPort & 0xffff || ports.nextFree();
     this.#freePort = ports.take({ addresses, port, isShared: (flags & system.UV_UDP_REUSEADDR) !== 0 });
     if (this.#freePort === null) return uv.UV_EADDRINUSE;
     this.#local = { address, port };
