@@ -11,7 +11,7 @@ const project = join(top, "project");
 
 beforeAll(async () => {
   install(project, await pack(top));
-  for (const tool of ["typescript", "tsx", "vitest", "@types/node", ".bin/tsc", ".bin/tsx", ".bin/vitest"]) {
+  for (const tool of ["typescript", "tsx", "vitest", "express", "@types/node", ".bin/tsc", ".bin/tsx", ".bin/vitest"]) {
     const link = join(project, "node_modules", tool);
     rmSync(link, { recursive: true, force: true });
     mkdirSync(dirname(link), { recursive: true });
