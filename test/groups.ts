@@ -39,6 +39,7 @@ export const gate: readonly Group[] = [
       "device/program/virtual-time/preload",
       "controller/cli/trial/virtual-time",
       "controller/cli/trial/fault-reach",
+      "controller/cli/trial/http-services",
       "controller/tester/sockets/loopback",
       "controller/tester/disk/data-directory",
       "test/site",

@@ -140,6 +140,8 @@ export class Trial {
     world.queue.at(startUsMax, () => {
       const late = this.#traffic.unreadyNode;
       if (this.beganAtUs !== null || late === undefined) return;
+      // If the only node has failed, this is the next event.
+      this.examine();
       throw hasServers(settings) ? this.#sockets.silenceOf(late, startUsMax) : silence(late, "init", startUsMax);
     });
   }

@@ -1,13 +1,12 @@
 /** Judges the calls of `adrift test --model` by the user's model. */
 
-import { isObject } from "../../../device/json.ts";
-import { ExactNumber, magnitudeOf } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
 import { checkModel } from "../own-model/check-model.ts";
 import type { Model, Call as ModelCall } from "../own-model/model.ts";
 import { broken, type Call, type Judged } from "./calls.ts";
 import { isHttpResponse, responseOf } from "./http-calls.ts";
 import { findMisfit } from "./model-misfit.ts";
+import { withPlainNumbers } from "./plain-numbers.ts";
 
 const name = "linearizable";
 
@@ -48,12 +47,4 @@ function outputOf(answer: Body): unknown {
   const { type, msg_id: _, in_reply_to: __, ...fields } = answer;
   if (type === "error") return { error: fields["code"] };
   return Object.keys(fields).every((field) => field === "value") ? fields["value"] : fields;
-}
-
-/** Rounding would make different 64-bit ids equal, so these become bigints. */
-export function withPlainNumbers(value: unknown): unknown {
-  if (value instanceof ExactNumber) return magnitudeOf(value);
-  if (Array.isArray(value)) return value.map(withPlainNumbers);
-  if (!isObject(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([field, part]) => [field, withPlainNumbers(part)]));
 }

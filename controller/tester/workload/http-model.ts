@@ -6,7 +6,7 @@ import { isPlain } from "../../check/own-model/data.ts";
 import { ModelError } from "../../check/own-model/model.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { type HttpEnding, httpTypeOf, isHttpResponse, responseOf } from "../../check/workloads/http-calls.ts";
-import { withPlainNumbers } from "../../check/workloads/model-calls.ts";
+import { withPlainNumbers } from "../../check/workloads/plain-numbers.ts";
 
 type Outcome = Call["outcome"];
 

@@ -3,7 +3,7 @@
 
 const { AsyncResource } = require("node:async_hooks");
 const { requestRealTime } = require("../bench.cjs");
-const { nativeBinding } = require("../intercept.cjs");
+const { callerFile, nativeBinding } = require("../intercept.cjs");
 const { inStep, replaceHandles, uv } = require("./handles.cjs");
 const { adaptHttpServer } = require("./http-server.cjs");
 const { Ports, addressesOf, isLoopback, isServer, socketAddress, sourceFor } = require("./machine.cjs");
@@ -24,8 +24,6 @@ const encodings = { Ascii: "latin1", Latin1: "latin1", Utf8: "utf8", Ucs2: "utf1
 let socketOf;
 
 class TcpSocket {
-  /** Without this mark, Node's HTTP parser reads through JavaScript instead of the native socket. */
-  isStreamBase = false;
   #handle;
   #context = new AsyncResource("Socket");
   /** Set once it listens, connects or is accepted. */
@@ -47,6 +45,11 @@ class TcpSocket {
     this.#handle = handle;
     this.#reader = new StreamReader(handle, this.#context, () => this.#id);
     this.#writer = new StreamWriter(this.#context, () => this.#id);
+  }
+
+  /** Without this mark, Node's HTTP parser reads through JavaScript. TLS asserts it, just before it changes the test to real time. */
+  get isStreamBase() {
+    return /^node:.*tls/.test(callerFile());
   }
 
   get keepsAlive() {
