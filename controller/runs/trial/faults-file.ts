@@ -52,7 +52,8 @@ function experimentText(trial: ReportedTrial, { settings, words, options }: Test
   const linesOf = (wanted: DrawnEntry["list"]) =>
     result.drawn
       ?.filter(({ list, kind }) => list === wanted && (kind === undefined || tried.has(kind) || keepsAll))
-      .map(({ fields, text }) => inOneLine(fields, text));
+      // The text of a stop names a file operation of the whole run, which a shrunk one may not have.
+      .map(({ list, fields, text }) => inOneLine(fields, shrunk !== undefined && list === "stops" ? undefined : text));
   document.contents = document.createNode({
     program: inOneLine(bin === undefined ? words : [/[/\\]/.test(bin) ? bin : `./${bin}`, ...words]),
     folder,

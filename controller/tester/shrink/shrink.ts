@@ -15,6 +15,9 @@ import { cutAfter, type Variant, type VariantRun, withEarlyEnd } from "./variant
 /** Yields the variants to run. Receives their runs, or `null` for one that could not be completed. */
 export type Shrinking = Generator<Variant, void, VariantRun | null>;
 
+/** A guess: how long after a write the fault comes that loses it. */
+const lossUsMax = 200_000;
+
 /** The search for one failure. The caller may stop it at any time. */
 export class Shrinker {
   /** The smallest run so far that fails like the first. */
@@ -30,9 +33,9 @@ export class Shrinker {
 
   *search(): Shrinking {
     const whole = { ...this.#variant, slots: this.smallest.result.script?.slots };
-    const cut = cutAfter(whole, failedAtUs(this.smallest));
-    // If both pass, only the faults shrink. Noise, for one, shares its random numbers with the times of the requests.
-    for (const variant of [withEarlyEnd(cut), whole]) if (yield* this.#attempt(variant)) break;
+    const cuts = endsToTry(this.smallest, whole.durationUs).map((lastUs) => withEarlyEnd(cutAfter(whole, lastUs)));
+    // If all pass, only the faults shrink. Noise, for one, shares its random numbers with the times of the requests.
+    for (const variant of [...cuts, whole]) if (yield* this.#attempt(variant)) break;
     yield* this.#keepShownRequests();
     for (let before: Variant | null = null; before !== this.#variant; ) {
       before = this.#variant;
@@ -87,8 +90,15 @@ function shownCalls({ promises }: JudgedTrial) {
   return promises.find(({ verdict }) => verdict === "invalid")?.calls ?? [];
 }
 
-/** When the failure was complete, counted from the clients' start. */
-function failedAtUs({ result, judged }: VariantRun): number {
-  const ends = shownCalls(judged).map((call) => Math.max(call.invokedAtUs, endOfWait(call)));
-  return (ends.length > 0 ? Math.max(...ends) : (result.events.at(-1)?.atUs ?? 0)) - (result.beganAtUs ?? 0);
+/**
+ * When the failure may have been complete, counted from the clients' start. The last time is when it showed. If that was in a
+ * final read, the first is shortly after the calls that the read contradicts.
+ */
+function endsToTry({ result, judged }: VariantRun, durationUs: number): readonly number[] {
+  const startUs = result.beganAtUs ?? 0;
+  const ends = shownCalls(judged).map((call) => Math.max(call.invokedAtUs, endOfWait(call)) - startUs);
+  if (ends.length === 0) return [(result.events.at(-1)?.atUs ?? 0) - startUs];
+  const early = ends.filter((endUs) => endUs <= durationUs);
+  const isOfFinalRead = early.length > 0 && early.length < ends.length;
+  return [...(isOfFinalRead ? [Math.max(...early) + lossUsMax] : []), Math.max(...ends)];
 }

@@ -1,6 +1,7 @@
 /** Runs variants of a trial in virtual time: to decide whether a request hangs, and to make a failure small. */
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import { YamlFileError } from "../../../hardware/bench.ts";
 import { UserError } from "../../base/shell.ts";
 import { suspectOf, worksWithOthers } from "../analysis/hangs.ts";
@@ -61,17 +62,21 @@ async function shrink(failed: VariantRun, parts: VariantParts): Promise<VariantR
     onProgress: () => parts.onShrinking(share(), sizeOf(shrinker.smallest.result)),
     isInterrupted: () => share() >= 1 || parts.tools.watcher.isInterrupted(),
   };
-  let logs = readLogs(parts);
+  let kept = { run: failed, logs: readLogs(parts) };
   const search = shrinker.search();
   for (let next = search.next(); next.done !== true && !watcher.isInterrupted(); ) {
     const run = await runVariant(next.value, parts, watcher);
     // Ctrl-C within a program in this process does not reach the watcher.
     if (run?.result.interrupted === true) break;
     next = search.next(run);
-    if (run === shrinker.smallest) logs = readLogs(parts);
+    if (run === shrinker.smallest && !hasSameSize(run, failed)) kept = { run, logs: readLogs(parts) };
   }
-  restoreLogs(logs, parts);
-  return shrinker.smallest;
+  restoreLogs(kept.logs, parts);
+  return kept.run;
+}
+
+function hasSameSize(one: VariantRun, other: VariantRun): boolean {
+  return isDeepStrictEqual(sizeOf(one.result), sizeOf(other.result));
 }
 
 /** `null` if the variant cannot be run, which must not cost the user the verdict on the original. */

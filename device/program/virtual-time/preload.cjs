@@ -63,6 +63,7 @@ function install() {
   require("./turns.cjs").keepTurns();
   const hasNetwork = "ADRIFT_NETWORK" in process.env && require("./sockets/index.cjs").simulateSockets();
   require("./outside.cjs").watchOutside(hasNetwork);
+  require("./channels.cjs").unrefChannels();
   require("./clocks.cjs").replaceClocks();
   require("./randomness.cjs").replaceRandomness();
   require("./files.cjs").delayFiles();

@@ -117,6 +117,12 @@ export const scenarios: Readonly<Record<string, string>> = {
       await promisify(crypto.pbkdf2)("a", "b", 1, 4, "sha1"), Object.keys(await promisify(crypto.generateKeyPair)("ed25519")),
       String(await WebAssembly.compile(Buffer.from("0061736d01000000", "hex"))), await new Blob(["b"]).text(),
     ];`,
+  "open broadcast channels": `
+    const [sender, receiver] = [new BroadcastChannel("room"), new BroadcastChannel("room")];
+    const received = new Promise((resolve) => receiver.addEventListener("message", ({ data }) => resolve(data)));
+    await wait(1);
+    sender.postMessage("hello");
+    return [await Promise.race([received, wait(60_000, "late")]), sender instanceof BroadcastChannel];`,
   "a synchronous child process": `
     return execFileSync(process.execPath, ["-e", "setTimeout(console.log, 1, 'child')"], { encoding: "utf8" });`,
 };
