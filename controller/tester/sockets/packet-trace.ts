@@ -9,6 +9,7 @@ import type { Flight, Loss, NodeWorld } from "../../../sim/nodes/nodes.ts";
 /** Where traces record. */
 export type TraceLog = {
   readonly world: Pick<NodeWorld, "depart" | "noteArrival">;
+  /** Called once for each message. A retransmission is not the program's doing. */
   onDeparture(message: Message): void;
 };
 
@@ -70,7 +71,7 @@ export class PacketTrace {
     this.#isLost = false;
     this.#flights = bodies.map((body) => {
       const message = { src, dest, body };
-      this.#log.onDeparture(message);
+      if (!isRepeated) this.#log.onDeparture(message);
       return Object.assign(this.#log.world.depart(message, src), { checksum }, isRepeated && { isRetransmitted: true });
     });
     return this.#flights;

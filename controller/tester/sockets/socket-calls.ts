@@ -3,6 +3,8 @@
  * since the program checks its own addresses and ports.
  */
 
+import { isPlain } from "../../check/own-model/data.ts";
+
 /** An IP address and a port. */
 export type Place = { readonly address: string; readonly port: number };
 
@@ -50,3 +52,46 @@ export type SocketEvent = { readonly id: number } & (
   | { readonly kind: "accepted"; readonly acceptedId: number; readonly local: Place; readonly remote: Place }
   | { readonly kind: "datagram"; readonly remote: Place; readonly base64: string }
 );
+
+type Check = (value: unknown) => boolean;
+
+const isText: Check = (value) => typeof value === "string";
+const isBase64: Check = (value) =>
+  typeof value === "string" && value.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(value);
+const isPlace = having({ address: isText, port: Number.isInteger });
+const isKeepAlive = having({
+  idleSeconds: Number.isInteger,
+  intervalSeconds: Number.isInteger,
+  probes: Number.isInteger,
+});
+
+const checks: { readonly [Name in SocketCall["call"]]: Check } = {
+  listen: having({
+    protocol: (value) => value === "tcp" || value === "udp",
+    addresses: (value) => Array.isArray(value) && value.every(isText),
+    port: Number.isInteger,
+  }),
+  connect: having({ local: isPlace, remote: isPlace }),
+  write: having({ base64: isBase64 }),
+  read: having({ bytes: Number.isInteger }),
+  keepAlive: having({ keepAlive: (value) => value === null || isKeepAlive(value) }),
+  send: having({
+    local: isPlace,
+    remote: isPlace,
+    isConnected: (value) => typeof value === "boolean",
+    base64: isBase64,
+  }),
+  end: having({}),
+  close: having({}),
+  reset: having({}),
+};
+const checksByName: ReadonlyMap<unknown, Check> = new Map(Object.entries(checks));
+
+/** Whether a line has the fields of its call. The preload writes these lines, but a program can print one too. */
+export function isSocketCall(body: unknown): body is SocketCall {
+  return isPlain(body) && Number.isInteger(body["id"]) && checksByName.get(body["call"])?.(body) === true;
+}
+
+function having(fields: Readonly<Record<string, Check>>): Check {
+  return (value) => isPlain(value) && Object.entries(fields).every(([name, check]) => check(value[name]));
+}

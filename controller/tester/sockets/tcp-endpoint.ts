@@ -10,10 +10,9 @@
  */
 
 import { noTicket, type Ticket } from "../../../sim/kernel/queue.ts";
-import type { Loss } from "../../../sim/nodes/nodes.ts";
 import type { PacketTrace } from "./packet-trace.ts";
 import type { KeepAlive, StreamEvent } from "./socket-calls.ts";
-import type { Wire } from "./wire.ts";
+import type { Reception, Wire } from "./wire.ts";
 
 /** What an end belongs to. */
 export type EndpointParts = {
@@ -40,6 +39,10 @@ const probe: Segment = { number: 0, content: { kind: "connected" }, trace: undef
 
 const secondUs = 1_000_000;
 const segmentBytesMax = 64 << 10;
+/** The preload writes no more than this ahead of the peer's reads. */
+const windowBytes = 1 << 20;
+/** How long a closed end still acknowledges the peer's FIN and window updates: Linux's `tcp_fin_timeout`. */
+const lingerUs = 60 * secondUs;
 
 /**
  * Linux's times, except that it backs off to 120 s. A correct program would then need longer to recover from a long cut than
@@ -51,7 +54,10 @@ const retransmission = {
   backoffUsMax: 3_200_000,
 } as const;
 
-/** `closed`: the program has let go of it, but some segments are not acknowledged yet. */
+/** A writer that waits for a full window has nothing to retransmit, so only probes reveal that its peer is gone. */
+const windowProbes: KeepAlive = { idleSeconds: 3, intervalSeconds: 3, probes: 307 };
+
+/** `closed`: the program has let go of it, but some segments are not acknowledged yet, or it lingers. */
 type State = "opening" | "open" | "closed" | "gone";
 
 /** One end. Calls on an end that is closed or gone have no effect. */
@@ -66,12 +72,14 @@ export class TcpEndpoint {
   /** In order. */
   #unacknowledged: Segment[] = [];
   #hasEnded = false;
+  /** How many more bytes the peer has room for. */
+  #freeBytes = windowBytes;
   /** The segments that were passed on. */
   #receivedCount = 0;
   /** By number, the segments that wait for an earlier one. */
   readonly #early = new Map<number, Segment>();
   #lastArrivalUs = 0;
-  /** Runs while a segment is unacknowledged. */
+  /** Runs while a segment is unacknowledged, and while a closed end lingers. */
   #retransmissionTimer: Ticket = noTicket;
   #keepAlive: KeepAlive | null = null;
   #keepAliveTimer: Ticket = noTicket;
@@ -88,6 +96,7 @@ export class TcpEndpoint {
   write(data: string): void {
     for (let at = 0; at < data.length && this.#state === "open" && !this.#hasEnded; at += segmentBytesMax) {
       const part = data.slice(at, at + segmentBytesMax);
+      this.#freeBytes -= part.length;
       this.#send({ kind: "data", data: part }, this.#parts.traceOf?.(part));
     }
   }
@@ -106,10 +115,12 @@ export class TcpEndpoint {
 
   /** What was written is still delivered. Data that arrives from now on is answered with a reset. */
   close(): void {
+    if (this.#state === "opening") this.vanish();
+    if (this.#state !== "open") return;
     this.end();
-    if (this.#state === "gone") return;
-    if (this.#state === "opening" || this.#unacknowledged.length === 0) this.vanish();
-    else this.#state = "closed";
+    this.#state = "closed";
+    this.#restartKeepAlive();
+    if (this.#unacknowledged.length === 0) this.#restartRetransmission();
   }
 
   abort(): void {
@@ -133,7 +144,9 @@ export class TcpEndpoint {
     if (this.#state !== "closed") this.abort();
   }
 
+  /** Linux rejects values below 1, and Node ignores that error. */
   setKeepAlive(keepAlive: KeepAlive | null): void {
+    if (keepAlive !== null && Math.min(keepAlive.idleSeconds, keepAlive.intervalSeconds, keepAlive.probes) < 1) return;
     this.#keepAlive = keepAlive;
     this.#restartKeepAlive();
   }
@@ -149,14 +162,15 @@ export class TcpEndpoint {
     this.#sendPacket(() => this.#arriveAtPeer(segment), segment.trace);
   }
 
-  #sendPacket(arrive: () => Loss | null, trace?: PacketTrace): void {
+  #sendPacket(arrive: () => Reception, trace?: PacketTrace): void {
     const { wire, node: from, peerNode: to } = this.#parts;
     this.#lastArrivalUs = wire.send({ from, to, trace, notBeforeUs: this.#lastArrivalUs, arrive });
   }
 
   /** Runs at the peer's machine. */
-  #arriveAtPeer(segment: Segment): Loss | null {
-    if (segment.number > 0 || this.#findPeer === null) return this.#peer && this.#peer.#receive(segment, this);
+  #arriveAtPeer(segment: Segment): Reception {
+    if (segment.number > 0 || this.#findPeer === null)
+      return this.#peer === null ? null : this.#peer.#receive(segment, this);
     // The end that an earlier copy of this SYN has created sends its own SYN until it is acknowledged.
     if (this.#state !== "opening" || (this.#peer !== null && this.#peer.#state !== "gone")) return null;
     const peer = this.#findPeer();
@@ -172,7 +186,7 @@ export class TcpEndpoint {
     return null;
   }
 
-  #receive(segment: Segment, sender: TcpEndpoint): Loss | null {
+  #receive(segment: Segment, sender: TcpEndpoint): Reception {
     if (sender !== this.#peer) return null;
     const isNew = segment.number >= this.#receivedCount;
     // Any segment shows that the peer has got this end's SYN.
@@ -184,11 +198,13 @@ export class TcpEndpoint {
     }
     if (isNew) this.#early.set(segment.number, segment);
     for (let next = this.#takeNext(); next !== undefined; next = this.#takeNext()) {
+      next.trace?.arrive();
+      if (next.content.kind === "window") this.#freeBytes += next.content.bytes;
       if (this.#state === "open" && next.number > 0) this.#parts.emit(next.content);
     }
     this.#restartKeepAlive();
     this.#sendAck(sender);
-    return null;
+    return this.#early.has(segment.number) ? "held" : null;
   }
 
   #takeNext(): Segment | undefined {
@@ -204,16 +220,14 @@ export class TcpEndpoint {
 
   /** @param count How many segments the peer has got. */
   #receiveAck(count: number): null {
-    const rest = this.#unacknowledged.filter(({ number }) => number >= count);
+    const acknowledged = this.#unacknowledged.splice(0, count - (this.#unacknowledged[0]?.number ?? count));
     this.#restartKeepAlive();
-    if (rest.length === this.#unacknowledged.length) return null;
-    this.#unacknowledged = rest;
+    if (acknowledged.length === 0) return null;
     if (this.#state === "opening") {
       this.#state = "open";
       this.#parts.emit({ kind: "connected" });
     }
     this.#restartRetransmission();
-    if (this.#state === "closed" && rest.length === 0) this.vanish();
     return null;
   }
 
@@ -245,12 +259,14 @@ export class TcpEndpoint {
     };
     queue.cancel(this.#retransmissionTimer);
     if (this.#unacknowledged.length > 0) wait(firstUs);
+    else if (this.#state === "closed")
+      this.#retransmissionTimer = queue.at(queue.nowUs + lingerUs, () => this.vanish());
   }
 
   /** Called with each sign of life. While a segment is unacknowledged, its retransmissions replace the probes. */
   #restartKeepAlive(): void {
     const { queue } = this.#parts.wire;
-    const [keepAlive, peer] = [this.#keepAlive, this.#peer];
+    const [keepAlive, peer] = [this.#freeBytes > 0 ? this.#keepAlive : windowProbes, this.#peer];
     queue.cancel(this.#keepAliveTimer);
     if (keepAlive === null || peer === null || this.#state !== "open") return;
     const wait = (seconds: number, probes: number): void => {

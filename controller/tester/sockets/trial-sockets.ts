@@ -1,14 +1,16 @@
 /** Joins the simulated network to a trial: the nodes' calls, their stops and starts, and the clients of HTTP servers. */
 
+import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body, Message } from "../../../device/node/message.ts";
 import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { listed } from "../../base/words.ts";
 import { SimulatedClients } from "../http/simulated-clients.ts";
+import { excerpt } from "../line-break.ts";
 import type { Traffic } from "../traffic.ts";
 import { NodeFailure, Runaway, type TrialSettings } from "../trial-types.ts";
 import { serverPort } from "./addresses.ts";
-import type { Listening, SocketCall } from "./socket-calls.ts";
+import { isSocketCall, type Listening, type SocketCall } from "./socket-calls.ts";
 import { SocketNetwork } from "./socket-network.ts";
 
 /** The parts of a trial that its sockets use. */
@@ -52,9 +54,13 @@ export class TrialSockets {
     this.#clients = new SimulatedClients(this.#network, (answer) => parts.world.carry(answer));
   }
 
-  /** @param bodies The lines of one turn, which only the preload writes. */
+  /** @param bodies The lines of one turn. A malformed one fails the node. */
   carryOut(node: string, bodies: readonly Body[]): void {
-    const calls = bodies as readonly SocketCall[];
+    const calls: SocketCall[] = [];
+    for (const body of bodies) {
+      if (isSocketCall(body)) calls.push(body);
+      else this.#refuseCall(node, body);
+    }
     if (calls.some(({ call }) => call === "write" || call === "send")) this.#parts.onSend(node);
     this.#network.carryOut(node, calls);
   }
@@ -92,11 +98,23 @@ export class TrialSockets {
   /** Such a cluster works on a laptop, so its refused connections would look like any other bug. */
   #refuseLoopback(node: string, { addresses, port }: Listening): void {
     if (!this.#hasServers || port !== serverPort) return;
-    const error = new NodeFailure(
+    this.#fail(
+      node,
       `${node} listens only on ${listed(addresses)}, so the other nodes cannot reach it. Each node has a machine of its own: ` +
         'let the server listen on the host "0.0.0.0".',
     );
+  }
+
+  #refuseCall(node: string, body: Body): void {
+    this.#fail(
+      node,
+      `${node} sent the bench a malformed call on a socket: ${excerpt(stringifyExact(body))}. ` +
+        'Messages of the type "socket" to "bench" are reserved. Use node:net or node:dgram instead.',
+    );
+  }
+
+  #fail(node: string, message: string): void {
     const { world } = this.#parts;
-    world.log.push({ kind: "fails", atUs: world.nowUs, node, error });
+    world.log.push({ kind: "fails", atUs: world.nowUs, node, error: new NodeFailure(message) });
   }
 }

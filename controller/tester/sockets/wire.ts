@@ -15,6 +15,9 @@ export type WireParts = {
   readonly random: Random;
 };
 
+/** Why a machine has rejected a packet; `null` if it has passed it on. `held`: the receiver completes the trace later. */
+export type Reception = Loss | "held" | null;
+
 /** A packet from one node's machine to another's, or to its own. */
 export type Packet = {
   readonly from: string;
@@ -23,8 +26,8 @@ export type Packet = {
   readonly trace?: PacketTrace | undefined;
   /** Unless noise delays them, the packets of a connection do not overtake each other. */
   readonly notBeforeUs?: number;
-  /** Called for each copy that arrives. Returns why the machine has rejected it, if it has. */
-  arrive(): Loss | null;
+  /** Called for each copy that arrives. */
+  arrive(): Reception;
 };
 
 const loopbackUs = 50;
@@ -64,6 +67,6 @@ export class Wire {
   #arrive({ from, to, trace, arrive }: Packet): void {
     const loss = !this.#parts.world.reaches(from, to) ? "cut" : this.unpowered.has(to) ? "dead receiver" : arrive();
     if (loss === null) trace?.arrive();
-    else trace?.lose(loss);
+    else if (loss !== "held") trace?.lose(loss);
   }
 }
