@@ -5,7 +5,7 @@ export type HttpHead = {
   readonly method: string;
   readonly target: string;
   readonly status: number;
-  /** By name in lower case. */
+  /** By name in lower case. The values of a repeated header are joined by commas. */
   readonly headers: ReadonlyMap<string, string>;
 };
 
@@ -21,7 +21,7 @@ export type HttpPart = {
 /** What comes next in the body of a message. `bytes` counts down. */
 type Expected =
   | { readonly kind: "content" | "chunk"; bytes: number }
-  | { readonly kind: "chunk size" | "trailer" | "nothing" };
+  | { readonly kind: "chunk size" | "chunk end" | "trailer" | "nothing" };
 
 const headBytesMax = 256 << 10;
 const startLines = {
@@ -38,6 +38,8 @@ export class HttpReader {
   #message: { readonly head: HttpHead; expected: Expected } | null = null;
   /** Set after an upgrade, and at the first bytes that are not HTTP. Never reset. */
   #isForeign = false;
+  /** Set at the first complete head. Never reset. */
+  #hasReadHead = false;
 
   /** @param methodOfRequest For responses: that of the request which is answered next. */
   constructor(kind: keyof typeof startLines, methodOfRequest: () => string | undefined = () => undefined) {
@@ -72,59 +74,62 @@ export class HttpReader {
     const buffer = this.#buffer;
     const lineEnd = buffer.indexOf("\n");
     const start = lineEnd === -1 ? null : startLines[this.#kind].exec(buffer.slice(0, lineEnd));
-    // Other protocols need no line end, and no client of HTTP writes its first line in parts.
-    const mayGoOn = lineEnd === -1 && this.#kind === "responses" && "HTTP/1.".startsWith(buffer.slice(0, 7));
     const end = buffer.indexOf("\r\n\r\n");
-    this.#isForeign = (start === null && !mayGoOn) || (end === -1 && buffer.length > headBytesMax);
-    if (start === null || end === -1) return null;
-    const lines = this.#take(end + 4).split("\r\n");
-    const headers = new Map(
-      lines.slice(1, -2).map((line) => {
-        const colon = line.indexOf(":");
-        return [line.slice(0, colon).toLowerCase(), line.slice(colon + 1).trim()];
-      }),
-    );
+    const isTooLong = (end === -1 ? buffer.length : end + 4) > headBytesMax;
+    this.#isForeign = isTooLong || (lineEnd === -1 ? !this.#mayBecomeStartLine(buffer) : start === null);
+    if (this.#isForeign || start === null || end === -1) return null;
+    const headers = headersOf(buffer.slice(0, end).split("\r\n").slice(1));
     const { method = "", target = "", status = 0 } = start.groups ?? {};
-    const head = { method, target, status: Number(status), headers };
-    return { head, expected: this.#bodyOf(head) };
+    const head = headers && { method, target, status: Number(status), headers };
+    const expected = head && this.#bodyOf(head);
+    this.#isForeign = expected === null;
+    if (head === null || expected === null) return null;
+    this.#take(end + 4);
+    this.#hasReadHead = true;
+    return { head, expected };
   }
 
-  #bodyOf({ status, headers }: HttpHead): Expected {
+  /** Other protocols need no line end, so the first request must have its first line in one piece. A full window can cut a later one. */
+  #mayBecomeStartLine(text: string): boolean {
+    if (this.#kind === "responses") return "HTTP/1.".startsWith(text.slice(0, 7));
+    return this.#hasReadHead && /^[A-Z-]+(?: |$)/.test(text);
+  }
+
+  /** `null` if the length of the body is malformed or ambiguous. */
+  #bodyOf({ status, headers }: HttpHead): Expected | null {
     const isResponse = this.#kind === "responses";
     if (isResponse && (status < 200 || status === 204 || status === 304 || this.#methodOfRequest() === "HEAD"))
       return { kind: "nothing" };
-    if (/chunked$/i.test(headers.get("transfer-encoding") ?? "")) return { kind: "chunk size" };
-    const bytes = Number(headers.get("content-length") ?? (isResponse ? Number.POSITIVE_INFINITY : 0));
-    return bytes > 0 ? { kind: "content", bytes } : { kind: "nothing" };
+    const [coding, length] = [headers.get("transfer-encoding"), headers.get("content-length")];
+    if (length !== undefined) {
+      return coding === undefined && /^\d{1,15}$/.test(length) ? { kind: "content", bytes: Number(length) } : null;
+    }
+    if (/(?:^|[ ,])chunked$/i.test(coding ?? "")) return { kind: "chunk size" };
+    if (isResponse) return { kind: "content", bytes: Number.POSITIVE_INFINITY };
+    return coding === undefined ? { kind: "nothing" } : null;
   }
 
   /** Reads as much of the body as has arrived. */
   #readContent(message: { expected: Expected }): string {
     let content = "";
-    while (message.expected.kind !== "nothing" && !this.#isForeign) {
+    while (message.expected.kind !== "nothing") {
       const { expected } = message;
       if (expected.kind === "content" || expected.kind === "chunk") {
         const piece = this.#take(expected.bytes);
         content += piece;
         expected.bytes -= piece.length;
         if (expected.bytes > 0) break;
-        message.expected = { kind: expected.kind === "chunk" ? "chunk size" : "nothing" };
+        message.expected = { kind: expected.kind === "chunk" ? "chunk end" : "nothing" };
         continue;
       }
       const lineEnd = this.#buffer.indexOf("\r\n");
-      if (lineEnd === -1) break;
-      const line = this.#take(lineEnd + 2).slice(0, -2);
-      if (expected.kind === "trailer") message.expected = line === "" ? { kind: "nothing" } : expected;
-      // An empty line ends the chunk before.
-      else if (line !== "") message.expected = this.#chunkOf(line);
+      const next = lineEnd === -1 ? null : afterLine(expected.kind, this.#buffer.slice(0, lineEnd));
+      this.#isForeign = lineEnd === -1 ? this.#buffer.length > headBytesMax : next === null;
+      if (next === null) break;
+      this.#take(lineEnd + 2);
+      message.expected = next;
     }
     return content;
-  }
-
-  #chunkOf(sizeLine: string): Expected {
-    const bytes = Number.parseInt(sizeLine, 16);
-    this.#isForeign = !(bytes >= 0);
-    return bytes > 0 ? { kind: "chunk", bytes } : { kind: "trailer" };
   }
 
   #take(length: number): string {
@@ -132,4 +137,27 @@ export class HttpReader {
     this.#buffer = this.#buffer.slice(taken.length);
     return taken;
   }
+}
+
+/** `null` if a line is no header. */
+function headersOf(lines: readonly string[]): ReadonlyMap<string, string> | null {
+  const headers = new Map<string, string>();
+  for (const line of lines) {
+    const name = /^[\w!#$%&'*+.^`|~-]+(?=:)/.exec(line)?.[0].toLowerCase();
+    if (name === undefined) return null;
+    const [earlier, value] = [headers.get(name), line.slice(name.length + 1).trim()];
+    if (earlier === undefined) headers.set(name, value);
+    // Node's client keeps the first type too.
+    else if (name !== "content-type") headers.set(name, `${earlier}, ${value}`);
+  }
+  return headers;
+}
+
+/** What follows a line of a chunked body; `null` if it is malformed. */
+function afterLine(kind: Expected["kind"], line: string): Expected | null {
+  if (kind === "trailer") return { kind: line === "" ? "nothing" : "trailer" };
+  if (kind === "chunk end") return line === "" ? { kind: "chunk size" } : null;
+  if (!/^[\da-f]+[ \t]*(?:;|$)/i.test(line)) return null;
+  const bytes = Number.parseInt(line, 16);
+  return bytes > 0 ? { kind: "chunk", bytes } : { kind: "trailer" };
 }
