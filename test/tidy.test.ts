@@ -43,6 +43,8 @@ const directWriters = [
   // The user's own command keeps the terminal, and a node's output is its protocol.
   "controller/bench/running/hold.ts",
   "device/program/serve.ts",
+  // Its output goes to a node's log.
+  "controller/tester/http/adapter-server.ts",
   "controller/bench/agents/agent-process.ts",
   "controller/course/grader/grader-process.ts",
   // It keeps a user's function from writing to them.

@@ -14,8 +14,11 @@ export type HttpRequest = {
 };
 
 /** The output of an HTTP call. `body` is parsed if its content type is JSON, and missing if it is empty. */
-// biome-ignore lint/suspicious/noExplicitAny: as above.
-export type HttpResponse = { readonly status: number; readonly body?: any };
+export type HttpResponse = {
+  readonly status: number;
+  // biome-ignore lint/suspicious/noExplicitAny: as above.
+  readonly body?: any;
+};
 
 /** How a request ended: with a response, or with an `error` instead. */
 export type HttpEnding =

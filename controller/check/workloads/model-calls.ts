@@ -4,7 +4,7 @@ import type { Body } from "../../../device/node/message.ts";
 import { checkModel } from "../own-model/check-model.ts";
 import type { Model, Call as ModelCall } from "../own-model/model.ts";
 import { broken, type Call, type Judged } from "./calls.ts";
-import { isHttpResponse, responseOf } from "./http-calls.ts";
+import { isHttpRequest, isHttpResponse, responseOf } from "./http-calls.ts";
 import { findMisfit } from "./model-misfit.ts";
 import { withPlainNumbers } from "./plain-numbers.ts";
 
@@ -31,14 +31,18 @@ export function modelCallOf({ client, request, answer, outcome, invokedAtUs, com
     outcome,
     start: invokedAtUs,
     end: completedAtUs,
-    error: outcome === "ok" ? undefined : errorOf(answer, outcome),
+    error: outcome === "ok" ? undefined : isHttpRequest(request) ? httpErrorOf(answer) : errorOf(answer, outcome),
   };
 }
 
 function errorOf(answer: Body | null, outcome: Call["outcome"]): string {
   if (answer === null) return outcome === "fail" ? "never delivered" : "no answer in time";
-  if (isHttpResponse(answer)) return `status ${answer.status}`;
   return `error ${answer["code"] ?? 0} ${answer["text"] ?? ""}`.trimEnd();
+}
+
+function httpErrorOf(answer: Body | null): string {
+  if (answer === null) return "no response in time";
+  return isHttpResponse(answer) ? `status ${answer.status}` : String(answer["text"]);
 }
 
 /** An answer is always an object, so the field `value` alone stands for any other output. */

@@ -98,7 +98,8 @@ export async function runPlan(
     if (path !== null) {
       const [node = "n0"] = finished.result.nodes;
       const hasLog = plan.program.kind !== "file" || existsSync(join(path, `${node}.log`));
-      const logs = hasLog ? `, and ${node}.log has what ${node} wrote to standard error` : "";
+      const wrote = plan.settings.workload.http === undefined ? "wrote to standard error" : "printed";
+      const logs = hasLog ? `, and ${node}.log has what ${node} ${wrote}` : "";
       shell.out.write(`\n${relative(shell.folder, join(path, "report.html"))} shows the messages${logs}.\n`);
     }
   }

@@ -1,6 +1,7 @@
 /** Judges a trial of a learner's nodes, and finds the messages that explain what went wrong. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
+import type { Body } from "../../../device/node/message.ts";
 import type { Flight, Loss } from "../../../sim/nodes/nodes.ts";
 import { capitalized, count, listed, seconds } from "../../base/words.ts";
 import type { VerdictName } from "../../check/check.ts";
@@ -12,6 +13,7 @@ import { broken, type Call, type Judged, kept, keyOf } from "../../check/workloa
 import type { Losses } from "../../check/workloads/losses.ts";
 import { endOfWait, MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import type { ServerSettings } from "../../experiment/programs/server-settings.ts";
+import { bodyText } from "../report/body-text.ts";
 import { linearizableStore } from "../workload/registers.ts";
 import { isLaterStage, stageNames } from "../workload/stages/names.ts";
 import type { ProgramFailure, TrialResult } from "../workload/trial-result.ts";
@@ -189,6 +191,11 @@ function spanOf(calls: readonly Call[]): { readonly fromUs: number; readonly toU
   };
 }
 
+function errorText(answer: Body | null, { http }: Workload): string {
+  if (http === undefined || answer === null) return stringifyExact(answer);
+  return answer.type === "error" ? `"${answer["text"]}"` : bodyText(answer, 200);
+}
+
 /** Checks that each type of request succeeded at least once. If one did not, a trial that may have been too short is undecided. */
 function judgeAnswers(calls: readonly Call[], workload: Workload, mayLackTime: boolean, stalls: MachineStalls): Judged {
   const requested = new Set(calls.map(({ request }) => request.type ?? ""));
@@ -201,7 +208,7 @@ function judgeAnswers(calls: readonly Call[], workload: Workload, mayLackTime: b
     const reason =
       error === undefined
         ? `None of ${ofType.length} requests "${type}" was answered. Does the program handle them, and reply?${slow}`
-        : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${stringifyExact(error)}.`;
+        : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${errorText(error, workload)}.`;
     // A user's generator may be at fault, or make this type too rarely.
     if (mayLackTime || workload.isUserDefined === true)
       return { name: "answers", verdict: "unknown", reason, calls: [] };

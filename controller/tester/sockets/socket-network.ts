@@ -90,24 +90,33 @@ export class SocketNetwork {
     switch (call.call) {
       case "listen":
         process.listeners.set(id, call);
-        return this.#parts.onListen(process.node, call);
+        this.#parts.onListen(process.node, call);
+        break;
       case "connect":
-        return this.#connect(process, id, call.local, call.remote);
+        this.#connect(process, id, call.local, call.remote);
+        break;
       case "send":
-        return this.#sendDatagram(process, id, call);
+        this.#sendDatagram(process, id, call);
+        break;
       case "write":
-        return endpoint?.write(atob(call.base64));
+        endpoint?.write(atob(call.base64));
+        break;
       case "read":
-        return endpoint?.extendWindow(call.bytes);
+        endpoint?.extendWindow(call.bytes);
+        break;
       case "keepAlive":
-        return endpoint?.setKeepAlive(call.keepAlive);
+        endpoint?.setKeepAlive(call.keepAlive);
+        break;
       case "end":
-        return endpoint?.end();
+        endpoint?.end();
+        break;
       case "close":
       case "reset":
         process.listeners.delete(id);
         process.connections.delete(id);
-        return call.call === "close" ? endpoint?.close() : endpoint?.abort();
+        if (call.call === "close") endpoint?.close();
+        else endpoint?.abort();
+        break;
       default:
         call satisfies never;
     }

@@ -2,6 +2,7 @@
 /** Detects work that virtual time cannot control, and asks for real time instead of risking a wrong verdict. */
 
 const { AsyncResource, asyncWrapProviders, createHook } = require("node:async_hooks");
+const { readFileSync } = require("node:fs");
 const { basename } = require("node:path");
 const threads = require("node:worker_threads");
 const { requestRealTime, send } = require("./bench.cjs");
@@ -21,10 +22,13 @@ const knownTypes = new Set([...Object.keys(asyncWrapProviders), ...["Immediate",
 const busyMsMax = 5_000;
 /** A longer gap between two checks may be a stall of the machine. */
 const gapMsMax = 250;
+const checkEveryMs = 20;
 
-/** The real time since the program was last idle, up to `checkedMs`. */
+/** The real time since the program was last idle, up to `checkedMs`, without its waits for a CPU. */
 let busyMs = 0;
 let checkedMs = realNowMs();
+/** @type {number | null} The result of `waitForCpuMs` at `checkedMs`. Most turns are too short to need it. */
+let waitedMs = null;
 
 /**
  * Watches for worker threads, waits for them, resources in the background, and native add-ons.
@@ -84,15 +88,26 @@ function checkResources() {
  */
 function checkPatience(activity) {
   const nowMs = realNowMs();
-  busyMs += Math.min(nowMs - checkedMs, gapMsMax);
-  checkedMs = nowMs;
+  if (nowMs - checkedMs < checkEveryMs) return;
+  const nowWaitedMs = waitForCpuMs();
+  if (waitedMs !== null) busyMs += Math.min(nowMs - checkedMs - (nowWaitedMs - waitedMs), gapMsMax);
+  [checkedMs, waitedMs] = [nowMs, nowWaitedMs];
   if (busyMs > busyMsMax) requestRealTime(activity);
+}
+
+/** How long the main thread has been ready to run without getting a CPU. Only Linux tells. */
+function waitForCpuMs() {
+  try {
+    return Number(readFileSync("/proc/self/schedstat", "utf8").split(" ")[1]) / 1e6;
+  } catch {
+    return 0;
+  }
 }
 
 /** Notes that the program has been idle. */
 function renewPatience() {
   busyMs = 0;
-  checkedMs = realNowMs();
+  [checkedMs, waitedMs] = [realNowMs(), null];
 }
 
 module.exports = { checkPatience, checkResources, renewPatience, watchOutside };

@@ -103,7 +103,7 @@ function isWaiting() {
 function watch() {
   if (phase !== "inTurns" && !isWaiting()) return;
   checkResources();
-  checkPatience("calls setImmediate without end, or waits for something outside");
+  checkPatience("calls setImmediate without end, or waits for something outside, such as a MessagePort");
 }
 
 function step() {
