@@ -165,7 +165,7 @@ export const scenarios: Readonly<Record<string, string>> = {
     await once(client, "end");
     const first = await write(client, "accepted");
     let error;
-    while (!(error = await write(client, "more"))) await new Promise(setImmediate);
+    while (!(error = await write(client, "more"))) await new Promise((resolve) => setTimeout(resolve));
     return [first, error, await events, await write(client, "late")];`,
   "a refused connection, and a retry with the same socket": `
     const server = net.createServer((peer) => peer.end("welcome"));
