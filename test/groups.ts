@@ -57,6 +57,7 @@ export const gate: readonly Group[] = [
       "controller/bench/cutters/leases/cutters",
       "controller/course/grader/verdicts",
       "controller/course/grader/machine-faults",
+      "controller/tester/http/adapter",
       "controller/cli/local/up",
       "controller/cli/members/drain",
       "controller/bench/setup/cards/flash",

@@ -14,7 +14,7 @@ import type { OutsideFiles } from "./disk/outside-files.ts";
 import { findBypasses } from "./open-resources.ts";
 import { parseMessage } from "./parse-message.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
-import { type Allowance, forStart, forTurn, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
+import { type Allowance, forStart, forTurn, lateServer, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
 import type { Transcript } from "./transcript.ts";
 import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
 import type { BypassWay } from "./workload/trial-result.ts";
@@ -159,6 +159,7 @@ export class ProcessHost implements Host {
   #setLimit(begun: BegunTurn): void {
     const explain = (overrun: Overrun) => {
       this.#isBlocked = this.#isPreloaded && overrun.activity === "waiting";
+      if (this.#command.isAdapter === true) return lateServer(begun.node, overrun);
       return this.#hasAnswered || this.#command.isServer === true
         ? lateTurn(begun, overrun)
         : lateStart(begun.node, overrun);

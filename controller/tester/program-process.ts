@@ -32,6 +32,8 @@ export type ProgramCommand = {
   readonly ownsOutput?: boolean;
   /** Whether it is an HTTP server in virtual time. It gets no `init`, and shares its standard output with the preload. */
   readonly isServer?: boolean;
+  /** Whether it is the built-in adapter, which answers `init` once its HTTP server listens. */
+  readonly isAdapter?: boolean;
   /** The random name of the folder with its launcher, which appears in stack traces. */
   readonly bundleFolder?: string;
 };
@@ -258,9 +260,13 @@ function breakingLongLines(): Transform {
   });
 }
 
-function howItEnded(code: number | null, signal: NodeJS.Signals | null, { isServer }: ProgramCommand): string {
+function howItEnded(
+  code: number | null,
+  signal: NodeJS.Signals | null,
+  { isServer, isAdapter }: ProgramCommand,
+): string {
   if (signal !== null) return `, by the signal ${signal}.`;
-  if (code === 0 && isServer === true)
+  if (code === 0 && (isServer === true || isAdapter === true))
     return ". A server must keep listening on the port in the environment variable PORT.";
   return code === 0
     ? ". A node must run until its standard input ends."

@@ -2,7 +2,7 @@
 
 import type { BegunTurn } from "../../sim/nodes/node-host.ts";
 import type { Usage } from "./process-meter.ts";
-import { EndlessTurn, type Runaway, silence } from "./trial-types.ts";
+import { EndlessTurn, Runaway, silence } from "./trial-types.ts";
 
 /** What a program spends time on: its first process computes, any of its processes does, or all of them wait. */
 type Activity = "computing" | "working" | "waiting";
@@ -55,6 +55,14 @@ export class TimeLimit {
 export function lateStart(node: string, overrun: Overrun): Runaway {
   if (overrun.activity === "computing") return lateTurn({ node, isFirst: true, message: null }, overrun);
   return silence(node, "init", overrun.seconds * 1_000_000);
+}
+
+/** The failure of an HTTP server that has not begun to listen. */
+export function lateServer(node: string, overrun: Overrun): Runaway {
+  if (overrun.activity === "computing") return lateTurn({ node, isFirst: true, message: null }, overrun);
+  return new Runaway(
+    `${node} did not listen within ${overrun.seconds} s. Let the server take its port from the environment variable PORT.`,
+  );
 }
 
 /** The failure of a node that has not ended a turn. */

@@ -5,10 +5,11 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { Overlay } from "../../controller/tester/boards/agent/overlay.ts";
 import { Workspace } from "../../controller/tester/boards/agent/workspace.ts";
-import type { AgentSetup, NetworkSetup } from "../../controller/tester/boards/protocol.ts";
+import type { AgentSetup, Tunnels } from "../../controller/tester/boards/protocol.ts";
 import { createRandom } from "../../device/random.ts";
 
-const network: NetworkSetup = {
+const network: Tunnels = {
+  kind: "tunnels",
   id: 1,
   nodes: [1, 2].map((at) => ({ name: `pi-${at}`, address: `192.0.2.${at}`, boardAddress: "127.0.0.1" })),
 };

@@ -12,8 +12,8 @@ import { parseProgramExperiment } from "../../experiment/programs/program-experi
 import type { JunitFile } from "../../runs/junit-file.ts";
 import { nodesIn, planOfFile } from "../../runs/trial/file-plan.ts";
 import { findWorkload, workloadNameOf } from "../../runs/trial/find-workload.ts";
-import { planFor } from "../../runs/trial/plan.ts";
-import { findNodeBench, requireCables } from "../../tester/find-bench.ts";
+import { getsNetwork, planFor } from "../../runs/trial/plan.ts";
+import { findNodeBench } from "../../tester/find-bench.ts";
 import type { RunOptions } from "../options.ts";
 import { runPlan } from "./run-plan.ts";
 
@@ -29,13 +29,18 @@ export async function runProgramFile(
   refuseOptions(options);
   const experiment = parseProgramExperiment(file.text, file.name);
   const bench = findNodeBench(options.bench, nodesIn(experiment), shell.folder, experiment.bench);
-  if (experiment.network !== undefined) requireCables(bench);
   const folder = resolve(shell.folder, dirname(file.name), experiment.folder ?? "");
   if (!existsSync(folder)) throw new UserError(`${file.name}: there is no folder ${folder}. Correct "folder".`);
   const seed = options.seed ?? experiment.seed ?? randomInt(1, randomSeedMax);
-  const placed = bench.nodes === null ? { ...experiment, nodeCount: null, nodeNames: undefined } : experiment;
   const workload = await findWorkload(experiment, { ...shell, folder });
-  const plan = await planFor(shell, bench, { words: experiment.program, folder }, (program) =>
+  const { network, ...others } = experiment;
+  const placed = {
+    ...others,
+    ...(bench.nodes === null && { nodeCount: null, nodeNames: undefined }),
+    ...(getsNetwork(workload, bench, network !== undefined) && { network: network ?? {} }),
+  };
+  const isHttp = workload.http !== undefined;
+  const plan = await planFor(shell, bench, { words: experiment.program, folder, isHttp }, (program) =>
     planOfFile(placed, file.name, bench.file, program, workload, seed),
   );
   if ("ended" in plan) return plan.ended;

@@ -4,10 +4,10 @@ import type { ExitStatus, Shell } from "../../base/shell.ts";
 import { JunitFile } from "../../runs/junit-file.ts";
 import { findWorkload, workloadNameOf } from "../../runs/trial/find-workload.ts";
 import { nodeNamesOf } from "../../runs/trial/node-names.ts";
-import { planFor, planOf } from "../../runs/trial/plan.ts";
+import { getsNetwork, planFor, planOf } from "../../runs/trial/plan.ts";
 import { nodesOf } from "../../runs/trial/settings.ts";
 import type { TestOptions } from "../../runs/trial/test-options.ts";
-import { findNodeBench, requireCables } from "../../tester/find-bench.ts";
+import { findNodeBench } from "../../tester/find-bench.ts";
 import { runPlan } from "./run-plan.ts";
 import { checkStrayOptions } from "./stray-options.ts";
 
@@ -19,14 +19,15 @@ export async function test(
   flags: readonly string[],
 ): Promise<ExitStatus> {
   for (const warning of checkStrayOptions(words, flags)) shell.err.write(`${warning}\n`);
-  const { testCount, junit: junitPath, ...others } = given;
+  const { testCount, junit: junitPath, network, ...others } = given;
   const junit = JunitFile.open(shell.folder, junitPath);
-  const options = { ...others, runs: testCount ?? given.runs, nodeNames: nodeNamesOf(given, shell.folder) };
-  const found = findNodeBench(options.bench, nodesOf(options), shell.folder);
-  if (options.network === true) requireCables(found);
+  const chosen = { ...others, runs: testCount ?? given.runs, nodeNames: nodeNamesOf(given, shell.folder) };
+  const found = findNodeBench(chosen.bench, nodesOf(chosen), shell.folder);
   const bench = found.file;
-  const workload = await findWorkload(options, shell);
-  const plan = await planFor(shell, found, { words, bin: options.bin, folder: shell.folder }, (program) =>
+  const workload = await findWorkload(chosen, shell);
+  const options: TestOptions = getsNetwork(workload, found, network === true) ? { ...chosen, network: true } : chosen;
+  const isHttp = workload.http !== undefined;
+  const plan = await planFor(shell, found, { words, bin: options.bin, folder: shell.folder, isHttp }, (program) =>
     planOf(program, workload, options, bench, found.nodes),
   );
   if ("ended" in plan) return plan.ended;

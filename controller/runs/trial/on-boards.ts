@@ -1,5 +1,6 @@
 /** Learners' nodes on the boards of a local or netns bench, or of a rack: what is checked before anything starts. */
 
+import { realpathSync } from "node:fs";
 import { resolve } from "node:path";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { Bench } from "../../../hardware/model.ts";
@@ -14,6 +15,7 @@ import { cablesToPull } from "../../experiment/feasibility/rehearse.ts";
 import { networkProblem } from "../../tester/boards/network.ts";
 import { packProject } from "../../tester/boards/project-shipment.ts";
 import type { Shipment } from "../../tester/boards/protocol.ts";
+import { packServer } from "../../tester/boards/server-shipment.ts";
 import { packCommand } from "../../tester/boards/shipment.ts";
 import type { RealNodeBench } from "../../tester/find-bench.ts";
 import { checkedWords, isModule } from "../../tester/program/find-program.ts";
@@ -28,6 +30,8 @@ export type ProgramWords = {
   readonly words: readonly string[];
   readonly bin?: string | undefined;
   readonly folder: string;
+  /** Whether it is an HTTP server. That is always a command, even if its file has a default export. */
+  readonly isHttp: boolean;
 };
 
 /**
@@ -52,16 +56,23 @@ export async function planOnBoards(
   return ended === null ? plan : { ended };
 }
 
-async function pack({ words, bin, folder }: ProgramWords, sharesFiles: boolean, shell: Shell): Promise<Shipment> {
+async function pack(given: ProgramWords, sharesFiles: boolean, shell: Shell): Promise<Shipment> {
+  const { words, bin, folder, isHttp } = given;
+  const warn = (text: string): void => void shell.err.write(`${text}\n`);
+  // An interpreter must be on the boards, which check that, and need not be on this machine.
+  const commandIn = (place: string) => withPython3(checkedWords(bin, words, place));
+  if (isHttp) {
+    const real = realpathSync(folder);
+    return packServer(commandIn(real), real, sharesFiles, warn);
+  }
   const [name = ""] = words;
   if (bin === undefined && isModule(words, folder)) {
     const file = { path: resolve(folder, name), name, folder };
     // Reports an error in the file with its line.
     await tryInProcess(file, async () => undefined);
-    return packProject(await projectOf(file), name, (text) => shell.err.write(`${text}\n`));
+    return packProject(await projectOf(file), name, warn);
   }
-  // An interpreter must be on the boards, which check that, and need not be on this machine.
-  return packCommand(withPython3(checkedWords(bin, words, folder)), folder, sharesFiles);
+  return packCommand(commandIn(folder), folder, sharesFiles);
 }
 
 function checkFaults({ settings }: TrialPlan, { kind, bench: wired }: BoardBench): void {

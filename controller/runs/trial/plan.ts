@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import type { TextFile } from "../../base/ready.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
-import type { NodeBench } from "../../tester/find-bench.ts";
+import { type NodeBench, requireCables } from "../../tester/find-bench.ts";
 import { findCommand, isModule } from "../../tester/program/find-program.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../tester/trials.ts";
 import type { Workload } from "../../tester/workload/workload.ts";
@@ -19,9 +19,26 @@ export async function planFor(
   given: ProgramWords,
   planOf: (program: NodeProgramGiven) => TrialPlan,
 ): Promise<TrialPlan | { readonly ended: ExitStatus }> {
-  if (bench.kind === "simulated") return planOf(findProgram(given.folder, given.words, given.bin));
+  const { words, bin, folder, isHttp } = given;
+  if (bench.kind === "simulated") {
+    return planOf(
+      isHttp ? { kind: "command", command: findCommand(bin, words, folder) } : findProgram(folder, words, bin),
+    );
+  }
   const { planOnBoards } = await import("./on-boards.ts");
   return planOnBoards(shell, bench, given, planOf);
+}
+
+/**
+ * Whether boards give the nodes a network. HTTP servers always need one, and the simulator has its own for them.
+ *
+ * @param isAsked Whether the options or the experiment ask for it.
+ * @throws {UserError} if the bench cannot give it to this kind of program
+ */
+export function getsNetwork(workload: Workload, bench: NodeBench, isAsked: boolean): boolean {
+  if (workload.http !== undefined) return bench.kind !== "simulated";
+  if (isAsked) requireCables(bench);
+  return isAsked;
 }
 
 /** What to run for these options. */

@@ -32,14 +32,16 @@ export function settingsOf(
     hasAllFaults: options.nemesis.includes("all"),
     sparesMajority: options.spareMajority === true,
     faultIntervalUs: Math.round((options.nemesisInterval ?? Math.min(10, options.timeLimit / 4)) * 1_000_000),
-    network: networkOf(options),
+    network: networkOf(options, workload),
   };
 }
 
-function networkOf({ network, memoryLimit, startLimit, allowLostWrites }: TestOptions): TrialSettings["network"] {
+function networkOf(options: TestOptions, { http }: Workload): TrialSettings["network"] {
+  const { network, memoryLimit, startLimit, allowLostWrites } = options;
   if (network === true) return { memoryMib: memoryLimit, startSeconds: startLimit, allowsLostWrites: allowLostWrites };
   if ((memoryLimit ?? startLimit ?? allowLostWrites) === undefined) return undefined;
-  throw new UserError("--memory-limit, --start-limit and --allow-lost-writes are for real servers: add --network.");
+  const place = http === undefined ? "real servers: add --network" : "boards: add --bench local or --bench netns";
+  throw new UserError(`--memory-limit, --start-limit and --allow-lost-writes are for ${place}.`);
 }
 
 /** The number of nodes or their names; `null` if no option gives them. */

@@ -130,6 +130,7 @@ class BoardTrial {
     this.#records = new RecordHandler({
       names,
       hasNetwork: settings.network !== undefined,
+      isHttp: settings.workload.http !== undefined,
       recording,
       clients: this.#clients,
       faults: this.#faults,

@@ -9,11 +9,14 @@ import { faultActions, pairwise } from "../../experiment/planner/fault-actions.t
 import { brokerCutter } from "../../experiment/planner/means.ts";
 import type { NetworkLimits } from "../../experiment/programs/server-settings.ts";
 import type { Planner } from "../../experiment/separation.ts";
+import { localAddresses } from "../http/local-ports.ts";
 import { nodeBench } from "../node-bench.ts";
 import type { NetworkSetup } from "./protocol.ts";
 
 /** Why a netns bench or a rack cannot cut the nodes' own traffic, or must not carry it; `null` if it can. */
 export function networkProblem(kind: RealKind, bench: Bench, fileName: string): string | null {
+  // It cuts none of this traffic, and its result reports that.
+  if (kind === "local") return null;
   const byBrokers = bench.cables.find(({ cutter }) => cutter.name === brokerCutter(bench)?.name);
   if (byBrokers !== undefined) {
     return `Brokers cut the cable ${byBrokers.name}, but the nodes' own traffic passes no broker. Give it another cutter in ${fileName}, or use "--bench netns".`;
@@ -52,6 +55,10 @@ export async function planNodeNetwork(
   bench: Bench,
   limits: NetworkLimits,
 ): Promise<(board: string) => NetworkSetup> {
+  if (kind === "local") {
+    const nodes = await localAddresses(bench.boards.map(({ name }) => name));
+    return () => ({ ...limits, kind: "loopback", nodes });
+  }
   const id = randomInt(1, 2 ** 24);
   const ofRack = kind === "rack" ? await Promise.all(bench.boards.map(addressOnRack)) : null;
   const plan = planNetwork(bench);
@@ -59,7 +66,7 @@ export async function planNodeNetwork(
     const nodes = bench.boards.map(({ name }, index) => {
       return { name, address: `10.80.0.${index + 1}`, boardAddress: ofRack?.[index] ?? addressOf(plan, name, from) };
     });
-    return { ...limits, id, nodes };
+    return { ...limits, kind: "tunnels", id, nodes };
   };
 }
 

@@ -8,6 +8,7 @@ import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { BenchAction } from "../../base/bench-action.ts";
 import type { CommonSetup, Greeting } from "../../bench/agents/payloads.ts";
 import type { NetworkLimits } from "../../experiment/programs/server-settings.ts";
+import type { NodeAddress } from "../sockets/addresses.ts";
 import type { BypassWay, ProgramFailure } from "../workload/trial-result.ts";
 
 /** A program as it is sent to boards. Paths are relative, with `/`. */
@@ -18,15 +19,18 @@ export type Shipment = {
   readonly files: readonly ShippedFile[];
   /** See `ProgramCommand`. */
   readonly ownsOutput?: boolean;
+  /** The text of the built-in adapter, if the command starts an HTTP server. */
+  readonly adapter?: string;
 };
 
-type ShippedFile = {
+/** A file or a link of a shipment. */
+export type ShippedFile = {
   readonly path: string;
   readonly isExecutable: boolean;
   readonly base64: string;
   /** The absolute path of a large file, for boards on the same machine. `base64` then has only its beginning. */
   readonly source?: string;
-  /** Makes it a link to this folder, which is relative to the link. */
+  /** Makes it a link to this path, which is relative to the link. */
   readonly link?: string;
 };
 
@@ -48,11 +52,18 @@ export type AgentSetup = CommonSetup & {
 };
 
 /** The network among the nodes of one trial, as one board reaches it. */
-export type NetworkSetup = NetworkLimits & {
+export type NetworkSetup = NetworkLimits & (Tunnels | Loopback);
+
+/** Each node has an address of its own, and its packets pass the cables. */
+export type Tunnels = {
+  readonly kind: "tunnels";
   /** Separates it from those of other trials. */
   readonly id: number;
   readonly nodes: readonly { readonly name: string; readonly address: string; readonly boardAddress: string }[];
 };
+
+/** The HTTP servers of a local bench share the machine's network, where no fault affects their traffic. */
+type Loopback = { readonly kind: "loopback"; readonly nodes: readonly NodeAddress[] };
 
 /** What an agent leaves for its successor, before its board loses power. */
 export type Handover = {

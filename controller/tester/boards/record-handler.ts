@@ -19,6 +19,8 @@ export type RecordHandlerParts = {
   readonly names: readonly string[];
   /** Whether the programs are servers with a network of their own. */
   readonly hasNetwork: boolean;
+  /** Whether they are HTTP servers, which get no `init` but must listen. */
+  readonly isHttp: boolean;
   readonly recording: Recording;
   readonly clients: BoardClients;
   readonly faults: BoardFaults;
@@ -57,7 +59,7 @@ export class RecordHandler {
 
   /** Handles a record. @throws {NodeFailure} if the program has failed @throws {BenchFailure} if the bench has */
   take(node: string, record: BoardRecord): void {
-    const { names, hasNetwork, recording, clients, faults, tools, onDisturbance } = this.#parts;
+    const { names, hasNetwork, isHttp, recording, clients, faults, tools, onDisturbance } = this.#parts;
     if (faults.adapters.take(node, record)) return;
     const { atUs } = record;
     if (record.kind === "starts") this.startUps.noteStart(node, atUs);
@@ -104,7 +106,7 @@ export class RecordHandler {
       case "fails":
         // A server that is missing, or slow to start, is not wrong.
         throw hasNetwork && (record.isLate === true || !this.#ready.has(node))
-          ? unstartedServer(node, record, this.logLines)
+          ? unstartedServer(node, record, this.logLines, isHttp)
           : new NodeFailure(record.failure.message, record.failure.lastErrors);
       case "overrun":
         throw new BenchFailure(record.reason);
@@ -123,17 +125,23 @@ export class RecordHandler {
   }
 }
 
+/** What Node.js prints around an uncaught exception: the marker of its column, its stack trace, and the version. */
+const aroundException = /^\s*(?:\^+$|at |Node\.js v\d)/;
+
 function unstartedServer(
   node: string,
   { failure, isLate }: Extract<BoardRecord, { kind: "fails" }>,
   log: readonly LogLine[],
+  isHttp: boolean,
 ): BenchFailure {
-  // The server's own output may have displaced this line of `adapter.py`.
-  const check = log.filter((each) => each.node === node && each.line.startsWith("is_ready() fails")).slice(-1);
-  const lastLines = [
-    ...new Set([...failure.lastErrors.slice(-3), ...check.map(({ line }) => shortened(line, 1_000))]),
-  ].join(" ");
-  const late = `${node} did not answer "init" in time. --start-limit, or startLimit in an experiment, gives it longer.`;
+  const lastOf = (pattern: RegExp): readonly string[] =>
+    log.flatMap((each) => (each.node === node && pattern.test(each.line) ? shortened(each.line, 1_000) : [])).slice(-1);
+  // Later output may have displaced the headline of an exception, or this line of `adapter.py`.
+  const headline = isHttp ? lastOf(/^\w*Error\b/) : [];
+  const lastErrors = failure.lastErrors.filter((line) => !isHttp || !aroundException.test(line)).slice(-3);
+  const lastLines = [...new Set([...headline, ...lastErrors, ...lastOf(/^is_ready\(\) fails/)])].join(" ");
+  const missed = isHttp ? "listen on the port in its variable PORT" : 'answer "init"';
+  const late = `${node} did not ${missed} in time. --start-limit, or startLimit in an experiment, gives it longer.`;
   const what = isLate === true ? `${late}${lastLines && " Its last output:"}` : failure.message;
   return new BenchFailure(`The server did not start: ${what} ${lastLines}`.trim());
 }

@@ -1,14 +1,13 @@
 /** Chooses the files of a learner's program that are sent to boards. */
 
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, relative, resolve, sep } from "node:path";
 import { readBytes } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
 import { entriesMax, filesIn, portablePath } from "../program/project-files.ts";
-import type { Shipment } from "./protocol.ts";
+import type { Shipment, ShippedFile } from "./protocol.ts";
+import { bytesOf, mibMax, shippedFile } from "./shipment-parts.ts";
 
-/** The size of a program that boards accept. */
-export const mibMax = 64;
 /** If a program is too large to be sent, boards on this machine copy its files above this size themselves. */
 const largeBytesMin = 1 << 20;
 /** Enough to recognize a file's interpreter or processor. */
@@ -27,37 +26,49 @@ const javaScript = [".js", ".mjs", ".cjs"];
  * @throws {UserError} if these are too many or too large
  */
 export function packCommand(words: readonly string[], folder: string, sharesFiles = false): Shipment {
-  const paths = words.map((word, at) => pathIn(word, at === 0, folder));
-  const named = paths.filter((path) => path !== null);
-  const files = [...new Set(named.flatMap(filesFor))];
-  const isTooLarge = sharesFiles && bytesOf(files) > mibMax << 20;
-  const isSent = (file: string): boolean => !isTooLarge || statSync(file).size < largeBytesMin;
-  const bytes = bytesOf(files.filter(isSent));
+  const files = [...new Set(pathsNamedBy(words, folder).flatMap(filesFor))];
+  const unsent = sharesFiles ? unsentOf(files) : [];
+  const bytes = bytesOf(files) - bytesOf(unsent);
   if (files.length > filesMax || bytes > mibMax << 20) throw tooMuch(`${files.length} files with ${bytes >> 20} MiB`);
-  const root = named.reduce(commonFolder, folder);
+  return packFiles(words, folder, files, unsent);
+}
+
+/** The files and folders that a command names, except those of the system. */
+export function pathsNamedBy(words: readonly string[], folder: string): readonly string[] {
+  return words.flatMap((word, at) => pathIn(word, at === 0, folder) ?? []);
+}
+
+/** Those of these files that boards on this machine must copy themselves. */
+export function unsentOf(files: readonly string[]): readonly string[] {
+  return bytesOf(files) > mibMax << 20 ? files.filter((file) => statSync(file).size >= largeBytesMin) : [];
+}
+
+/** Packs a command and these files, in the layout that they have on this machine. @param unsent See `unsentOf`. */
+export function packFiles(
+  words: readonly string[],
+  folder: string,
+  files: readonly string[],
+  unsent: readonly string[],
+): Shipment {
+  const paths = words.map((word, at) => pathIn(word, at === 0, folder));
+  const root = [...paths.filter((path) => path !== null), ...files].reduce(commonFolder, folder);
   const command = words.map((word, at) => {
     const path = paths[at] ?? null;
     return path !== null && (at === 0 || isAbsolute(word) || word.includes(sep))
       ? `./${portablePath(folder, path)}`
       : word;
   });
-  return {
-    command,
-    folder: portablePath(root, folder),
-    files: files.map((file) => ({
-      path: portablePath(root, file),
-      // Windows has no such mark, so the command's own file always gets it.
-      isExecutable: file === paths[0] || (statSync(file).mode & 0o100) !== 0,
-      ...(isSent(file)
-        ? { base64: readFileSync(file, "base64") }
-        : { base64: readBytes(file, 0, headBytes).toString("base64"), source: file }),
-    })),
+  const pack = (file: string): ShippedFile => {
+    const shipped = (unsent.includes(file) ? unsentFile : shippedFile)(file, portablePath(root, file));
+    // Windows has no such mark, so the command's own file always gets it.
+    return file === paths[0] ? { ...shipped, isExecutable: true } : shipped;
   };
+  return { command, folder: portablePath(root, folder), files: files.map(pack) };
 }
 
-/** The size of all these files. */
-export function bytesOf(files: readonly string[]): number {
-  return files.reduce((sum, file) => sum + statSync(file).size, 0);
+function unsentFile(source: string, path: string): ShippedFile {
+  const base64 = readBytes(source, 0, headBytes).toString("base64");
+  return { path, isExecutable: (statSync(source).mode & 0o100) !== 0, base64, source };
 }
 
 /** The file or folder that a word of the command names; `null` if it is anything else. */

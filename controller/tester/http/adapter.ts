@@ -10,7 +10,7 @@ import type { ProgramCommand } from "../program-process.ts";
 import { localAddresses } from "./local-ports.ts";
 
 /** The name of the adapter's file. Its arguments are the nodes' addresses as JSON, and then the server's command. */
-export const adapterFile = "http-adapter.cjs";
+const adapterFile = "http-adapter.cjs";
 
 /** The adapter as one file for a plain `node`. */
 export function bundleAdapter(): Promise<string> {
@@ -36,6 +36,7 @@ export async function withAdapter<Result>(
       args: [path, JSON.stringify(addresses), command.file, ...command.args],
       wrappers: (command.wrappers ?? 0) + 1,
       ownsOutput: true,
+      isAdapter: true,
     });
   } finally {
     removePath(temporary);

@@ -5,8 +5,8 @@ import { LogFile } from "../../bench/local/log-file.ts";
 import { DataDirectories } from "../disk/data-directories.ts";
 import { type ProgramCommand, ProgramProcess } from "../program-process.ts";
 import { inVirtualTime, type TrialTools, withSimulatedNetwork } from "../run-trial.ts";
-import { forStart, lateTurn, type Overrun } from "../time-limit.ts";
-import { Runaway, type TrialSettings } from "../trial-types.ts";
+import { forStart, lateServer } from "../time-limit.ts";
+import type { TrialSettings } from "../trial-types.ts";
 import { isListening, localAddresses } from "./local-ports.ts";
 
 const pollEveryMs = 50;
@@ -40,11 +40,4 @@ export async function findWhetherServerKeepsTurns(
   } finally {
     stop();
   }
-}
-
-function lateServer(node: string, overrun: Overrun): Runaway {
-  if (overrun.activity === "computing") return lateTurn({ node, isFirst: true, message: null }, overrun);
-  return new Runaway(
-    `${node} did not listen within ${overrun.seconds} s. Let the server take its port from the environment variable PORT.`,
-  );
 }

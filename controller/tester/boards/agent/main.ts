@@ -41,10 +41,10 @@ function missingUser({ mustConfine, userId }: AgentSetup): string | null {
     : "has no user for the program. Give your user 65,536 ids in /etc/subuid and /etc/subgid, or use sudo.";
 }
 
-/** The node's network, if it has one; or why the board cannot create it. */
+/** The node's own network, if it has one; or why the board cannot create it. */
 function overlayOf({ network, faults }: AgentSetup, { configuration }: AgentPlace): Overlay | string | null {
   try {
-    return network && new Overlay(configuration.board, network, faults.includes("noise"));
+    return network?.kind === "tunnels" ? new Overlay(configuration.board, network, faults.includes("noise")) : null;
   } catch (error) {
     return `cannot give the program a network, which needs iproute2 and a kernel with VXLAN: ${messageOf(error)}`;
   }

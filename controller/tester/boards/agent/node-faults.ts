@@ -35,6 +35,8 @@ export class NodeFaults {
   readonly noise: Noise;
   readonly #parts: NodeFaultParts;
   readonly #relayPort: number;
+  /** What the user calls the server's lasting folder. */
+  readonly #dataName: string;
   #steps = Promise.resolve();
   /** The nodes to which all messages are lost. */
   #dropped: readonly string[] = [];
@@ -49,12 +51,13 @@ export class NodeFaults {
   /** Until when the server may end because of a full disk. Infinite while the disk is full. */
   #mayEndUntilMs = 0;
 
-  constructor({ run, network, faults, handover }: AgentSetup, parts: NodeFaultParts) {
+  constructor({ run, program, network, faults, handover }: AgentSetup, parts: NodeFaultParts) {
     this.#parts = parts;
+    this.#dataName = program.adapter === undefined ? 'its "folder"' : "ADRIFT_DATA";
     this.#hasBeenReady = handover.hasFiles;
     this.#isFirstStart = handover.clock === undefined;
     this.noise = new Noise(createRandom(`${run}/${parts.board}`));
-    const hasRelay = network !== null && needsPrepared(faults, "relay");
+    const hasRelay = network?.kind === "tunnels" && needsPrepared(faults, "relay");
     this.#relayPort = hasRelay ? this.noise.relay(network.id, (error) => this.#fail(error)) : tunnelPort;
   }
 
@@ -152,9 +155,10 @@ export class NodeFaults {
         return await this.#damage(action.kind, createRandom(seed));
       case "jumpClock":
       case "setClockDrift":
-        if (action.kind === "jumpClock") clock?.jump(action.byUs);
-        else clock?.setDrift(action.driftPpm);
-        return clock?.inspect(node.processes) ?? null;
+        if (clock === null) return "a clock for each node needs root on Linux";
+        if (action.kind === "jumpClock") clock.jump(action.byUs);
+        else clock.setDrift(action.driftPpm);
+        return clock.inspect(node.processes);
       case "setNoise":
         this.noise.settings = action.noise;
         overlay?.sendToPort(action.noise === null ? tunnelPort : this.#relayPort);
@@ -212,7 +216,7 @@ export class NodeFaults {
       this.#log(`Adrift has ${done}`);
     }
     await this.#revive();
-    return done === null ? 'the server had no data in its "folder"' : null;
+    return done === null ? `the server had no data in ${this.#dataName}` : null;
   }
 
   /** Starts the node if it is meant to run. Its last processes must have released their ports and locks. */

@@ -4,7 +4,7 @@
  */
 
 import { holdNamespace, runSystemCommand } from "../../../bench/cards/mount-space.ts";
-import type { NetworkSetup } from "../protocol.ts";
+import type { Tunnels } from "../protocol.ts";
 
 /** Where the kernel receives VXLAN. */
 export const tunnelPort = 4_789;
@@ -16,11 +16,11 @@ const nowhere = "02:00:00:00:00:00";
 export class Overlay {
   /** The namespace, for `nsenter`. */
   readonly path: string;
-  readonly #others: NetworkSetup["nodes"];
+  readonly #others: Tunnels["nodes"];
   #isClosed = false;
 
   /** @throws {Error} with the output of the command that failed */
-  constructor(board: string, { id, nodes }: NetworkSetup, hasRelay: boolean) {
+  constructor(board: string, { id, nodes }: Tunnels, hasRelay: boolean) {
     this.path = `/proc/${process.pid}/fd/${holdNamespace("net", "ns/net")[0]}`;
     this.#others = nodes.filter(({ name }) => name !== board);
     const own = nodes.find(({ name }) => name === board)?.address ?? "";

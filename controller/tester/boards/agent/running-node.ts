@@ -10,6 +10,7 @@ import { messageIds } from "../../message-ids.ts";
 import { type HostTools, ProcessHost } from "../../process-host.ts";
 import { EndlessTurn, NodeFailure, Runaway } from "../../trial-types.ts";
 import type { Happening, NetworkSetup } from "../protocol.ts";
+import { ipAddressesIn } from "./node-addresses.ts";
 import { dataFolder, type Workspace } from "./workspace.ts";
 
 /** What a node reports to its agent. */
@@ -106,6 +107,7 @@ export class RunningNode {
   start(seed: string): void {
     if (this.isAlive) return;
     this.#listener.record({ kind: "starts" });
+    if (this.#network?.kind === "loopback") this.#listener.record({ kind: "bypass", bypass: { way: "connections" } });
     this.#seed = seed;
     this.#leads = false;
     this.#launch();
@@ -149,8 +151,8 @@ export class RunningNode {
         onSave: (state) => {
           this.saved = state;
         },
-        // A confined program has no network, and a server's is the one that faults affect.
-        ...(this.#workspace.unconfined !== null && this.#network === null && { outsideFiles: new OutsideFiles() }),
+        // A confined program has no lasting files elsewhere, and only the network that the bench has given it.
+        ...(this.#workspace.unconfined !== null && { outsideFiles: new OutsideFiles() }),
         ...(this.#network !== null && this.#toolsForServer(this.#network)),
       },
       {
@@ -177,10 +179,10 @@ export class RunningNode {
     this.#turn(host, null);
   }
 
-  #toolsForServer({ nodes, startSeconds: seconds = startSecondsDefault }: NetworkSetup): Partial<HostTools> {
-    const addresses = Object.fromEntries(nodes.map(({ name, address }) => [name, address]));
+  #toolsForServer(network: NetworkSetup): Partial<HostTools> {
+    const { startSeconds: seconds = startSecondsDefault } = network;
     return {
-      initFields: { addresses, folder: dataFolder },
+      initFields: { addresses: ipAddressesIn(network), folder: dataFolder },
       startAllowance: { computing: seconds, working: seconds, waiting: seconds },
       onLeader: (leads) => {
         if (leads !== this.#leads) this.#listener.record({ kind: leads ? "leads" : "follows" });

@@ -26,6 +26,7 @@ import { findPython, withPythonSettings } from "../../program/python.ts";
 import type { ProgramCommand } from "../../program-process.ts";
 import type { AgentSetup, NetworkSetup } from "../protocol.ts";
 import { mirrorMachine } from "./mirror.ts";
+import { ipAddressesIn, serverAddressesIn } from "./node-addresses.ts";
 import type { Overlay } from "./overlay.ts";
 import { WallClock } from "./wall-clock.ts";
 
@@ -78,12 +79,13 @@ exit $?`;
 const namespaces = ["--pid", "--fork", "--kill-child", "--mount-proc", "--ipc", "--uts"];
 /** Within the program's home. */
 const sitecustomizePath = "python/sitecustomize.py";
+const adapterPath = "http-adapter.cjs";
 
 /** The program's folder, and the way to start it. */
 export class Workspace {
   /** Why the program runs without confinement; `null` if it is confined. */
   readonly unconfined: string | null;
-  /** `null` if the program has no network. */
+  /** `null` unless the program has a network of its own. */
   readonly overlay: Overlay | null;
   /** The file system of the program's files, or why they are in a plain folder. */
   readonly card: LoopCard | string;
@@ -102,7 +104,7 @@ export class Workspace {
   constructor(folder: string, board: string, setup: AgentSetup, overlay: Overlay | null) {
     this.overlay = overlay;
     this.#board = board;
-    this.#limits = overlay === null ? limits : serverLimits;
+    this.#limits = setup.network === null ? limits : serverLimits;
     this.#setup = setup;
     this.#memoryMibMax = setup.network?.memoryMib ?? memoryMibMax(setup.isRemote, totalmem());
     const root = join(folder, "root");
@@ -119,7 +121,7 @@ export class Workspace {
     const openCard = (): LoopCard => new LoopCard(space, join(folder, "card"), sizeMib);
     this.card = unmirrored ?? (needsPrepared(setup.faults, "card") ? orReason(openCard) : "no fault needs that");
     this.clock =
-      unmirrored === null && overlay !== null && needsPrepared(setup.faults, "clock")
+      unmirrored === null && setup.network !== null && needsPrepared(setup.faults, "clock")
         ? new WallClock(space.outside(root), setup.handover.clock)
         : null;
     const home = join(typeof this.card === "string" ? folder : this.card.path, "home");
@@ -143,30 +145,49 @@ export class Workspace {
       if (!stats.isFile() || path.endsWith(".pyc") || file?.source !== undefined) return false;
       return file?.base64 !== orElse(() => readFileSync(path, "base64"), "");
     };
-    return this.overlay !== null || [...entriesIn(files)].some(isOwn);
+    return this.#setup.network !== null || [...entriesIn(files)].some(isOwn);
   }
 
   get command(): ProgramCommand {
-    return { ...this.#command(), ownsOutput: this.#setup.program.ownsOutput ?? false };
+    const { ownsOutput = false, adapter } = this.#setup.program;
+    const { wrappers = 0, ...command } = this.#command();
+    const isAdapter = adapter !== undefined;
+    return { ...command, ownsOutput, isAdapter, wrappers: isAdapter ? wrappers + 1 : wrappers };
   }
 
   #command(): ProgramCommand {
     const { command, folder } = this.#setup.program;
-    const variables = this.clock?.variables ?? [];
-    if (this.unconfined === null)
-      return this.#confined(variables.length === 0 ? command : ["env", ...variables, ...command]);
-    const [name = "", ...args] = command;
-    const file = name === "python3" ? (findPython(name) ?? name) : name;
+    if (this.unconfined === null) {
+      const variables = this.clock?.variables ?? [];
+      const withClock = variables.length === 0 ? [] : ["env", ...variables];
+      return this.#confined([...withClock, ...this.#adapterWords(`${inside}/bin/node`, inside), ...command]);
+    }
+    const [name = "", ...given] = command;
+    const program = name === "python3" ? (findPython(name) ?? name) : name;
+    const [file = "", ...args] = [...this.#adapterWords(process.execPath, this.#home), program, ...given];
     const environment = withPythonSettings(
-      { ...process.env, PATH: searchPath.join(delimiter), ADRIFT_DATA: join(this.#home, "files") },
+      { ...process.env, PATH: searchPath.join(delimiter), ...this.#variablesIn(this.#home) },
       join(this.#home, sitecustomizePath),
     );
     return { file, args, folder: join(this.#home, "files", folder), environment };
   }
 
+  /** The words before the command of an HTTP server; none for other programs. The paths are as the program sees them. */
+  #adapterWords(node: string, home: string): readonly string[] {
+    const { program, network } = this.#setup;
+    if (program.adapter === undefined || network === null) return [];
+    return [node, join(home, adapterPath), JSON.stringify(serverAddressesIn(network))];
+  }
+
+  #variablesIn(home: string): NodeJS.ProcessEnv {
+    if (this.#setup.program.adapter === undefined) return { ADRIFT_DATA: join(home, "files") };
+    // `npm start` would ask its registry for updates, on each node.
+    return { ADRIFT_DATA: join(home, "data"), npm_config_update_notifier: "false" };
+  }
+
   /** Writes the program's files, and removes all others. */
   unpack(): void {
-    const { program, sitecustomize, userId } = this.#setup;
+    const { program, sitecustomize, userId, network } = this.#setup;
     const python = join(this.#home, sitecustomizePath);
     const files = join(this.#home, "files");
     rmSync(this.#home, { recursive: true, force: true, maxRetries: 5 });
@@ -179,12 +200,15 @@ export class Workspace {
     }
     mkdirSync(dirname(python));
     writeFileSync(python, sitecustomize);
+    if (network !== null) mkdirSync(this.data, { mode: 0o700 });
+    if (program.adapter !== undefined) writeFileSync(join(this.#home, adapterPath), program.adapter);
     if (!canChangeUser) return;
+    if (program.adapter !== undefined) chmodSync(join(this.#home, adapterPath), 0o644);
     mkdirSync(join(this.#home, "bin"));
     writeFileSync(join(this.#home, "bin", "node"), "");
     for (const path of [this.#home, join(this.#home, "bin"), dirname(python), python]) chmodSync(path, 0o755);
     for (const { path } of entriesIn(files)) lchownSync(path, userId, userId);
-    if (this.#setup.network !== null) this.#prepareForServer(this.#setup.network);
+    if (network !== null) this.#prepareForServer(network);
     // An SD card must have the files before its power is cut.
     spawnSync("sync", ["--file-system", files]);
   }
@@ -222,7 +246,8 @@ export class Workspace {
     if (this.unconfined !== null) return null;
     const memoryMib = this.processesOf(pid).reduce((sum, each) => sum + memoryKibIn(statusOf(each)), 0) >> 10;
     if (memoryMib > this.#memoryMibMax) {
-      const advice = this.overlay === null ? "" : ". --memory-limit, or memoryLimit in an experiment, raises that";
+      const advice =
+        this.#setup.network === null ? "" : ". --memory-limit, or memoryLimit in an experiment, raises that";
       return `uses ${memoryMib} MiB of memory, more than the ${this.#memoryMibMax} MiB that this board allows${advice}`;
     }
     const { files, filesMib } = this.#limits;
@@ -254,16 +279,19 @@ export class Workspace {
   }
 
   /** Servers look up the names of their machine and their user. */
-  #prepareForServer({ nodes }: NetworkSetup): void {
+  #prepareForServer(network: NetworkSetup): void {
     const { userId } = this.#setup;
-    const [etc, data] = [join(this.#home, "etc"), join(this.#home, "data")];
+    const etc = join(this.#home, "etc");
     const texts = {
       hostname: [this.#board],
-      hosts: ["127.0.0.1 localhost", ...nodes.map(({ name, address }) => `${address} ${name}`)],
+      hosts: [
+        "127.0.0.1 localhost",
+        ...Object.entries(ipAddressesIn(network)).map(([name, address]) => `${address} ${name}`),
+      ],
       passwd: ["root:x:0:0::/root:/bin/sh", `node:x:${userId}:${userId}::${inside}/files:/bin/sh`],
     };
-    for (const folder of [etc, data]) mkdirSync(folder, { mode: 0o700 });
-    chownSync(data, userId, userId);
+    mkdirSync(etc, { mode: 0o700 });
+    chownSync(this.data, userId, userId);
     for (const [name, lines] of Object.entries(texts)) {
       writeFileSync(join(etc, name), `${lines.join("\n")}\n`);
       chmodSync(join(etc, name), 0o644);
@@ -281,11 +309,12 @@ export class Workspace {
   }
 
   #confined(command: readonly string[]): ProgramCommand {
-    const { program, userId } = this.#setup;
+    const { program, userId, network } = this.#setup;
     const { threads, filesMib } = this.#limits;
     const { prefix, root, home } = this.#mounts;
     const values = [root, home, process.execPath, userId, program.folder, threads, filesMib << 20].map(String);
-    const unshare = this.overlay === null ? ["unshare", "--net"] : [`--net=${this.overlay.path}`, "unshare"];
+    const withoutOverlay = network?.kind === "loopback" ? ["unshare"] : ["unshare", "--net"];
+    const unshare = this.overlay === null ? withoutOverlay : [`--net=${this.overlay.path}`, "unshare"];
     // The last folder has the agent's own Node.js, which may be installed where the program's user cannot reach it.
     const path = [...searchPath, "/usr/bin", "/bin", `${inside}/bin`].join(":");
     return {
@@ -307,7 +336,7 @@ export class Workspace {
       // `unshare`, and the shell that runs `enter`.
       wrappers: 2,
       environment: withPythonSettings(
-        { PATH: path, HOME: `${inside}/files`, ADRIFT_DATA: `${inside}/files`, LANG: "C.UTF-8" },
+        { PATH: path, HOME: `${inside}/files`, LANG: "C.UTF-8", ...this.#variablesIn(inside) },
         join(inside, sitecustomizePath),
       ),
     };
