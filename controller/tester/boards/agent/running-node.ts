@@ -151,8 +151,9 @@ export class RunningNode {
         onSave: (state) => {
           this.saved = state;
         },
-        // A confined program has no lasting files elsewhere, and only the network that the bench has given it.
-        ...(this.#workspace.unconfined !== null && { outsideFiles: new OutsideFiles() }),
+        // A confined program has no lasting files elsewhere and no network. Tunnels are the network that faults affect.
+        ...(this.#workspace.unconfined !== null &&
+          this.#network?.kind !== "tunnels" && { outsideFiles: new OutsideFiles() }),
         ...(this.#network !== null && this.#toolsForServer(this.#network)),
       },
       {
