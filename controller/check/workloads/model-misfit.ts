@@ -47,7 +47,7 @@ function compareResponses(outputs: readonly unknown[], possible: readonly unknow
     const alike = expected.filter((response) => response["status"] === status);
     const lacksBody = alike.length > 0 && alike.every(({ body }) => formOf(body) === "missing");
     if (lacksBody && responses.every(({ body }) => formOf(body) !== "missing")) {
-      return `its output with the status ${status} has no body, but the server sends one. Add it, or copy it from step's argument "seen".`;
+      return `its output with the status ${status} has no body, but the server sends one. Add it, or copy it from step's third argument: seen?.body.`;
     }
   }
   return null;

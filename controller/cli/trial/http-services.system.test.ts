@@ -74,6 +74,34 @@ test("a 5xx may have had an effect, unless outcomeOf says that it had none", asy
   expect(JSON.parse((await run("replay latest --json")).out).same).toBe(true);
 });
 
+test("a route that always fails leaves the verdict unknown, and other errors get a caveat", async () => {
+  const nested = model.replace('"/keys/" + index', '"/keys/" + index + (index % 2 === 0 ? "/share" : "")');
+  write("nested.mjs", nested);
+  write("server.mjs", server('key.endsWith("/share") ? 500 : 200'));
+  const { out } = await run("test --json --model nested.mjs --node-count 1 --time-limit 2 -- node server.mjs");
+  expect(JSON.parse(out).promises.at(-1)).toMatchObject({
+    verdict: "unknown",
+    reason: expect.stringContaining('"PUT /keys/…/share"'),
+  });
+  const { verdict, caveats } = await testServer(server("keys.size === 2 ? 504 : 200"));
+  expect([verdict, caveats.join()]).toEqual(["valid", expect.stringContaining("1 request got an error status")]);
+});
+
+test("a compressed response is no wrong answer", async () => {
+  const source = `import http from "node:http"; import { gzipSync } from "node:zlib";
+    http.createServer((_, response) => response.setHeader("content-encoding", "gzip").end(gzipSync(""))).listen(process.env.PORT);`;
+  const { verdict, promises } = await testServer(source);
+  expect([verdict, JSON.stringify(promises)]).toEqual(["unknown", expect.stringContaining("is compressed")]);
+});
+
+test("a caveat says if restarts have left no time to confirm anything", async () => {
+  write("echo.mjs", model.replace(/export const finalReads.*/, ""));
+  write("server.mjs", `await new Promise((resolve) => setTimeout(resolve, 3000)); ${server()}`);
+  const options = "--node-count 1 --time-limit 5 --nemesis crash --nemesis-interval 0.5";
+  const { out } = await run(`test --json --model echo.mjs ${options} -- node server.mjs`);
+  expect(JSON.parse(out).caveats.join()).toContain("there was little to lose");
+});
+
 test("a crash loses what is only in memory", async () => {
   expect(await testServer(server(), "--nemesis crash")).toMatchObject({ verdict: "invalid", time: "virtual" });
 });

@@ -97,8 +97,9 @@ export async function runPlan(
     if (repeat !== null && finished.judged.verdict === "invalid") shell.out.write(`\nRepeat this run:\n  ${repeat}\n`);
     if (path !== null) {
       const [node = "n0"] = finished.result.nodes;
-      const hasLog = plan.program.kind !== "file" || existsSync(join(path, `${node}.log`));
-      const wrote = plan.settings.workload.http === undefined ? "wrote to standard error" : "printed";
+      const isServer = plan.settings.workload.http !== undefined;
+      const hasLog = (plan.program.kind !== "file" && !isServer) || existsSync(join(path, `${node}.log`));
+      const wrote = isServer ? "printed" : "wrote to standard error";
       const logs = hasLog ? `, and ${node}.log has what ${node} ${wrote}` : "";
       shell.out.write(`\n${relative(shell.folder, join(path, "report.html"))} shows the messages${logs}.\n`);
     }

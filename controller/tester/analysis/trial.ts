@@ -19,6 +19,7 @@ import { isLaterStage, stageNames } from "../workload/stages/names.ts";
 import type { ProgramFailure, TrialResult } from "../workload/trial-result.ts";
 import { extraField, settleUs, type Workload, type WorkloadSettings } from "../workload/workload.ts";
 import { judgeHangs } from "./hangs.ts";
+import { judgeRoutes } from "./http-routes.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
 import { type Exchange, isOfSocket, trafficDuring } from "./socket-traffic.ts";
 import { type AskedFaults, judgeFaults } from "./trial-faults.ts";
@@ -144,7 +145,8 @@ function judgeCalls(
   return [
     ...(hasAnswers ? judgeData().map((each) => excuseIfOverdue(each, result, stalls)) : []),
     ...(isWhole ? judgeHangs(result, workload, stalls) : []),
-    judgeAnswers(counted, workload, interrupted || hasFileStops, stalls),
+    (workload.http && judgeRoutes(counted, result.faults)) ??
+      judgeAnswers(counted, workload, interrupted || hasFileStops, stalls),
     ...judgeRecovery(result, (demands.availability ?? 0) > 0, stalls),
     ...(availability === null || interrupted ? [] : [judgeAvailability(counted, availability, stalls)]),
   ];
@@ -217,9 +219,10 @@ function judgeAnswers(calls: readonly Call[], workload: Workload, mayLackTime: b
     return stalls.explainWait(fromUs, toUs) ? stalls.excuse(judged) : judged;
   }
   const ok = calls.filter(({ outcome }) => outcome === "ok").length;
+  const how = workload.http === undefined ? "were answered" : "succeeded";
   return kept(
     "answers",
-    `${ok} of ${calls.length} requests were answered, and each kind at least once.${extraFieldRemark(calls, workload)}`,
+    `${ok} of ${calls.length} requests ${how}, and each kind at least once.${extraFieldRemark(calls, workload)}`,
   );
 }
 

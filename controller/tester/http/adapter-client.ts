@@ -53,7 +53,7 @@ async function readResponse(request: HttpRequest, response: IncomingMessage): Pr
     if (bytes > responseBytesMax) return unreadableAnswer;
     chunks.push(chunk);
   }
-  return responseAnswer(request, response.statusCode ?? 0, response.headers["content-type"], Buffer.concat(chunks));
+  return responseAnswer(request, response.statusCode ?? 0, (name) => response.headers[name], Buffer.concat(chunks));
 }
 
 /** The codes of Node's HTTP parser begin with `HPE_`. */

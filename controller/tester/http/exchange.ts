@@ -30,6 +30,7 @@ export function encodeRequest({ method, path, body, headers = {} }: HttpRequest,
     target: path.replaceAll(/[^!-~]+|#/g, encodeURIComponent),
     headers: {
       host: authority,
+      "accept-encoding": "identity",
       ...(body !== undefined && { "content-type": type }),
       ...given,
       ...(hasLength && { "content-length": String(content.length) }),
@@ -42,11 +43,12 @@ export function encodeRequest({ method, path, body, headers = {} }: HttpRequest,
 export function responseAnswer(
   { method, path }: HttpRequest,
   status: number,
-  contentType: string | undefined,
+  headerOf: (name: "content-type" | "content-encoding") => string | undefined,
   content: Uint8Array,
 ): Body {
+  if (content.length > 0 && (headerOf("content-encoding") ?? "identity") !== "identity") return compressedAnswer;
   const text = new TextDecoder().decode(content);
-  const body = jsonType.test(contentType ?? "") ? jsonOrText(text) : text;
+  const body = jsonType.test(headerOf("content-type") ?? "") ? jsonOrText(text) : text;
   return { type: "http", method, path, status, ...(text !== "" && { body }) };
 }
 
@@ -65,6 +67,12 @@ export const unreadableAnswer: Body = {
   type: "error",
   code: errorCodes.crash,
   text: `the response is not plain HTTP/1, or has more than ${responseBytesMax >> 20} MiB`,
+};
+
+const compressedAnswer: Body = {
+  type: "error",
+  code: errorCodes.crash,
+  text: "the response is compressed, which the client does not accept",
 };
 
 /** The value of a JSON text; otherwise the text itself. */

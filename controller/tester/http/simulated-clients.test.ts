@@ -130,7 +130,7 @@ test("a request has an escaped path, and the length of its body in bytes", () =>
   clientOf(machines).ask({ method: "POST", path: "/é a#b?c=%20\r\n", body: "é", headers: { "X-Id": "1" } });
   expect(machines.received("n2").join("").split("\r\n")).toEqual([
     "POST /%C3%A9%20a%23b?c=%20%0D%0A HTTP/1.1",
-    ...["host: n2:8080", "content-type: application/json", "x-id: 1", "content-length: 4"],
+    ...["host: n2:8080", "accept-encoding: identity", "content-type: application/json", "x-id: 1", "content-length: 4"],
     ...["", '"\xc3\xa9"'],
   ]);
 });

@@ -145,6 +145,6 @@ class Connection {
     else this.#close();
     if (exchange === null || exchange.head === null) return;
     const { request, head, content, answer } = exchange;
-    answer(responseAnswer(request, head.status, head.headers.get("content-type"), bytesOf(content)));
+    answer(responseAnswer(request, head.status, (name) => head.headers.get(name), bytesOf(content)));
   }
 }

@@ -4,6 +4,7 @@ import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { quantilesOf } from "../../base/quantiles.ts";
 import { count, grouped, shortened } from "../../base/words.ts";
 import { countOutcomes } from "../../check/history/operations.ts";
+import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { faultEffects, unreachedKinds } from "../analysis/fault-reach.ts";
 import type { JudgedTrial } from "../analysis/trial.ts";
@@ -95,6 +96,7 @@ export function trialCaveats({
     caveats.push(`The final reads lack ${count(lostWrites, "acknowledged write")}. The run is valid because ${why}.`);
   }
   caveats.push(...weakFaults(result));
+  if (verdict === "valid") caveats.push(...littleToLose(result), ...serverErrors(result, judged));
   if (realTime !== null) {
     caveats.push(
       `This run was in real time, because ${realTime}. So it cannot be repeated exactly, and another run may end differently.`,
@@ -130,6 +132,30 @@ function weakFaults(result: TrialResult): readonly string[] {
     ...(messagesFalsified === 0
       ? ["No liar sent a message with a client's number, so this run shows nothing about liars."]
       : []),
+  ];
+}
+
+/** Stops that follow fewer successes than this often leave them intact by chance. */
+const successesMin = 10;
+
+/** A caveat if the nodes had confirmed few of many requests when they were last stopped, as happens if they start slowly. */
+function littleToLose({ calls, faults, unsentRequests }: TrialResult): readonly string[] {
+  const stops = faults.filter(({ kind }) => kind === "crash" || kind === "power-cut");
+  const lastUs = Math.max(...stops.map(({ fromUs }) => fromUs));
+  const early = calls.filter(({ outcome, completedAtUs }) => outcome === "ok" && (completedAtUs ?? 0) <= lastUs).length;
+  if (stops.length === 0 || early >= successesMin || calls.length + unsentRequests < 4 * successesMin) return [];
+  return [
+    `Only ${count(early, "request")} had succeeded before the last crash or power cut, so there was little to lose. If the nodes ` +
+      "take long to start, raise --time-limit. Otherwise try more runs (--runs 10).",
+  ];
+}
+
+/** A model accepts a status from 500 on as an unknown outcome, even if no fault explains it. */
+function serverErrors({ calls, faults }: TrialResult, { promises }: JudgedTrial): readonly string[] {
+  const errors = calls.filter(({ outcome, answer }) => outcome === "info" && answer !== null && isHttpResponse(answer));
+  if (errors.length === 0 || faults.length > 0 || promises.some(({ name }) => name === "availability")) return [];
+  return [
+    `${count(errors.length, "request")} got an error status, although there was no fault. To fail such a run, add --availability total.`,
   ];
 }
 
