@@ -223,6 +223,11 @@ export function createCommandLine(shell: Shell): CommandLine {
     .description("start a lab, and check your code each time you save it; or grade a class")
     .argument("[lab]", "the lab number. Without it, show the course and your progress")
     .argument("[command...]", "for labs 19 and 23: the command that starts a node, after --, such as: python3 raft.py")
+    .addOption(
+      new Option("--language <name>", "for labs 19 and 23: write your Raft in this language")
+        .choices(["typescript", "python", "go"])
+        .conflicts(["grade", "versions", "restore"]),
+    )
     .option("--once", "check the code once, and do not wait for changes")
     .addOption(
       new Option("--open", "check the code once, and show its failing run in the browser").conflicts([

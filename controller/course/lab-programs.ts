@@ -25,3 +25,18 @@ export function readProgram(lab: LabFiles, name: string): string {
 export function startFolderOf({ path, continues }: LabFiles): string {
   return join(path, continues === undefined ? "." : `../${continues.lab}`, "start");
 }
+
+const endings = { typescript: "ts", python: "py", go: "go" } as const;
+
+/** A language in which labs 19 and 23 have starting files and model answers. */
+export type Language = keyof typeof endings;
+
+/** The name of a lab's file in a language. */
+export function fileIn(language: Language, { file }: Pick<Lab, "file">): string {
+  return file.replace(/ts$/, endings[language]);
+}
+
+/** The command that starts a lab's file in a language. */
+export function commandIn(language: Language, lab: Pick<Lab, "file">): readonly string[] {
+  return [...(language === "python" ? ["python3"] : []), fileIn(language, lab)];
+}

@@ -25,13 +25,13 @@ export const labSchema = z.strictObject({
   /** The fingerprints of the starting files of earlier releases, which still count as untouched. */
   earlierStarts: z.array(z.int()).default([]),
   /**
-   * Present if a command in any language may replace `file`. `library` is copied beside the learner's files, and the
-   * page `protocol` describes the messages.
+   * Present if a command in any language may replace `file`. `library` is copied beside the learner's files, and
+   * `goLibrary` beside those in Go. The page `protocol` describes the messages.
    */
-  anyLanguage: z.strictObject({ library: text, protocol: text }).optional(),
+  anyLanguage: z.strictObject({ library: text, goLibrary: text, protocol: text }).optional(),
   /**
    * Present if the lab starts with the learner's work in the folder `lab`. `note` is shown until that lab is passed. A file
-   * that is handed in without a folder also counts for this lab if it contains `mark`.
+   * that is handed in without a folder also counts for this lab if it matches the regular expression `mark`.
    */
   continues: z.strictObject({ lab: text, note: text, mark: text }).optional(),
   /** Present in a lab with real servers: their adapters, which are copied beside the learner's file. */

@@ -7,8 +7,9 @@ import { z } from "zod";
 import { plainText } from "../../device/spelling/words.ts";
 import { replaceFile } from "../base/whole-file.ts";
 import { hasProgram } from "../experiment/programs/program-experiment.ts";
+import { goFilesIn, goVersionMin } from "../tester/program/go-build.ts";
 import type { Lab } from "./lab.ts";
-import { readProgram, startFolderOf } from "./lab-programs.ts";
+import { fileIn, readProgram, startFolderOf } from "./lab-programs.ts";
 import type { SecondRun } from "./labs/03-cut-the-leaders-cable/learners-experiment.ts";
 import { type RealRun, realRunsFile } from "./labs/20-the-real-thing/real-servers.ts";
 import { bundle, bundleOfLab } from "./script/bundle.ts";
@@ -50,6 +51,27 @@ export class Workspace implements Desk {
     for (const page of pages) refresh(join(this.path, page), readProgram(this.#lab, page));
     if (!existsSync(this.#answers)) this.predict(null);
     refresh(join(this.path, "..", "tsconfig.json"), editorSettings(dirname(this.path)));
+  }
+
+  /** Whether the learner's command is the lab's file in Go, which Adrift builds. */
+  get isInGo(): boolean {
+    return this.command?.[0] === fileIn("go", this.#lab);
+  }
+
+  /**
+   * Copies the starting point in Go, if the learner has chosen that. All Go files of a folder are one program, so a learner who
+   * has written one without this library gets none.
+   */
+  prepareGo(): void {
+    if (!this.isInGo) return;
+    const [file, library] = [fileIn("go", this.#lab), this.#goLibrary];
+    const names = goFilesIn(this.path).map((path) => basename(path));
+    if (names.length > 0 && !names.includes(basename(library))) return;
+    copyIfMissing(library, this.path);
+    if (!existsSync(join(this.path, "go.mod")))
+      replaceFile(join(this.path, "go.mod"), `module raft\n\ngo ${goVersionMin}\n`);
+    const continued = this.#earlier && filesOf(this.#earlier.path, []).get(file);
+    copyIfMissing(continued ?? join(startFolderOf(this.#lab), file), this.path);
   }
 
   /** In a lab that continues another: copies the learner's program and command, until the learner changes the copy. */
@@ -202,8 +224,10 @@ export class Workspace implements Desk {
    */
   showAnswer(folder: string, from = "answer"): string {
     const path = join(this.path, "answer");
-    const names = readdirSync(join(this.#lab.path, "answer")).map((name) => basename(name, ".patch"));
+    const all = readdirSync(join(this.#lab.path, "answer")).map((name) => basename(name, ".patch"));
+    const names = all.filter((name) => this.isInGo || !name.endsWith(".go"));
     mkdirSync(path, { recursive: true });
+    if (this.isInGo) copyIfMissing(this.#goLibrary, path);
     for (const name of names) writeFileSync(join(path, name), readProgram(this.#lab, `${from}/${name}`));
     for (const file of this.#libraries) copyIfMissing(file, path);
     return relative(folder, join(path, names.find((name) => this.command?.includes(name)) ?? this.#lab.file));
@@ -218,7 +242,12 @@ export class Workspace implements Desk {
   get #startingFiles(): readonly string[] {
     const folder = startFolderOf(this.#lab);
     const files = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isFile());
-    return [...files.map(({ name }) => join(folder, name)), ...this.#libraries];
+    const names = files.map(({ name }) => name).filter((name) => !name.endsWith(".go"));
+    return [...names.map((name) => join(folder, name)), ...this.#libraries];
+  }
+
+  get #goLibrary(): string {
+    return join(this.#lab.path, this.#lab.anyLanguage?.goLibrary ?? "");
   }
 
   get #libraries(): readonly string[] {

@@ -44,6 +44,8 @@ export class TrialDriver {
   /** What the programs have reported about the limits of the run. */
   readonly caveats = new Set<string>();
   readonly awaits: AwaitChange[] = [];
+  /** See `HostListener.onThreads`. */
+  hasThreads = false;
   readonly #guard: Guard | null;
   readonly #isRealTime: boolean;
   readonly #watcher: Watcher;
@@ -79,6 +81,9 @@ export class TrialDriver {
         this.#continue();
       },
       onCaveat: (caveat) => this.caveats.add(caveat),
+      onThreads: () => {
+        this.hasThreads = true;
+      },
       onFileCall: (node, call) => this.trial.disks.onFileCall(node, call),
       onBypass: (bypass) => this.trial.bypasses.push(bypass),
       onAwait: (node, isAwaiting) => this.awaits.push({ node, atUs: this.trial.world.nowUs, isAwaiting }),

@@ -55,6 +55,8 @@ type OpenTurn = {
   readonly messages: Message[];
   /** The state of its last `save` line. */
   save?: string;
+  /** Whether the node has answered `init` in it. */
+  isReady?: boolean;
   /** The earliest time at which the node can be woken next. */
   readonly wakeMsMin: number;
   /** The characters that it has printed. */
@@ -209,6 +211,8 @@ export class ProcessHost implements Host {
     this.#hasAnswered = true;
     if (!this.#keepsTurns) this.#process.clearLimit();
     this.#listener.onHandshake?.(message);
+    if (this.#keepsTurns && answer["threads"] === true) this.#listener.onThreads?.();
+    if (this.#open !== null) this.#open.isReady = answer.type === "init_ok";
     if (answer.type === "init_ok") this.#listener.onReady(this.#start.id);
     else
       this.#fail(
@@ -290,6 +294,7 @@ export class ProcessHost implements Host {
     const turn = this.#open;
     this.#open = null;
     this.#process.clearLimit();
+    if (turn !== null) this.#tools.transcript?.turns.push({ outcome, isReady: turn.isReady === true });
     // Standard error is another pipe. One more poll reads this turn's lines from it, before the next turn can add any.
     if (this.#tools.transcript !== undefined) setImmediate(() => setImmediate(() => this.#report(turn, outcome)));
     else this.#report(turn, outcome);

@@ -12,6 +12,7 @@ import type { LogFile } from "../bench/local/log-file.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
 import { familyOf, ProcessMeter } from "./process-meter.ts";
 import { messageDescriptor } from "./program/compiled.ts";
+import { goHeadline, goReportLines, readGoReport } from "./program/go-report.ts";
 import { splitOutput } from "./shared-output.ts";
 import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
 import { NodeFailure, Runaway } from "./trial-types.ts";
@@ -52,6 +53,9 @@ const memoryMibMax = 1_024;
 const errorLineBytesMax = 64 << 10;
 const lastErrorsMax = 12;
 const lastErrorLengthMax = 1_000;
+const goReportLinesMax = 200;
+/** Those of a panic or a fatal error, and of the race detector. */
+const goFatalStatuses = [2, 66];
 /** The first line of an exception in Node.js or Java. Its stack trace follows. */
 const exceptionHeadline = /^(\w*Error\b|Exception in thread )/;
 /** How long a complete message may wait for its line break, which may come in a separate write. */
@@ -82,6 +86,8 @@ export class ProgramProcess {
   #lastOutput: string[] = [];
   /** The headline of the stack trace with which `#lastErrors` begins, if it no longer fits in there. */
   #headline: string[] = [];
+  /** The lines from the latest one with which Go begins the report of a fatal error. */
+  #goReport: string[] = [];
   #isOver = false;
   readonly #command: ProgramCommand;
 
@@ -206,6 +212,8 @@ export class ProgramProcess {
       this.#lastOutput = [...this.#lastOutput, stable].slice(-lastErrorsMax);
       return;
     }
+    if (goHeadline.test(stable)) this.#goReport = [stable];
+    else if (this.#goReport.length > 0 && this.#goReport.length < goReportLinesMax) this.#goReport.push(stable);
     this.#lastErrors = [...this.#lastErrors, stable];
     if (this.#lastErrors.length <= lastErrorsMax) return;
     const dropped = this.#lastErrors.shift() ?? "";
@@ -222,10 +230,18 @@ export class ProgramProcess {
     }
   }
 
+  /** Go's reports are long, and have their cause at the beginning. */
+  #lastLines(): readonly string[] {
+    const hasGoDied = this.#goReport.length > 0 && goFatalStatuses.includes(this.#child.exitCode ?? 0);
+    const report = hasGoDied ? readGoReport(this.#goReport) : null;
+    if (report !== null) return goReportLines(report);
+    return this.#lastErrors.length > 0 ? [...this.#headline, ...this.#lastErrors] : this.#lastOutput;
+  }
+
   #fail(failure: NodeFailure): void {
     if (this.#isOver) return;
     this.kill();
-    failure.lastErrors = this.#lastErrors.length > 0 ? [...this.#headline, ...this.#lastErrors] : this.#lastOutput;
+    failure.lastErrors = this.#lastLines();
     Object.assign(failure, { toJSON: () => withoutStackTrace(failure) });
     this.#listener.onFailure(failure);
   }

@@ -1,6 +1,5 @@
 /** Runs a trial with processes or with a program in this process, and returns what it recorded. */
 
-import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Program } from "../../device/node/index.ts";
@@ -89,8 +88,9 @@ export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
     if (!(error instanceof NodeFailure)) throw error;
     failure = error;
   }
-  const { trial, interrupted, lagUs, stalls, awaits, caveats } = driver;
-  return { ...trial.result(failure), interrupted, lagUs, stalls, awaits, remarks: [...caveats] };
+  const { trial, interrupted, lagUs, stalls, awaits, caveats, hasThreads } = driver;
+  const observed = { interrupted, lagUs, stalls, awaits, remarks: [...caveats], ...(hasThreads && { hasThreads }) };
+  return { ...trial.result(failure), ...observed };
 }
 
 function startHostOf(
@@ -157,9 +157,4 @@ export function withSimulatedNetwork(
 ): ProgramCommand {
   const variables = simulatedVariables(node, addresses, command.isServer === true);
   return { ...command, environment: { ...command.environment, ...variables } };
-}
-
-/** The paths of the nodes' logs in a folder. */
-export function logsIn(folder: string): readonly string[] {
-  return readdirSync(folder).flatMap((file) => (/\.log(?:\.before)?$/.test(file) ? [join(folder, file)] : []));
 }

@@ -2,6 +2,7 @@
 
 import type { Message } from "../../device/node/index.ts";
 import type { BegunTurn } from "../../sim/nodes/node-host.ts";
+import type { RecordedTurn } from "./program/recorded-program.ts";
 
 /** A turn begins, or a node prints a message, prints to standard error, or fails. */
 type TranscriptEntry =
@@ -17,6 +18,8 @@ const printsMax = { lines: 50_000, characters: 16 << 20 };
 export class Transcript {
   entries: TranscriptEntry[] = [];
   droppedPrints = 0;
+  /** In virtual time: the turns that have ended. */
+  readonly turns: RecordedTurn[] = [];
   /** The prints among the entries. */
   readonly #kept = { lines: 0, characters: 0 };
 

@@ -84,6 +84,8 @@ export type HostListener = {
   onCaveat?(caveat: string): void;
   /** The program waits after a system call on its data directory. Returns whether it may continue; otherwise it is killed soon. */
   onFileCall?(node: string, call: FileCall): boolean;
+  /** The program's threads take turns in an order that the seed does not decide. */
+  onThreads?(): void;
   /** The program has a way around some faults. */
   onBypass?(bypass: Bypass): void;
   /** A turn has changed whether the program has pending asynchronous operations. */

@@ -1,6 +1,6 @@
 /** Runs trials of a learner's nodes with one seed after the other, until one fails. */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { stringifyExact } from "../../device/node/exact-json.ts";
@@ -19,8 +19,9 @@ import { findWhetherItKeepsTurns } from "./probe.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./program/function-file.ts";
 import { loadProgram } from "./program/load-program.ts";
 import type { ProgramCommand } from "./program-process.ts";
+import { readLogs, restoreLogs } from "./report/node-logs.ts";
 import type { ReportedTrial } from "./report/trial-figures.ts";
-import { logsIn, type NodeProgram, runTrial, type TrialJournal, type TrialTools } from "./run-trial.ts";
+import { type NodeProgram, runTrial, type TrialJournal, type TrialTools } from "./run-trial.ts";
 import { type RunSize, sizeOf, type VariantRun } from "./shrink/variant.ts";
 import { smallestFailure } from "./shrink/variant-runs.ts";
 import { runStage, type StagePlan } from "./stages/stage-runs.ts";
@@ -171,8 +172,7 @@ async function runHere(
   const { run, runs, again } = await runStage({ ...stage, storedFormat }, program, tools, watcher);
   const { result, judged, stageCase } = run;
   const costs = measureTrial(result, demands.workload);
-  const difference = again === null ? null : firstDifference(result, again);
-  return { result, judged, costs, seed: stageCase.seed, runs, realTime, difference };
+  return { result, judged, costs, seed: stageCase.seed, runs, realTime, ...comparison(result, again) };
 }
 
 const killed = { interrupted: true, benchFailure: "The test was killed before its verdict, or is still running." };
@@ -187,7 +187,7 @@ async function runSeeds(
   // A run in virtual time must follow from its seed alone.
   const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
   const run = async (seed: number, onMessage?: MessageLog) => {
-    for (const log of logsIn(tools.logFolder)) rmSync(log);
+    restoreLogs(tools.logFolder, []);
     const unfinished = { ...withoutRecords(demands, seed, killed), realTime, runs: seed - firstSeed + 1 };
     const openJournal = () => watcher.openJournal?.(unfinished);
     const seeded = { ...settings, seed, isRealTime: realTime !== null, onMessage, tried };
@@ -201,7 +201,12 @@ async function runSeeds(
       runOne,
       onShrinking: (share, smallest) => watcher.onShrinking?.(share, smallest),
     });
-  let difference: ReportedTrial["difference"] = null;
+  const repeat = async (seed: number) => {
+    const logs = readLogs(tools.logFolder);
+    const again = await run(seed);
+    restoreLogs(tools.logFolder, logs);
+    return again;
+  };
   for (let number = 1; ; number += 1) {
     watcher.onRun(number, runs);
     const seed = firstSeed + number - 1;
@@ -211,13 +216,17 @@ async function runSeeds(
     const original: VariantRun = { result: whole, judged: judgeTrial(whole, demands) };
     const isCutShort = !isComplete(whole) || (whole.failure !== null && whole.isCostly === true);
     const isRepeatable = realTime === null && !isCutShort;
-    if (number === 1 && isRepeatable) difference = firstDifference(whole, await run(seed));
-    const shrinks = mayShrink && isRepeatable && difference === null && whole.beganAtUs !== null;
+    // With threads, each run may differ or not, and none is wrong for that.
+    const { hasThreads = false } = whole;
+    const isChecked = hasThreads ? number === runs || original.judged.verdict !== "valid" : number === 1;
+    const compared = comparison(whole, isChecked && isRepeatable ? await repeat(seed) : null);
+    const isErratic = compared.difference !== null && !hasThreads;
+    const shrinks = mayShrink && isRepeatable && !isErratic && whole.beganAtUs !== null;
     const { result, judged, variant } = shrinks ? await shrink(original, seed, runMs) : original;
     const shrunk = variant && { variant, from: sizeOf(whole) };
-    const trial = { result, judged, seed, runs: number, realTime, difference, shrunk };
+    const trial = { result, judged, seed, runs: number, realTime, ...compared, shrunk };
     const measured = () => ({ ...trial, costs: measureTrial(result, demands.workload) });
-    if (number === runs || judged.verdict !== "valid" || difference !== null) return measured();
+    if (number === runs || judged.verdict !== "valid" || isErratic) return measured();
     watcher.onPassed?.(measured());
   }
 }
@@ -226,8 +235,14 @@ function isComplete({ interrupted, benchFailure }: TrialResult): boolean {
   return !interrupted && benchFailure === undefined;
 }
 
+/** @param again `null` if the run was not repeated. */
+function comparison(run: TrialResult, again: TrialResult | null): Pick<ReportedTrial, "difference" | "repeats"> {
+  if (again === null || !isComplete(again)) return { difference: null };
+  const repeats = run.fingerprint === again.fingerprint;
+  return { difference: repeats ? null : firstDifference(run, again), repeats };
+}
+
 function firstDifference(one: TrialResult, other: TrialResult): ReportedTrial["difference"] {
-  if (one.fingerprint === other.fingerprint || !isComplete(other)) return null;
   for (let at = 0; ; at += 1) {
     const [first = null, second = null] = [one.events[at], other.events[at]].map((event) =>
       event === undefined ? null : stringifyExact(event),

@@ -9,6 +9,7 @@ import { CommandSession, silentFollower } from "../../course/any-language/comman
 import { Judge } from "../../course/judge/judge.ts";
 import type { Lab } from "../../course/lab.ts";
 import { findLab, readLabs } from "../../course/lab-folders.ts";
+import { commandIn, type Language } from "../../course/lab-programs.ts";
 import { isExperiment } from "../../course/script/experiment-bundle.ts";
 import { failureIn, LabSession, type Result, type Session } from "../../course/session.ts";
 import { courseText, textAfterLab } from "../../course/syllabus/course-text.ts";
@@ -35,6 +36,7 @@ export type LabOptions = PageOptions & {
   readonly csv?: string;
   readonly yes?: true;
   readonly bench?: string;
+  readonly language?: Language;
   readonly seed: number;
 };
 
@@ -50,6 +52,8 @@ export async function lab(
 ): Promise<ExitStatus> {
   const found = given === undefined || options.grade !== undefined ? null : findLab(given);
   if (found?.anyLanguage === undefined) refuseProgram(command, options);
+  if (options.language !== undefined && command.length > 0)
+    throw new UserError("Give either --language or a command after --, not both.");
   if (options.grade !== undefined) return await gradeClass(shell, options.grade, options);
   if (options.csv !== undefined)
     throw new UserError(`--csv needs --grade, as in: ${adrift} lab --grade class --csv grades.csv`);
@@ -60,7 +64,9 @@ export async function lab(
   if (options.versions === true) return listVersions(shell, workspace.editedFile);
   if (options.restore !== undefined) return restoreVersion(shell, workspace.editedFile, options.restore);
   workspace.prepare();
-  if (command.length > 0) workspace.command = command.join(" ") === found.file ? null : command;
+  const chosen = options.language === undefined ? command : commandIn(options.language, found);
+  if (chosen.length > 0) workspace.command = chosen.join(" ") === found.file ? null : chosen;
+  workspace.prepareGo();
   workspace.editedFile.noteChange();
   const { bench, json = false } = options;
   if (bench === undefined) return await check(shell, found, workspace, options);
@@ -102,10 +108,12 @@ async function check(shell: Shell, found: Lab, workspace: Workspace, options: La
   }
 }
 
-function refuseProgram(command: readonly string[], { bench }: LabOptions): void {
+function refuseProgram(command: readonly string[], { bench, language }: LabOptions): void {
   const example = `${adrift} lab 19`;
   if (command.length > 0)
     throw new UserError(`Only labs 19 and 23 take a command, as in: ${example} -- python3 raft.py`);
+  if (language !== undefined)
+    throw new UserError(`Only labs 19 and 23 take a language, as in: ${example} --language go`);
   if (bench !== undefined) throw new UserError(`Only labs 19 and 23 take a bench, as in: ${example} --bench local`);
 }
 

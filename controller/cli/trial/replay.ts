@@ -37,7 +37,7 @@ export async function replayTrial(
 
 function textOf(
   { record }: StoredTrial,
-  { events, fingerprint }: TrialResult,
+  { events, fingerprint, hasThreads }: TrialResult,
   differences: readonly Difference[],
   isSame: boolean,
   shell: Shell,
@@ -48,7 +48,8 @@ function textOf(
   const release = isOwn
     ? ""
     : " If not: another release of Adrift recorded this run, and its faults and times may differ.";
-  return `${title}${differences.map(differenceText).join("")}Was the program changed since?${release}\n`;
+  const threads = hasThreads === true ? "The program's own scheduler orders its threads, so its runs may differ. " : "";
+  return `${title}${differences.map(differenceText).join("")}${threads}Was the program changed since?${release}\n`;
 }
 
 /** Repeats one node, and prints what it writes to standard error. */

@@ -28,7 +28,7 @@ const lineLengthMax = 1_000;
 export function diagnoseRun(failure: Failure, result: TrialResult, transcript: Transcript, paths: LabPaths): Diagnosis {
   const { steps, stop } = historyOf(transcript, result);
   if (stop === null || result.failure === null) {
-    const explained = failure.isStorm === true ? withRound(failure, steps) : withUnhandled(failure, steps);
+    const explained = failure.isStorm === true ? withRound(failure, steps) : withWarning(failure, steps);
     return { ...explained, ...printsOf(steps, transcript.droppedPrints) };
   }
   const { problem, place, printed } = readStop(stop.node, result.failure.message, stop.printed, paths);
@@ -84,13 +84,13 @@ function withRound(failure: Failure, steps: readonly CommandStep[]): Failure {
   return withCauses({ ...withoutAdvice(failure), problem }, "One round of what repeats", round);
 }
 
-/** A process may ignore a message on purpose, so `adrift.py` only warns of a missing handler. */
-function withUnhandled(failure: Failure, steps: readonly CommandStep[]): Failure {
+/** The libraries only warn of what a program may do on purpose, such as ignoring a message. */
+function withWarning(failure: Failure, steps: readonly CommandStep[]): Failure {
   for (const step of steps) {
-    const warning = step.printed.find((line) => line.startsWith(`${step.node} has no handler for `));
+    const warning = step.printed.find((line) => /^\S+ has (?:no handler for|a warning:) /.test(line));
     if (warning === undefined) continue;
     const causes = {
-      title: "A message was ignored",
+      title: warning.includes(" has no handler for ") ? "A message was ignored" : "The step with the warning",
       steps: [{ text: `${step.node} ${step.describe()}.`, place: null }],
     };
     return { ...failure, problem: `${failure.problem} ${warning}`, causes };

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { findCommand } from "../../tester/program/find-program.ts";
+import { BuildFailure } from "../../tester/program/go-build.ts";
 import type { ProgramCommand } from "../../tester/program-process.ts";
 import type { ReportedTrial } from "../../tester/report/trial-figures.ts";
 import { failureOf, stageSettings } from "../../tester/stages/in-process.ts";
@@ -21,7 +22,7 @@ import { type Follower, failureIn, gradeStages, progressAfter, type Result, type
 import type { RecordedRun } from "../terminal/terminal-run.ts";
 import type { Workspace } from "../workspace.ts";
 import { diagnoseRun, diagnoseStart, type LabPaths } from "./command-diagnosis.ts";
-import { CommandRecording, traceOfStart } from "./command-recording.ts";
+import { CommandRecording, traceOfRecorded, traceOfStart } from "./command-recording.ts";
 import { historyOf } from "./command-steps.ts";
 
 /** A learner's program, and its folder. */
@@ -38,11 +39,16 @@ const caseSchema = z.object({
   schedule: z.string(),
 });
 
+/** The runs behind the failures of programs with threads, which may never fail in this way again. */
+const recordedRuns = new WeakMap<LabFailure, { readonly trial: ReportedTrial; readonly transcript: Transcript }>();
+
 /** The session of a learner whose program is a command. */
 export class CommandSession implements Session {
   readonly #lab: Lab;
   readonly #workspace: Workspace;
   readonly #words: readonly string[];
+  /** That of the grading in progress, once its program is built. */
+  #command: ProgramCommand | null = null;
   readonly answerQuestion: Session["answerQuestion"];
 
   /** @param example The session that runs the lab's own programs. */
@@ -55,6 +61,7 @@ export class CommandSession implements Session {
 
   async grade(follower: Follower): Promise<Result> {
     const { earlier } = this.#workspace.progress;
+    this.#command = null;
     const gradeOne = (check: CheckName) => this.#gradeStage(check, follower);
     const result = await gradeStages(this.#lab, earlier, gradeOne, follower);
     if ("results" in result) this.#workspace.progress = progressAfter(result.failure);
@@ -70,13 +77,20 @@ export class CommandSession implements Session {
     const stored = caseSchema.safeParse(this.#workspace.progress.earlier?.again).data;
     const cases = { firstSeed: 1, runs: 1, earlier: stored?.stage === stageOf(check) ? stored : undefined };
     try {
-      const command = findCommand(undefined, this.#words, folder);
-      return (await gradeCommand({ command, folder, path: folder }, check, cases, follower)).result;
+      if (this.#command === null && this.#workspace.isInGo) follower.onProgress("building; a minute the first time");
+      this.#command ??= findCommand(undefined, this.#words, folder);
+      return (await gradeCommand({ command: this.#command, folder, path: folder }, check, cases, follower)).result;
     } catch (error) {
+      if (error instanceof BuildFailure) return compileMistake(error);
       if (!(error instanceof UserError)) throw error;
       return { problem: `${error.message}\n\nThe command runs in ${folder}.`, place: null };
     }
   }
+}
+
+/** The compiler's errors as the lab's message. */
+export function compileMistake({ place, output }: BuildFailure): Mistake {
+  return { problem: "Your program does not compile.", place, output };
 }
 
 /** Shows no progress, and cancels at Ctrl-C. */
@@ -115,17 +129,32 @@ export async function gradeCommand(
     isInterrupted: () => follower.isCancelled(),
   });
   const { failure, stage: record } = trial.result;
-  if (failure === null || record !== undefined)
-    return { trial, transcript, result: resultOf(check, trial, transcript, paths) };
+  if (failure === null || record !== undefined) {
+    const result = resultOf(check, trial, transcript, paths);
+    const found = failureIn(result);
+    if (found !== null && trial.result.hasThreads === true) recordedRuns.set(found, { trial, transcript });
+    return { trial, transcript, result };
+  }
   const start = diagnoseStart(failure, earlier ?? calmCase, paths);
   if (!("again" in start)) return { trial, transcript, result: start };
   const results = [{ check, isPassed: false, summary: start.found }];
   return { trial, transcript, result: { results, failure: { ...start, check } } };
 }
 
-/** Repeats the run of a failure, and records it. In real time, it may fail in another way, or not at all. */
-export async function recordCommand(command: LabCommand, shown: LabFailure, follower: Follower): Promise<RecordedRun> {
-  const { seed, nodeCount, schedule } = caseSchema.parse(shown.again);
+/**
+ * Repeats the run of a failure, and records it. In real time, it may fail in another way, or not at all. A program with threads
+ * does not run again.
+ */
+export async function recordCommand(
+  findLabCommand: () => LabCommand,
+  shown: LabFailure,
+  follower: Follower,
+): Promise<RecordedRun> {
+  const stageCase = caseSchema.parse(shown.again);
+  const recorded = recordedRuns.get(shown);
+  if (recorded !== undefined)
+    return { failure: shown, trace: await traceOfRecorded(shown, stageCase, recorded.trial, recorded.transcript) };
+  const { seed, nodeCount, schedule } = stageCase;
   const nodes = Array.from({ length: nodeCount }, (_, at) => `n${at}`);
   let recording: CommandRecording | undefined;
   const createWitness: Cases["createWitness"] = (isRealTime, repeated) => {
@@ -134,7 +163,7 @@ export async function recordCommand(command: LabCommand, shown: LabFailure, foll
     return recording;
   };
   const cases = { firstSeed: seed, runs: 1, nodes, schedule, createWitness };
-  const { result, trial, transcript } = await gradeCommand(command, shown.check, cases, follower);
+  const { result, trial, transcript } = await gradeCommand(findLabCommand(), shown.check, cases, follower);
   const failure = failureIn(result);
   if (failure === null || trial.difference !== null) return { failure: shown, trace: null };
   if (recording === undefined) return { failure, trace: traceOfStart(failure) };
@@ -144,8 +173,8 @@ export async function recordCommand(command: LabCommand, shown: LabFailure, foll
 }
 
 function resultOf(check: CheckName, trial: ReportedTrial, transcript: Transcript, paths: LabPaths): Result {
-  const { result, judged, runs, realTime, difference } = trial;
-  if (difference !== null && result.failure === null) return unrepeatable(difference);
+  const { result, judged, runs, difference } = trial;
+  if (difference !== null && result.failure === null && result.hasThreads !== true) return unrepeatable(difference);
   const stageCase = result.stage?.stageCase;
   const found = stageCase === undefined ? null : failureOf({ stageCase, result, judged });
   if (found === null && judged.verdict !== "valid") {
@@ -153,10 +182,19 @@ function resultOf(check: CheckName, trial: ReportedTrial, transcript: Transcript
     return { problem: `The stage has no verdict. ${reason}`, place: null };
   }
   const { summary, failure } = stageOutcome(runs, found);
-  const results = [
-    { check, isPassed: failure === null, summary: realTime === null ? summary : `${summary}, in real time` },
-  ];
+  const results = [{ check, isPassed: failure === null, summary: [summary, ...remarksOn(trial)].join(", ") }];
   return { results, failure: failure && { ...diagnoseRun(failure, result, transcript, paths), check } };
+}
+
+/** What limits a stage's result. Other programs with turns must repeat, so that goes without saying. */
+function remarksOn({ result, realTime, repeats }: ReportedTrial): readonly string[] {
+  // The reason of the libraries that keep turns names the line to change.
+  if (realTime !== null) return [/\.go:\d/.test(realTime) ? `in real time, because ${realTime}` : "in real time"];
+  if (result.hasThreads !== true) return [];
+  return [
+    ...(repeats === undefined ? [] : [repeats ? "repeats exactly" : "does not repeat exactly"]),
+    ...(result.remarks?.some((remark) => remark.includes("race detector")) ? ["without the race detector"] : []),
+  ];
 }
 
 function unrepeatable({ first, second }: NonNullable<ReportedTrial["difference"]>): Mistake {

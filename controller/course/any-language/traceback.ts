@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
+import { goHeadline, readGoReport } from "../../tester/program/go-report.ts";
 
 /** The report of an uncaught error. */
 export type Traceback = {
@@ -21,11 +22,26 @@ const headline = /^(?:panic: |fatal error: |Exception in thread |\w*Error\b.*: )
 /** Reads lines whose paths are relative to `folder`. Returns `null` if they have no known form. */
 export function readTraceback(lines: readonly string[], folder: string): Traceback | null {
   if (lines.some((line) => pythonFrame.test(line))) return readPython(lines, folder);
+  const ofGo = readGo(lines, folder);
+  if (ofGo !== null) return ofGo;
   const first = lines.findLastIndex((line) => headline.test(line));
   if (first === -1) return null;
   const report = lines.slice(first);
   const [error = ""] = report;
   return { error, places: placesIn(report, otherFrame, folder), length: report.length };
+}
+
+function readGo(lines: readonly string[], folder: string): Traceback | null {
+  const first = lines.findLastIndex((line) => goHeadline.test(line));
+  const report = first === -1 ? null : readGoReport(lines.slice(first));
+  if (report === null) return null;
+  const error = report.sentences.join(" ");
+  // The sentences of a race or a deadlock explain their other lines themselves.
+  const [named = ""] = otherFrame.exec(report.sentences.at(1) ?? error) ?? [];
+  const places = placesIn(report.places.length > 0 ? report.places : [named], otherFrame, folder);
+  // The race detector draws a line above its report.
+  const start = /^=+$/.test(lines[first - 1] ?? "") ? first - 1 : first;
+  return { error, places, length: lines.length - start };
 }
 
 function readPython(lines: readonly string[], folder: string): Traceback {

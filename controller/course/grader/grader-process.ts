@@ -4,15 +4,16 @@ import type { ChildProcess } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { constants } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { createInterface } from "node:readline";
 import { FileTooLargeError } from "../../../device/board/text-file.ts";
 import { pythonNames, withPython3 } from "../../base/child/python-names.ts";
 import { UserError } from "../../base/shell.ts";
-import { checkedWords, findCommand, UnavailableProgram } from "../../tester/program/find-program.ts";
+import { checkedWords, findCommand, goSourceIn, UnavailableProgram } from "../../tester/program/find-program.ts";
+import { BuildFailure, MissingGo } from "../../tester/program/go-build.ts";
 import { sitecustomize, withPythonSettings } from "../../tester/program/python.ts";
 import { preload } from "../../tester/run-trial.ts";
-import { gradeCommand, type LabCommand } from "../any-language/command-session.ts";
+import { compileMistake, gradeCommand, type LabCommand } from "../any-language/command-session.ts";
 import type { Trials } from "../grade.ts";
 import { confine, inside } from "../judge/confinement.ts";
 import { Judge } from "../judge/judge.ts";
@@ -21,6 +22,7 @@ import type { Lab } from "../lab.ts";
 import type { CheckName } from "../labs/checks.ts";
 import { gradeStages, type Result } from "../session.ts";
 import { Workspace } from "../workspace.ts";
+import { buildSubmission } from "./go-submission.ts";
 import { type GraderMessage, type GraderTask, type LabResult, seedsMax } from "./grader.ts";
 import { machineFaultIn, notGradedAfter, whyUnavailable } from "./machine-faults.ts";
 
@@ -49,7 +51,8 @@ function send(message: GraderMessage): void {
 }
 
 function resultAfter(error: unknown, { path }: GraderTask): LabResult {
-  if (error instanceof MachineFault) return { cause: error.message };
+  if (error instanceof MachineFault || error instanceof MissingGo) return { cause: error.message };
+  if (error instanceof BuildFailure) return compileMistake(error);
   if (!(error instanceof UserError || error instanceof FileTooLargeError)) return notGradedAfter(error);
   const cause = error instanceof UnavailableProgram ? whyUnavailable(error.program, path) : null;
   return cause === null ? { problem: error.message, place: null } : { cause };
@@ -124,10 +127,10 @@ function gradeChecks(lab: Lab, step: "check" | "stage", grade: (check: CheckName
 }
 
 /** A confined program runs in a copy of its folder. */
-async function prepareCommand(
-  words: readonly string[],
-  { path, scratch, view, python }: GraderTask,
-): Promise<LabCommand> {
+async function prepareCommand(words: readonly string[], task: GraderTask): Promise<LabCommand> {
+  const { path, scratch, view, python } = task;
+  const source = goSourceIn(undefined, words, path);
+  if (source !== null) return prepareGo(source.paths, source.args, task);
   if (view === null) return { command: findCommand(undefined, words, path), folder: path, path };
   const copy = mkdtempSync(join(scratch, "lab-"));
   await cp(path, copy, { recursive: true, verbatimSymlinks: true, filter: (each) => each !== join(path, "runs") });
@@ -142,4 +145,20 @@ async function prepareCommand(
   const command = confine([pythonNames.includes(name) ? python : name, ...args], copy, view);
   const environment = withPythonSettings(command.environment, copyOf(sitecustomize));
   return { command: { ...command, environment, preload: copyOf(preload) }, folder: inside, path };
+}
+
+function prepareGo(
+  sources: readonly string[],
+  args: readonly string[],
+  { path, scratch, view }: GraderTask,
+): LabCommand {
+  // The first build on a machine compiles Go's own library, which takes longer than the limit for compiling.
+  send({ step: "stage", checksPassed: 0 });
+  const copy = mkdtempSync(join(scratch, "lab-"));
+  const { file, environment } = buildSubmission(path, copy, sources);
+  const command =
+    view === null
+      ? { file, args, folder: copy, environment: process.env }
+      : confine([join(inside, relative(copy, file)), ...args], copy, view);
+  return { command: { ...command, environment: { ...command.environment, ...environment } }, folder: copy, path };
 }

@@ -5,7 +5,7 @@ import { basename, join, sep } from "node:path";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import { messageOf } from "../../../device/errors.ts";
 import type { Lab } from "../lab.ts";
-import { readProgram } from "../lab-programs.ts";
+import { fileIn, type Language, readProgram } from "../lab-programs.ts";
 import { parseSavedWork, type SavedWork, savedWorkBytesMax, savedWorkMark } from "../syllabus/saved-work.ts";
 import { labsFolderName } from "../workspace.ts";
 import { archiveLimits, ignored, type Unpacking, unpack } from "./archive.ts";
@@ -84,7 +84,9 @@ function contentOf(place: Place, reading: Reading, depth: number): Content {
 /** Where labs share a file's name, the lines that remain of a starting file decide. @throws if they do not. */
 function labOfFile({ path, name }: Place, labs: readonly Lab[]): Lab | undefined {
   const file = originalName(name).toLowerCase();
-  const named = labs.filter((lab) => lab.continues === undefined && [lab.file, pythonFileOf(lab)].includes(file));
+  const named = labs.filter(
+    (lab) => lab.continues === undefined && (lab.file === file || languageOf(file, lab) !== undefined),
+  );
   if (named.length < 2) return named[0];
   // Releases wrap the same statements and comments differently.
   const unwrapped = (text: string) => text.replaceAll(/[\s,*]/g, "");
@@ -99,9 +101,10 @@ function labOfFile({ path, name }: Place, labs: readonly Lab[]): Lab | undefined
   throw new Error(`It may belong to ${names}. Move it into a folder with one of these names.`);
 }
 
-/** The name of a lab's starting file in Python, if it has one. */
-export function pythonFileOf({ file, anyLanguage }: Lab): string | null {
-  return anyLanguage === undefined ? null : file.replace(/ts$/, "py");
+/** The language other than TypeScript in which a lab has a starting file of this name. */
+export function languageOf(file: string, lab: Lab): Language | undefined {
+  if (lab.anyLanguage === undefined) return undefined;
+  return (["python", "go"] as const).find((language) => fileIn(language, lab) === file);
 }
 
 function inFolder({ path, source, name }: Place, reading: Reading, depth: number): Content {

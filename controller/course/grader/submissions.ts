@@ -6,11 +6,11 @@ import { readTextFile } from "../../../device/board/text-file.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { groupBy } from "../../../device/lists.ts";
 import type { Lab } from "../lab.ts";
-import { startFolderOf } from "../lab-programs.ts";
+import { commandIn, fileIn, type Language, startFolderOf } from "../lab-programs.ts";
 import { isEarlierStart } from "../work/starting-code.ts";
 import { labsFolderName, Workspace } from "../workspace.ts";
 import { totalLimits } from "./archive.ts";
-import { type Item, leavesOf, originalName, pythonFileOf, readItem } from "./handed-in.ts";
+import { type Item, languageOf, leavesOf, originalName, readItem } from "./handed-in.ts";
 import { type Share, sharesOf, typedNameOf } from "./layout.ts";
 import { type NotGraded, notGradedAfter } from "./machine-faults.ts";
 
@@ -41,7 +41,11 @@ export type Submission = {
 };
 
 /** Code without its lab folder. `python` is its file name, if it is in Python. */
-type LooseCode = { readonly code: string | Buffer; readonly beside: readonly Item[]; readonly python: string | null };
+type LooseCode = {
+  readonly code: string | Buffer;
+  readonly beside: readonly Item[];
+  readonly language: Language | undefined;
+};
 
 /** Bounds the time that one learner's lab takes. */
 const versionsMax = 10;
@@ -112,9 +116,9 @@ function submissionOf(shares: readonly Share[], course: readonly Lab[], scratch:
 
 function versionsIn(item: Item, leaves: readonly Item[], course: readonly Lab[], scratch: string): readonly Version[] {
   const at = (lab: Lab, path: string) => ({ lab, path, source: item.source, isUntouched: isUntouched(lab, path) });
-  const create = (lab: Lab, code: string | Buffer, beside: readonly Item[], python: string | null = null): Version => {
+  const create = (lab: Lab, code: string | Buffer, beside: readonly Item[], language?: Language): Version => {
     try {
-      return at(lab, writeLabFolder(lab, { code, beside, python }, scratch));
+      return at(lab, writeLabFolder(lab, { code, beside, language }, scratch));
     } catch (error) {
       return { lab, path: item.path, source: item.source, isUntouched: false, notGraded: notGradedAfter(error) };
     }
@@ -134,13 +138,13 @@ function versionsIn(item: Item, leaves: readonly Item[], course: readonly Lab[],
       ({ kind, path }) =>
         (kind === "other" || kind === "code") &&
         dirname(path) === dirname(item.path) &&
-        /\.(?:[jt]s|json|py)$/.test(path),
+        /\.(?:[jt]s|json|py|go)$/.test(path),
     );
-    const python = /\.py$/i.test(originalName(item.name)) ? pythonFileOf(item.lab) : null;
+    const language = languageOf(originalName(item.name).toLowerCase(), item.lab);
     const later = course.filter(
-      ({ continues }) => continues?.lab === item.lab.name && readTextFile(item.path).includes(continues.mark),
+      ({ continues }) => continues?.lab === item.lab.name && new RegExp(continues.mark).test(readTextFile(item.path)),
     );
-    return [item.lab, ...later].map((lab) => create(lab, readFileSync(item.path), beside, python));
+    return [item.lab, ...later].map((lab) => create(lab, readFileSync(item.path), beside, language));
   }
   return course.flatMap((lab) => {
     const code = item.kind === "saved" ? item.work.labs[lab.name]?.source : undefined;
@@ -148,16 +152,20 @@ function versionsIn(item: Item, leaves: readonly Item[], course: readonly Lab[],
   });
 }
 
-function writeLabFolder(lab: Lab, { code, beside, python }: LooseCode, scratch: string): string {
+function writeLabFolder(lab: Lab, { code, beside, language }: LooseCode, scratch: string): string {
   const path = mkdtempSync(join(scratch, "work-"));
-  if (python !== null) {
+  if (language !== undefined) {
     const workspace = new Workspace(lab, path);
     workspace.prepare();
-    workspace.command = ["python3", python];
+    workspace.command = commandIn(language, lab);
+    workspace.prepareGo();
   }
-  for (const file of beside)
-    for (const name of [originalName(file.name), file.name]) copyFileSync(file.path, join(path, name));
-  writeFileSync(join(path, python ?? lab.file), code);
+  for (const { name, path: source } of beside) {
+    // Go would build both copies.
+    const names = name.endsWith(".go") ? [originalName(name)] : [originalName(name), name];
+    for (const each of names) copyFileSync(source, join(path, each));
+  }
+  writeFileSync(join(path, language === undefined ? lab.file : fileIn(language, lab)), code);
   return path;
 }
 

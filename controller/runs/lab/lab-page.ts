@@ -67,8 +67,8 @@ export class LabPage {
     const { path, command: words } = this.#workspace;
     const lab = this.#lab.name;
     if (words !== null) {
-      const command = findCommand(undefined, words, path);
-      const recorded = await recordCommand({ command, path, folder: path }, failure, silentFollower(this.#shell));
+      const find = () => ({ command: findCommand(undefined, words, path), path, folder: path });
+      const recorded = await recordCommand(find, failure, silentFollower(this.#shell));
       const stoppedIn = recorded.failure.place?.split(":", 1) ?? [];
       return { ...recorded, lab, files: readSources(path, [...stoppedIn, ...words]) };
     }

@@ -18,8 +18,9 @@ import type { Shipment } from "../../tester/boards/protocol.ts";
 import { packServer } from "../../tester/boards/server-shipment.ts";
 import { packCommand } from "../../tester/boards/shipment.ts";
 import type { RealNodeBench } from "../../tester/find-bench.ts";
-import { checkedWords, isModule } from "../../tester/program/find-program.ts";
+import { checkedWords, goSourceIn, isModule } from "../../tester/program/find-program.ts";
 import { projectOf, tryInProcess } from "../../tester/program/function-file.ts";
+import { buildGo } from "../../tester/program/go-build.ts";
 import type { ProgramOnBoards, TrialPlan } from "../../tester/trials.ts";
 import { requirePerson } from "../real-time.ts";
 import { faultsOfBench } from "./bench-faults.ts";
@@ -47,7 +48,7 @@ export async function planOnBoards(
   planOf: (program: ProgramOnBoards) => TrialPlan,
 ): Promise<TrialPlan | { readonly ended: ExitStatus }> {
   const chosen = { kind, benchFile, bench: parseBench(benchFile.text, benchFile.name) };
-  const simulated = planOf(onBoards(await pack(given, kind === "netns", shell), chosen, shell));
+  const simulated = planOf(onBoards(await pack(given, kind, shell), chosen, shell));
   const plan = { ...simulated, settings: { ...simulated.settings, bench: chosen.bench } };
   const problem = plan.settings.network && networkProblem(kind, chosen.bench, benchFile.name);
   if (problem) throw new UserError(problem);
@@ -56,8 +57,10 @@ export async function planOnBoards(
   return ended === null ? plan : { ended };
 }
 
-async function pack(given: ProgramWords, sharesFiles: boolean, shell: Shell): Promise<Shipment> {
-  const { words, bin, folder, isHttp } = given;
+async function pack(given: ProgramWords, kind: BoardBench["kind"], shell: Shell): Promise<Shipment> {
+  const { folder, isHttp } = given;
+  const { words, bin } = withGoBuilt(given, kind);
+  const sharesFiles = kind === "netns";
   const warn = (text: string): void => void shell.err.write(`${text}\n`);
   // An interpreter must be on the boards, which check that, and need not be on this machine.
   const commandIn = (place: string) => withPython3(checkedWords(bin, words, place));
@@ -73,6 +76,14 @@ async function pack(given: ProgramWords, sharesFiles: boolean, shell: Shell): Pr
     return packProject(await projectOf(file), name, warn);
   }
   return packCommand(commandIn(folder), folder, sharesFiles);
+}
+
+/** Boards get the executable of a program in Go, and so need no compiler. */
+function withGoBuilt(given: ProgramWords, kind: BoardBench["kind"]): Pick<ProgramWords, "words" | "bin"> {
+  const source = goSourceIn(given.bin, given.words, given.folder);
+  if (source === null) return given;
+  const { file } = buildGo(source.paths, { boards: kind === "rack" ? "of a rack" : "on this machine" });
+  return { bin: file, words: source.args };
 }
 
 function checkFaults({ settings }: TrialPlan, { kind, bench: wired }: BoardBench): void {

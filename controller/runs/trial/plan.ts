@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import type { TextFile } from "../../base/ready.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
 import { type NodeBench, requireCables } from "../../tester/find-bench.ts";
-import { findCommand, isModule } from "../../tester/program/find-program.ts";
+import { findCommand, goSourceIn, isModule } from "../../tester/program/find-program.ts";
 import type { NodeProgramGiven, TrialPlan } from "../../tester/trials.ts";
 import type { Workload } from "../../tester/workload/workload.ts";
 import type { ProgramWords } from "./on-boards.ts";
@@ -20,6 +20,8 @@ export async function planFor(
   planOf: (program: NodeProgramGiven) => TrialPlan,
 ): Promise<TrialPlan | { readonly ended: ExitStatus }> {
   const { words, bin, folder, isHttp } = given;
+  if (shell.err.isTerminal && goSourceIn(bin, words, folder) !== null)
+    shell.err.write("Building the program. The first time, Go needs about a minute for that.\n");
   if (bench.kind === "simulated") {
     return planOf(
       isHttp ? { kind: "command", command: findCommand(bin, words, folder) } : findProgram(folder, words, bin),

@@ -1,7 +1,7 @@
 /** Finds the program that runs on the nodes: a command, or a file with a program for this process. */
 
 import { accessSync, constants, existsSync, statSync } from "node:fs";
-import { basename, extname, isAbsolute, resolve } from "node:path";
+import { basename, dirname, extname, isAbsolute, resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import { pythonNames, withPython3 } from "../../base/child/python-names.ts";
@@ -10,6 +10,7 @@ import { codeBytesMax, readBytes } from "../../base/file-system.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
 import type { ProgramCommand } from "../program-process.ts";
+import { buildGo } from "./go-build.ts";
 import { findPython, sitecustomize, withPythonSettings } from "./python.ts";
 
 /** The interpreter command for each file extension. */
@@ -20,7 +21,6 @@ const interpreters: { readonly [extension: string]: string } = {
   ".ts": "npx tsx",
   ".py": "python3",
   ".rb": "ruby",
-  ".go": "go run",
   ".jar": "java -jar",
 };
 
@@ -35,17 +35,40 @@ export class UnavailableProgram extends UserError {
 }
 
 /**
- * The command that starts a node.
+ * The command that starts a node. If it names source in Go, this builds that.
  *
  * @param bin The value of `--bin`; `undefined` if the command is in `words` alone.
  * @throws {UserError} if it cannot be started, with advice on how to fix that
  */
 export function findCommand(bin: string | undefined, words: readonly string[], folder: string): ProgramCommand {
+  const source = goSourceIn(bin, words, folder);
+  if (source !== null) {
+    const { file, environment } = buildGo(source.paths);
+    return { file, args: source.args, folder, environment: { ...process.env, ...environment } };
+  }
   const [name = "", ...given] = checkedWords(bin, words, folder);
   const file = locate(name, folder);
   // Only `py` takes a version as its first option.
   const args = name === "py" && !/^py\b/.test(basename(file)) ? withPython3([name, ...given]).slice(1) : given;
   return { file, args, folder, environment: withPythonSettings(process.env, sitecustomize) };
+}
+
+/** The files with which a command begins if they are Go's source, and the program's arguments; otherwise `null`. */
+export function goSourceIn(
+  bin: string | undefined,
+  words: readonly string[],
+  folder: string,
+): { readonly paths: readonly string[]; readonly args: readonly string[] } | null {
+  const all = bin === undefined ? words : [bin, ...words];
+  const end = all.findIndex((word) => !word.endsWith(".go"));
+  const names = end === -1 ? all : all.slice(0, end);
+  const paths = names.map((name) => resolve(folder, name));
+  // A script may have any name.
+  if (paths.length === 0 || startOf(paths[0] ?? "").startsWith("#!")) return null;
+  const missing = names.find((name) => !existsSync(resolve(folder, name)));
+  if (missing !== undefined) throw new UnavailableProgram(missing, `There is no file ${missing} in this folder.`);
+  if (new Set(paths.map(dirname)).size > 1) throw new UserError("The Go files of a program must be in one folder.");
+  return { paths, args: all.slice(names.length) };
 }
 
 /** Like `findCommand`, but does not look for an interpreter on this machine. The first word is a name or an absolute path. */

@@ -32,6 +32,7 @@ export function trialDocument(trial: ReportedTrial) {
     fingerprint: realTime === null ? result.fingerprint : null,
     time: realTime === null ? "virtual" : "real",
     difference,
+    repeats: trial.repeats ?? null,
     evidence: trialEvidence(result),
     caveats: trialCaveats(trial),
     figures: trialFigures(trial),

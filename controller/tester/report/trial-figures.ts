@@ -28,6 +28,8 @@ export type ReportedTrial = {
    * already ended.
    */
   readonly difference: { readonly first: string | null; readonly second: string | null } | null;
+  /** Whether a second run with this seed was the same. Missing if there was none. */
+  readonly repeats?: boolean;
   readonly shrunk?: Shrunk | undefined;
 };
 
@@ -81,7 +83,8 @@ export function trialCaveats({
   judged,
   realTime,
   difference,
-}: Pick<ReportedTrial, "result" | "judged" | "realTime" | "difference">): readonly string[] {
+  repeats,
+}: Pick<ReportedTrial, "result" | "judged" | "realTime" | "difference" | "repeats">): readonly string[] {
   const { failure, interrupted } = result;
   const tried = kindsTried(result);
   // A fault that was asked for by name is a promise's reason instead.
@@ -110,7 +113,8 @@ export function trialCaveats({
         "That distorts the latencies, and can cause timeouts and retries. Repeat the run when the machine is idle.",
     );
   }
-  if (difference !== null) {
+  if (result.hasThreads === true) caveats.push(threadsCaveat(repeats));
+  else if (difference !== null) {
     caveats.push(
       "Two runs with the same seed were different, so this program cannot be repeated exactly. The usual causes: a clock, randomness, a thread, the order of a map, or files from an earlier run.",
       `first run:  ${eventText(difference.first)}`,
@@ -119,6 +123,14 @@ export function trialCaveats({
   }
   if (interrupted && failure === null) caveats.push("The run was stopped early.");
   return caveats;
+}
+
+function threadsCaveat(repeats: boolean | undefined): string {
+  const cause = "the program's own scheduler orders its threads";
+  if (repeats === undefined) return `This run may not repeat exactly, because ${cause}.`;
+  return repeats
+    ? `A second run with this seed was the same, although ${cause}.`
+    : `This run does not repeat exactly, because ${cause}. That is no error. The verdict and the report are those of the recorded run.`;
 }
 
 /** Caveats about faults that count, but had little to act on. */

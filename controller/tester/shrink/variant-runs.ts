@@ -1,13 +1,13 @@
 /** Runs variants of a trial in virtual time: to decide whether a request hangs, and to make a failure small. */
 
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import { YamlFileError } from "../../../hardware/bench.ts";
 import { UserError } from "../../base/shell.ts";
 import { suspectOf, worksWithOthers } from "../analysis/hangs.ts";
 import { judgeTrial } from "../analysis/trial.ts";
 import { withUndeliveredFailed } from "../analysis/undelivered.ts";
-import { logsIn, type TrialTools } from "../run-trial.ts";
+import { readLogs, restoreLogs } from "../report/node-logs.ts";
+import type { TrialTools } from "../run-trial.ts";
 import { OutsideWorld, type TrialSettings } from "../trial-types.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import { Shrinker } from "./shrink.ts";
@@ -44,11 +44,11 @@ async function confirmHang({ result }: VariantRun, parts: VariantParts): Promise
   const earlier = cutAfter({ durationUs, drawn: result.drawn ?? [] }, suspect.atUs - (result.beganAtUs ?? 0));
   const mayDecide = earlier.drawn.length > 0 && !worksWithOthers(suspect.message.dest, result);
   for (const variant of [...(mayDecide ? [earlier] : []), { durationUs, drawn: [] }]) {
-    const logs = readLogs(parts);
+    const logs = readLogs(parts.tools.logFolder);
     const run = await runVariant(variant, parts, parts.tools.watcher);
     // After Ctrl-C the question is open, so the original must not count as valid.
     if (run?.judged.verdict === "invalid" || run?.result.interrupted === true) return run;
-    restoreLogs(logs, parts);
+    restoreLogs(parts.tools.logFolder, logs);
   }
   return null;
 }
@@ -62,16 +62,16 @@ async function shrink(failed: VariantRun, parts: VariantParts): Promise<VariantR
     onProgress: () => parts.onShrinking(share(), sizeOf(shrinker.smallest.result)),
     isInterrupted: () => share() >= 1 || parts.tools.watcher.isInterrupted(),
   };
-  let kept = { run: failed, logs: readLogs(parts) };
+  let kept = { run: failed, logs: readLogs(parts.tools.logFolder) };
   const search = shrinker.search();
   for (let next = search.next(); next.done !== true && !watcher.isInterrupted(); ) {
     const run = await runVariant(next.value, parts, watcher);
     // Ctrl-C within a program in this process does not reach the watcher.
     if (run?.result.interrupted === true) break;
     next = search.next(run);
-    if (run === shrinker.smallest && !hasSameSize(run, failed)) kept = { run, logs: readLogs(parts) };
+    if (run === shrinker.smallest && !hasSameSize(run, failed)) kept = { run, logs: readLogs(parts.tools.logFolder) };
   }
-  restoreLogs(kept.logs, parts);
+  restoreLogs(parts.tools.logFolder, kept.logs);
   return kept.run;
 }
 
@@ -86,7 +86,7 @@ async function runVariant(
   watcher: TrialTools["watcher"],
 ): Promise<VariantRun | null> {
   const { cleanup, logFolder } = parts.tools;
-  restoreLogs([], parts);
+  restoreLogs(logFolder, []);
   try {
     const settings = settingsOfVariant(parts.settings, variant);
     const result = withUndeliveredFailed(await parts.runOne(settings, { cleanup, logFolder, watcher }));
@@ -100,15 +100,4 @@ async function runVariant(
     if (error instanceof UserError || error instanceof YamlFileError || error instanceof OutsideWorld) return null;
     throw error;
   }
-}
-
-type Logs = readonly (readonly [path: string, content: Buffer])[];
-
-function readLogs({ tools }: VariantParts): Logs {
-  return logsIn(tools.logFolder).map((path) => [path, readFileSync(path)]);
-}
-
-function restoreLogs(logs: Logs, { tools }: VariantParts): void {
-  for (const path of logsIn(tools.logFolder)) rmSync(path);
-  for (const [path, content] of logs) writeFileSync(path, content);
 }

@@ -22,6 +22,8 @@ export type Shrinking = {
 
 const attemptsMax = 300;
 const nodeCountMin = 3;
+/** If a program's runs differ, a case that passes once may still fail. */
+const triesWithoutRepeat = 3;
 
 /** Runs the cases up to the first that fails, and shrinks that. */
 export function* search(cases: readonly StageCase[], shrinking: Shrinking): Search<SearchResult> {
@@ -37,6 +39,9 @@ export function* search(cases: readonly StageCase[], shrinking: Shrinking): Sear
 /** Leaves out nodes and steps, as long as the same property breaks. */
 export function* shrink(failed: StageRun, { mayUseFewerNodes, mayContinue }: Shrinking): Search<StageRun> {
   if (failed.result.isCostly === true || wordsOf(failed.stageCase.schedule).includes("grow")) return failed;
+  const mayDiffer = failed.result.hasThreads === true && mayContinue();
+  const repeats = !mayDiffer || (yield failed.stageCase).result.fingerprint === failed.result.fingerprint;
+  const triesMax = repeats ? 1 : triesWithoutRepeat;
   let smallest = failed;
   const tried = new Set<string>();
   function* attempt(change: Partial<StageCase>): Search<boolean> {
@@ -44,10 +49,13 @@ export function* shrink(failed: StageRun, { mayUseFewerNodes, mayContinue }: Shr
     const key = JSON.stringify(stageCase);
     if (tried.has(key) || tried.size >= attemptsMax || !mayContinue()) return false;
     tried.add(key);
-    const run = yield stageCase;
-    const isSame = run.judged.verdict === "invalid" && propertyOf(run.judged) === propertyOf(failed.judged);
-    if (isSame) smallest = run;
-    return isSame;
+    for (let tries = 0; tries < triesMax && (tries === 0 || mayContinue()); tries += 1) {
+      const run = yield stageCase;
+      if (run.judged.verdict !== "invalid" || propertyOf(run.judged) !== propertyOf(failed.judged)) continue;
+      smallest = run;
+      return true;
+    }
+    return false;
   }
   const words = () => wordsOf(smallest.stageCase.schedule);
   if (words().length > 0) yield* attempt({ schedule: scheduleOf([]) });

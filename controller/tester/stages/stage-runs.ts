@@ -1,12 +1,12 @@
 /** Runs a stage of a learner's Raft: its cases up to the first failure, and then the search for a smaller one. */
 
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Program } from "../../../device/node/index.ts";
 import type { MessageLog, Witness } from "../../../sim/nodes/nodes.ts";
 import { judgeTrial } from "../analysis/trial.ts";
 import { runGuarded } from "../drive.ts";
 import { withGuard } from "../guarded.ts";
-import { logsIn, type NodeProgram, runTrial, type TrialTools } from "../run-trial.ts";
+import { type NodeLogs, readLogs, restoreLogs } from "../report/node-logs.ts";
+import { type NodeProgram, runTrial, type TrialTools } from "../run-trial.ts";
 import { Transcript } from "../transcript.ts";
 import type { TrialSettings } from "../trial-types.ts";
 import type { StageName } from "../workload/stages/names.ts";
@@ -50,10 +50,10 @@ export async function runStage(
 ): Promise<SearchResult & { readonly again: TrialResult | null }> {
   const isRealTime = program.kind === "command" && !program.keepsTurns;
   const folder = tools.logFolder;
-  const logsOf = new WeakMap<StageRun, readonly (readonly [string, Buffer])[]>();
+  const logsOf = new WeakMap<StageRun, NodeLogs>();
   const transcripts = new WeakMap<StageRun, Transcript>();
   const runCase = async (stageCase: StageCase, onMessage?: MessageLog, repeated?: StageRun): Promise<StageRun> => {
-    for (const log of logsIn(folder)) rmSync(log);
+    restoreLogs(folder, []);
     const settings = {
       ...stageSettings(stageCase, isRealTime, plan.nodes),
       storedFormat: plan.storedFormat,
@@ -66,10 +66,7 @@ export async function runStage(
       : runTrial(settings, program, { ...tools, transcript }));
     const run = { stageCase, result, judged: judgeTrial(result, { ...settings, availability: null }) };
     if (transcript !== undefined) transcripts.set(run, transcript);
-    logsOf.set(
-      run,
-      logsIn(folder).map((log) => [log, readFileSync(log)]),
-    );
+    logsOf.set(run, readLogs(folder));
     return run;
   };
   const cases = casesOf(plan, isRealTime);
@@ -92,8 +89,7 @@ export async function runStage(
   const { interrupted, benchFailure, isCostly = false } = run.result;
   const isCutShort = interrupted || benchFailure !== undefined || (run.judged.verdict === "invalid" && isCostly);
   const again = isRealTime || isCutShort ? null : await runCase(run.stageCase, watcher.onMessage, run);
-  for (const log of logsIn(folder)) rmSync(log);
-  for (const [log, bytes] of logsOf.get(run) ?? []) writeFileSync(log, bytes);
+  restoreLogs(folder, logsOf.get(run) ?? []);
   plan.onTranscript?.(transcripts.get(run) ?? new Transcript());
   return { ...next.value, again: again?.result ?? null };
 }

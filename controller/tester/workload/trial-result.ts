@@ -144,6 +144,8 @@ export type TrialResult = {
   readonly hasNetwork?: true;
   /** Missing in real time. */
   readonly isVirtualTime?: true;
+  /** Set in virtual time if the program's own scheduler orders its threads, so that a correct program need not repeat a run. */
+  readonly hasThreads?: true;
   /** Missing unless the trial was a run of a stage. */
   readonly stage?: StageRecord;
 };

@@ -596,6 +596,8 @@ func requestText(command reflect.Value) string {
 // bench for a turn this often.
 const wakeEvery = 10 * time.Millisecond
 
+const noRaceDetector = "This run was without Go's race detector. Adrift uses it if you give it the .go file, and this machine has a C compiler."
+
 // stdio is the link to the bench: one message on each line.
 type stdio struct {
 	input  *bufio.Reader
@@ -640,6 +642,9 @@ func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
 			synctest.Wait()
 		}
 		n.send(first.Src, map[string]any{"type": "init_ok", "in_reply_to": first.Body.MsgID, "turns": true, "threads": true})
+		if !strings.Contains(os.Getenv("GORACE"), "halt_on_error=1") {
+			n.send("bench", map[string]any{"type": "caveat", "caveat": noRaceDetector})
+		}
 		for message := first; ; {
 			settle()
 			link.write(n.ID, n.takeTurn(message.At+wakeEvery.Milliseconds())...)
@@ -988,7 +993,11 @@ func (g goroutine) lockPlace() (place, bool) {
 		return place{}, false
 	}
 	for _, at := range g.places {
-		source, _ := os.ReadFile(at.file)
+		source, err := os.ReadFile(at.file)
+		if err != nil {
+			// A sandbox shows the program's folder under another path.
+			source, _ = os.ReadFile(filepath.Base(at.file))
+		}
 		lines := strings.Split(string(source), "\n")
 		if at.line > len(lines) {
 			continue

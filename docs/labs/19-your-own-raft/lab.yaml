@@ -3,7 +3,10 @@ minutes: 480
 reading: "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, Figure 2 and §5"
 file: raft.ts
 earlierStarts: [1091700975, 3670069818, 326550122]
-anyLanguage: { library: ../../guide/own-node/adrift.py, protocol: protocol.md }
+anyLanguage:
+  library: ../../guide/own-node/adrift.py
+  goLibrary: ../../guide/own-node/adrift-rpc.go
+  protocol: protocol.md
 
 question:
   text: |

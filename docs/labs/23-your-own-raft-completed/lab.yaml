@@ -3,10 +3,13 @@ minutes: 300
 reading: "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm, §5.3, §7 and §8"
 file: raft.ts
 earlierStarts: [1091700975, 3670069818, 326550122]
-anyLanguage: { library: ../../guide/own-node/adrift.py, protocol: ../19-your-own-raft/protocol.md }
+anyLanguage:
+  library: ../../guide/own-node/adrift.py
+  goLibrary: ../../guide/own-node/adrift-rpc.go
+  protocol: ../19-your-own-raft/protocol.md
 continues:
   lab: 19-your-own-raft
-  mark: raft_snapshot
+  mark: 'raft_snapshot|\bCompacted\{'
   note: This lab continues your Raft of lab 19, which has not passed yet. Finish lab 19 first. Until you change the code here, it follows your code there.
 
 question:

@@ -1,0 +1,34 @@
+/** Builds a submission in Go. The compiler runs outside the sandbox, so it gets only the submission's own sources. */
+
+import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import { UserError } from "../../base/shell.ts";
+import { buildGo, type GoProgram, goVersionMin } from "../../tester/program/go-build.ts";
+import { isWithin } from "../own-files.ts";
+import { readText } from "../work/code-file.ts";
+
+/**
+ * Copies the sources into the empty folder `copy`, and builds them there. The learner's `go.mod` stays behind, since it can name
+ * any folder of this machine.
+ */
+export function buildSubmission(path: string, copy: string, sources: readonly string[]): GoProgram {
+  if (!sources.every((source) => isWithin(source, path)))
+    throw new UserError("The Go files must be in the lab's folder.");
+  copySources(path, copy);
+  const [, name = "raft"] = /^module\s+([\w./-]+)\s*$/m.exec(readText(join(path, "go.mod")) ?? "") ?? [];
+  writeFileSync(join(copy, "go.mod"), `module ${name}\n\ngo ${goVersionMin}\n`);
+  return buildGo(
+    sources.map((source) => join(copy, relative(path, source))),
+    { isForeign: true },
+  );
+}
+
+/** Links are left out. */
+function copySources(folder: string, copy: string): void {
+  mkdirSync(copy, { recursive: true });
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const [from, to] = [join(folder, entry.name), join(copy, entry.name)];
+    if (entry.isDirectory() && !/^\.|^runs$/.test(entry.name)) copySources(from, to);
+    else if (entry.isFile() && entry.name.endsWith(".go")) copyFileSync(from, to);
+  }
+}

@@ -1,0 +1,56 @@
+/** Shortens what a Go program prints as it dies, to the error and the program's own lines. */
+
+/** A panic, a fatal error or a data race. */
+export type GoReport = {
+  /** One or more sentences. Those of a race or a deadlock name their lines. */
+  readonly sentences: readonly string[];
+  /** For a stack trace: the program's lines, such as `raft.go:12`, the innermost call first. */
+  readonly places: readonly string[];
+};
+
+/** The first line of a report. */
+export const goHeadline = /^(?:panic: |fatal error: |WARNING: DATA RACE$)/;
+
+/** A function with its package, and on the next line its file. */
+const frame = /^\s*((?:\S*\/)?[^\s/.]+)\.\S+\(.*\)\n\s+(\S.*\.go):(\d+)/gm;
+const access = /^(?:Previous )?(?:atomic )?(read|write) at .*\n((?: +.*(?:\n|$))*)/gim;
+/** A deadlock's goroutines, as `adrift-rpc.go` describes them. */
+const goroutineSentence = /^ {2}Goroutine \d+ /;
+
+/** @param lines They begin with the headline, and may lack the empty ones. Returns `null` unless they are from Go. */
+export function readGoReport(lines: readonly string[]): GoReport | null {
+  const [headline = "", ...rest] = lines;
+  const text = rest.join("\n");
+  if (headline.startsWith("WARNING")) return { sentences: [raceSentence(text)], places: [] };
+  const goroutines = rest.filter((line) => goroutineSentence.test(line)).map((line) => line.trim());
+  if (goroutines.length > 0) return { sentences: [headline, ...goroutines], places: [] };
+  // A fatal error of the runtime lists all goroutines. The first one has failed.
+  const [, stack] = text.split(/^goroutine \d+ .*:$/m);
+  return stack === undefined ? null : { sentences: [headline], places: ownPlacesIn(stack) };
+}
+
+/** A report as the lines of a failure. */
+export function goReportLines({ sentences, places }: GoReport): readonly string[] {
+  return [...sentences, ...places.slice(0, 5).map((place) => `  at ${place}`)];
+}
+
+function raceSentence(text: string): string {
+  const [later = "one uses it", earlier = "another has used it"] = Array.from(
+    text.matchAll(access),
+    ([, kind = "", stack = ""], at) => {
+      const [place] = ownPlacesIn(stack);
+      const isRead = kind.toLowerCase() === "read";
+      const deed = at === 0 ? `one ${isRead ? "reads" : "writes"}` : `another has ${isRead ? "read" : "written"}`;
+      return place === undefined ? `${deed} it` : `${deed} it at ${place}`;
+    },
+  );
+  return `data race: two goroutines use a variable without a common lock: ${later}, and ${earlier}.`;
+}
+
+function ownPlacesIn(stack: string): readonly string[] {
+  return Array.from(stack.matchAll(frame)).flatMap(([, packagePath, file = "", line]) => {
+    const name = file.slice(file.lastIndexOf("/") + 1);
+    const isOfGo = file.endsWith(`/src/${packagePath}/${name}`) || /\/src\/(?:runtime|internal)\//.test(file);
+    return isOfGo || /^adrift[.-]/.test(name) ? [] : `${name}:${line}`;
+  });
+}
