@@ -67,7 +67,9 @@ install_for() {
   [ -z "$packages_job" ] || install_step await_packages
   is_installed_by_npm test/kafka/clients || install_step npm ci --prefix test/kafka/clients --ignore-scripts
   case $1 in
+    gate-computing) install_once "$cache/go" install_go ;;
     gate-alone | recommended-node) install_once "$cache/confluent-kafka" install_confluent_kafka ;;
+    computing) install_once "$cache/go" install_go ;;
     waiting)
       install_once "$cache/stock-programs" unpack_stock_programs
       install_once "$cache/redis" install_redis
@@ -127,6 +129,12 @@ install_confluent_kafka() {
 install_redis() {
   command -v micromamba >/dev/null || return 0
   micromamba create -qy -p "$1" -c conda-forge redis-server=7.2.11
+}
+
+# Debian's Go is too old for testing/synctest. Without micromamba, the tests use the command go.
+install_go() {
+  command -v micromamba >/dev/null || return 0
+  micromamba create -qy -p "$1" -c conda-forge go-nocgo=1.25
 }
 
 # Node for Windows, which test/windows runs under Wine.

@@ -40,6 +40,7 @@ export const gate: readonly Group[] = [
       "controller/cli/trial/virtual-time",
       "controller/cli/trial/fault-reach",
       "controller/cli/trial/http-services",
+      "controller/course/any-language/go",
       "controller/tester/sockets/loopback",
       "controller/tester/disk/data-directory",
       "test/site",
@@ -143,7 +144,11 @@ const rest: readonly Group[] = [
     // Their processes need much processor time.
     name: "computing",
     filesAtOnce: 2,
-    files: system("test/{documents,many-machines}", "controller/{cli,bench/setup}/cards/{flash,write-card}"),
+    files: system(
+      "test/{documents,many-machines}",
+      "controller/{cli,bench/setup}/cards/{flash,write-card}",
+      "test/labs/go",
+    ),
   },
   // All other files, and so each new one.
   { name: "waiting", filesAtOnce: 3, files: system(`{${folders.join(",")}}/**/*`) },

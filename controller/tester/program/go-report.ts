@@ -14,16 +14,16 @@ export const goHeadline = /^(?:panic: |fatal error: |WARNING: DATA RACE$)/;
 /** A function with its package, and on the next line its file. */
 const frame = /^\s*((?:\S*\/)?[^\s/.]+)\.\S+\(.*\)\n\s+(\S.*\.go):(\d+)/gm;
 const access = /^(?:Previous )?(?:atomic )?(read|write) at .*\n((?: +.*(?:\n|$))*)/gim;
-/** A deadlock's goroutines, as `adrift-rpc.go` describes them. */
-const goroutineSentence = /^ {2}Goroutine \d+ /;
+/** A line of a deadlock's explanation by `adrift-rpc.go`. */
+const explanation = /^ {2}(?:Goroutine \d+|The return at) /;
 
 /** @param lines They begin with the headline, and may lack the empty ones. Returns `null` unless they are from Go. */
 export function readGoReport(lines: readonly string[]): GoReport | null {
   const [headline = "", ...rest] = lines;
   const text = rest.join("\n");
   if (headline.startsWith("WARNING")) return { sentences: [raceSentence(text)], places: [] };
-  const goroutines = rest.filter((line) => goroutineSentence.test(line)).map((line) => line.trim());
-  if (goroutines.length > 0) return { sentences: [headline, ...goroutines], places: [] };
+  const explained = rest.filter((line) => explanation.test(line)).map((line) => line.trim());
+  if (explained.length > 0) return { sentences: [headline, ...explained], places: [] };
   // A fatal error of the runtime lists all goroutines. The first one has failed.
   const [, stack] = text.split(/^goroutine \d+ .*:$/m);
   return stack === undefined ? null : { sentences: [headline], places: ownPlacesIn(stack) };

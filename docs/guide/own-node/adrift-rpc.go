@@ -262,6 +262,13 @@ func (n *Node) send(dest string, body any) {
 	}
 }
 
+// addCaveat puts a sentence below the verdict.
+func (n *Node) addCaveat(text string) {
+	if n.hasBench {
+		n.send("bench", map[string]any{"type": "caveat", "caveat": text})
+	}
+}
+
 // checkedTypes holds the types that encode has looked at.
 var checkedTypes sync.Map
 
@@ -286,7 +293,9 @@ func (n *Node) warnOfHiddenFields(kind reflect.Type) {
 			if field := kind.Field(at); field.IsExported() || field.Anonymous {
 				n.warnOfHiddenFields(field.Type)
 			} else {
-				fmt.Fprintf(os.Stderr, "%s has a warning: the field %s of %v is neither sent nor saved, because it begins with a small letter.\n", n.ID, field.Name, kind)
+				warning := fmt.Sprintf("The field %s of %v is neither sent nor saved, because it begins with a small letter.", field.Name, kind)
+				fmt.Fprintf(os.Stderr, "%s has a warning: %s\n", n.ID, warning)
+				n.addCaveat(warning)
 			}
 		}
 	}
@@ -631,6 +640,8 @@ func (link stdio) write(src string, messages ...outgoing) {
 // runInVirtualTime runs the program in a bubble of testing/synctest. A bubble has its own clock, which moves only when all of its
 // goroutines wait. This function makes it follow the bench's clock.
 func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
+	// Before start, whose failure the bench would otherwise take for a refusal of turns.
+	link.write(n.ID, outgoing{first.Src, map[string]any{"type": "init_ok", "in_reply_to": first.Body.MsgID, "turns": true, "threads": true}})
 	go watchTurns(link, n.ID)
 	bubble := func(*testing.T) {
 		origin := time.Now().Add(-time.Duration(first.At) * time.Millisecond)
@@ -641,9 +652,8 @@ func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
 			spawner.put(nil)
 			synctest.Wait()
 		}
-		n.send(first.Src, map[string]any{"type": "init_ok", "in_reply_to": first.Body.MsgID, "turns": true, "threads": true})
 		if !strings.Contains(os.Getenv("GORACE"), "halt_on_error=1") {
-			n.send("bench", map[string]any{"type": "caveat", "caveat": noRaceDetector})
+			n.addCaveat(noRaceDetector)
 		}
 		for message := first; ; {
 			settle()
@@ -695,7 +705,7 @@ func (n *Node) startSpawner(start func(*Node)) *mailbox {
 	}()
 	synctest.Wait()
 	if !hasStarted.Load() {
-		die("the start function waits, but must return at once. Run its loop or its calls in a goroutine.", learnersGoroutines())
+		die("the start function waits, but must return at once. Run its loop or its calls in a goroutine.", describeAll(only(allGoroutines(), goroutine.isOwn)))
 	}
 	return box
 }
@@ -860,16 +870,16 @@ func watchTurns(link stdio, id string) {
 		}
 		checks++
 		all := allGoroutines()
-		own := slices.DeleteFunc(slices.Clone(all), goroutine.isOfLibrary)
+		own := only(all, goroutine.isOwn)
 		if slices.ContainsFunc(all, goroutine.isActive) {
-			if busy, ok := find(own, goroutine.isActive); ok && checks > busyChecksMax {
-				changeToRealTime("the program keeps computing at %v", busy.places[0])
+			if busy := only(own, goroutine.isActive); len(busy) > 0 && checks > busyChecksMax {
+				changeToRealTime("the program keeps computing at %v", busy[0].places[0])
 			}
-		} else if outside, ok := find(own, goroutine.waitsOutside); ok {
-			changeToRealTime("the program waits at %v for a socket, or for a channel that it has made before Run", outside.places[0])
+		} else if outside := only(own, goroutine.waitsOutside); len(outside) > 0 {
+			changeToRealTime("the program waits at %v for a socket, or for a channel that it has made before Run", outside[0].places[0])
 		} else if slices.ContainsFunc(all, goroutine.waitsForLock) {
-			if sleeper, ok := find(own, goroutine.sleepsWithLock); ok {
-				changeToRealTime("the program sleeps at %v while it holds a lock", sleeper.places[0])
+			if sleepers := only(own, goroutine.sleepsWithLock); len(sleepers) > 0 {
+				changeToRealTime("the program sleeps at %v while it holds a lock", sleepers[0].places[0])
 			}
 			dieOfDeadlock(own)
 		}
@@ -892,43 +902,51 @@ func watchLocks() {
 				continue
 			}
 			if checks[each.id] = earlier[each.id] + 1; checks[each.id] == checksMax {
-				dieOfDeadlock(slices.DeleteFunc(all, goroutine.isOfLibrary))
+				dieOfDeadlock(only(all, goroutine.isOwn))
 			}
 		}
 	}
 }
 
 func dieOfDeadlock(own []goroutine) {
-	holder, hasHolder := find(own, goroutine.holdsLock)
-	switch {
-	case hasHolder && holder.isInCall:
-		die("a goroutine holds a lock during a call, so all that need the lock must wait for the network. Unlock before the call.", own)
-	case hasHolder && holder.waitsForLock():
-		die("deadlock: a goroutine that holds a lock waits for a lock. Go's locks cannot be taken twice.", own)
-	case hasHolder:
-		die("deadlock: a goroutine waits while it holds a lock that others need. Unlock before it waits.", own)
+	holders := only(own, goroutine.holdsLock)
+	involved := describeAll(slices.Concat(holders, only(own, goroutine.waitsForLock)))
+	switch returns := returnsWithLock(own); {
+	case slices.ContainsFunc(holders, func(each goroutine) bool { return each.isInCall }):
+		die("a goroutine holds a lock during a call, so all that need the lock must wait for the network. Unlock before the call.", involved)
+	case slices.ContainsFunc(holders, goroutine.waitsForLock):
+		die("deadlock: a goroutine that holds a lock waits for a lock. Go's locks cannot be taken twice.", involved)
+	case len(holders) > 0:
+		die("deadlock: a goroutine waits while it holds a lock that others need. Unlock before it waits.", involved)
+	case len(returns) > 0:
+		die("deadlock: a lock is never released. Is an Unlock missing?", slices.Concat(returns, involved))
 	default:
-		die("deadlock: a lock is not released. Is an Unlock missing before a return, or does a goroutine wait while it holds the lock?", own)
+		die("deadlock: a lock is never released. Is an Unlock missing, or does a goroutine wait while it holds the lock?", slices.Concat(involved, describeAll(own)))
 	}
 }
 
-// die ends the process as Go's own fatal errors do. It names the holders of locks first, and then those who wait for one.
-func die(problem string, own []goroutine) {
-	const shownMax = 5
-	rank := func(each goroutine) int {
-		return slices.Index([]bool{each.holdsLock(), each.waitsForLock(), true}, true)
-	}
-	slices.SortStableFunc(own, func(one, other goroutine) int { return rank(one) - rank(other) })
-	text := "fatal error: " + problem + "\n"
-	var shown []string
-	for _, each := range own {
-		if deed := each.describe(); len(shown) < shownMax && !slices.Contains(shown, deed) {
-			shown = append(shown, deed)
-			text += fmt.Sprintf("  Goroutine %s %s\n", each.id, deed)
+// die ends the process as Go's own fatal errors do.
+func die(problem string, sentences []string) {
+	const sentencesMax = 5
+	fmt.Fprintf(os.Stderr, "fatal error: %s\n", problem)
+	for at, sentence := range sentences[:min(len(sentences), sentencesMax)] {
+		if slices.Index(sentences, sentence) == at {
+			fmt.Fprintf(os.Stderr, "  %s\n", sentence)
 		}
 	}
-	fmt.Fprint(os.Stderr, text)
 	os.Exit(2)
+}
+
+// describeAll leaves out a goroutine that does the same as an earlier one.
+func describeAll(all []goroutine) (sentences []string) {
+	var deeds []string
+	for _, each := range all {
+		if deed := each.describe(); !slices.Contains(deeds, deed) {
+			deeds = append(deeds, deed)
+			sentences = append(sentences, fmt.Sprintf("Goroutine %s %s", each.id, deed))
+		}
+	}
+	return sentences
 }
 
 func (g goroutine) describe() string {
@@ -965,7 +983,7 @@ func (g goroutine) isIn(states ...string) bool {
 	return slices.ContainsFunc(states, func(state string) bool { return strings.HasPrefix(g.state, state) })
 }
 
-func (g goroutine) isOfLibrary() bool  { return len(g.places) == 0 }
+func (g goroutine) isOwn() bool        { return len(g.places) > 0 }
 func (g goroutine) waitsForLock() bool { return g.isIn("sync.Mutex", "sync.RWMutex") }
 func (g goroutine) isActive() bool {
 	return g.isIn("running", "runnable", "syscall", "preempted", "copystack", "GC assist", "semacquire")
@@ -983,45 +1001,85 @@ func (g goroutine) holdsLock() bool {
 	return ok
 }
 
-var lockCall = regexp.MustCompile(`^\s*[\w.]+\.R?(Lock|Unlock)\(\)`)
-
-// lockPlace guesses where a goroutine has taken a lock that it still holds, since Go's locks have no owner. It reads each function
-// on the stack upwards, to the last Lock or Unlock outside the blocks that have ended.
+// lockPlace guesses where a goroutine has taken a lock that it still holds, since Go's locks have no owner.
 func (g goroutine) lockPlace() (place, bool) {
 	// A condition variable gives the lock up.
 	if g.isIn("sync.Cond") && !g.isInCall {
 		return place{}, false
 	}
 	for _, at := range g.places {
-		source, err := os.ReadFile(at.file)
-		if err != nil {
-			// A sandbox shows the program's folder under another path.
-			source, _ = os.ReadFile(filepath.Base(at.file))
-		}
-		lines := strings.Split(string(source), "\n")
-		if at.line > len(lines) {
-			continue
-		}
-		depth := indentOf(lines[at.line-1])
-		for number := at.line - 1; number > 0 && !strings.Contains(lines[number], "func("); number-- {
-			line := lines[number-1]
-			if strings.TrimSpace(line) == "" || indentOf(line) > depth {
-				continue
-			}
-			depth = indentOf(line)
-			call := lockCall.FindStringSubmatch(line)
-			if call != nil && call[1] == "Lock" {
-				return place{at.file, number}, true
-			}
-			if call != nil {
-				return place{}, false
-			}
-			if strings.HasPrefix(line, "func ") {
-				break
-			}
+		if line, _ := lockBefore(linesOf(at.file), at.line); line > 0 {
+			return place{at.file, line}, true
 		}
 	}
 	return place{}, false
+}
+
+// returnsWithLock describes each return that seems to keep a lock, in the files that these goroutines are in.
+func returnsWithLock(own []goroutine) (sentences []string) {
+	var files []string
+	for _, each := range own {
+		for _, at := range each.places {
+			files = append(files, at.file)
+		}
+	}
+	slices.Sort(files)
+	for _, file := range slices.Compact(files) {
+		lines := linesOf(file)
+		for at, line := range lines {
+			if !returnStatement.MatchString(line) {
+				continue
+			}
+			if lock, isDeferred := lockBefore(lines, at+1); lock > 0 && !isDeferred {
+				sentences = append(sentences, fmt.Sprintf("The return at %v keeps the lock of %v.", place{file, at + 1}, place{file, lock}))
+			}
+		}
+	}
+	return sentences
+}
+
+var (
+	lockCall        = regexp.MustCompile(`^\s*(defer )?[\w.]+\.R?(Lock|Unlock)\(\)`)
+	returnStatement = regexp.MustCompile(`^\s*return\b`)
+)
+
+// lockBefore reads a function upwards from a line, and skips the blocks that have ended. It returns the line of a Lock that no
+// Unlock follows, or 0, and whether an Unlock is deferred.
+func lockBefore(lines []string, from int) (lock int, isDeferred bool) {
+	if from > len(lines) {
+		return 0, false
+	}
+	depth := indentOf(lines[from-1])
+	for number := from - 1; number > 0; number-- {
+		line := lines[number-1]
+		if strings.TrimSpace(line) == "" || indentOf(line) > depth {
+			continue
+		}
+		if indentOf(line) < depth && (strings.Contains(line, "func(") || strings.HasPrefix(line, "func ")) {
+			break
+		}
+		depth = indentOf(line)
+		switch call := lockCall.FindStringSubmatch(line); {
+		case call == nil:
+		case call[1] != "":
+			isDeferred = true
+		case call[2] == "Lock":
+			return number, isDeferred
+		default:
+			return 0, false
+		}
+	}
+	return 0, false
+}
+
+// linesOf returns no lines if the source is not on this machine.
+func linesOf(file string) []string {
+	source, err := os.ReadFile(file)
+	if err != nil {
+		// A sandbox shows the program's folder under another path.
+		source, _ = os.ReadFile(filepath.Base(file))
+	}
+	return slices.Collect(strings.Lines(string(source)))
 }
 
 func indentOf(line string) int {
@@ -1033,11 +1091,13 @@ var (
 	dumpFrame   = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+):(\d+)`)
 )
 
-// allGoroutines returns all but the caller, in the order of their creation.
+// allGoroutines returns all but the caller.
 func allGoroutines() (all []goroutine) {
 	dump := make([]byte, 4<<20)
 	_, libraryFile, _, _ := runtime.Caller(0)
-	sprintFile, _ := runtime.FuncForPC(reflect.ValueOf(fmt.Sprint).Pointer()).FileLine(reflect.ValueOf(fmt.Sprint).Pointer())
+	// Go's own files are beside that of any of its functions.
+	sprint := reflect.ValueOf(fmt.Sprint).Pointer()
+	sprintFile, _ := runtime.FuncForPC(sprint).FileLine(sprint)
 	goRoot := strings.TrimSuffix(sprintFile, "fmt/print.go")
 	for _, entry := range bytes.Split(dump[:runtime.Stack(dump, true)], []byte("\n\n"))[1:] {
 		heading := dumpHeading.FindStringSubmatch(string(entry))
@@ -1063,13 +1123,6 @@ func allGoroutines() (all []goroutine) {
 	return all
 }
 
-func learnersGoroutines() []goroutine {
-	return slices.DeleteFunc(allGoroutines(), goroutine.isOfLibrary)
-}
-
-func find(all []goroutine, test func(goroutine) bool) (goroutine, bool) {
-	if at := slices.IndexFunc(all, test); at != -1 {
-		return all[at], true
-	}
-	return goroutine{}, false
+func only(all []goroutine, test func(goroutine) bool) []goroutine {
+	return slices.DeleteFunc(slices.Clone(all), func(each goroutine) bool { return !test(each) })
 }
