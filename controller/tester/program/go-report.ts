@@ -9,7 +9,7 @@ export type GoReport = {
 };
 
 /** The first line of a report. */
-export const goHeadline = /^(?:panic: |fatal error: |WARNING: DATA RACE$)/;
+export const goHeadline = /^(?:panic: |fatal error: |WARNING: DATA RACE$|data race: )/;
 
 /** A function with its package, and on the next line its file. */
 const frame = /^\s*((?:\S*\/)?[^\s/.]+)\.\S+\(.*\)\n\s+(\S.*\.go):(\d+)/gm;
@@ -22,6 +22,7 @@ export function readGoReport(lines: readonly string[]): GoReport | null {
   const [headline = "", ...rest] = lines;
   const text = rest.join("\n");
   if (headline.startsWith("WARNING")) return { sentences: [raceSentence(text)], places: [] };
+  if (headline.startsWith("data race: ")) return { sentences: [headline], places: [] };
   const explained = rest.filter((line) => explanation.test(line)).map((line) => line.trim());
   if (explained.length > 0) return { sentences: [headline, ...explained], places: [] };
   // A fatal error of the runtime lists all goroutines. The first one has failed.
@@ -29,9 +30,9 @@ export function readGoReport(lines: readonly string[]): GoReport | null {
   return stack === undefined ? null : { sentences: [headline], places: ownPlacesIn(stack) };
 }
 
-/** A report as the lines of a failure. */
-export function goReportLines({ sentences, places }: GoReport): readonly string[] {
-  return [...sentences, ...places.slice(0, 5).map((place) => `  at ${place}`)];
+/** A report as the lines of a failure. `readGoReport` reads those of a race or a deadlock again. */
+export function goReportLines({ sentences: [headline = "", ...rest], places }: GoReport): readonly string[] {
+  return [headline, ...[...rest, ...places.slice(0, 5).map((place) => `at ${place}`)].map((line) => `  ${line}`)];
 }
 
 function raceSentence(text: string): string {
