@@ -79,7 +79,10 @@ export class StageFaults {
     this.begin(`${states}. The majority keeps receiving ${copies}.`, null);
     yield* electDespite(this.#scene, copies, () => {
       for (const { message, by } of flights) {
-        if (!view.mayRestartTimer(by, message.dest)) world.deliver(world.depart(message, by));
+        // Each in an event of its own, because a process must end one turn before it gets the next.
+        world.soon(0, () => {
+          if (!view.mayRestartTimer(by, message.dest)) world.deliver(world.depart(message, by));
+        });
       }
     });
   }

@@ -10,11 +10,11 @@ import { type NodeProgram, runTrial, type TrialTools } from "../run-trial.ts";
 import { Transcript } from "../transcript.ts";
 import type { TrialSettings } from "../trial-types.ts";
 import type { StageName } from "../workload/stages/names.ts";
-import { casesOfStage, drawnCase } from "../workload/stages/plots.ts";
+import { casesForCalls, casesOfStage, drawnCase } from "../workload/stages/plots.ts";
 import type { StageCase } from "../workload/stages/schedule.ts";
 import type { TrialResult } from "../workload/trial-result.ts";
 import { runInProcess, stageSettings } from "./in-process.ts";
-import { type SearchResult, type StageRun, search } from "./search.ts";
+import { type Search, type SearchResult, type Shrinking, type StageRun, search } from "./search.ts";
 
 /** A stage, and what the user has fixed of its cases. */
 export type StagePlan = Pick<TrialSettings, "storedFormat"> & {
@@ -76,10 +76,10 @@ export async function runStage(
     shrinkEndMs ??= performance.now() - lastRunMs + shrinkMsMax[isRealTime ? "real" : "virtual"];
     return plan.schedule === undefined && performance.now() + lastRunMs < shrinkEndMs && !tools.watcher.isInterrupted();
   };
-  const searching = search(cases, { mayUseFewerNodes: plan.nodes === undefined, mayContinue });
+  const searching = searchStage(plan, cases, { mayUseFewerNodes: plan.nodes === undefined, mayContinue });
   let next = searching.next();
   for (let number = 1; next.done !== true; number += 1) {
-    if (shrinkEndMs === null) watcher.onRun(number, cases.length);
+    if (shrinkEndMs === null) watcher.onRun(number, Math.max(number, cases.length));
     const startedMs = performance.now();
     const run = await runCase(next.value, isRealTime ? watcher.onMessage : undefined);
     lastRunMs = performance.now() - startedMs;
@@ -92,6 +92,17 @@ export async function runStage(
   restoreLogs(folder, logsOf.get(run) ?? []);
   plan.onTranscript?.(transcripts.get(run) ?? new Transcript());
   return { ...next.value, again: again?.result ?? null };
+}
+
+/** Only a run shows whether the program has threads, and so needs further cases. */
+function* searchStage(plan: StagePlan, cases: readonly StageCase[], shrinking: Shrinking): Search<SearchResult> {
+  const usual = yield* search(cases, shrinking);
+  const { result, judged } = usual.run;
+  const needsMore = result.hasThreads === true && judged.verdict === "valid" && plan.schedule === undefined;
+  const further = needsMore ? casesForCalls(plan.name, { firstSeed: plan.firstSeed, nodeCount: plan.nodes?.length }) : [];
+  if (further.length === 0) return usual;
+  const { run, runs } = yield* search(further, shrinking);
+  return { run, runs: usual.runs + runs };
 }
 
 /** A run in real time takes many seconds, so a stage is brief there. */

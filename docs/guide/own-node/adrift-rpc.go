@@ -1,3 +1,6 @@
+// This line lets the file use today's Go, whatever your go.mod says. If Run is undefined, your Go is older than 1.25.
+//go:build go1.25
+
 // A node in Go with goroutines, locks and blocking calls, for `adrift test` and for Maelstrom. It needs Go 1.25 or later.
 // Copy this file beside yours, and call Run from main. See own-raft-in-go.md.
 //
@@ -25,7 +28,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"testing/synctest" // Is this package missing? Then your Go is older than 1.25.
+	"testing/synctest"
 	"time"
 )
 

@@ -172,6 +172,14 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
   ],
 };
 
+/** A blocking call takes only its first reply, and only until its timeout. So the copies of `repeat` cannot make a reply late for it. */
+const plotsForCalls: Readonly<Partial<Record<StageName, readonly Plot[]>>> = {
+  // The first reply to a vote arrives in the candidate's next term.
+  replicate: [[3, "cut:A,late:B,wait,cut:B,wait,heal"]],
+  // A deposed leader's calls time out after it has learned of the new term.
+  split: [[3, "cut:A,write:A,elect:B,agree,wait,wait,wait,cut:AC,wait"]],
+};
+
 /** What random schedules consist of. `?` is any node, `<` a minority and `>` a majority. */
 const phrases: Readonly<Record<AimedStage, readonly string[]>> = {
   elect: ["elect:A,cut:A", "cut:?", "wait", "heal", "heal,calm", "rivals"],
@@ -209,6 +217,15 @@ export type CaseChoices = {
   /** Gives each plot only one seed, and `hostile` only its first schedules. */
   readonly isBrief?: boolean;
 };
+
+/** Further cases of a stage for programs with threads, which wait for the replies to their calls. */
+export function casesForCalls(stage: StageName, { firstSeed = 1, nodeCount }: CaseChoices): readonly StageCase[] {
+  return (plotsForCalls[stage] ?? [])
+    .filter(([count]) => count === (nodeCount ?? count))
+    .flatMap(([count, schedule]) =>
+      Array.from({ length: usualSeeds }, (_, run) => ({ stage, seed: firstSeed + run, nodeCount: count, schedule })),
+    );
+}
 
 /** The cases of a stage: each plot with `firstSeed`, then with the next seeds. Those of `hostile` are drawn from it. */
 export function casesOfStage(
