@@ -149,7 +149,10 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
     const erratic = (source: string) => source.replace('"math/rand"', '"math/rand/v2"').replace("Int63n", "Int64N");
 
     test("then a correct program passes, and the result says so", async () => {
-      const { verdict, repeats, caveats } = await testOf(erratic(answer), "--node-count 3 --time-limit 3 --rate 200 --runs 2");
+      const { verdict, repeats, caveats } = await testOf(
+        erratic(answer),
+        "--node-count 3 --time-limit 3 --rate 200 --runs 2",
+      );
       expect([verdict, repeats, caveats.join()]).toEqual(["valid", false, expect.stringContaining("That is no error")]);
     });
 

@@ -99,7 +99,9 @@ function* searchStage(plan: StagePlan, cases: readonly StageCase[], shrinking: S
   const usual = yield* search(cases, shrinking);
   const { result, judged } = usual.run;
   const needsMore = result.hasThreads === true && judged.verdict === "valid" && plan.schedule === undefined;
-  const further = needsMore ? casesForCalls(plan.name, { firstSeed: plan.firstSeed, nodeCount: plan.nodes?.length }) : [];
+  const further = needsMore
+    ? casesForCalls(plan.name, { firstSeed: plan.firstSeed, nodeCount: plan.nodes?.length })
+    : [];
   if (further.length === 0) return usual;
   const { run, runs } = yield* search(further, shrinking);
   return { run, runs: usual.runs + runs };
