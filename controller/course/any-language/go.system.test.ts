@@ -140,13 +140,17 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
       time: "virtual",
       repeats: expect.any(Boolean),
     });
-    const { promises } = await testOf(answer, "--real --node-count 3 --time-limit 3");
+    const { promises } = await testOf(answer, "--real --node-count 3 --time-limit 3 --rate 200");
     expect(promises.filter(({ verdict }: { verdict: string }) => verdict === "invalid")).toEqual([]);
     expect(promises[0].reason).toMatch(/^The reports show \d+ leaders? and/);
   });
 
   describe("given runs that never repeat", () => {
-    const erratic = (source: string) => source.replace('"math/rand"', '"math/rand/v2"').replace("Int63n", "Int64N");
+    const erratic = (source: string) =>
+      source
+        .replace('"math/rand"', '"math/rand/v2"')
+        .replace("Int63n", "Int64N")
+        .replace("Sleep(heartbeatInterval)", "Sleep(rand.N(heartbeatInterval))");
 
     test("then a correct program passes, and the result says so", async () => {
       const { verdict, repeats, caveats } = await testOf(
