@@ -876,7 +876,8 @@ func watchTurns(link stdio, id string) {
 		own := only(all, goroutine.isOwn)
 		if slices.ContainsFunc(all, goroutine.isActive) {
 			if busy := only(own, goroutine.isActive); len(busy) > 0 && checks > busyChecksMax {
-				changeToRealTime("the program keeps computing at %v", busy[0].places[0])
+				// The loop is most likely in the function with which the goroutine began.
+				changeToRealTime("the program loops at %v without a time.Sleep or another wait", busy[0].places[len(busy[0].places)-1])
 			}
 		} else if outside := only(own, goroutine.waitsOutside); len(outside) > 0 {
 			changeToRealTime("the program waits at %v for a socket, or for a channel that it has made before Run", outside[0].places[0])
