@@ -35,7 +35,7 @@ type Trait = "stops" | "unlinks" | "erases" | "momentary" | "awaits process" | "
 
 const tcp =
   "its boards communicate over TCP, which does not lose, duplicate or reorder messages; a simulated bench supports it";
-const ownStorage = "only servers on boards, as with --bench netns --network, get a disk that can fail";
+const ownStorage = "without --network and a bench such as netns, no disk can fail";
 const onlyKilled =
   "the process is killed, but unflushed data stay in this machine's memory, whereas a real board would lose them with its power";
 
