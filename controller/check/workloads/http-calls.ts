@@ -16,7 +16,7 @@ export type HttpRequest = {
 /** The output of an HTTP call. `body` is parsed if its content type is JSON, and missing if it is empty. */
 export type HttpResponse = {
   readonly status: number;
-  // biome-ignore lint/suspicious/noExplicitAny: as above.
+  // biome-ignore lint/suspicious/noExplicitAny: a model reads the fields of a response without casts.
   readonly body?: any;
 };
 
