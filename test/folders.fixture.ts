@@ -3,7 +3,8 @@
  * processes and mounts that use it.
  */
 
-import { mkdtempSync, realpathSync, rmSync } from "node:fs";
+import { mkdtempSync, realpathSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, onTestFinished } from "vitest";
@@ -18,10 +19,10 @@ export function useTemporaryFolder(): string {
   return createFolder(afterAll);
 }
 
-function createFolder(atEnd: (remove: () => void) => void): string {
+function createFolder(atEnd: (remove: () => Promise<void>) => void): string {
   // The name is short, because a socket's path has about 100 bytes at most. On macOS, `tmpdir()` contains a link.
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "test-")));
-  // A process that was just killed may still write.
-  atEnd(() => rmSync(folder, { recursive: true, force: true, maxRetries: 20 }));
+  // A process that was just killed may still write. `rm` lists the folder anew at each retry, which `rmSync` does not.
+  atEnd(() => rm(folder, { recursive: true, force: true, maxRetries: 20 }));
   return folder;
 }

@@ -20,9 +20,12 @@ let running: ChildProcess | null = null;
 beforeEach(() => {
   folder = temporaryFolder();
 });
-afterEach(() => {
+afterEach(async () => {
+  const pids = running?.pid === undefined ? [] : childrenOf(running.pid);
   running?.kill("SIGKILL");
   running = null;
+  // The boards write to the folder until they notice that their controller is gone.
+  await vi.waitUntil(() => pids.every((pid) => !existsSync(`/proc/${pid}`)), patience);
 });
 
 type Up = {
