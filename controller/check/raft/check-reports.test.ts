@@ -7,7 +7,7 @@ import type { AwaitChange } from "./awaits.ts";
 import { slackOf } from "./boots.ts";
 import { checkReports } from "./check-reports.ts";
 
-const nodes = ["a", "b", "c"];
+const abc = ["a", "b", "c"];
 const stepUs = 100_000;
 
 /** `1=7` is an entry of term 1 that writes 7, and `1=7=6` one that swaps 6 for 7. */
@@ -19,13 +19,19 @@ function entryOf(word: string) {
 
 function reportOf([verb = "", number, ...rest]: readonly string[]): Body {
   if (verb === "log") return { type: "raft_log", from: Number(number), entries: rest.map(entryOf) };
+  if (verb === "snapshot") return { type: "raft_snapshot", index: Number(number), term: Number(rest[0]), entries: [] };
   if (verb === "commit") return { type: "raft_commit", index: Number(number) };
   if (verb === "vote") return { type: "raft_vote", term: Number(number), for: rest[0] };
   return { type: "raft_role", role: verb, term: Number(number) };
 }
 
 /** Each line is one turn: a node, and its reports with commas between. An operation is pending from `awaits` to `continues`. */
-function propertyOf(lines: readonly string[], calls: readonly Call[] | null = null, slack = slackOf(true)) {
+function propertyOf(
+  lines: readonly string[],
+  calls: readonly Call[] | null = null,
+  slack = slackOf(true),
+  nodes = abc,
+) {
   const reader = new ReportReader(nodes);
   const events: NodeEvent[] = nodes.map((node) => ({ kind: "starts", atUs: 0, node }));
   const awaits: AwaitChange[] = [];
@@ -201,12 +207,23 @@ test("the run may end while a leader that has answered awaits its disk", () => {
 });
 
 test("a report of the whole log is kept as its change", () => {
-  const reader = new ReportReader(nodes);
+  const reader = new ReportReader(abc);
   reader.read("a", reportOf(["log", "1", "1", "1"]));
   expect(reader.read("a", reportOf(["log", "1", "1", "1"]))).toBeNull();
   expect(reader.read("a", reportOf(["log", "1", "1", "2"]))).toEqual(reportOf(["log", "2", "2"]));
 });
 
 test("a log whose first entry has the index 0 is refused with advice", () => {
-  expect(() => new ReportReader(nodes).read("a", reportOf(["log", "0", "1=7"]))).toThrow(/add 1 in each report/);
+  expect(() => new ReportReader(abc).read("a", reportOf(["log", "0", "1=7"]))).toThrow(/add 1 in each report/);
+});
+
+test("only a single node may compact entries that it has never reported", () => {
+  const alone = [
+    "a candidate 1, vote 1 a, leader 1",
+    "a log 1 1=7, commit 1",
+    "a snapshot 2 1",
+    "a log 3 1=9, commit 3",
+  ];
+  expect(propertyOf(alone, [], slackOf(true), ["a"])).toBeNull();
+  expect(propertyOf([...committed, "a snapshot 2 1"])).toBe("a snapshot ends with an entry of the log");
 });

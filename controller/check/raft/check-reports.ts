@@ -42,6 +42,8 @@ export function checkReports(run: ReportedRun): CheckedReports | null {
   const elections = new Elections(reports, logs, earliest);
   for (const step of reports.steps) {
     logs.add(step);
+    // The clients' history still shows a wrong answer.
+    if (logs.hasGap) break;
     elections.add(step);
   }
   logs.end();
@@ -51,7 +53,7 @@ export function checkReports(run: ReportedRun): CheckedReports | null {
   // A single node is its own majority, and may not have committed its log again since a restart.
   const committed = nodes.length === 1 ? logs.logOf(nodes[0] ?? "") : logs.committed;
   // A wrong answer follows from any other violation, even from one that shows later.
-  if (calls !== null && earliest.violation === null) {
+  if (calls !== null && !logs.hasGap && earliest.violation === null) {
     if (hasRetries === true) checkRetries(committed, calls, earliest);
     checkAnswers(reports, committed, calls, earliest);
   }

@@ -58,6 +58,8 @@ export class Logs {
   readonly removals: Suspicion[] = [];
   /** A leader has committed up to an entry of an older term. */
   readonly counted: Suspicion[] = [];
+  /** Set if a single node has appended, committed and compacted entries between two reports. Its log is unknown from then on. */
+  hasGap = false;
   readonly #reports: Reports;
   readonly #earliest: Earliest;
   /** By index and term. */
@@ -154,6 +156,9 @@ export class Logs {
   #change(log: NodeLog, step: Step, { from, entries, snapshot }: Extract<RaftReport, { type: "raft_log" }>): void {
     const { event } = step;
     const { node } = event;
+    const isBeyond = snapshot !== undefined && from > snapshot.index && snapshot.index > log.entries.length;
+    this.hasGap = isBeyond && !step.isRestoring && this.#reports.nodes.length === 1;
+    if (this.hasGap) return;
     if (snapshot !== undefined && from > snapshot.index && log.entries[snapshot.index - 1]?.term !== snapshot.term) {
       this.#earliest.note(event.atUs, () => ({
         property: "a snapshot ends with an entry of the log",
