@@ -145,6 +145,18 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
     expect(promises[0].reason).toMatch(/^The reports show \d+ leaders? and/);
   });
 
+  test("given Maelstrom's plain protocol, then the answer serves its clients, and sends the bench nothing", async () => {
+    writeFileSync(join(path, "raft.go"), answer);
+    const { file } = findCommand(undefined, ["raft.go"], path);
+    const options = "test -w lin-kv --real --node-count 3 --time-limit 5 --log-net-send -- env -u ADRIFT_SEED".split(
+      " ",
+    );
+    const { out, err } = await adrift([...options, file]);
+    expect(out).toContain("✓ linearizable");
+    expect(err).toContain('"type":"write_ok"');
+    expect(err).not.toContain('"dest":"bench"');
+  });
+
   describe("given runs that never repeat", () => {
     const erratic = (source: string) =>
       source

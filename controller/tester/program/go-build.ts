@@ -37,6 +37,8 @@ export const goVersionMin = "1.25";
 
 /** Beside the source. Go and the labs ignore a folder whose name begins with a dot. */
 const buildFolderName = ".adrift-go";
+/** `-race` also turns on the checks of unsafe pointers, which only cost time here. */
+const raceFlags = ["-race", "-gcflags=all=-d=checkptr=0"];
 const buildMsMax = 600_000;
 const outputLinesMax = 12;
 const install = `Install Go ${goVersionMin} or later from https://go.dev/dl.`;
@@ -64,7 +66,7 @@ export function buildGo(sources: readonly string[], { boards, isForeign = false 
   const variables = detectsRaces ? withC : { ...target, ...((isForeign || target !== null) && { CGO_ENABLED: "0" }) };
   const name = `${basename(first, ".go")}${detectsRaces ? "-race" : ""}`;
   const file = join(buildFolder, target === null ? name + executableEnding() : `${name}-${target.GOARCH}`);
-  const flags = [...(detectsRaces ? ["-race"] : []), "-buildvcs=false", "-ldflags=-w"];
+  const flags = [...(detectsRaces ? raceFlags : []), "-buildvcs=false", "-ldflags=-w"];
   const { isOk, lines } = go(["build", ...flags, "-o", file, ...inputs], variables);
   if (!isOk) throw new BuildFailure(basename(first), compilerLines(lines));
   return { file, environment: detectsRaces ? { GORACE: "halt_on_error=1" } : {} };
@@ -112,7 +114,7 @@ function usesC(go: RunGo, inputs: readonly string[]): boolean {
 function hasRaceDetector(go: RunGo, variables: NodeJS.ProcessEnv, buildFolder: string): boolean {
   const probe = join(buildFolder, `race-probe${executableEnding()}`);
   writeFileSync(join(buildFolder, "probe.go"), "package main\n\nfunc main() {}\n");
-  if (!go(["build", "-race", "-o", probe, "probe.go"], variables, buildFolder).isOk) return false;
+  if (!go(["build", ...raceFlags, "-o", probe, "probe.go"], variables, buildFolder).isOk) return false;
   return spawnSync(probe, { env: { ...process.env, GORACE: "atexit_sleep_ms=0" }, windowsHide: true }).status === 0;
 }
 

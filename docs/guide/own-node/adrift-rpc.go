@@ -616,6 +616,8 @@ type stdio struct {
 	output *os.File
 }
 
+var fromBench, wakeBody = []byte(`{"src":"bench",`), []byte(`"body":{"type":"wake"},"at":`)
+
 // receive ends the process when its input ends.
 func (link stdio) receive() ([]byte, incoming) {
 	line, err := link.input.ReadBytes('\n')
@@ -623,6 +625,12 @@ func (link stdio) receive() ([]byte, incoming) {
 		os.Exit(0)
 	}
 	var message incoming
+	// Most lines are wakes, and the race detector makes JSON slow.
+	if _, rest, isWake := bytes.Cut(line, wakeBody); isWake && bytes.HasPrefix(line, fromBench) {
+		if at, err := strconv.ParseInt(string(bytes.TrimRight(rest, "}\r\n")), 10, 64); err == nil {
+			return line, incoming{Src: "bench", At: at}
+		}
+	}
 	// A client's request may use the name of one of these fields for another type.
 	if err := json.Unmarshal(line, &message); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
 		panic(err)
@@ -633,7 +641,11 @@ func (link stdio) receive() ([]byte, incoming) {
 func (link stdio) write(src string, messages ...outgoing) {
 	var lines []byte
 	for _, message := range messages {
-		lines = fmt.Appendf(lines, `{"src":%q,"dest":%q,"body":%s}`+"\n", src, message.dest, mustEncode(message.body))
+		body, isEncoded := message.body.(json.RawMessage)
+		if !isEncoded {
+			body = mustEncode(message.body)
+		}
+		lines = append(lines, `{"src":`+strconv.Quote(src)+`,"dest":`+strconv.Quote(message.dest)+`,"body":`+string(body)+"}\n"...)
 	}
 	if _, err := link.output.Write(lines); err != nil {
 		os.Exit(0)
@@ -719,12 +731,11 @@ func (n *Node) takeTurn(wakeMs int64) []outgoing {
 	// The order of goroutines that talk to different peers then does not change the run.
 	slices.SortStableFunc(messages, func(one, other outgoing) int { return cmp.Compare(one.dest, other.dest) })
 	reports, saved := n.takeState()
-	turn := struct {
-		Type string          `json:"type"`
-		Wake int64           `json:"wake"`
-		Save json.RawMessage `json:"save,omitempty"`
-	}{"turn", wakeMs, saved}
-	return slices.Concat(reports, messages, []outgoing{{"bench", turn}})
+	turn := `{"type":"turn","wake":` + strconv.FormatInt(wakeMs, 10)
+	if saved != nil {
+		turn += `,"save":` + string(saved)
+	}
+	return slices.Concat(reports, messages, []outgoing{{"bench", json.RawMessage(turn + "}")}})
 }
 
 func (n *Node) takeOutbox() (messages []outgoing) {
