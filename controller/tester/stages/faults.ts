@@ -15,7 +15,7 @@ const startUsMax = 30_000_000;
 
 /** The faults of one run. */
 export class StageFaults {
-  readonly begun: Fault[] = [];
+  readonly #begun: Fault[] = [];
   readonly #scene: StageContext;
   readonly #traffic: Traffic;
   readonly #story: StageStory;
@@ -25,6 +25,12 @@ export class StageFaults {
     this.#scene = scene;
     this.#traffic = traffic;
     this.#story = story;
+  }
+
+  /** The faults so far. One that is still active ends just after the present, since a failure may end the run now. */
+  get begun(): readonly NodeFault[] {
+    const toUs = this.#scene.world.nowUs + 1;
+    return this.#begun.map((each) => (this.#active.some(({ fault }) => fault === each) ? { ...each, toUs } : each));
   }
 
   /** Records that a fault begins. `end` is `null` if it takes no time. */
@@ -90,7 +96,7 @@ export class StageFaults {
   #open(text: string, end: EndingStep | null, endText: string): void {
     const { nowUs } = this.#scene.world;
     const fault = { kind: "stage", text, endText, fromUs: nowUs, toUs: nowUs };
-    this.begun.push(fault);
+    this.#begun.push(fault);
     if (end !== null) this.#active.push({ fault, end });
   }
 }
