@@ -66,6 +66,8 @@ export type NodeProgramGiven =
 /** Follows the runs. */
 export type TrialsWatcher = Watcher & {
   onRun(run: number, of: number): void;
+  /** Called when the runs begin again in real time. `why` is part of a sentence. */
+  onRealTime?(why: string): void;
   /** See `VariantParts.onShrinking`. */
   onShrinking?(share: number, smallest: RunSize): void;
   /** Called with each seed's run except the last. */
@@ -122,6 +124,7 @@ async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools:
       return withoutRecords(plan.demands, plan.firstSeed, { failure });
     }
     if (!(error instanceof OutsideWorld)) throw error;
+    watcher.onRealTime?.(error.message);
     return real(error.message);
   }
 }

@@ -61,6 +61,7 @@ export async function runPlan(
       bar.clear();
       shell.err.write(text);
     },
+    onRealTime: (why) => watcher.write?.(`The test begins again in real time, because ${why}.\n`),
     onRun: (run: number, of: number) => {
       Object.assign(progress, { run, of });
     },

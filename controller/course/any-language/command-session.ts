@@ -123,8 +123,12 @@ export async function gradeCommand(
     isReal: false,
     stage: { name: stage, nodes: undefined, schedule: undefined, ...cases, onTranscript },
   } as const;
+  let inRealTime = "";
   const trial = await runTrials(plan, {
-    onRun: (run, of) => follower.onProgress(`${stage}, run ${run} of ${of}`),
+    onRealTime: (why) => {
+      inRealTime = `, in real time because ${why}`;
+    },
+    onRun: (run, of) => follower.onProgress(`${stage}, run ${run} of ${of}${inRealTime}`),
     onProgress: () => undefined,
     isInterrupted: () => follower.isCancelled(),
   });
