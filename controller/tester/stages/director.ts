@@ -219,14 +219,15 @@ export class Director {
         network.heal();
         return faults.end(["heal", "release"], "The network is whole again.");
       case "late":
-        network.hold(nodes);
-        return faults.begin(`Messages to ${names} are held up.`, "release");
+      case "slow":
+        network.hold(verb, nodes);
+        return faults.begin(`Messages ${verb === "late" ? "to" : "from"} ${names} are held up.`, "release");
       case "release":
         network.release();
         faults.end(["release"], "The messages that were held up arrive.");
         return yield* pause(world, this.#slackUs);
       case "rivals":
-        network.hold(this.#cast);
+        network.hold("late", this.#cast);
         faults.begin("All messages are held up, so that two nodes become candidates.", "release");
         yield* until(
           world,

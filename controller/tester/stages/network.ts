@@ -29,7 +29,8 @@ export class StageNetwork {
   readonly #oneWay = { mute: new Set<string>(), deaf: new Set<string>() };
   /** By cable: the direction that is cut. */
   readonly #cuts = new Map<string, string>();
-  readonly #late = new Set<string>();
+  /** The nodes to which (`late`), and from which (`slow`), messages are held. */
+  readonly #holding = { late: new Set<string>(), slow: new Set<string>() };
   #held: Flight[] = [];
   /** `null` unless messages overtake each other. */
   #reordering: Reordering | null = null;
@@ -45,7 +46,8 @@ export class StageNetwork {
   /** Whether a fault is active with which even a correct Raft may make no progress. */
   get isDisturbed(): boolean {
     if (this.noiseUs !== null || this.#reordering !== null) return true;
-    return this.#late.size + this.#oneWay.mute.size + this.#oneWay.deaf.size > 0;
+    if (this.#holding.slow.size > 0 && this.majority().some((node) => this.#holding.slow.has(node))) return true;
+    return this.#holding.late.size + this.#oneWay.mute.size + this.#oneWay.deaf.size > 0;
   }
 
   /** The running nodes of the group that has a majority of all; empty if none has. */
@@ -68,13 +70,13 @@ export class StageNetwork {
     this.#setCables();
   }
 
-  /** Holds the messages to these nodes until `release`. */
-  hold(nodes: readonly string[]): void {
-    for (const node of nodes) this.#late.add(node);
+  /** Holds the messages to these nodes (`late`), or from them (`slow`), until `release`. */
+  hold(kind: "late" | "slow", nodes: readonly string[]): void {
+    for (const node of nodes) this.#holding[kind].add(node);
   }
 
   release(): void {
-    this.#late.clear();
+    for (const each of Object.values(this.#holding)) each.clear();
     for (const flight of this.#held) this.#world.travel(flight);
     this.#held = [];
   }
@@ -125,7 +127,7 @@ export class StageNetwork {
     // Raft does not promise that a client's request, which a follower forwards, takes effect only once.
     const mayRepeat = isFromLeader || !/key/i.test(JSON.stringify(flight.message.body));
     if (mayRepeat) this.#sent.push(flight);
-    if (this.#late.has(flight.message.dest)) this.#held.push(flight);
+    if (this.#holding.late.has(flight.message.dest) || this.#holding.slow.has(flight.by)) this.#held.push(flight);
     else if (this.loses?.(flight) || (noiseUs !== null && random.chance(15, 100))) flight.lost = "noise";
     else {
       const isTwice = mayRepeat && (this.isDoubling || (noiseUs !== null && random.chance(15, 100)));

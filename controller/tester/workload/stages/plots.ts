@@ -176,8 +176,16 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
 const plotsForCalls: Readonly<Partial<Record<StageName, readonly Plot[]>>> = {
   // The first reply to a vote arrives in the candidate's next term.
   replicate: [[3, "cut:A,late:B,wait,cut:B,wait,heal"]],
-  // A deposed leader's calls time out after it has learned of the new term.
-  split: [[3, "cut:A,write:A,elect:B,agree,wait,wait,wait,cut:AC,wait"]],
+  split: [
+    // A deposed leader's calls time out after it has learned of the new term.
+    [3, "cut:A,write:A,elect:B,agree,wait,wait,wait,cut:AC,wait"],
+    // A leader loses its entries and is elected again. Only then does the first reply to those entries arrive.
+    [
+      5,
+      "cut:AB,slow:B,writes:A,elect:C,agree,crash:B,cut:ACDE,agree,cut:AC,write:C,cut:ABDE,elect:A," +
+        "cut:ABD,release,write:A,start:B,cut:BCE,elect:C,agree",
+    ],
+  ],
 };
 
 /** What random schedules consist of. `?` is any node, `<` a minority and `>` a majority. */

@@ -37,6 +37,7 @@ const verbsWithNodes = [
   "mute",
   "deaf",
   "late",
+  "slow",
   "repeat",
   "replay",
   "audit",
