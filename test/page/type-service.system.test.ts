@@ -51,6 +51,19 @@ test("neither an empty file nor plain JavaScript gets a hint", () => {
   expect(hintsFor(start + code)).toEqual([]);
 });
 
+test("a test of a flag narrows a union, and a field of its other member still gets a hint", () => {
+  const code = `
+    type Failed = { ok: false; error: string };
+    declare const result: { ok: true; value: number } | Failed;
+    const fail = (failed: Failed) => failed.error;
+    export const one = () => (!result.ok ? result.error : result.value);
+    export const other = () => (result.ok ? result.value : fail(result));`;
+  expect(hintsFor(code)).toEqual([]);
+  expect(hintsFor(`${code}\nif (result.ok) result.error;`)).toEqual([
+    expect.stringContaining("'error' does not exist"),
+  ]);
+});
+
 test("no starting file or model answer gets a hint", () => {
   for (const lab of readTabLabs().filter(({ needsTerminal }) => !needsTerminal)) {
     const sources = new Set([lab.start, lab.answer, ...lab.stages.map(({ answer }) => answer)]);

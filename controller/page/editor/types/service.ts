@@ -1,6 +1,6 @@
 /** TypeScript's language service, for one file of a learner. */
 
-import { createSystem, createVirtualTypeScriptEnvironment } from "@typescript/vfs";
+import { createSystem, createVirtualCompilerHost, createVirtualTypeScriptEnvironment } from "@typescript/vfs";
 import ts from "typescript-js";
 import type { Description, Span, TypeHint, TypeService } from "./protocol.ts";
 
@@ -65,8 +65,11 @@ export function createTypeService({ files, paths, lib }: TypeSources): TypeServi
       // All that follows a syntax error may be its consequence.
       const [syntaxError] = service.getSyntacticDiagnostics(file);
       if (syntaxError !== undefined) return [hintOf(syntaxError)];
-      const hints = service.getSemanticDiagnostics(file).map(hintOf);
-      return hints.filter(({ message }) => !isAboutAddedProperty(message, source));
+      const all = service.getSemanticDiagnostics(file).map(hintOf);
+      const hints = all.filter(({ message }) => !isAboutAddedProperty(message, source));
+      const program = hints.length === 0 ? undefined : service.getProgram();
+      const confirmed = program === undefined ? [] : placesWithNullChecks(program, system);
+      return hints.filter(({ from }) => confirmed.includes(from));
     },
     suggest(source, position) {
       const entries = serviceFor(source).getCompletionsAtPosition(file, position, {})?.entries ?? [];
@@ -83,6 +86,18 @@ export function createTypeService({ files, paths, lib }: TypeSources): TypeServi
       return info === undefined ? null : { ...spanOf(info.textSpan), ...descriptionOf(info) };
     },
   };
+}
+
+/**
+ * Where TypeScript finds errors with `strictNullChecks`. That option flags much plain JavaScript, but without it, a test such as
+ * `if (!result.ok)` does not narrow a union. So only what is an error both with and without it gets a hint.
+ */
+function placesWithNullChecks(lenient: ts.Program, system: ts.System): readonly (number | undefined)[] {
+  const options = { ...lenient.getCompilerOptions(), strictNullChecks: true };
+  const { compilerHost } = createVirtualCompilerHost(system, options, ts);
+  const host = { ...compilerHost, getSourceFile: (name: string) => lenient.getSourceFile(name) };
+  const strict = ts.createProgram(lenient.getRootFileNames(), options, host);
+  return strict.getSemanticDiagnostics(strict.getSourceFile(file)).map(({ start }) => start);
 }
 
 /** JavaScript adds properties to `{}` and to `this` without declaring them. */
