@@ -13,6 +13,7 @@ import { LearnerMistake } from "../diagnosis/mistakes.ts";
 import { Crossing, type Evaluate } from "../judge/border.ts";
 import type { TracedTurn } from "../trace/trace.ts";
 import type { Looks } from "../trace/world-recording.ts";
+import { missingGlobals, type Refuse, refusalText, type Substitutes } from "./missing-globals.ts";
 import { createPlaceFinder, noteThrow, placeOfError, scriptName, throwHook } from "./places.ts";
 import { printed } from "./printed.ts";
 
@@ -52,6 +53,8 @@ export type Learner = {
   readonly journal: Journal;
   /** Calls `run`, and returns where the code has read fields that it was never given. */
   findAbsentFields(run: () => void): readonly Reading[];
+  /** A check adds what it offers in place of the missing globals, before it calls the code. */
+  readonly substitutes: Substitutes;
   /** What `Math.random` returns. `null`: the code must not use it. */
   random: (() => number) | null;
   /** The source of `crypto`. It goes on from run to run, unless a check replaces it. */
@@ -104,9 +107,13 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
   const limits = new Limits(() => journal.history !== null);
   const toLearner = Crossing.toLearner(evaluate, limits);
   const print = (...values: readonly unknown[]) => journal.print(() => printed(toLearner.back.carry(values)));
-  const random = () => (learner.random ?? missingRandom)();
+  const refuse: Refuse = (name, need) => {
+    throw new Error(refusalText(name, substitutes[need]));
+  };
+  const substitutes: Substitutes = {};
+  const random = () => learner.random?.() ?? refuse("Math.random", "random");
   const globals = {
-    ...missingGlobals,
+    ...missingGlobals(evaluate("Date"), refuse),
     [throwHook]: noteThrow,
     [loopGuard.name]: toLearner.carry((loop: number, iterations: number) => limits.onLoop(loop, iterations)),
     // A browser refuses to run these on an instance's own `globalThis`.
@@ -165,6 +172,7 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
       toLearner.watchFields(fields, watched);
       return fields.readings;
     },
+    substitutes,
     random: null,
     entropy: createRandom("crypto"),
     lineOf: (error = new Error("here")) => placeOfError(error, placeAt),
@@ -217,30 +225,3 @@ function importPackage(name: string): unknown {
     `"${name}" cannot be imported: this program runs in the simulator, which has no files and no network.`,
   );
 }
-
-function missing(name: string, advice: string): () => never {
-  // Not an arrow function, so that `new` throws the same error.
-  return function stub() {
-    throw new Error(`${name} is not available in the simulator. ${advice}`);
-  };
-}
-
-const useAfter = "Use after(ms, then) of the node: only then can a run be repeated.";
-const useTurns = "A node acts when a message arrives or a timer of after(ms, then) ends.";
-const useNowMs = "Use nowMs of the node: only then can a run be repeated.";
-
-/** Stubs for globals that would make runs non-deterministic, or would never fire in virtual time. */
-const missingGlobals = {
-  setTimeout: missing("setTimeout", useAfter),
-  setInterval: missing("setInterval", useAfter),
-  setImmediate: missing("setImmediate", useAfter),
-  queueMicrotask: missing("queueMicrotask", useTurns),
-  fetch: missing("fetch", "Use send(to, message) of the node."),
-  // The terminal's realm lacks these two, so code with them must not pass in a browser.
-  AbortController: missing("AbortController", "Use a variable, or cancel() of the timer that after(ms, then) returns."),
-  EventTarget: missing("EventTarget", "Keep the listeners in a list, and call them."),
-  Date: Object.assign(missing("Date", useNowMs), { now: missing("Date.now", useNowMs) }),
-  performance: { now: missing("performance.now", useNowMs) },
-};
-
-const missingRandom = missing("Math.random", "Use random() of the node: only then can a run be repeated.");

@@ -7,6 +7,7 @@ import { startWatched } from "../diagnosis/watched-node.ts";
 import { beat } from "../judge/pulse.ts";
 import { excerptOf } from "../trace/recording.ts";
 import { type Learner, LearnerMistake } from "./learner.ts";
+import { substitutesOfNode } from "./missing-globals.ts";
 
 /**
  * The program of a node that the learner wrote. Starts a new run in the journal.
@@ -20,6 +21,7 @@ export function learnersProgram(learner: Learner, start: Program, isShown = fals
     return start(isShown ? withLines(node, learner) : node);
   };
   learner.journal.clear();
+  Object.assign(learner.substitutes, substitutesOfNode);
   return Object.assign(program, { start: (given: NodeStart) => startWatched(learner, program, given) });
 }
 

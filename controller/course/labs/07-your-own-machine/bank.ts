@@ -116,6 +116,7 @@ export class Board {
     const random = createRandom(id);
     this.id = id;
     this.#learner = learner;
+    learner.substitutes.clock = "Use timeMs of the context that apply gets.";
     this.#random = () => random.between(0, randomMax) / randomMax;
     this.#machine = this.#run(() => new Caller(learner, id).start("default", [], methods));
   }

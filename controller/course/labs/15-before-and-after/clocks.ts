@@ -6,6 +6,7 @@ import { createRandom } from "../../../../device/random.ts";
 import { Caller, type Instance } from "../../scenes/caller.ts";
 import { type Reader, readJson, wrongResult } from "../../scenes/results.ts";
 import type { Learner } from "../../script/learner.ts";
+import { substitutesOfNode } from "../../script/missing-globals.ts";
 import { type CausalEvent, type ClockPromise, checkClocks, type StampedEvent } from "./clock-runs.ts";
 
 /** The clock of n2 is 2 s slow. One second passes between two messages. */
@@ -106,6 +107,7 @@ function startClock(
       return trueMs() - (id === "n2" ? slowMs : 0);
     },
   };
+  Object.assign(learner.substitutes, { clock: substitutesOfNode.clock, random: substitutesOfNode.random });
   return new Caller(learner, id).start(name, [node], ["tick", "receive"]);
 }
 
