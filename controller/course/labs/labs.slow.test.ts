@@ -23,6 +23,8 @@ const limitsOfStages = { seeds: isThorough ? 10 : 0, cpuSeconds: 5 };
 const cpuSecondsOfLongCase = 8;
 /** These stages run a hundred schedules or more, and only after all other stages. */
 const isLongStage = (check?: string): boolean => check === "raft-hostile" || check === "raft-snapshot";
+/** These run only after hundreds of schedules, or thousands of merges. */
+const lateChecks = ["paxos-repeats", "paxos-restarts", "paxos-progress", "list", "text"];
 const cpuSecondsOfHostile = 15;
 
 /** These checks try thousands of lies, or hundreds of schedules, which takes seconds. */
@@ -93,8 +95,7 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
       if (lab.anyLanguage !== undefined) expect(failure?.rule).toBeDefined();
       const isLong = failure?.found === "in a long case" || failure?.found === "with unusual strings";
       const cpuSecondsMax = isLongStage(check) ? cpuSecondsOfHostile : limits.cpuSeconds;
-      // The later checks of Paxos run only after hundreds of schedules.
-      const isLate = isLong || ["paxos-repeats", "paxos-restarts", "paxos-progress"].includes(check);
+      const isLate = isLong || lateChecks.includes(check);
       expect(cpuSeconds).toBeLessThan(isLate ? cpuSecondsOfLongCase : cpuSecondsMax);
     },
   );

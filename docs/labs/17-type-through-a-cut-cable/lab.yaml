@@ -56,6 +56,11 @@ checks:
         hint: |
           Milk that was removed once can never be bought again. A remove should apply to earlier adds, not to the milk itself. How can you tell two adds
           of the same item apart?
+      revives-a-removed-add:
+        when: 'at n. removes milk[^]*at n. removes milk[^]*shows milk, but nothing is right'
+        hint: |
+          The milk was added twice, and each add was removed at another node. Which merge kept an add that its node had already removed?
+          Decide for each add by itself, not for the item.
       adds-only-what-is-missing:
         when: shows nothing, but milk is right
         hint: |

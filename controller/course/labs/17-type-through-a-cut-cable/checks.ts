@@ -5,35 +5,12 @@ import { createRandom } from "../../../../device/random.ts";
 import { count, ordinal } from "../../../base/words.ts";
 import { pictured } from "../../../experiment/report/figure.ts";
 import type { Check, Failure } from "../../check.ts";
-import { beat } from "../../judge/pulse.ts";
-import {
-  type Finding,
-  findingOf,
-  type LongCase,
-  sizesUpTo,
-  smallestOf,
-  withFirstSeeds,
-  withLongCases,
-  withUnusualTexts,
-  yearMs,
-} from "../../scenes/long-case.ts";
-import { boardsOf } from "../../scenes/scene.ts";
+import { type LongCase, smallestOf, withFirstSeeds, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
 import type { Learner } from "../../script/learner.ts";
+import { longCut, longLine, type Shorten } from "./long-merges.ts";
 import { mergeRules, usualMerge } from "./merge-rules.ts";
-import {
-  type Action,
-  createPair,
-  edited,
-  exchange,
-  letterOf,
-  type Run,
-  runSteps,
-  type Step,
-  sizeOf,
-  type TypeName,
-  textOf,
-  types,
-} from "./merge-run.ts";
+import { type Run, runSteps, type Step, type TypeName, types } from "./merge-run.ts";
+import { searched, searchMerges } from "./merge-search.ts";
 
 const stepsMax = 4;
 const larger = { nodes: 3, steps: 12 };
@@ -85,7 +62,12 @@ export function mergeCheck(name: TypeName): Check {
         const failure = smallestFailure(learner, 2, steps, `found in the ${ordinal(runs)} run`);
         if (failure !== null) return { summary: failure.found, failure };
       }
-      return { summary: `holds in all ${count(runs, "run")} with up to ${stepsMax} steps`, failure: null };
+      const found = `found among the runs of ${count(searched.nodes, "node")}`;
+      const deep = searchMerges(learner, name, (steps) => smallestFailure(learner, searched.nodes, steps, found));
+      if (deep.failure !== null) return { summary: found, failure: deep.failure };
+      const edits = count(searched.edits[name], "edit");
+      const summary = `holds in all runs of 2 nodes with up to ${stepsMax} steps, and of ${searched.nodes} with up to ${deep.steps} steps and ${edits}`;
+      return { summary, failure: null };
     },
     repeat(learner, again) {
       const { nodes, steps } = again as Again;
@@ -118,64 +100,8 @@ export function mergeCheck(name: TypeName): Check {
     const adds = [one, other].map((item): Step => ["n1", "add", item]);
     return smallestFailure(learner, 2, [...adds, ["n2", "merge", "n1"], ["n2", "remove", one]], "");
   });
-  const long = [longCut(name), similarNames, ...{ counter: [], list: [unusualItems], text: [longLine] }[name]];
+  const shorten: Shorten = (learner, steps) => smallestFailure(learner, 3, steps, "in a long case");
+  const own = { counter: [], list: [unusualItems], text: [longLine] }[name];
+  const long = [longCut(name, shorten), similarNames, ...own];
   return withFirstSeeds(withLongCases(small, long), 60);
-}
-
-/** More letters than fit below a fixed number for the end of the text. */
-const longLine: LongCase = {
-  sizes: [120],
-  run(learner, length) {
-    const { copy } = createPair(learner, "text", "n1", boardsOf(2));
-    const letters = Array.from({ length }, (_, at) => letterOf(at));
-    for (const edit of letters.entries()) copy.edit("insert", edit);
-    const [shown, typed] = [copy.value(), letters.join("")];
-    const problem = shown === typed ? null : `n1 shows ${textOf(shown)}, but "${typed}" is right.`;
-    return findingOf(problem, [`A person at n1 types ${length} letters, each at the end of the text.`]);
-  },
-};
-
-/** n2 misses more edits, more rounds of copies and more time than a copy with a bounded memory covers. */
-function longCut(name: TypeName): LongCase {
-  const { unit, addition, removal } = types[name];
-  return {
-    // Simple right answers take cubic time.
-    sizes: sizesUpTo(150),
-    run(learner, size) {
-      const ids = ["n1", "n2", "n3"];
-      const start = (id: string) => createPair(learner, name, id, ids);
-      const [n1, n2, n3] = [start("n1"), start("n2"), start("n3")];
-      const story: string[] = [];
-      let years = 0;
-
-      function editInCut(actionOf: (number: number) => Action, deed: string, expected: number): Finding | null {
-        let typed = "";
-        for (let number = 1; number <= size; number += 1) {
-          const [method, ...given] = actionOf(number);
-          beat();
-          n1.copy.edit(method, given);
-          if (method === "insert") typed = edited(typed, ["n1", method, ...given]);
-        }
-        for (let round = 0; round < size; round += 1) exchange(n1, n3);
-        years += 1;
-        for (const { copy } of [n1, n2, n3]) copy.advance(years * yearMs);
-        exchange(n1, n3);
-        exchange(n2, n1);
-        story.push(
-          `n2 is cut off for a year. People at n1 ${deed}, and n1 and n3 exchange copies ${size} times.`,
-          "The cable is repaired. n1 receives the copy of n2, and n2 that of n1.",
-        );
-        const wrong = [n1, n2, n3].find(({ copy }) => sizeOf(copy.value()) !== expected);
-        if (wrong !== undefined) {
-          const shown = count(sizeOf(wrong.copy.value()), unit);
-          return findingOf(`${wrong.node.id} shows ${shown} instead of ${expected}.`, story);
-        }
-        const isMixed = name === "text" && n2.copy.value() !== typed;
-        return findingOf(isMixed ? `n2 shows ${textOf(n2.copy.value())}, but "${typed}" is right.` : null, story);
-      }
-
-      const afterAdding = editInCut(addition, `add ${count(size, unit)}`, size);
-      return afterAdding ?? (removal === undefined ? null : editInCut(removal, "remove them all", 0));
-    },
-  };
 }

@@ -5,6 +5,7 @@ import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import { askToSend, movesOf, sendOffers } from "../../play/exchanges.ts";
 import type { Offer, PlayedRun, Rules } from "../../play/rules.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
+import { yearMs } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
@@ -44,6 +45,10 @@ export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given
         else journal.recording?.tell("This edit is not possible this time.");
         node.save(pair.copy.state());
       },
+      wait({ years }) {
+        pair.copy.advance(years * yearMs);
+        showState();
+      },
       send({ to }) {
         const sent = copies.sentBy(pair);
         node.send(to, { type: "copy", id: sendings.push(sent), state: sent.state });
@@ -59,6 +64,7 @@ export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given
     client: "person",
     cardOf: (_world, id) => lined(`shows ${copies.textOf(shownAt(id))}`),
     labelOf,
+    inOwnWords: ({ id: _id, years: _years, ...body }) => body,
     requestsAt: (node, run) => [...sendOffers(node, ids), ...editOffers(name, shownAt(node), run)],
     judge: () => problem,
     allows: () => false,
@@ -87,6 +93,7 @@ function editOffers(name: copies.TypeName, shown: copies.Value, { calls }: Playe
 }
 
 function labelOf({ type, to, action }: Body): string {
+  if (type === "wait") return "a year passes";
   if (type !== "edit") return type === "send" ? `send to ${to}` : "copy";
   const [method, position, letter] = action;
   if (typeof position !== "number") return action.join(" ");

@@ -12,6 +12,7 @@ import { Caller, orStop, problemOfRun, Stop } from "../../scenes/caller.ts";
 import { ignoreResult, numberReader, type Reader, readItems, readJson, wrongResult } from "../../scenes/results.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { copyFromLearner, type Learner } from "../../script/learner.ts";
+import { substitutesOfNode } from "../../script/missing-globals.ts";
 import type { Counter, List, Mergeable } from "../../types.ts";
 
 /** A person calls a method at a node, or `merge` with the name of the node whose copy arrives. */
@@ -136,13 +137,6 @@ export const types: Record<TypeName, DataType> = {
     removal: () => ["remove", 0],
   },
 };
-
-/** `other` receives the copy of `one`, and then the other way round. */
-export function exchange(one: Pair, other: Pair): void {
-  beat();
-  other.copy.merge(one.copy.state());
-  one.copy.merge(other.copy.state());
-}
 
 export type Run = {
   readonly problem: string | null;
@@ -303,6 +297,7 @@ function exchanges(ids: readonly string[]): readonly Step[] {
 export function createPair(learner: Learner, name: TypeName, id: string, ids: readonly string[]): Pair {
   const { methods, create, readValue } = types[name];
   const { node, turns } = startNode(id, ids);
+  Object.assign(learner.substitutes, substitutesOfNode);
   const caller = new Caller(learner, id);
   const { call } = caller.start(name, [node], [...methods, "value", "state", "merge"]);
   const copy: LearnersCopy = {
