@@ -33,6 +33,8 @@ export type Check = {
     readonly usual: Pick<Play, "ids" | "given"> & Partial<Pick<Play, "moves">>;
     /** How all runs of the check are shown, also those of its long cases. */
     readonly looks?: Looks;
+    /** Matches the problems that are a lack of progress. Its groups name the nodes that are stuck. */
+    readonly stall?: RegExp;
     rulesOf(learner: Learner, play: Play): Rules;
   };
 };

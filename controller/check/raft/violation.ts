@@ -46,6 +46,8 @@ export type RaftViolation = {
   readonly rule: string;
   /** The reports that show it. */
   readonly reports: readonly ReportEvent[];
+  /** For a lack of progress: the nodes that should have made it. */
+  readonly stuck?: readonly string[];
 };
 
 /** Keeps the earliest violation, since later ones often follow from it. At the same time, the first one noted wins. */

@@ -4,7 +4,7 @@ import { count } from "../../base/words.ts";
 import { type Failure, plainStory } from "../check.ts";
 import type { Step } from "../diagnosis/journal.ts";
 import type { Learner } from "../script/learner.ts";
-import type { Recording } from "../trace/recording.ts";
+import { lined, type Recording } from "../trace/recording.ts";
 import type { Stop } from "./caller.ts";
 import { recordingOf } from "./tracing.ts";
 
@@ -32,6 +32,7 @@ function recordCalls(learner: Learner, steps: readonly Step[]): Recording | unde
   const recording = recordingOf(learner, [...new Set(latest.map(({ node }) => node))].sort());
   recording?.tell(beginningOf(latest));
   for (const step of steps) {
+    recording?.set(step.node, lined(step.describe()));
     recording?.tell(textOf(step));
     addPrints(learner, recording, step);
   }

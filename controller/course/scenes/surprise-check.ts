@@ -1,7 +1,7 @@
 /** A check that looks for the smallest surprises that break a promise. */
 
 import type { Json } from "../../../device/json.ts";
-import type { Program } from "../../../device/node/index.ts";
+import type { Body, Program } from "../../../device/node/index.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import {
   findSmallestFailure,
@@ -20,7 +20,7 @@ import { type Narrator, searchText, surpriseStory } from "../narration/surprise-
 import { type ByHand, smallRules } from "../play/small-rules.ts";
 import type { Learner } from "../script/learner.ts";
 import { lineOfMessage } from "../script/learners-program.ts";
-import type { WorldRecordingSettings } from "../trace/world-recording.ts";
+import type { Looks, WorldRecordingSettings } from "../trace/world-recording.ts";
 import { smallestOf } from "./long-case.ts";
 import { cardOfView, worldRecordingOf } from "./tracing.ts";
 
@@ -40,6 +40,10 @@ export type SurpriseSetting = {
   readonly cardOf?: WorldRecordingSettings["cardOf"];
   readonly client?: WorldRecordingSettings["client"];
   readonly hidesAnswers?: boolean;
+  /** Further ways in which the lab shows its runs. */
+  readonly looks?: Looks;
+  /** See `Check.playing`. */
+  readonly stall?: RegExp;
   /** The learner's line that caused a change in what clients see. Default: unknown. */
   readonly placeOfView?: (moment: Extract<Moment, { kind: "view" }>) => string | null;
 };
@@ -65,6 +69,8 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     client,
     hidesAnswers: setting.hidesAnswers,
     separatesClients: first.view === undefined,
+    inOwnWords: withoutRequestIds,
+    ...setting.looks,
   };
   const caseOf = ({ seed, small = 0 }: Omit<Again, "surprises">): SmallCase =>
     (seed === null ? cases[small] : draw?.(createRandom(seed))) ?? first;
@@ -171,6 +177,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     playing: {
       usual: { ids: first.ids },
       looks,
+      ...(setting.stall && { stall: setting.stall }),
       rulesOf: (learner) => ({ ...looks, ...smallRules(programOf(learner, false), first, setting.byHand) }),
     },
     ...(draw !== undefined && { trySeed }),
@@ -182,6 +189,11 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     const failed = smallestOf(all, (surprises) => failingRun(learner, { seed, surprises }));
     return failed && failureOf(learner, failed.run, failed.problem, `a random run, seed ${seed}`, failed.again);
   }
+}
+
+/** In these labs, the simulator numbers the clients' requests, and no code reads that. */
+function withoutRequestIds({ msg_id: _id, in_reply_to: _to, ...body }: Body): Body {
+  return body;
 }
 
 /** What follows in a storm only repeats. */

@@ -8,6 +8,7 @@ import { Playground } from "../play/playground.ts";
 import type { Rules } from "../play/rules.ts";
 import { type Bundle, type Learner, loadLearner } from "../script/learner.ts";
 import { sendingOf } from "../script/learners-program.ts";
+import { focused } from "../trace/focus.ts";
 import type { Violation } from "../trace/marks.ts";
 import type { Play } from "../trace/play.ts";
 import { excerptOf, lined, Recording } from "../trace/recording.ts";
@@ -17,9 +18,6 @@ import { type Looks, WorldRecording, type WorldRecordingSettings } from "../trac
 /** More do not fit on the table. */
 const nodesMax = 13;
 const searchedMovesMax = 300;
-
-/** Ends the repetition of a run that cannot be shown, before it takes any time. */
-class TooManyNodes extends Error {}
 
 /** The trace of a failure, or without one of an ordinary run. That also stands in for a failure that cannot be shown. */
 export function traceOf(
@@ -33,7 +31,7 @@ export function traceOf(
   if (failure === null)
     return journal.watch(() => check.tracePassed?.(learner) ?? traceOfUsualCase(check, learner)).result ?? null;
   const { problem, again, shownSteps: stepsMax } = failure;
-  const repeated = journal.watch(() => repeatIfShown(check, learner, again), { stepsMax }).result;
+  const repeated = journal.watch(() => check.repeat(learner, again), { stepsMax }).result;
   if (repeated?.play !== undefined) return traceOfPlay(check, bundle, repeated.play);
   if (repeated?.recording === undefined) return traceOfPlay(check, bundle, null);
   const isSame =
@@ -43,18 +41,15 @@ export function traceOf(
   if (!isSame) return traceOfPlay(check, bundle, null);
   const { recording } = repeated;
   // A run in which the code has thrown ends there already.
-  if (recording instanceof WorldRecording && recording.failure === null)
-    recording.violation ??= firstViolation(check, bundle, recording.play, problem);
-  return { ...recording.end(problem, failure.place), problem };
-}
-
-function repeatIfShown(check: Check, learner: Learner, again: Failure["again"]): Failure | null {
-  try {
-    return check.repeat(learner, again);
-  } catch (error) {
-    if (error instanceof TooManyNodes) return null;
-    throw error;
+  if (recording instanceof WorldRecording && recording.failure === null) {
+    const named = check.playing?.stall?.exec(problem)?.slice(1).join() ?? "";
+    recording.stuck = named.match(/\w+/g) ?? [];
+    if (named === "" && !recording.isLong)
+      recording.violation ??= firstViolation(check, bundle, recording.play, problem);
   }
+  const trace = { ...recording.end(problem, failure.place), problem };
+  const boards = recording.cards.filter(({ kind }) => kind === "board");
+  return recording instanceof WorldRecording && boards.length > nodesMax ? focused(trace) : trace;
 }
 
 function traceOfUsualCase({ usualCase, repeat }: Check, learner: Learner): Trace | undefined {
@@ -121,8 +116,8 @@ export function recordingOf(learner: Learner, boards: readonly string[]): Record
 
 /** The same for a run of `sim/nodes`. */
 export function worldRecordingOf(learner: Learner, settings: WorldRecordingSettings): WorldRecording | undefined {
-  if (learner.tracedLines && settings.ids.length > nodesMax) throw new TooManyNodes();
-  return ifTraced(learner, () => new WorldRecording({ ...linesOf(learner), ...settings, ...learner.looks }));
+  const limit = settings.ids.length > nodesMax ? { movesMax: 0 } : {};
+  return ifTraced(learner, () => new WorldRecording({ ...linesOf(learner), ...settings, ...learner.looks, ...limit }));
 }
 
 /** Cards that show what the nodes answer to `request`. */

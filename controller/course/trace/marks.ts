@@ -8,6 +8,8 @@ export type Violation = {
   readonly atUs: number;
   /** The turns that show it. `note` selects among a node's turns of the same time. */
   readonly evidence: readonly { readonly node: string; readonly atUs: number; readonly note?: string }[];
+  /** Present if the problem is that these nodes make no progress. */
+  readonly stuck?: readonly string[] | undefined;
 };
 
 /** How many messages a cause is followed back. */

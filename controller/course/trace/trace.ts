@@ -9,6 +9,8 @@ export type Trace = {
   readonly panels: readonly TraceStep[];
   /** What is wrong at the last step. */
   readonly problem?: string;
+  /** In a run without progress: the index of the step at which a node is stuck. Default: the problem shows at the end. */
+  readonly opensAt?: number;
   /** Present if the nodes were processes, which print to standard error. In real time, what they save is not recorded. */
   readonly processes?: "virtual time" | "real time";
   /** Repeats the run. Absent if it cannot be taken over. */

@@ -18,6 +18,7 @@ import { fieldsOf, type Summarize } from "./fields.ts";
 import { upToViolation, type Violation, withCauses, withRoutine, withWaiting } from "./marks.ts";
 import type { Play } from "./play.ts";
 import { type Draft, excerptOf, lengthMax, lined, Recording, sidesWithout } from "./recording.ts";
+import { endingInStall } from "./stall.ts";
 import { movesMax, Tape } from "./tape.ts";
 import type { Trace, TracedMachine, TracedMessage, TracedTurn, TraceStep } from "./trace.ts";
 
@@ -29,6 +30,8 @@ export type Looks = {
   readonly mismatchOf?: (id: string, saved: Json) => string | undefined;
   /** The part of a saved state that is shown. Default: all. */
   readonly savedOf?: (saved: Json) => Json;
+  /** A message that the lab sends for the learner's code, without what only Adrift needs. Default: unchanged. */
+  readonly inOwnWords?: (body: Body) => Body;
   /** Replaces the usual label of a message. */
   readonly labelOf?: (body: Body) => string | undefined;
   /** Shortens the items of lists in messages and saved states. */
@@ -64,6 +67,8 @@ export class WorldRecording extends Recording implements Witness {
   nextFault: Pick<TraceStep, "text" | "place"> | null = null;
   /** The trace ends there. Set it before the run if it is known, so that later steps do not displace earlier ones. */
   violation: Violation | null = null;
+  /** Without a violation: the nodes that make no progress, if that is the problem. */
+  stuck: readonly string[] = [];
   /** Set if the run follows a play, whose list of moves grows with it. It then replaces the tape's. */
   followed: Play | null = null;
   /** Set if the user has pulled cables: of the nodes that reach no other, only these are drawn without a cable. */
@@ -197,8 +202,11 @@ export class WorldRecording extends Recording implements Witness {
     const { play, violation } = this;
     const steps = violation === null ? this.steps : upToViolation(this.steps, violation);
     const placed = steps.map((step) => (step === steps.at(-1) && place !== null ? { ...step, place } : step));
-    const marked = withWaiting(withRoutine(problem === null ? placed : withCauses(placed, this.#told)));
-    return { ...this.traceOf(marked), play, ...(problem !== null && { problem }) };
+    const stuck = violation?.stuck ?? this.stuck;
+    const stall = problem === null || this.failure !== null ? null : endingInStall(placed, stuck);
+    const explained = problem === null ? placed : withCauses(stall?.steps ?? placed, this.#told);
+    const trace = this.traceOf(withWaiting(withRoutine(explained)));
+    return { ...trace, play, ...(problem !== null && { problem }), ...(stall !== null && { opensAt: stall.at }) };
   }
 
   /** Records what the world has logged or lost since the last call. Returns whether the present belongs to the trace. */
@@ -223,7 +231,8 @@ export class WorldRecording extends Recording implements Witness {
   describe({ by, message }: Flight): TracedMessage {
     const known = this.#descriptions.get(message);
     if (known !== undefined) return known;
-    const { body, place } = this.#settings.sendingOf?.(message) ?? { body: message.body, place: null };
+    const { body: sent, place } = this.#settings.sendingOf?.(message) ?? { body: message.body, place: null };
+    const body = this.#settings.inOwnWords?.(sent) ?? sent;
     const { type: _type, ...fields } = body;
     const tone: unknown = body["term"] ?? body["ballot"];
     const described = {

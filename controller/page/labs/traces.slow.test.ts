@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import { grade } from "../../course/grade.ts";
+import { findLab } from "../../course/lab-folders.ts";
+import { readProgram } from "../../course/lab-programs.ts";
 import { allChecks, type CheckName } from "../../course/labs/checks.ts";
 import { traceOf } from "../../course/scenes/tracing.ts";
 import { readTabLabs } from "../lab-files.ts";
@@ -35,6 +37,59 @@ test.each(labs)("lab $number shows a run of its answer", ({ answer, checks }) =>
   const trace = traceOf(allChecks[checks.at(-1).check], bundleOf(answer), null);
   expect(trace.steps.length).toBeGreaterThan(3);
   expect(trace.problem).toBeUndefined();
+});
+
+function tracedMistake(number, name, check) {
+  const bundle = bundleOf(readProgram(findLab(`${number}`), `wrong/${name}`));
+  const { failure } = grade(allChecks, bundle, [check], null);
+  const trace = traceOf(allChecks[check], bundle, failure);
+  return { ...trace, failure, opening: trace.steps.at(trace.opensAt ?? -1) };
+}
+
+test.each([
+  [19, "does-not-back-off.patch", "raft-replicate", /^(n\d) is stuck: it keeps receiving "append_result"/],
+  [19, "fixed-timeout.patch", "raft-elect", /^(n\d) is stuck: its timer keeps firing, and it sends "request_vote"/],
+  [21, "never-retries.patch", "paxos-progress", /^(n\d) is stuck: this is its last step/],
+  [16, "never-answers.patch", "majority", /^(n\d) is stuck: this is its last step/],
+])("in lab %i, the run of %s opens at the node that is stuck", (number, name, check, note) => {
+  const { opening, failure } = tracedMistake(number, name, check);
+  const [, stuck] = note.exec(opening.notes.at(-1));
+  expect(failure.problem).toContain(stuck);
+  expect(opening).toMatchObject({ isCause: true, turn: { node: stuck } });
+  expect(opening.cards.filter(({ role }) => role?.look === "wrong").map((card) => card.name)).toEqual([stuck]);
+});
+
+test("a long case has its own steps, also with too many nodes to draw", () => {
+  const text = tracedMistake(17, "ends-at-one.patch", "text").opening;
+  expect(text.text).toContain("insert");
+  expect(text.cards[0].lines[0].text).toContain('shows "');
+  const { opening, failure } = tracedMistake(14, "forwards-ten-times.patch", "best-effort");
+  expect(opening.notes[0]).toMatch(/^Only 6 of the \d+ nodes/);
+  expect(failure.problem).toContain(`but ${opening.cards.find(({ role }) => role?.look === "wrong").name} never`);
+});
+
+test("the messages of a register have the lab's words, and none of Adrift's numbers", () => {
+  const { steps } = tracedMistake(16, "answers-what-it-finds.ts", "atomic");
+  const messages = steps.flatMap(({ turn }) => turn?.sent ?? []);
+  expect(new Set(messages.map(({ label }) => label.split(" ")[0]))).toEqual(
+    new Set(["newest", "has", "store", "stored", "read_ok"]),
+  );
+  expect(messages.map(({ content }) => content).join()).not.toMatch(/\d{5}|in_reply_to/);
+});
+
+test("a ballot that is used again after a restart is named", () => {
+  const { failure, steps } = tracedMistake(21, "forgets-its-round.patch", "paxos-restarts");
+  expect(failure.problem).toMatch(/n\d has sent prepare \d+ both before and after its restart\.$/);
+  expect(steps.find(({ notes }) => notes?.join().includes("as before its restart"))?.isCause).toBe(true);
+});
+
+test("a date of a given time is allowed, and the advice for a clock names what the lab has", () => {
+  const { answer, checks } = labs.find(({ number }) => number === 7);
+  const problemWith = (call) => traced(answer.replace(/apply\(.*\{\n/, `$&${call};`), checks[0].check).problem;
+  expect(problemWith("new Date(0).toISOString() + Date.UTC(2030)")).toBeUndefined();
+  for (const call of ["new Date()", "Date()", "Date.now()"]) expect(problemWith(call)).toMatch(/Use timeMs of/);
+  expect(traced("export default function* () { Date.now(); }", "all-orders").problem).not.toContain("node.");
+  expect(traced("export default () => Date.now();", "best-effort").problem).toContain("Use nowMs of the node.");
 });
 
 test("a schedule that passes has the logs after each line, and names the nodes that refuse a vote", () => {

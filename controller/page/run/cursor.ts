@@ -34,7 +34,7 @@ export function useCursor(trace: Trace, playsAtOnce = false): Cursor {
   // Without nodes, the last step only repeats the verdict.
   const end = hasNodes(trace) ? last : Math.max(0, last - 1);
   const plays = playsAtOnce && !reducedMotion.matches;
-  const opening = { trace, at: plays ? 0 : end, wantsToPlay: plays };
+  const opening = { trace, at: plays ? 0 : (trace.opensAt ?? end), wantsToPlay: plays };
   const [state, setState] = useState(opening);
   const { at, wantsToPlay } = state.trace === trace ? state : opening;
   const isPlaying = wantsToPlay && at < last;

@@ -79,7 +79,7 @@ export function* elect(scene: StageContext): Waiting<string | undefined> {
   const deposed = nodes.filter((node) => view.of(node).isDeposed);
   if (deposed.length === 0) throw stall(scene, "a leader is elected", "none of them became leader", rules.elect);
   const what = `none of them became leader. ${listed(deposed)} stepped down as leader, and started no election after that`;
-  throw stall(scene, "a leader is elected", what, rules.timer);
+  throw stall(scene, "a leader is elected", what, rules.timer, { stuck: deposed });
 }
 
 /** Waits for a leader, while `distract` keeps sending what must not restart an election timer. @throws {Stall} */
@@ -110,7 +110,11 @@ export function* calm(scene: StageContext): Waiting {
     if (world.nowUs >= enoughUs) return;
     if (calmUs === null && world.nowUs >= dueUs) {
       const what = `they never followed one leader for ${seconds(calmTimeouts * view.timeoutUs)}`;
-      throw stall(scene, "a leader stays", what, rules.stay);
+      // A leader of an old term is the one that does not follow.
+      const nodes = network.majority();
+      const term = Math.max(...nodes.map((node) => view.of(node).term));
+      const stale = nodes.filter((node) => view.of(node).role === "leader" && view.of(node).term < term);
+      throw stall(scene, "a leader stays", what, rules.stay, { stuck: stale.length > 0 ? stale : nodes });
     }
     yield calmUs === null ? dueUs : enoughUs;
   }
@@ -129,7 +133,7 @@ export function* succeed(scene: StageContext, type: "write" | "read"): Waiting<s
     if (world.nowUs - sinceUs >= limitUsOf(scene)) {
       const last = `${leader} was sent "${requestText(asked.call.request)}", and gave ${answerText(asked.call)}`;
       const rule = `${rules.replicate} ${rules.answer}`;
-      throw stall(scene, "clients are answered", `no ${type} succeeded. At last, ${last}`, rule);
+      throw stall(scene, "clients are answered", `no ${type} succeeded. At last, ${last}`, rule, { stuck: [leader] });
     }
     yield* pause(world, view.timeoutUs);
   }
@@ -156,13 +160,16 @@ export function* agree(scene: StageContext): Waiting {
     if (isOver()) lostLeaders += 1;
     if (lostLeaders >= lostLeadersMax && world.nowUs - sinceUs >= patience.usMin) {
       const what = `${lostLeaders} leaders lost their role before the others had committed their write`;
-      throw stall(scene, "a leader stays", what, rules.stay, world.nowUs - sinceUs);
+      throw stall(scene, "a leader stays", what, rules.stay, { waitedUs: world.nowUs - sinceUs });
     }
     // A new leader commits old entries only with one of its own, so the loop writes again.
     if (leftUs() > 0) continue;
     const indexes = nodes.map((node) => `${view.of(node).commitIndex} on ${node}`);
     const what = `${listed(behind())} did not report an acknowledged write as committed. The commit index is ${listed(indexes)}`;
-    throw stall(scene, "all nodes catch up", what, rules.replicate, world.nowUs - sinceUs);
+    throw stall(scene, "all nodes catch up", what, rules.replicate, {
+      waitedUs: world.nowUs - sinceUs,
+      stuck: behind(),
+    });
   }
 }
 
@@ -177,13 +184,13 @@ export function limitUsOf({ network, view: { timeoutUs }, extraTimeouts }: Stage
   return Math.max(patience.usMin, (patience.timeouts + extraTimeouts) * timeoutUs);
 }
 
-/** The failure of a majority that has not made progress. */
+/** The failure of a majority that has not made progress. By default, all its nodes count as stuck. */
 export function stall(
   scene: StageContext,
   property: RaftProperty,
   what: string,
   rule: string,
-  waitedUs = limitUsOf(scene),
+  { waitedUs = limitUsOf(scene), stuck }: { readonly waitedUs?: number; readonly stuck?: readonly string[] } = {},
 ): Stall {
   const { world, network, view } = scene;
   const nodes = network.majority();
@@ -192,9 +199,16 @@ export function stall(
   const time = seconds(waitedUs);
   if (silent.length > 0) {
     const problem = `${listed(silent)} reported no role within ${time}.`;
-    return new Stall({ ...common, property: "every node reports", nodes: silent, problem, rule: rules.report });
+    return new Stall({
+      ...common,
+      property: "every node reports",
+      nodes: silent,
+      stuck: silent,
+      problem,
+      rule: rules.report,
+    });
   }
   const states = listed(nodes.map((node) => view.textOf(node)));
   const problem = `${listed(nodes)} could reach each other for ${time}, but ${what}. Now ${states}.`;
-  return new Stall({ ...common, property, nodes, problem, rule });
+  return new Stall({ ...common, property, nodes, stuck: stuck ?? nodes, problem, rule });
 }

@@ -45,6 +45,8 @@ export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => string
       if (label === "dies") return { look: "off", ...lined() };
       return label === "leads" ? { look: "strong", ...lined("leads") } : lined("waits");
     },
+    looks: { inOwnWords },
+    stall: /none of the surviving candidates leads: (.+)\.$/,
     placeOfView: ({ now }) => now["place"] ?? null,
   });
   return withLongCases(withFirstSeeds(small, 30), [
@@ -190,6 +192,14 @@ function startCandidate(learner: Learner, node: Node, isShown: boolean): Handler
       return {};
     },
   };
+}
+
+/** Names each answer of the service after its content, and leaves out the number that connects it to its request. */
+function inOwnWords({ call: _call, msg_id: _id, in_reply_to: _to, ...body }: Body): Body {
+  if (body.type === "end") return { type: "session ends" };
+  if (body.type !== "answer") return body;
+  const created = body["isNew"] === true ? "created" : "exists";
+  return { ...body, type: "names" in body ? "entries" : "isNew" in body ? created : "entry is gone" };
 }
 
 function needFunction(name: string, then: unknown): void {

@@ -33,6 +33,7 @@ export function clockRules(learner: Learner, name: ClockName, { ids, given }: Pl
     client: "person",
     cardOf: (world, id) => lined("latest timestamp", stampText(Object(world.savedBy(id)).timestamp ?? "none")),
     labelOf: ({ type, to, timestamp }) => (type === "send" ? `send to ${to}` : stampText(timestamp)),
+    inOwnWords: ({ id: _id, ...body }) => body,
     requestsAt: (node) => sendOffers(node, ids),
     allows: () => false,
     review({ world }) {

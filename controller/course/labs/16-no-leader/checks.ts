@@ -21,9 +21,9 @@ import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { type SearchedCase, surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../../script/learner.ts";
 import { learnersProgram, withLine } from "../../script/learners-program.ts";
-import { excerptOf, lined } from "../../trace/recording.ts";
 import type { Copies, Copy, Register } from "../../types.ts";
 import { type RegisterPromise, readValue, registerCase, registerJudge } from "./register-cases.ts";
+import { registerLooks } from "./register-looks.ts";
 import { registerNarrator } from "./register-narrator.ts";
 
 const key = "x";
@@ -38,10 +38,8 @@ export function registerCheck(promise: RegisterPromise): Check {
     byHand: { requestsAt, isTooEarly, judge: (run, isOver) => (isOver ? judge : judgeAnswers)(run, promise) },
     patienceMs: 20_000,
     narrator: registerNarrator,
-    cardOf(world, id) {
-      const { value = null, number = 0 }: Partial<Copy> = Object(world.savedBy(id))[0]?.[1] ?? {};
-      return lined(`value: ${excerptOf(value)}`, `number: ${number}`);
-    },
+    looks: registerLooks(),
+    stall: /^(\w+) never answers/,
   });
   if (promise !== "atomic") return withLongCases(small, [unusualTexts]);
   return withLongCases(small, [slowCopies, contestedRead, shortcuts, withRandomSteps(80, drawSteps, playSteps)]);

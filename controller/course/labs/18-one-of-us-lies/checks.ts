@@ -130,7 +130,14 @@ function judgeViews({ request }: LyingCase, views: HonestViews, all: boolean): s
 }
 
 function looksOf({ liar }: LyingCase): Looks {
-  return { cardOf: (world, id) => (id === liar ? { badge: "liar" } : cardOfView({ type: "read" })(world, id)) };
+  return {
+    cardOf: (world, id) => (id === liar ? { badge: "liar" } : cardOfView({ type: "read" })(world, id)),
+    // A link numbers each note, and its receiver acknowledges that number.
+    inOwnWords({ type, message }) {
+      if (type === "received") return { type: "note arrived" };
+      return typeof message?.kind === "string" ? { type: "note", ...message } : { type, message };
+    },
+  };
 }
 
 /** The liar is the one fault that four nodes can bear, so none crashes. */
@@ -185,13 +192,16 @@ const flood: LongCase = {
       return messages.flatMap((message) => (["echo", "ready"] as const).map((kind): Note => ({ kind, message })));
     };
     const silence = new Map(["n1", "n2", "n3"].map((id) => [id, []]));
-    const views = viewsAfter(programOf(learner, floodOf), honestSender("B", []), silence);
+    const lying = honestSender("B", []);
+    // The floods are no moves, so the run cannot be taken over.
+    const recording = worldRecordingOf(learner, { ids, movesMax: 0, ...looksOf(lying) });
+    const views = viewsAfter(programOf(learner, floodOf), lying, silence, recording);
     const finding = findingOf(judgeHonestSender('"B"', views), [
       "n4 lies.",
       'n1 sends "B" to all nodes.',
       `Before each note of another node, a node gets an echo and a "ready" from n4: for "A", and for ${count(size, "new message")}.`,
     ]);
-    return finding && { ...finding, ...tableOf(views) };
+    return finding && { ...finding, ...tableOf(views), recording };
   },
 };
 

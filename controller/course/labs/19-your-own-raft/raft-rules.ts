@@ -124,9 +124,9 @@ function callsOfClient(sent: readonly PlayedCall[]): readonly Call[] {
   });
 }
 
-function violationOf({ property, problem, atUs, reports }: RaftViolation): Violation {
+function violationOf({ property, problem, atUs, reports, stuck }: RaftViolation): Violation {
   const evidence = reports.map((event) => ({ node: event.node, atUs: event.atUs, note: stepOf(event).text }));
-  return { problem: `Broken: "${property}". ${problem}`, atUs, evidence };
+  return { problem: `Broken: "${property}". ${problem}`, atUs, evidence, stuck };
 }
 
 function wrongAnswerIn(calls: readonly Call[]): Violation | null {

@@ -84,7 +84,7 @@ function checkOf(fixed: readonly Schedule[], laps: number, faults: Faults, endsC
     },
     repeat: (learner, again) => (isSchedule(again) ? failureOf(learner, again, "the same case as before") : null),
     trySeed: (learner, seed) => trySeed(learner, seeds + seed, requestsOf(learner)),
-    playing: { usual: { ids: boardsOf(3) }, rulesOf: decisionRules },
+    playing: { usual: { ids: boardsOf(3) }, rulesOf: decisionRules, stall: /no decision at (.+?):/ },
   };
 }
 

@@ -1,16 +1,19 @@
 /** Lab 21: the nodes' program, what they may decide, and their rules for playing by hand. */
 
 import type { Json } from "../../../../device/json.ts";
-import type { Body, Node, Program } from "../../../../device/node/index.ts";
+import { keyOf } from "../../../../device/node/exact-json.ts";
+import type { Body, Message, Node, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import type { Rules } from "../../play/rules.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
+import { substitutesOfNode } from "../../script/missing-globals.ts";
 import { excerptOf, lined } from "../../trace/recording.ts";
 import type { TracedMachine } from "../../trace/trace.ts";
 
 /** The learner's node, which reports its decisions to `onDecision`. */
 export function decisionProgram(learner: Learner, onDecision: (id: string, value: unknown) => void): Program {
+  Object.assign(learner.substitutes, substitutesOfNode);
   return (node) => {
     const create = functionOf<(node: Node, decide: (value: unknown) => void) => unknown>(learner, "default");
     const handlers = create(node, (value) => onDecision(node.id, value));
@@ -22,6 +25,25 @@ export function decisionProgram(learner: Learner, onDecision: (id: string, value
 export class Decisions {
   readonly proposed = new Set<unknown>();
   readonly byNode = new Map<string, unknown>();
+  /** By node: the first messages of its attempts, since its last start and before that. */
+  readonly #attempts = new Map<string, { readonly own: Body[]; readonly earlier: readonly Body[] }>();
+  #reuse = "";
+
+  /** Call before a node starts. */
+  start(id: string): void {
+    const { own = [], earlier = [] } = this.#attempts.get(id) ?? {};
+    this.#attempts.set(id, { own: [], earlier: [...earlier, ...own] });
+  }
+
+  /** Notes what a node sends for a proposal. Returns a sentence if it began with the same message before a restart, or `null`. */
+  attempt(id: string, [first]: readonly Message[]): string | null {
+    const attempts = this.#attempts.get(id);
+    if (first === undefined || attempts === undefined) return null;
+    attempts.own.push(first.body);
+    if (!attempts.earlier.some((body) => keyOf(body) === keyOf(first.body))) return null;
+    this.#reuse = `${id} has sent ${labelOf(first.body)} both before and after its restart`;
+    return `${id} sends ${labelOf(first.body)} again, as before its restart.`;
+  }
 
   /** Notes a decision. Returns it in words, with what is wrong with it; `null` if it is nothing new. */
   add(id: string, value: unknown): { readonly text: string; readonly problem: string | null } | null {
@@ -29,7 +51,9 @@ export class Decisions {
     const text = `${id} decides ${decisionText(value)}`;
     const other = [...this.byNode].find(([, decided]) => decided !== value);
     this.byNode.set(id, value);
-    const conflict = other === undefined ? null : `${text}, but ${other[0]} has decided ${decisionText(other[1])}.`;
+    const cause = this.#reuse && `, and ${this.#reuse}`;
+    const conflict =
+      other === undefined ? null : `${text}, but ${other[0]} has decided ${decisionText(other[1])}${cause}.`;
     return {
       text: `${text}.`,
       problem: this.proposed.has(value) ? conflict : `${text}, which no client has proposed.`,
@@ -54,6 +78,7 @@ export function decisionRules(learner: Learner): Rules {
   return {
     start(start) {
       // The same seeds as in `DecisionRun`.
+      decisions.start(start.id);
       const host = startHost({ ...start, seed: starts++ });
       const turn: typeof host.turn = (input, done) => {
         if (input.message?.src === "client") {
@@ -61,7 +86,12 @@ export function decisionRules(learner: Learner): Rules {
           decisions.proposed.add(value);
           if (!decisions.byNode.has(start.id)) roles.set(start.id, { text: `wants ${excerptOf(value)}` });
         }
-        host.turn(input, done);
+        host.turn(input, (outcome) => {
+          const isAttempt = input.message?.src === "client" && "messages" in outcome;
+          const reuse = isAttempt ? decisions.attempt(start.id, outcome.messages) : null;
+          if (reuse !== null) learner.journal.recording?.tell(reuse);
+          done(outcome);
+        });
       };
       return { ...host, turn };
     },

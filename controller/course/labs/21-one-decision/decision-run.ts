@@ -158,6 +158,7 @@ export class DecisionRun {
   #start(id: string): void {
     const program = decisionProgram(this.#learner, (_id, value) => this.#decide(id, value));
     this.#messageIds.restart(id);
+    this.#decisions.start(id);
     const start = { id, ids: this.ids, saved: copyOf(this.#saved.get(id) ?? null, "state"), seed: this.#starts++ };
     const turns = startWatched(this.#learner, program, start);
     this.boots.set(id, { turns, nowMs: 0, wakeMs: null, isAsked: false, hasDecided: false });
@@ -212,6 +213,8 @@ export class DecisionRun {
     try {
       const { messages, save, wakeMs } = boot.turns.turn(boot.nowMs, message);
       boot.wakeMs = wakeMs;
+      const reuse = message?.src === "client" ? this.#decisions.attempt(id, messages) : null;
+      if (reuse !== null) this.#narrate(reuse);
       for (const { src, dest, body } of messages) {
         const shape = body.type + fieldsOf(body);
         const letter = { src, dest, body, shape, mayReveal: boot.hasDecided, hasArrived: false };

@@ -1,0 +1,31 @@
+/** Lab 16: shows the messages and the saved state behind `newest` and `store` in the lab's words. */
+
+import type { Json } from "../../../../device/json.ts";
+import type { Body } from "../../../../device/node/index.ts";
+import { excerptOf, lined } from "../../trace/recording.ts";
+import type { Looks } from "../../trace/world-recording.ts";
+import type { Copy } from "../../types.ts";
+
+/** Both calls are a `question` with an `answer`, which only a number of Adrift's connects. */
+export function registerLooks(): Looks {
+  const stores = new Set<number>();
+  return {
+    savedOf: copyIn,
+    cardOf(world, id) {
+      const { value, number, writer } = copyIn(world.savedBy(id));
+      return lined(`value: ${excerptOf(value)}`, `number: ${number}`, `writer: ${excerptOf(writer)}`);
+    },
+    inOwnWords(body: Body): Body {
+      const { type = "", number, question, answer } = body;
+      if (type === "answer") return stores.has(number) ? { type: "stored" } : { ...answer, type: "has" };
+      if (type !== "question") return "value" in body ? { type, value: body["value"] } : { type };
+      if (question.copy === null) stores.delete(number);
+      else stores.add(number);
+      return { ...question.copy, type: question.copy === null ? "newest" : "store" };
+    },
+  };
+}
+
+function copyIn(saved: Json): Copy & Json {
+  return Object(saved)[0]?.[1] ?? { number: 0, writer: "", value: null };
+}
