@@ -10,6 +10,7 @@ import type { WorldRecording } from "../trace/world-recording.ts";
 import { type Finding, findingOf, yearMs } from "./long-case.ts";
 import { worldRecordingOf } from "./tracing.ts";
 
+const minuteUs = 60_000_000;
 const yearUs = yearMs * 1_000;
 
 /** After a year of silence, a node that multiplies its pauses may take several more until its next try. */
@@ -120,6 +121,13 @@ export class ScriptedRun {
     const endUs = this.world.nowUs + yearUs;
     this.#runTimers(endUs, messagesMax, () => false);
     this.#sleep(endUs, endUs);
+  }
+
+  /** Runs timers until one sends a message, but for a minute at most. Returns whether one did. */
+  waitForMessage(): boolean {
+    const sentBefore = this.#sent;
+    this.#runTimers(this.world.nowUs + minuteUs, 1, () => false);
+    return this.#sent > sentBefore;
   }
 
   /** Runs timers for as long as they may still bring about `isDone`. Returns whether they did. */

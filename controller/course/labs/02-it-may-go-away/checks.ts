@@ -8,11 +8,12 @@ import { count } from "../../../base/words.ts";
 import type { Check } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import type { Narrator } from "../../narration/surprise-story.ts";
-import { type LongCase, sizesUpTo, withLongCases } from "../../scenes/long-case.ts";
+import { type LongCase, sizesUpTo, withLongCases, withRandomSteps } from "../../scenes/long-case.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
+import { drawOrderSteps, restartOf, takeOrderStep } from "./random-orders.ts";
 
 const ids = ["phone", "shop"];
 const cable = cableBetween("phone", "shop");
@@ -43,7 +44,20 @@ export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = fal
   const ofPhone = mayRepeat || restarts ? [longCut(restarts), ordersInCut(restarts)] : [];
   const ofShop = mayRepeat ? [] : [oldCopy(restarts), outOfOrder];
   const ofBoth = mayRepeat || restarts ? [endOfRetries(restarts, 0), endOfRetries(restarts, 1)] : [];
-  return withLongCases(small, [...ofPhone, ...ofShop, ...ofBoth]);
+  return withLongCases(small, [...ofPhone, ...ofShop, ...ofBoth, ...(mayRepeat ? [] : [randomOrders(restarts)])]);
+}
+
+function randomOrders(restarts: boolean): LongCase {
+  const draw = (random: Random) => drawOrderSteps(random, restarts);
+  return withRandomSteps(100, draw, (learner, steps) => {
+    const run = new ScriptedRun(learner, programOf(learner), ids, view);
+    run.isLate = ({ src, dest }) => src !== dest;
+    const story = steps.flatMap((step) => takeOrderStep(run, step));
+    run.isLate = () => false;
+    run.release();
+    waitForTotal(run, run.calls.length);
+    return run.finding(judge, [...story, "All late messages arrive."]);
+  });
 }
 
 /** A cut outlasts a phone that gives up after a number of tries, or after a time. */
@@ -217,10 +231,6 @@ function repeatedIn({ world }: ScriptedRun): ScriptedRun["isLate"] {
 
 function waitForTotal(run: ScriptedRun, total: number): boolean {
   return run.waitFor(() => totalOf(run.viewOf("shop")) >= total);
-}
-
-function restartOf(node: string): string {
-  return `${node} restarts, without what it had not saved.`;
 }
 
 /** A person at the phone orders several pizzas, one after the other. */

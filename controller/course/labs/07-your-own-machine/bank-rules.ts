@@ -35,7 +35,7 @@ export function bankRules(learner: Learner, start: banks.Start, variation: banks
 
 /** The moves that call the learner's functions in the same order as a case of the check. */
 export function bankPlay(start: banks.Start, given: banks.BankCase): Play {
-  const { places, before, hasMoreSnapshots } = given;
+  const { places, before, hasMoreSnapshots, restartsLate } = given;
   const messageIds = new MessageIds();
   for (const id of ids) messageIds.restart(id);
   const ask = (node: string, type: string, fields = {}): Move => ({
@@ -57,9 +57,10 @@ export function bankPlay(start: banks.Start, given: banks.BankCase): Play {
   if (start !== "empty") {
     if (before === places.length) moves.push(ask("n1", "take_snapshot"));
     moves.push(ask("n1", "send_snapshot"), pass("deliver", "n2", "n1", "snapshot"));
-    if (hasMoreSnapshots)
-      moves.push(ask("n2", "take_snapshot"), { kind: "crash", node: "n2" }, { kind: "restart", node: "n2" });
+    const restart = (["crash", "restart"] as const).map((kind): Move => ({ kind, node: "n2" }));
+    if (hasMoreSnapshots) moves.push(ask("n2", "take_snapshot"), ...(restartsLate ? [] : restart));
     moves.push(...places.slice(before).map(() => pass("deliver", "n2")));
+    if (restartsLate) moves.push(...restart, { kind: "run" });
   }
   return { ids, seed: 1, given, moves: [...moves, ask("n2", "query")] };
 }

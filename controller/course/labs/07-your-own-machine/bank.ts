@@ -39,6 +39,8 @@ export type Variation = {
   readonly distance?: number;
   /** The snapshot is not the first one of n1, and n2 restarts from one of its own. */
   readonly hasMoreSnapshots?: boolean;
+  /** With `hasMoreSnapshots`: n2 first applies the remaining payments, and only then restarts and applies them again. */
+  readonly restartsLate?: boolean;
 };
 
 /** How the second board gets its state. */

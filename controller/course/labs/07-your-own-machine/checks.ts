@@ -70,7 +70,9 @@ function casesOf(start: Start): readonly BankCase[] {
   const lists: (readonly number[])[] = payments.map((_, place) => [place]);
   for (const list of lists) if (list.length < paymentsMax) lists.push(...payments.map((_, place) => [...list, place]));
   const varied = [[0], [2, 0, 3], [0, 1, 0, 2]].flatMap((places) => variations.map((each) => ({ ...each, places })));
-  return [...lists.map((places) => ({ places })), ...varied].flatMap((each) =>
+  const short = start === "empty" ? [] : lists.filter(({ length }) => length < paymentsMax);
+  const restarting = short.map((places) => ({ places, hasMoreSnapshots: true, restartsLate: true }));
+  return [...lists.map((places) => ({ places })), ...varied, ...restarting].flatMap((each) =>
     Array.from({ length: start === "empty" ? 1 : each.places.length + 1 }, (_, before) => ({ ...each, before })),
   );
 }
@@ -132,7 +134,7 @@ function manyAccounts(start: Start): LongCase {
 function failureOf(learner: Learner, start: Start, again: BankCase, found: string): Failure | null {
   beat();
   learner.journal.clear();
-  const { places, before, distance, hasMoreSnapshots } = again;
+  const { places, before, distance, hasMoreSnapshots, restartsLate } = again;
   const [accounts, paid] = [accountsOf(again), paymentsOf(again, places)];
   const ids = ["n1", "n2"];
   const events: FigureEvent[] = [];
@@ -160,6 +162,7 @@ function failureOf(learner: Learner, start: Start, again: BankCase, found: strin
     const first = new Board("n1", learner);
     let second = new Board("n2", learner);
     const answers: string[] = [];
+    const catchesUp = (board: Board) => answers.every((answer, at) => at < before || apply(board, at) === answer);
     let snapshot: Snapshot = () => [];
     for (let place = 0; place <= places.length; place += 1) {
       if (start !== "empty" && (place === before || (hasMoreSnapshots && place < before))) {
@@ -179,13 +182,13 @@ function failureOf(learner: Learner, start: Start, again: BankCase, found: strin
       note("n2 starts with this snapshot.");
       if (hasMoreSnapshots) {
         const own = snapshotOf(second, start);
+        note("n2 takes a snapshot of its own.");
+        if (restartsLate && !catchesUp(second)) return differs;
         second = new Board("n2", learner);
         second.restore(own);
-        note("n2 takes a snapshot of its own, and restarts with it.");
+        note("n2 restarts with it.");
       }
-      for (let place = before; place < places.length; place += 1) {
-        if (apply(second, place) !== answers[place]) return differs;
-      }
+      if (!catchesUp(second)) return differs;
     }
     const different = accounts.find((account) => first.balanceOf(account) !== second.balanceOf(account));
     if (different === undefined) return null;

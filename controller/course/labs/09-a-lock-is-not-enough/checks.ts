@@ -7,7 +7,7 @@ import { count } from "../../../base/words.ts";
 import type { Check } from "../../check.ts";
 import type { Deed, Narrator } from "../../narration/surprise-story.ts";
 import type { Offer, PlayedRun } from "../../play/rules.ts";
-import { type LongCase, sizesUpTo, withLongCases } from "../../scenes/long-case.ts";
+import { type LongCase, sizesUpTo, withLongCases, withRandomSteps } from "../../scenes/long-case.ts";
 import { wrongResult } from "../../scenes/results.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
@@ -83,7 +83,34 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
     },
     placeOfView: ({ now }) => now["place"] ?? null,
   });
-  return withLongCases(small, [oldWrite(surprises.includes("restarts"), isSumChecked)]);
+  const restarts = surprises.includes("restarts");
+  return withLongCases(small, [oldWrite(restarts, isSumChecked), randomRequests(restarts, isSumChecked)]);
+}
+
+/** The requests of three clients arrive in any order. A step names the client whose next one arrives, or the store for a restart. */
+function randomRequests(restarts: boolean, isSumChecked: boolean): LongCase {
+  const actors = restarts ? [...holders, "store", "store"] : holders;
+  // The lock passes on during a run.
+  const draw = (random: Random) =>
+    Array.from({ length: 12 }, (_, at) => random.pick(actors.filter((name) => 2 * holders.indexOf(name) <= at + 2)));
+  return withRandomSteps(300, draw, (learner, steps) => {
+    const program = learnersProgram(learner, (node) => startStore(learner, node, false));
+    const run = new ScriptedRun(learner, program, ["store"]);
+    const story = steps.flatMap((client) => {
+      if (client === "store") {
+        run.restart(client);
+        return "store restarts, without what it had not saved.";
+      }
+      const token = usualTokens[holders.indexOf(client)];
+      const last = run.world.log.findLast((event) => event.kind === "message" && event.message.dest === client);
+      const { op = "write", balance = 0 } = last?.kind === "message" ? last.message.body : {};
+      if (balance === null) return [];
+      const body = op === "write" ? { type: "read" } : { type: "write", amount: 1, balance: balance + 1 };
+      run.request("store", { ...body, token }, client);
+      return `${client}'s ${body.type} arrives, with token ${token}.`;
+    });
+    return run.finding((ended) => judge(ended, isSumChecked), story);
+  });
 }
 
 /** Anna's write arrives when a store with a bounded memory has forgotten that her token is old. */

@@ -12,6 +12,7 @@ import { Delivery, placeOfDelivery } from "../../scenes/delivery.ts";
 import { type LongCase, sizesUpTo, withFirstSeeds, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
+import { shuffledTalks } from "../../scenes/shuffled-talk.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
@@ -48,6 +49,8 @@ export function broadcastCheck(promise: BroadcastPromise): Check {
   });
   // Without a death, the later promises add nothing to the first.
   const long = promise === "best-effort" ? [oldCopies, relay(promise), deadMinority, unusualTexts] : [relay(promise)];
+  if (promise === "best-effort")
+    long.push(shuffledTalks((learner) => programOf(learner, false), broadcastJudge(promise)));
   if (promise === "uniform") long.push(lonelyMinority);
   return withFirstSeeds(withLongCases(small, long), 30);
 }

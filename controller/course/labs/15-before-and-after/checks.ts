@@ -22,6 +22,7 @@ import {
 } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
+import { shuffledTalks } from "../../scenes/shuffled-talk.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner, withFunctions } from "../../script/learner.ts";
 import { learnersProgram } from "../../script/learners-program.ts";
@@ -206,6 +207,7 @@ export const causalCheck = withLongCases(withFirstSeeds(shortTalksCheck, 50), [
     run.waitFor(() => ids.every((id) => run.viewOf(id)["messages"]?.length >= 2));
     return run.finding(judgeCausal, [`A person at n1 writes "${one}", and then "${other}".`]);
   }),
+  shuffledTalks((learner) => programOf(learner, false), judgeCausal),
 ]);
 
 /**

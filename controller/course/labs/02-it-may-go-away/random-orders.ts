@@ -1,0 +1,55 @@
+/** Lab 2: random runs in which each message waits until a step lets it arrive. They are longer than the small cases. */
+
+import type { Random } from "../../../../device/random.ts";
+import type { Flight } from "../../../../sim/nodes/nodes.ts";
+import { receivingText } from "../../diagnosis/message-text.ts";
+import type { ScriptedRun } from "../../scenes/scripted-run.ts";
+
+/** `age` counts the later messages that wait for the same node. */
+export type OrderStep =
+  | { readonly kind: "tap" | "wait" }
+  | { readonly kind: "restart"; readonly node: string }
+  | { readonly kind: "arrive"; readonly node: string; readonly age: number };
+
+const stepsPerRun = 30;
+
+/** The steps of one run. */
+export function drawOrderSteps(random: Random, restarts: boolean): readonly OrderStep[] {
+  const kinds = ["tap", "wait", "wait", "arrive", "arrive", "arrive", "arrive", "restart"] as const;
+  const allowed = kinds.filter((kind) => restarts || kind !== "restart");
+  return Array.from({ length: stepsPerRun }, (): OrderStep => {
+    const [kind, node] = [random.pick(allowed), random.pick(["phone", "shop", "shop"])];
+    if (kind === "arrive") return { kind, node, age: random.pick([0, 0, 1, 2, stepsPerRun]) };
+    return kind === "restart" ? { kind, node } : { kind };
+  });
+}
+
+/** Takes a step in a run whose messages are all late. Returns a sentence, unless it has no effect. */
+export function takeOrderStep(run: ScriptedRun, step: OrderStep): readonly string[] {
+  switch (step.kind) {
+    case "tap":
+      run.request("phone", { type: "tap", number: run.calls.length + 1 });
+      return [`phone takes order ${run.calls.length}.`];
+    case "wait":
+      return run.waitForMessage() ? ["A timer ends, and its messages are late."] : [];
+    case "restart":
+      run.restart(step.node);
+      return [restartOf(step.node)];
+    case "arrive": {
+      let chosen: readonly Flight[] = [];
+      run.release((late) => {
+        const own = late.filter(({ message }) => message.dest === step.node);
+        chosen = own.slice(-1 - step.age).slice(0, 1);
+        return chosen;
+      });
+      return chosen.map(({ message }) => `${step.node} ${receivingText(message)}.`);
+    }
+    default:
+      return step satisfies never;
+  }
+}
+
+/** The sentence for a restart. */
+export function restartOf(node: string): string {
+  return `${node} restarts, without what it had not saved.`;
+}
