@@ -53,6 +53,8 @@ export type Witness = {
   /** Called before the receiver gets the message. */
   onArrival(world: NodeWorld, flight: Flight): void;
   onTurn?(world: NodeWorld, turn: BegunTurn): void;
+  /** Called when the code of that turn has returned or thrown. */
+  onTurnEnd?(): void;
   /** Called with each report in the log, and the message that carried it. */
   onReport?(event: ReportEvent, message: Message): void;
   /** Called after each turn, when its state is durable and its messages are in the log. */
@@ -371,7 +373,7 @@ export class NodeWorld {
       defer: (action) => this.soon(0, action),
       onTurn: (turn) => {
         this.#isWaiting = turn !== null;
-        if (turn === null) return;
+        if (turn === null) return this.#settings.witness?.onTurnEnd?.();
         this.#settings.onTurn?.(turn);
         this.#settings.witness?.onTurn?.(this, turn);
       },
