@@ -5,7 +5,6 @@ import type { Sentence } from "../check.ts";
 import { sourceOf } from "../judge/border.ts";
 import { errorText, functionOf, type Learner, LearnerMistake, stopOf, withFunctions } from "../script/learner.ts";
 import { lined, type Recording } from "../trace/recording.ts";
-import type { TracedTurn } from "../trace/trace.ts";
 import { type Reader, valueText } from "./results.ts";
 
 type Callable = (...given: readonly unknown[]) => unknown;
@@ -86,26 +85,13 @@ export class Caller {
     journal.begin(this.#node, describe);
     journal.recording?.holdPrints();
     try {
-      const result = action();
-      if (journal.recording?.lacksLines) this.#noteCall(placeOf);
-      return result;
+      return action();
     } catch (error) {
       const { problem, sentence } = stopOf(this.#learner, error);
       const step = { text: capitalized(sentence.text), place: sentence.place ?? placeOf(), isStop: true };
-      this.#noteCall(placeOf, { error: { text: errorText(error), place: step.place } });
+      if (!journal.isMuted) journal.recording?.noteCode({ error: { text: errorText(error), place: step.place } });
       throw new Stop(this.#node, capitalized(problem), step, error);
     }
-  }
-
-  /** In a trace with turns, each turn shows its first call, or the one that has failed. */
-  #noteCall(placeOf: () => string | null, outcome: Pick<TracedTurn, "error"> = {}): void {
-    const { recording, isMuted } = this.#learner.journal;
-    if (recording === undefined || isMuted) return;
-    const entered = this.#learner.takeEnteredLines();
-    // Only the place distinguishes two functions with the same text.
-    const first = Number(placeOf()?.split(":").at(-1) ?? entered?.[0]);
-    const lines = entered && ([first, first + entered[1] - entered[0]] as const);
-    recording.noteCode({ ...outcome, ...(lines && { lines }) });
   }
 }
 

@@ -202,9 +202,7 @@ class BankRun {
 
   /** Calls the learner's code without showing its prints or marking its lines. */
   #muted<Result>(call: () => Result): Result {
-    const result = this.#learner.journal.muted(call);
-    this.#learner.takeEnteredLines();
-    return result;
+    return this.#learner.journal.muted(call);
   }
 
   #note(text: string): void {
