@@ -4,9 +4,16 @@ import { parser } from "@lezer/javascript";
 import { throwHook } from "../script/places.ts";
 import { loopGuard } from "./limits.ts";
 
-type SyntaxNode = ReturnType<typeof parser.parse>["topNode"];
+/** A node of a script's syntax tree. */
+export type SyntaxNode = ReturnType<typeof parser.parse>["topNode"];
 /** Text to insert on both sides of a node. */
-type Wrapping = { readonly node: SyntaxNode; readonly before: string; readonly after: string };
+export type Wrapping = {
+  readonly node: Pick<SyntaxNode, "from" | "to">;
+  readonly before: string;
+  readonly after: string;
+};
+/** Text to insert at an offset. */
+export type Insertion = { readonly at: number; readonly text: string };
 /** Returns what to wrap for one node of the script, outer parts first. */
 type Rewrite = (node: SyntaxNode) => readonly Wrapping[];
 
@@ -15,19 +22,27 @@ export const lengthMax = 1_000_000;
 
 /** A script that the parser does not fully understand stays unchanged, and its loops are left to the watchdog. */
 export function instrument(code: string, moreRewrites: readonly Rewrite[] = []): string {
-  if (code.length > lengthMax) return code;
-  const rewrites = [guardLoop, hookThrow, ...moreRewrites];
+  return withInsertions(code, insertionsFor(code, [guardLoop, hookThrow, ...moreRewrites]) ?? []);
+}
+
+/** What the rewrites insert, in order; `null` if the script is too long, or the parser does not fully understand it. */
+export function insertionsFor(code: string, rewrites: readonly Rewrite[]): readonly Insertion[] | null {
+  if (code.length > lengthMax) return null;
   const wrappings: Wrapping[] = [];
   const cursor = parser.parse(code).cursor();
-  while (cursor.next()) {
-    if (cursor.type.isError) return code;
+  do {
+    if (cursor.type.isError) return null;
     wrappings.push(...rewrites.flatMap((rewrite) => rewrite(cursor.node)));
-  }
+  } while (cursor.next());
   // The sort is stable: at one offset, inner parts close first, and then outer parts open first.
-  const insertions = [
+  return [
     ...wrappings.toReversed().map(({ node, after }) => ({ at: node.to, text: after })),
     ...wrappings.map(({ node, before }) => ({ at: node.from, text: before })),
   ].sort((one, other) => one.at - other.at);
+}
+
+/** The script with insertions, which must be in order. */
+export function withInsertions(code: string, insertions: readonly Insertion[]): string {
   const pieces = insertions.map(({ at, text }, index) => code.slice(insertions[index - 1]?.at, at) + text);
   return pieces.join("") + code.slice(insertions.at(-1)?.at);
 }

@@ -18,8 +18,6 @@ const callsPerLook = 16;
 /** The limits of one script. */
 export class Limits {
   lastCalled: CallableFunction | null = null;
-  /** The same, without the calls that nest in another one. A reader may reset it. */
-  lastEntered: CallableFunction | null = null;
   /** Calls of the learner's code that have not returned. They nest if a check's function calls the code back. */
   #depth = 0;
   /** When a loop of the outermost call first looked at the clock; `null` before that. */
@@ -42,7 +40,6 @@ export class Limits {
   enter(called: CallableFunction): void {
     this.lastCalled = called;
     if (this.#depth === 0) {
-      this.lastEntered = called;
       this.#countCall();
       this.#loopingSinceMs = null;
       pulse.watcher?.onPulse(true);

@@ -12,13 +12,14 @@ import { observer } from "../../../sim/nodes/node-host.ts";
 import { errorText, type Learner } from "../script/learner.ts";
 import { blameCallerOf } from "../script/places.ts";
 import { excerptOf } from "../trace/recording.ts";
+import { timerText } from "../variables/value.ts";
 import type { NodeStep, Origin } from "./journal.ts";
 import { receivingText } from "./message-text.ts";
 import { Overrun } from "./mistakes.ts";
 
 /** Starts a program as `startProgram` does. */
 export function startWatched(learner: Learner, program: Program, start: NodeStart): Turns {
-  const { journal, tracedLines } = learner;
+  const { journal, tracedLines, watcher } = learner;
   const { history } = journal;
   if (history === null) return startProgram(program, start);
 
@@ -45,15 +46,25 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
       };
     const startTimer = node.after;
     const after: Node["after"] = (ms, then) => {
-      const timer = here();
+      const origin = here();
+      let end: "fired" | "cancelled" | undefined;
       const fire = () => {
         const interrupted = step;
-        step = begin(() => `runs a timer of ${Math.ceil(ms)} ms`, null, timer);
+        end = "fired";
+        step = begin(() => `runs a timer of ${Math.ceil(ms)} ms`, null, origin);
         then();
         // The message of this turn is handled after its timers.
         journal.step = step = interrupted;
       };
-      return startTimer(ms, typeof then === "function" ? fire : then);
+      const started = startTimer(ms, typeof then === "function" ? fire : then);
+      const timer = {
+        cancel() {
+          end ??= "cancelled";
+          started.cancel();
+        },
+      };
+      watcher?.reader.timers.set(timer, () => timerText(ms, end));
+      return timer;
     };
     return Object.assign(node, { send: noted(node.send), reply: noted(node.reply), after });
   }
@@ -86,9 +97,6 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
         if (!journal.isMuted)
           journal.recording?.noteCode({ error: { text: errorText(error), place: learner.lineOf(error ?? null) } });
         throw error;
-      } finally {
-        const lines = journal.recording && learner.takeEnteredLines();
-        if (lines !== undefined && !journal.isMuted) journal.recording?.noteCode({ lines });
       }
     },
   };

@@ -57,6 +57,8 @@ export function isSealed(value: object): boolean {
 /** Carries values from one realm to another. */
 export class Crossing {
   readonly back: Crossing;
+  /** If set, it is called for each object that is copied field by field. */
+  onCopy: ((copy: object, original: object) => void) | undefined;
   readonly #from: Realm;
   readonly #to: Realm;
   readonly #isToLearner: boolean;
@@ -152,6 +154,7 @@ export class Crossing {
       return copy;
     }
     copies.set(value, copy);
+    this.onCopy?.(copy, value);
     for (const key of Object.keys(value)) {
       const isLive = Object.getOwnPropertyDescriptor(value, key)?.get !== undefined;
       if (isLive || key === "__proto__") this.#forward(value, copy, key, true);

@@ -14,6 +14,7 @@ import type { Play } from "../trace/play.ts";
 import { excerptOf, lined, Recording } from "../trace/recording.ts";
 import type { Trace, TracedMachine } from "../trace/trace.ts";
 import { type Looks, WorldRecording, type WorldRecordingSettings } from "../trace/world-recording.ts";
+import { withProbes } from "../variables/probes.ts";
 
 /** More do not fit on the table. */
 const nodesMax = 13;
@@ -24,9 +25,10 @@ export function traceOf(
   check: Check,
   bundle: Bundle,
   failure: Pick<Failure, "problem" | "again" | "place" | "shownSteps"> | null,
+  hasProbes = true,
 ): Trace | null {
   if (failure === null && check.playing !== undefined) return traceOfPlay(check, bundle, null);
-  const learner = tracedLearner(bundle, check.playing?.looks);
+  const learner = tracedLearner(bundle, hasProbes, check.playing?.looks);
   const { journal } = learner;
   if (failure === null)
     return journal.watch(() => check.tracePassed?.(learner) ?? traceOfUsualCase(check, learner)).result ?? null;
@@ -38,7 +40,8 @@ export function traceOf(
     stepsMax !== undefined ||
     repeated.problem === problem ||
     diagnose(check, loadLearner(bundle), repeated).problem === problem;
-  if (!isSame) return traceOfPlay(check, bundle, null);
+  // Code can notice probes, since they slow it down and change the text of its functions.
+  if (!isSame) return hasProbes ? traceOf(check, bundle, failure, false) : traceOfPlay(check, bundle, null);
   const { recording } = repeated;
   // A run in which the code has thrown ends there already.
   if (recording instanceof WorldRecording && recording.failure === null) {
@@ -60,16 +63,16 @@ function traceOfUsualCase({ usualCase, repeat }: Check, learner: Learner): Trace
 
 /** Many checks judge a run only at its end. The rules for playing find the turn at which the same problem arises. */
 function firstViolation(check: Check, bundle: Bundle, play: Play, problem: string): Violation | null {
-  const played = play.moves.length <= searchedMovesMax ? traceOfPlay(check, bundle, play) : null;
+  const played = play.moves.length <= searchedMovesMax ? traceOfPlay(check, bundle, play, false) : null;
   const { atUs, turn } = played?.steps.at(-1) ?? {};
   if (played?.problem !== problem || atUs === undefined || turn === undefined) return null;
   return { problem, atUs, evidence: [{ node: turn.node, atUs }] };
 }
 
 /** The trace of these moves, or without any of an ordinary run. `null` if the check has no nodes. */
-export function traceOfPlay({ playing }: Check, bundle: Bundle, given: Play | null): Trace | null {
+export function traceOfPlay({ playing }: Check, bundle: Bundle, given: Play | null, hasProbes = true): Trace | null {
   if (playing === undefined) return null;
-  const learner = tracedLearner(bundle);
+  const learner = tracedLearner(bundle, hasProbes);
   const play = given ?? { seed: 1, moves: [{ kind: "run" }], ...playing.usual };
   return learner.journal.watch(() => {
     const playground = playgroundOf(learner, playing.rulesOf(learner, play), play);
@@ -98,14 +101,15 @@ function sendFirstRequest(playground: Playground): void {
   playground.take({ kind: "run" });
 }
 
-function tracedLearner(bundle: Bundle, looks?: Looks): Learner {
-  return Object.assign(loadLearner(bundle), { tracedLines: new Map(), looks });
+function tracedLearner(bundle: Bundle, hasProbes: boolean, looks?: Looks): Learner {
+  return Object.assign(loadLearner(hasProbes ? withProbes(bundle) : bundle), { tracedLines: new Map(), looks });
 }
 
 /** The recording that `create` returns, if the run is traced. It gets what the code prints from now on. */
 export function ifTraced<Created extends Recording>(learner: Learner, create: () => Created): Created | undefined {
   const recording = learner.tracedLines && create();
   learner.journal.recording = recording;
+  if (recording !== undefined) recording.watcher = learner.watcher?.forNewRun();
   return recording;
 }
 

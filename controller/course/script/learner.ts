@@ -11,10 +11,11 @@ import { Journal, type Step } from "../diagnosis/journal.ts";
 import { Limits, loopGuard } from "../diagnosis/limits.ts";
 import { LearnerMistake } from "../diagnosis/mistakes.ts";
 import { Crossing, type Evaluate } from "../judge/border.ts";
-import type { TracedTurn } from "../trace/trace.ts";
 import type { Looks } from "../trace/world-recording.ts";
+import { type Probes, probeHook } from "../variables/sites.ts";
+import { Watcher } from "../variables/watcher.ts";
 import { missingGlobals, type Refuse, refusalText, type Substitutes } from "./missing-globals.ts";
-import { createPlaceFinder, noteThrow, placeOfError, scriptName, throwHook } from "./places.ts";
+import { createPlaceFinder, noteThrow, type PlaceFinder, placeOfError, scriptName, throwHook } from "./places.ts";
 import { printed } from "./printed.ts";
 
 /** The script compiled from the learner's file. */
@@ -22,6 +23,8 @@ export type Bundle = {
   readonly code: string;
   /** The source map, as JSON. */
   readonly map: string;
+  /** Present if `withProbes` has made the code. */
+  readonly probes?: Probes;
 };
 
 /** A mistake that prevents the code from running. */
@@ -48,8 +51,8 @@ export type Learner = {
   lineOfCode(...pieces: readonly string[]): string | null;
   /** The line at which the function begins that a check has called last. It stands in for the line of a wrong result. */
   lineOfLastCall(): string | null;
-  /** The lines of the function that a check has entered last; `undefined` if it has entered none since the last call. */
-  takeEnteredLines(): TracedTurn["lines"];
+  /** Present if the script has probes. */
+  readonly watcher: Watcher | undefined;
   readonly journal: Journal;
   /** Calls `run`, and returns where the code has read fields that it was never given. */
   findAbsentFields(run: () => void): readonly Reading[];
@@ -101,11 +104,13 @@ export function useRealms(create: () => Evaluate): void {
 }
 
 /** Loads a script, which has the name `url` in stack traces and debuggers. Throws what the script throws. */
-export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
+export function loadLearner({ code, map, probes }: Bundle, url = scriptName): Learner {
   const evaluate = createRealm();
   const journal = new Journal();
   const limits = new Limits(() => journal.history !== null);
   const toLearner = Crossing.toLearner(evaluate, limits);
+  const watcher = probes && new Watcher(probes, () => journal.isMuted);
+  toLearner.onCopy = watcher && ((copy, original) => watcher.reader.noteGiven(copy, original));
   const print = (...values: readonly unknown[]) => journal.print(() => printed(toLearner.back.carry(values)));
   const refuse: Refuse = (name, need) => {
     throw new Error(refusalText(name, substitutes[need]));
@@ -114,6 +119,7 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
   const random = () => learner.random?.() ?? refuse("Math.random", "random");
   const globals = {
     ...missingGlobals(evaluate("Date"), refuse),
+    ...(watcher && { [probeHook]: () => watcher.load(), Proxy: watcher.reader.watchedProxy(evaluate("Proxy")) }),
     [throwHook]: noteThrow,
     [loopGuard.name]: toLearner.carry((loop: number, iterations: number) => limits.onLoop(loop, iterations)),
     // A browser refuses to run these on an instance's own `globalThis`.
@@ -132,8 +138,8 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
   const scriptWith = evaluate(
     `(function (${Object.keys(globals)}) { "use strict"; return (globalThis, global = globalThis, self = globalThis) => function (module, exports, require) {${code}\n}; })\n//# sourceURL=${url}`,
   )(...Object.values(globals));
-  const placeAt = createPlaceFinder(map);
-  const hasSeveralFiles = JSON.parse(map).sources.length > 1;
+  const findPlace = createPlaceFinder(map);
+  const placeAt: PlaceFinder = (line, column) => findPlace(line, probes?.plainColumn(line, column) ?? column);
   const run = () => {
     const module = { exports: {} };
     scriptWith(Object.create(sharedGlobal))(module, module.exports, importPackage);
@@ -151,21 +157,8 @@ export function loadLearner({ code, map }: Bundle, url = scriptName): Learner {
         .map(String),
     lineOfCode: (...pieces) =>
       placeOfOffset(pieces.reduce((from, piece) => (from < 0 ? from : code.indexOf(piece, from)), 0)),
-    takeEnteredLines() {
-      const source = limits.lastEntered && Function.prototype.toString.call(limits.lastEntered);
-      limits.lastEntered = null;
-      if (source === null || !code.includes(source)) return undefined;
-      const lineAt = (offset: number) =>
-        Number(
-          placeOfOffset(code.indexOf(source) + offset)
-            ?.split(":")
-            .at(-1) ?? 1,
-        );
-      const lines = [lineAt(0), lineAt(source.length - 1)] as const;
-      const file = hasSeveralFiles ? placeOfOffset(code.indexOf(source))?.split(":")[0] : undefined;
-      return file === undefined ? lines : [...lines, file];
-    },
     lineOfLastCall: () => limits.lastCalled && learner.lineOfCode(Function.prototype.toString.call(limits.lastCalled)),
+    watcher,
     journal,
     findAbsentFields(watched) {
       const fields = new AbsentFields(code, journal, () => learner.lineOf());

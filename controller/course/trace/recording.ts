@@ -2,6 +2,7 @@
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { listed, shortened } from "../../base/words.ts";
+import type { Watcher } from "../variables/watcher.ts";
 import type { Print, Trace, TracedMachine, TracedMessage, TracedTurn, TraceStep } from "./trace.ts";
 
 /** A longer run loses the messages in its middle. */
@@ -18,6 +19,8 @@ export class Recording {
   sides: TraceStep["sides"] = [];
   /** The learner's line for the following steps. */
   place: string | null = null;
+  /** Set if the learner's script has probes. It adds lines and variables to each turn. */
+  watcher: Watcher | undefined;
   protected readonly steps: Draft[] = [];
   readonly #panels: TraceStep[] = [];
   #cards: readonly TracedMachine[];
@@ -52,15 +55,9 @@ export class Recording {
   }
 
   /** Adds what the learner's code did to the turn of the latest step, if it has one. */
-  noteCode(code: Pick<TracedTurn, "lines" | "timerMs" | "error">): void {
+  noteCode(code: Pick<TracedTurn, "timerMs" | "error">): void {
     const step = this.steps.at(-1);
     if (step?.turn !== undefined && !this.hasStopped) step.turn = { ...step.turn, ...code };
-  }
-
-  /** Whether the latest step is a turn that does not name the learner's function yet. */
-  get lacksLines(): boolean {
-    const turn = this.steps.at(-1)?.turn;
-    return turn !== undefined && turn.lines === undefined;
   }
 
   /** Keeps the following prints for the next step, which can be described only after the code has run. A turn has its step already. */

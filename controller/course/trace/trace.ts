@@ -1,5 +1,6 @@
 /** A run as plain data, which the page shows step by step. It is the same for all protocols. */
 
+import type { TracedVariables } from "../variables/value.ts";
 import type { Choices, Play } from "./play.ts";
 
 export type Trace = {
@@ -65,8 +66,12 @@ export type TracedTurn = {
   readonly saved: readonly Field[];
   /** How the saved state differs from what the node has reported. It is a hint, and no part of the verdict. */
   readonly mismatch?: string;
-  /** The first and the last line of the learner's function that ran, and its file if the program has several. */
-  readonly lines?: readonly [first: number, last: number, file?: string];
+  /** The first and the last line that ran of the function that decided, and its file. A function that only passes a message on is skipped. */
+  readonly lines?: readonly [first: number, last: number, file: string];
+  /** All lines that ran, such as `raft.ts:12`. */
+  readonly ran?: readonly string[];
+  /** Absent unless the node runs a learner's TypeScript. */
+  readonly variables?: TracedVariables;
   /** The time until the node's next timer fires; `null` if none is set. Absent if that is unknown. */
   readonly timerMs?: number | null;
   /** What it threw. Nothing of such a turn is sent or saved. */

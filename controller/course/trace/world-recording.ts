@@ -98,6 +98,8 @@ export class WorldRecording extends Recording implements Witness {
   /** The step that has begun or ended last, and the latest one that changed cables. */
   #current: Draft | undefined;
   #rewiring: Draft | undefined;
+  /** The step of the turn under way. */
+  #running: Draft | undefined;
 
   constructor(settings: WorldRecordingSettings) {
     super(settings.ids);
@@ -144,6 +146,14 @@ export class WorldRecording extends Recording implements Witness {
     const step = this.#begin(turnText(node, input, world.nowUs), world.nowUs, isFirst || isRequest, received);
     step.turn = { node, input, sent: [], saved: fieldsOf(this.#saved.get(node) ?? null, this.#settings.summarize) };
     this.#unsent.get(node)?.push(step);
+    this.#running = step;
+    this.watcher?.beginTurn();
+  }
+
+  onTurnEnd(): void {
+    const step = this.#running;
+    this.#running = undefined;
+    if (step?.turn !== undefined) step.turn = { ...step.turn, ...this.watcher?.endTurn(step.turn.node) };
   }
 
   onSaved(world: NodeWorld, id: string): void {
