@@ -41,7 +41,7 @@ describe.skipIf(lacksBrowser)("the editor of the labs", () => {
       parent.style.height = "300px";
       document.body.prepend(parent);
       globalThis.editor = adriftLabTools.openEditor(parent, { label: "code", source: "  run();\\n".repeat(500), onChange() {} });
-      editor.markRun({ handler: { first: 398, last: 402 }, exception: { line: 400, text: "n3 threw here: <b>" } });
+      editor.markRun({ ran: [397, 398, 400, 402, 403, 501], exception: { line: 400, text: "n3 threw here: <b>" } });
       editor.reveal(400);
     }`);
     await page.getByText("n3 threw here: <b>").waitFor();

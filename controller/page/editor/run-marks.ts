@@ -1,4 +1,4 @@
-/** Marks in the code what happened in one step of a run: the handler that ran, and the exception that it threw. */
+/** Marks in the code what happened in one step of a run: the lines that ran, and the exception that it threw. */
 
 import { type Range, StateEffect, StateField, type Text } from "@codemirror/state";
 import { Decoration, type DecorationSet, EditorView, WidgetType } from "@codemirror/view";
@@ -17,12 +17,10 @@ export const runMarks = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 });
 
-function decorate({ handler, exception }: RunMarks, doc: Text): DecorationSet {
+function decorate({ ran, exception }: RunMarks, doc: Text): DecorationSet {
   const ranges: Range<Decoration>[] = [];
-  if (handler !== null) {
-    for (let line = Math.max(handler.first, 1); line <= Math.min(handler.last, doc.lines); line++) {
-      ranges.push(Decoration.line({ class: "ran" }).range(doc.line(line).from));
-    }
+  for (const line of ran) {
+    if (line >= 1 && line <= doc.lines) ranges.push(Decoration.line({ class: "ran" }).range(doc.line(line).from));
   }
   if (exception !== null && exception.line >= 1 && exception.line <= doc.lines) {
     const { from, to, text } = doc.line(exception.line);

@@ -32,8 +32,8 @@ export type LabEditor = {
 
 /** Lines count from 1. Those that the text no longer has are ignored. */
 export type RunMarks = {
-  /** The lines of the handler that ran. */
-  readonly handler: { readonly first: number; readonly last: number } | null;
+  /** The lines that ran. */
+  readonly ran: readonly number[];
   /** The text appears beneath the line. */
   readonly exception: { readonly line: number; readonly text: string } | null;
 };

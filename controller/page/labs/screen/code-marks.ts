@@ -4,7 +4,7 @@ import { useEffect } from "preact/hooks";
 import { failureIn } from "../../../course/session.ts";
 import type { TraceStep } from "../../../course/trace/trace.ts";
 import { type Cursor, hasNodes } from "../../run/cursor.ts";
-import { lineOf } from "../../run/place.tsx";
+import { fileOf, lineOf } from "../../run/place.tsx";
 import type { Attempt } from "../attempt.ts";
 import { isStartOf } from "../store/code.ts";
 import type { LabEditor, RunMarks } from "../tools.ts";
@@ -19,17 +19,22 @@ export function useCodeMarks(editor: LabEditor | null, attempt: Attempt, cursor:
     const handler = step === undefined ? null : handlerOf(step);
     // A text below a line that is still being typed would make the code jump.
     const exception = stop ? { line: lineOf(stop), text: "" } : exceptionOf(step);
-    editor?.markRun({ handler, exception });
+    editor?.markRun({ ran: linesThatRan(step), exception });
     const isUntouched = isStartOf(lab, source) && at >= targets.last;
     const line = (isUntouched && beginningIn(source)) || (exception?.line ?? handler?.first);
     if (line !== undefined) editor?.reveal(line, exception || isUntouched ? line : handler?.last);
   }, [editor, step, stop]);
 }
 
-/** The lines that ran in a step. */
-export function handlerOf({ turn, place }: TraceStep): RunMarks["handler"] {
-  // The function that starts a node contains all handlers, which have not run.
-  if (turn?.lines !== undefined) return { first: turn.lines[0], last: turn.lines[turn.input === "start" ? 0 : 1] };
+/** The lines of a file that ran in a step. Default: those of all files, for a program that has only one. */
+export function linesThatRan(step: TraceStep | undefined, file?: string): RunMarks["ran"] {
+  const places = step?.turn?.ran ?? (step?.place ? [step.place] : []);
+  return places.filter((place) => file === undefined || fileOf(place) === file).map(lineOf);
+}
+
+/** The lines to scroll to: those of the function that decided in a step. */
+export function handlerOf({ turn, place }: TraceStep): { readonly first: number; readonly last: number } | null {
+  if (turn?.lines !== undefined) return { first: turn.lines[0], last: turn.lines[1] };
   return place === null ? null : { first: lineOf(place), last: lineOf(place) };
 }
 

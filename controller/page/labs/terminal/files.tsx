@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { TerminalRun } from "../../../course/terminal/terminal-run.ts";
 import type { TraceStep } from "../../../course/trace/trace.ts";
 import { fileOf } from "../../run/place.tsx";
-import { exceptionOf, handlerOf } from "../screen/code-marks.ts";
+import { exceptionOf, handlerOf, linesThatRan } from "../screen/code-marks.ts";
 import type { LabEditor, LabTools } from "../tools.ts";
 
 /** Returns the tabs with their editor, and a function that shows a line. Its default file is that of the step's handler. */
@@ -29,7 +29,7 @@ export function useFiles(files: TerminalRun["files"], tools: LabTools, step: Tra
   useLayoutEffect(() => {
     const handler = step !== undefined && file?.name === handlerFile ? handlerOf(step) : null;
     const exception = file?.name === errorFile ? exceptionOf(step) : null;
-    editor.current?.markRun({ handler, exception });
+    editor.current?.markRun({ ran: linesThatRan(step, file?.name), exception });
     if (choice?.line !== undefined) editor.current?.goTo(choice.line);
     else if (exception !== null) editor.current?.reveal(exception.line);
     else if (handler !== null) editor.current?.reveal(handler.first, handler.last);
