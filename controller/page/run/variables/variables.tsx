@@ -1,0 +1,191 @@
+/** The variables of a node at the step that is shown: the pinned ones of all nodes, what has changed, the state and the locals. */
+
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { count } from "../../../base/words.ts";
+import type { Trace, TraceStep } from "../../../course/trace/trace.ts";
+import type { Entry, TracedCall } from "../../../course/variables/value.ts";
+import type { Cursor } from "../cursor.ts";
+import { Place } from "../place.tsx";
+import { type Change, changesBetween } from "./changes.ts";
+import { Entries, Item, Name, type Shown, Text } from "./entries.tsx";
+import { keyOf, type Pin, type Pins, usePins } from "./pins.ts";
+import { isDown, nodesOf, shownEntries, stateAt, subjectOf, View } from "./view.ts";
+
+/** More would push the state far out of sight. It marks all of them. */
+const listedChangesMax = 12;
+
+/** Whether the nodes of a run have variables to show. Processes have none. */
+export function hasVariables({ steps }: Trace): boolean {
+  return steps.some(({ turn }) => turn?.variables !== undefined);
+}
+
+/** Fills its box, and scrolls inside. It follows the acting node, unless the learner chooses another one for this step. */
+export function Variables({ cursor: { trace, at } }: { readonly cursor: Cursor }) {
+  const { steps } = trace;
+  const step = steps[at];
+  const nodes = useMemo(() => nodesOf(steps), [steps]);
+  const [choice, choose] = useState<{ readonly step: TraceStep; readonly node: string } | null>(null);
+  const pins = usePins();
+  const body = useRef<HTMLDivElement>(null);
+  // A new pin is at the top.
+  useLayoutEffect(() => body.current?.scrollTo(0, 0), [pins.all]);
+  const node = choice !== null && choice.step === step ? choice.node : subjectOf(steps, at, nodes);
+  if (step === undefined || node === undefined) return null;
+  // Pins of another lab, or of a variable that an edit has renamed, wait until it exists again.
+  const exists = ({ path }: Pin) => steps.some(({ turn }) => turn?.variables?.state.some(({ key }) => key === path[0]));
+  const pinned = pins.all.filter(exists);
+  return (
+    <section class="variables" aria-label="Variables">
+      <p class="variables-head">
+        <b>Variables of</b>
+        {nodes.map((each) => (
+          <button key={each} type="button" aria-pressed={each === node} onClick={() => choose({ step, node: each })}>
+            {each}
+          </button>
+        ))}
+        <i>Click a name to {pinned.length === 0 ? "pin it" : "pin or unpin"}</i>
+      </p>
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
+      <div class="variables-body" ref={body} tabIndex={0}>
+        {pinned.map((pin) => (
+          <Comparison key={keyOf(pin.path)} pin={pin} pins={pins} nodes={nodes} steps={steps} at={at} />
+        ))}
+        <NodeVariables node={node} step={step} state={stateAt(steps, at, node)} pins={pins} />
+      </div>
+    </section>
+  );
+}
+
+type NodeProps = {
+  readonly node: string;
+  readonly step: TraceStep;
+  readonly state: readonly Entry[] | undefined;
+  readonly pins: Pins;
+};
+
+function NodeVariables({ node, step, state, pins }: NodeProps) {
+  const variables = step.turn?.node === node ? step.turn.variables : undefined;
+  const { view, before, changes } = useMemo(() => {
+    const view = new View(variables ?? { state: state ?? [] });
+    const before = new View({ state: variables?.before ?? [] });
+    return { view, before, changes: variables?.before === undefined ? [] : changesBetween(before, view) };
+  }, [variables, state]);
+  if (state === undefined) return <i>{node} has not run your code yet.</i>;
+  const changed = new Set(changes.flatMap(({ path }) => path.map((_, at) => keyOf(path.slice(0, at + 1)))));
+  const entries = shownEntries({ kind: "object", entries: state });
+  const remark = remarkOn(node, step, entries.length > 0, changes.length > 0);
+  return (
+    <>
+      {remark !== null && <i class="remark">{remark}</i>}
+      {changes.length > 0 && <Changes changes={changes} before={before} shown={{ view, pins }} />}
+      <div class="variables-columns">
+        {entries.length > 0 && <Entries label="State" entries={entries} shown={{ view, pins, changed }} />}
+        <div>
+          {variables?.calls.map((call, at) => (
+            <Locals key={`${at} ${call.place}`} call={call} view={view} />
+          ))}
+        </div>
+      </div>
+    </>
+  );
+}
+
+function remarkOn(node: string, step: TraceStep, hasState: boolean, hasChanges: boolean): string | null {
+  const { turn } = step;
+  if (turn?.node !== node)
+    return isDown(step, node) ? `${node} has crashed. It had these values.` : `${node} does not run in this step.`;
+  if (turn.input === "start" && !hasState) return `${node} keeps no variables.`;
+  if (turn.variables?.before === undefined) return null;
+  if (turn.input === "start") return hasChanges ? "Compared with before the crash:" : "All is as before the crash.";
+  if (turn.ran === undefined) return "None of your code runs in this step.";
+  return hasChanges || !hasState ? null : "This step changes no variable.";
+}
+
+type ChangesProps = { readonly changes: readonly Change[]; readonly before: View; readonly shown: Shown };
+
+function Changes({ changes, before, shown: { view, pins } }: ChangesProps) {
+  const unlisted = changes.length - listedChangesMax;
+  return (
+    <ul class="entries changes" aria-label="Changes">
+      {changes.slice(0, listedChangesMax).map((change) => (
+        <li key={keyOf(change.path)}>
+          <Name pin={change} pins={pins}>
+            {change.label}
+          </Name>{" "}
+          {change.before === undefined ? (
+            <i>new</i>
+          ) : (
+            <>
+              <del>
+                <Text value={change.before} view={before} />
+              </del>{" "}
+              →
+            </>
+          )}{" "}
+          <ins>{change.after === undefined ? "removed" : <Text value={change.after} view={view} />}</ins>
+        </li>
+      ))}
+      {unlisted > 0 && (
+        <li>
+          <i>and {count(unlisted, "more change")}, marked below</i>
+        </li>
+      )}
+    </ul>
+  );
+}
+
+function Locals({ call: { name, place, locals }, view }: { readonly call: TracedCall; readonly view: View }) {
+  // The state shows `this` already, unless it is one of many.
+  const isNodeItself = ({ key, value }: Entry) =>
+    key === "this" && view.homeOf(value)?.path.length === 1 && view.homeOf(value)?.isState;
+  const entries = shownEntries({ kind: "object", entries: locals }).filter((entry) => !isNodeItself(entry));
+  if (entries.length === 0) return null;
+  return (
+    <div class="locals">
+      <b>
+        in <Place place={place}>{name}</Place>
+      </b>
+      <Entries label={`Locals of ${name}`} entries={entries} shown={{ view, pins: null }} />
+    </div>
+  );
+}
+
+type ComparisonProps = {
+  readonly pin: Pin;
+  readonly pins: Pins;
+  readonly nodes: readonly string[];
+  readonly steps: readonly TraceStep[];
+  readonly at: number;
+};
+
+/** A pinned variable, as each node has it after this step. */
+function Comparison({ pin, pins, nodes, steps, at }: ComparisonProps) {
+  return (
+    <div class="pinned">
+      <Name pin={pin} pins={pins}>
+        {pin.label}
+      </Name>
+      <ul class="entries" aria-label={`${pin.label} on all nodes`}>
+        {nodes.map((node) => {
+          const state = stateAt(steps, at, node);
+          const view = new View({ state: state ?? [] });
+          const value = view.at(pin.path);
+          const isCrashed = isDown(steps[at], node);
+          const name = <b>{node}</b>;
+          if (value === undefined) {
+            return (
+              <li key={node}>
+                {name} <i>{isCrashed ? "crashed" : state === undefined ? "not started" : "has none"}</i>
+              </li>
+            );
+          }
+          return (
+            <Item key={node} value={value} place={pin} shown={{ view, pins }}>
+              {name} {isCrashed && <i>crashed, had</i>}
+            </Item>
+          );
+        })}
+      </ul>
+    </div>
+  );
+}
