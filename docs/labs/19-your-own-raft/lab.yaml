@@ -32,7 +32,7 @@ checks:
     stage: { page: 1-elect.md, answer: steps/elect }
     hints:
       - Which event makes a follower act when no message arrives? And which events must put that off?
-      - "Follow one election: the timer ends, the term rises, the node votes for itself, asks the others, and counts their answers. Print each step: with `console.log`, or in another language to standard error. Which one is missing?"
+      - "Follow one election: the timer ends, the term rises, the node votes for itself, asks the others, and counts their answers. Watch each step under Variables, or in another language print it to standard error. Which one is missing?"
       - "Begin each handler in the same way: if the message has a higher term, take it over, forget the vote, and become a follower. After that, act only on messages of the current term."
   - check: raft-replicate
     name: replicate

@@ -54,7 +54,7 @@ checks:
     promise: a follower catches up within 20 round trips
     stage: { page: 2-catch-up.md, answer: steps/catch-up }
     hints:
-      - Print `nextIndex` and the number of entries for each message to this follower. Which of them moves in small steps?
+      - Follow `nextIndex` and the number of entries for each message to this follower. Which of them moves in small steps?
       - The follower sees why it refuses. What could it send back if its log is too short? And what if its entry has another term?
       - Going back too far only sends some entries again. So skip all of the follower's entries of the conflicting term, and send everything from there.
   - check: raft-snapshot
@@ -71,7 +71,7 @@ checks:
         hint: Each node takes its own snapshots, also as a follower. Do so after it has applied entries, and report `raft_snapshot`.
       large-state:
         when: characters of JSON
-        hint: Print what you save. Does it still have the entries that the snapshot covers, or something for each request? A client needs only its latest answer.
+        hint: Look at what you save. Does it still have the entries that the snapshot covers, or something for each request? A client needs only its latest answer.
       late-snapshot:
         when: 'It had already committed[^]*("a request takes effect once|"linearizable"|"the committed log explains)'
         hint: A node reported a snapshot that ends before its commit index. If it came from the leader, it took the store and the sessions back. Do you compare it with the commit index, or only with the node's own snapshot?
