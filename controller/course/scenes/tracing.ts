@@ -102,7 +102,16 @@ function sendFirstRequest(playground: Playground): void {
 }
 
 function tracedLearner(bundle: Bundle, hasProbes: boolean, looks?: Looks): Learner {
-  return Object.assign(loadLearner(hasProbes ? withProbes(bundle) : bundle), { tracedLines: new Map(), looks });
+  return Object.assign(hasProbes ? loadProbed(bundle) : loadLearner(bundle), { tracedLines: new Map(), looks });
+}
+
+/** A script that loads only without probes, for example because it uses one of their names, still gets its run. */
+function loadProbed(bundle: Bundle): Learner {
+  try {
+    return loadLearner(withProbes(bundle));
+  } catch {
+    return loadLearner(bundle);
+  }
 }
 
 /** The recording that `create` returns, if the run is traced. It gets what the code prints from now on. */

@@ -109,9 +109,9 @@ class ProbeWriter {
     const site = this.functions.push({ name: nameOfFunction(fn, this.#code), from: fn.from, to: body.from }) - 1;
     const opening = [
       this.#open(body, true, `enter(${site})`),
-      this.#declare(fn, this.#parametersOf(fn), true),
+      this.#declare(this.#parametersOf(fn), true),
       // It has a declaration of its own, since reading it throws until a constructor has called `super`.
-      hasInstance(fn) ? this.#declare(fn, ["this"], true) : "",
+      hasInstance(fn) ? this.#declare(["this"], true) : "",
     ].join("");
     if (body.name === "Block") return [atStartOf(body, opening + this.#hoisted(body))];
     return [{ node: body, before: `{${opening}${this.#at(body, 1)}return ${this.#scope}.returns((`, after: "))}" }];
@@ -123,7 +123,7 @@ class ProbeWriter {
     const hasVariables = block.getChildren("VariableDeclaration").some((each) => !this.#isLoopGuard(each));
     if (given.length === 0 && !hasVariables) return [atStartOf(block, this.#hoisted(block))];
     const names = given.map((definition) => this.#textOf(definition));
-    const opening = this.#open(block, false, `block(${block.from})`) + this.#declare(block, names);
+    const opening = this.#open(block, false, `block(${block.from})`) + this.#declare(names);
     return [atStartOf(block, opening + this.#hoisted(block))];
   }
 
@@ -132,8 +132,7 @@ class ProbeWriter {
     // A label must stay directly before its loop.
     const staysAlone = parent === "LabeledStatement" || parent === "ForSpec";
     if (staysAlone || /^(?:Block|FunctionDeclaration|;)$/.test(node.name) || this.#isLoopGuard(node)) return [];
-    const isJump = node.name === "BreakStatement" || node.name === "ContinueStatement";
-    const before = this.#at(node, this.#passedOnBy(node), isJump);
+    const before = this.#at(node, this.#passedOnBy(node));
     const after = node.name === "VariableDeclaration" ? `;${this.#variables(node)}` : "";
     const isInList = /^(?:Script|Block|SwitchBody)$/.test(parent);
     const whole = isInList ? { node, before, after } : { node, before: `{${before}`, after: `${after}}` };
@@ -155,7 +154,7 @@ class ProbeWriter {
     const ofClass = `static #adriftStatics=${this.#scope}.owns(this,{${readersOf(true)}});`;
     const name = body.parent?.name === "ClassDeclaration" ? body.parent.getChild("VariableDefinition") : null;
     const hasStatics = body.getChildren("PropertyDeclaration").some((field) => field.getChild("static") !== null);
-    const declaration = name !== null && hasStatics ? this.#declare(name, [this.#textOf(name)]) : "";
+    const declaration = name !== null && hasStatics ? this.#declare([this.#textOf(name)]) : "";
     return [{ node: body, before: "", after: declaration }, atStartOf(body, ofInstance + (hasStatics ? ofClass : ""))];
   }
 
@@ -168,13 +167,13 @@ class ProbeWriter {
       .map((each) => this.#textOf(each));
     const scope =
       declaration.firstChild?.name === "var" ? this.#scopes.findLast(({ isOfFunction }) => isOfFunction) : undefined;
-    return this.#declare(declaration, names, false, scope) + this.#held(functions);
+    return this.#declare(names, false, scope) + this.#held(functions);
   }
 
-  #declare({ from }: SyntaxNode, names: readonly string[], isParameter = false, scope = this.#scopes.at(-1)): string {
+  #declare(names: readonly string[], isParameter = false, scope = this.#scopes.at(-1)): string {
     if (names.length === 0 || scope === undefined) return "";
     const variables = names.map((name) => ({ name, isCaptured: scope.captured.has(name) }));
-    const site = this.declarations.push({ from, isParameter, variables }) - 1;
+    const site = this.declarations.push({ isParameter, variables }) - 1;
     // Sucrase turns each use of an exported variable into a use of the export.
     const isExported = (name: string) =>
       this.#scopes.length === 1 && this.#code.includes(` exports.${name} = ${name};`);
@@ -189,7 +188,7 @@ class ProbeWriter {
     return definitions.map((definition) => `${this.#scope}.holds(${this.#textOf(definition)});`).join("");
   }
 
-  #at(node: SyntaxNode, passedOn: number, isJump = false): string {
+  #at(node: SyntaxNode, passedOn: number): string {
     const isNested = (inner: SyntaxNode) =>
       inner.name === "SwitchBody" ||
       inner.name === "ClassBody" ||
@@ -198,6 +197,7 @@ class ProbeWriter {
     // The head ends with the token before the nested code, which may begin on another line.
     const to = nested === undefined ? node.to : this.#code.slice(0, nested.from).trimEnd().length;
     const site = this.statements.push({ from: node.from, to, passedOn }) - 1;
+    const isJump = node.name === "BreakStatement" || node.name === "ContinueStatement";
     return `${this.#scope}.${isJump ? "marks" : "at"}(${site});`;
   }
 
@@ -207,12 +207,15 @@ class ProbeWriter {
     const parameters = this.#parametersOf(fn);
     const given = outermost(statement, ({ name }) => name === "ArgList").flatMap(childrenOf);
     const passed = given.filter((argument) => parameters.includes(this.#textOf(argument)));
-    const first = fn.getChild("ParamList")?.getChild("VariableDefinition");
-    const isFirst = (argument: SyntaxNode) =>
-      first != null && this.#textOf(first) === parameters[0] && this.#textOf(argument) === parameters[0];
-    if (passed.some(isFirst))
-      return passed.length + passed.filter((each) => each.prevSibling?.name === "Spread").length;
-    return Number(bodyOf(fn).getChildren("Statement").length === 1 && statement.parent?.from === bodyOf(fn).from);
+    const message = fn.getChild("ParamList")?.getChild("VariableDefinition");
+    const isWhole = message != null && this.#textOf(message) === parameters[0];
+    if (isWhole && passed.some((argument) => this.#textOf(argument) === parameters[0])) {
+      // `...all` stands for several.
+      return passed.some(({ prevSibling }) => prevSibling?.name === "Spread") ? 2 : passed.length;
+    }
+    const body = bodyOf(fn);
+    const isOnlyStatement = statement.parent?.from === body.from && body.getChildren("Statement").length === 1;
+    return isOnlyStatement ? 1 : 0;
   }
 
   #parametersOf(fn: SyntaxNode): readonly string[] {

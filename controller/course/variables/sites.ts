@@ -11,13 +11,12 @@ export type FunctionSite = Span & {
 
 /** The span is what gets marked: of a statement that contains others, only the head. */
 export type StatementSite = Span & {
-  /** How many parameters of its function it hands to another function, if the first one is among them; otherwise 0. */
+  /** How many parameters of its function it hands to another function, if the first one is among them. A function's only statement counts as 1. */
   readonly passedOn: number;
 };
 
 /** Variables that come into being together. */
 export type DeclarationSite = {
-  readonly from: number;
   readonly isParameter: boolean;
   /** `isCaptured`: a function inside the variable's scope uses it, so it may outlast its call. */
   readonly variables: readonly { readonly name: string; readonly isCaptured: boolean }[];

@@ -36,7 +36,7 @@ const depthMax = 24;
 /** The values of one node at one moment. */
 export class Snapshot {
   /** How many parts it has read. */
-  work = 0;
+  #work = 0;
   readonly #memory: Memory;
   readonly #ids = new Map<object, number>();
   readonly #scopes = new Set<Scope>();
@@ -75,11 +75,11 @@ export class Snapshot {
 
   /** Copies values. After about `budget` parts, objects keep only their size. */
   copy(parts: readonly Part[], budget: number): readonly Entry[] {
-    const workMax = this.work + budget;
+    const workMax = this.#work + budget;
     const entries = this.#draftsOf(parts, 0);
     // The loop also visits the drafts that it adds.
     for (const draft of this.#waiting) {
-      if (this.work < workMax && draft.depth < depthMax)
+      if (this.#work < workMax && draft.depth < depthMax)
         draft.entries = this.#draftsOf(draft.shape.parts, draft.depth + 1);
     }
     this.#waiting = [];
@@ -87,7 +87,7 @@ export class Snapshot {
   }
 
   #draftsOf(parts: readonly Part[], depth: number): readonly DraftEntry[] {
-    this.work += parts.length;
+    this.#work += parts.length;
     return parts.map(({ key, value }) => ({ key, value: this.#draftOf(value, depth) }));
   }
 

@@ -10,8 +10,15 @@ export type TracedVariables = {
   readonly calls: readonly TracedCall[];
 };
 
-/** One call of a learner's function, with its parameters and local variables as they were at the end of the turn. */
-export type TracedCall = { readonly name: string; readonly place: string | null; readonly locals: readonly Entry[] };
+/** One call of a learner's function. Its values are those at the end of the turn. */
+export type TracedCall = {
+  readonly name: string;
+  readonly place: string | null;
+  /** The variables that it has declared, and its result. */
+  readonly locals: readonly Entry[];
+  /** Its parameters, and what it has captured of an earlier call. */
+  readonly given: readonly Entry[];
+};
 
 /** A variable, field or item. Its key is unique among its siblings. */
 export type Entry = { readonly key: string; readonly value: Value };

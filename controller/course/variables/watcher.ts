@@ -80,11 +80,7 @@ export class Watcher {
     this.#nodes.set(node, { script, state });
     const deciding = activity.first && decidingCall(activity.first);
     const calls = shownCalls(activity, deciding).map((call) => this.#traced(call, snapshot));
-    const variables = {
-      state,
-      ...(earlier && { before: earlier.state }),
-      calls: calls.filter(({ locals }) => locals.length > 0),
-    };
+    const variables = { state, ...(earlier && { before: earlier.state }), calls };
     if (deciding === null) return { variables };
     const spans = [...activity.calls.keys(), ...activity.statements];
     const ran = [...new Set(spans.flatMap((span) => this.#placesOf(span)))];
@@ -107,14 +103,11 @@ export class Watcher {
     snapshot.skip(scopes);
     // A callback also works with the variables of the earlier call that has created it.
     const captured = snapshot.take(scope.chain, "captured");
-    const parts = [
-      ...own.filter(({ isParameter }) => !isParameter),
-      ...(result === undefined ? [] : [{ key: resultKey, value: result }]),
-      ...own.filter(({ isParameter }) => isParameter),
-      ...captured,
-    ];
-    const locals = isNodeFunction(call) ? [] : snapshot.copy(merged(parts), budget.call);
-    return { name: site.name ?? "callback", place: this.#probes.placeAt(site.from), locals };
+    const declared = own.filter(({ isParameter }) => !isParameter);
+    const returned = result === undefined ? [] : [{ key: resultKey, value: result }];
+    const given = snapshot.copy(merged([...own.filter(({ isParameter }) => isParameter), ...captured]), budget.call);
+    const locals = snapshot.copy(merged([...declared, ...returned]), budget.call);
+    return { name: site.name ?? "callback", place: this.#probes.placeAt(site.from), locals, given };
   }
 
   /** From the head of a function to the last statement that it has run. */
@@ -173,12 +166,12 @@ function decidingCall(first: Call): Call {
   return deciding;
 }
 
-/** Leaves out short callbacks, such as that of `filter`. */
-function shownCalls({ calls }: Activity, deciding: Call | null): readonly Call[] {
-  const others = [...calls.values()]
-    .flat()
-    .filter((call) => call !== deciding && (call.site.name !== null || call.statements > 1));
-  return [...(deciding === null ? [] : [deciding]), ...others].slice(0, callsMax.ofTurn);
+/** Leaves out the node's function, whose variables are the state, and one-liners that are callbacks or only pass a message on. */
+function shownCalls({ calls, first }: Activity, deciding: Call | null): readonly Call[] {
+  const isTrivial = (call: Call) => call.statements <= 1 && (call.site.name === null || call === first);
+  const others = [...calls.values()].flat().filter((call) => call !== deciding && !isTrivial(call));
+  const all = deciding === null ? others : [deciding, ...others];
+  return all.filter((call) => !isNodeFunction(call)).slice(0, callsMax.ofTurn);
 }
 
 function splitPlace(place: string): { readonly file: string; readonly line: number } {
