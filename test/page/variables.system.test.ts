@@ -28,12 +28,12 @@ describe.skipIf(lacksBrowser)("the variables of a lab's run", () => {
     await item("Locals of onRequestVote", /isUpToDate:\s+false/).waitFor();
     await page.locator(".ran", { hasText: "voteFor(src);" }).waitFor();
 
-    const note = item("State", "note:").getByRole("button", { name: /<b>long/ });
+    const note = item("State", "note:");
     expect(await note.textContent()).toMatch(/…$/);
-    await note.click();
+    await note.getByRole("button", { name: /<b>long/ }).click();
     await item("State", 'long end"').waitFor();
 
-    await list("State").getByRole("button", { name: "votedFor:" }).click();
+    await list("State").getByRole("button", { name: "Pin votedFor" }).click();
     const pinned = list("votedFor on all nodes").getByRole("listitem");
     await expect.poll(() => pinned.count()).toBe(3);
     await (await barrierFinder(page))("a pinned variable");

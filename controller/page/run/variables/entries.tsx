@@ -74,11 +74,13 @@ export function Item({ value, place, shown, opensItself = false, children }: Ite
     <li class={isOpen ? "open" : undefined}>
       {children} {resolved !== value && <span class="alias">{sameText(value, view)}</span>}{" "}
       {canOpen ? (
-        <button type="button" class="value" aria-expanded={isOpen} onClick={() => choose(!isOpen)}>
+        // Unlike a button, a label wraps like any text.
+        <label class="value">
+          <button type="button" aria-expanded={isOpen} onClick={() => choose(!isOpen)} />
           {text}
-        </button>
+        </label>
       ) : (
-        <span class="value">{text}</span>
+        text
       )}
       {isOpen && composite !== null && (
         <>
@@ -123,6 +125,7 @@ export function Name({ pin, pins, isChanged = false, children }: NameProps) {
     <button
       type="button"
       class={isChanged ? "name changed" : "name"}
+      aria-label={`Pin ${children}`}
       aria-pressed={isPinned}
       title={isPinned ? `Unpin ${pin.label}` : `Pin ${pin.label}, to compare it across all nodes`}
       onClick={() => pins.toggle(pin)}

@@ -47,7 +47,7 @@ export function lastTurn({ steps }: Trace) {
     ...turn,
     view,
     state: texts(state),
-    locals: calls.map(({ name, locals }) => [name, texts(locals)]),
+    locals: calls.map(({ name, locals, given }) => [name, texts([...given, ...locals])]),
     changes: changesBetween(old, view).map(
       (change) => `${change.label}: ${text(change.before, old)} → ${text(change.after)}`,
     ),

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { bundle } from "../../../course/script/bundle.ts";
 import { ask, lastTurn, played, withoutProbed } from "./played.fixture.ts";
+import { hasVariables } from "./variables.tsx";
 import { stateAt, subjectOf } from "./view.ts";
 
 const after = (...given: Parameters<typeof played>) => lastTurn(played(...given));
@@ -170,6 +171,15 @@ describe("a turn", () => {
     expect(lines).toEqual([1, 4, "log.ts"]);
     expect(withoutProbed(trace)).toEqual(played(compiled, undefined, false));
   });
+});
+
+test.each([
+  ["the parser does not understand", "do {} while (false) 1;"],
+  ["uses the name of a probe", "let adriftScope1;"],
+])("a script that %s has its run without variables", (_reason, code) => {
+  const trace = played(`${code}\nexport default () => ({ go: () => ({}) });`);
+  expect(hasVariables(trace)).toBe(false);
+  expect(trace.steps.at(-1)?.turn?.sent).toMatchObject([{ label: "go_ok" }]);
 });
 
 describe("looking", () => {

@@ -74,15 +74,20 @@ function NodeVariables({ node, step, state, pins }: NodeProps) {
   const changed = new Set(changes.flatMap(({ path }) => path.map((_, at) => keyOf(path.slice(0, at + 1)))));
   const entries = shownEntries({ kind: "object", entries: state });
   const remark = remarkOn(node, step, entries.length > 0, changes.length > 0);
+  // What the deciding function has worked out explains the changes, so it stands above a state that may be long.
+  const [deciding, ...others] = variables?.calls ?? [];
+  const isSplit = entries.length > 0 && step.turn?.input !== "start";
   return (
     <>
       {remark !== null && <i class="remark">{remark}</i>}
       {changes.length > 0 && <Changes changes={changes} before={before} shown={{ view, pins }} />}
+      {deciding && isSplit && <Locals call={deciding} parts="locals" view={view} />}
       <div class="variables-columns">
         {entries.length > 0 && <Entries label="State" entries={entries} shown={{ view, pins, changed }} />}
         <div>
-          {variables?.calls.map((call, at) => (
-            <Locals key={`${at} ${call.place}`} call={call} view={view} />
+          {deciding && <Locals call={deciding} parts={isSplit ? "given" : "all"} view={view} />}
+          {others.map((call, at) => (
+            <Locals key={`${at} ${call.place}`} call={call} parts="all" view={view} />
           ))}
         </div>
       </div>
@@ -134,18 +139,28 @@ function Changes({ changes, before, shown: { view, pins } }: ChangesProps) {
   );
 }
 
-function Locals({ call: { name, place, locals }, view }: { readonly call: TracedCall; readonly view: View }) {
+type LocalsProps = { readonly call: TracedCall; readonly parts: "locals" | "given" | "all"; readonly view: View };
+
+function Locals({ call, parts, view }: LocalsProps) {
+  const { name, place } = call;
   // The state shows `this` already, unless it is one of many.
-  const isNodeItself = ({ key, value }: Entry) =>
-    key === "this" && view.homeOf(value)?.path.length === 1 && view.homeOf(value)?.isState;
-  const entries = shownEntries({ kind: "object", entries: locals }).filter((entry) => !isNodeItself(entry));
+  const isNodeItself = ({ key, value }: Entry) => {
+    const home = view.homeOf(value);
+    return key === "this" && home?.isState === true && home.path.length === 1;
+  };
+  const all = parts === "all" ? [...call.given, ...call.locals] : call[parts];
+  const entries = shownEntries({ kind: "object", entries: all }).filter((entry) => !isNodeItself(entry));
   if (entries.length === 0) return null;
   return (
     <div class="locals">
       <b>
-        in <Place place={place}>{name}</Place>
+        {parts === "given" ? "given to" : "in"} <Place place={place}>{name}</Place>
       </b>
-      <Entries label={`Locals of ${name}`} entries={entries} shown={{ view, pins: null }} />
+      <Entries
+        label={`${parts === "given" ? "Parameters" : "Locals"} of ${name}`}
+        entries={entries}
+        shown={{ view, pins: null }}
+      />
     </div>
   );
 }

@@ -31,7 +31,7 @@ export class View {
   constructor({ state, calls = [] }: Pick<TracedVariables, "state"> & Partial<TracedVariables>) {
     this.state = state;
     this.#index(state, null, true);
-    for (const { locals } of calls) this.#index(locals, null, false);
+    for (const { locals, given } of calls) this.#index([...locals, ...given], null, false);
   }
 
   /** Where a composite, or the one that an alias stands for, is written out. */
@@ -88,10 +88,11 @@ export function shownEntries({ kind, entries }: Pick<Composite, "kind" | "entrie
 /** A node's state after the step with this index; `undefined` before it has started. */
 export function stateAt(steps: readonly TraceStep[], at: number, node: string): readonly Entry[] | undefined {
   const isOwn = ({ turn }: TraceStep) => turn?.node === node && turn.variables !== undefined;
+  const latest = steps.findLastIndex((step, index) => index <= at && isOwn(step));
   // A step without a time stands for those that were left out. The node's next turn has what they led to.
-  const latest = steps.findLast((step, index) => index <= at && (isOwn(step) || step.atUs === undefined));
-  if (latest === undefined || isOwn(latest)) return latest?.turn?.variables?.state;
-  return steps.find((step, index) => index > at && isOwn(step))?.turn?.variables?.before;
+  const isStale = steps.some(({ atUs }, index) => index > latest && index <= at && atUs === undefined);
+  const next = isStale ? steps.find((step, index) => index > at && isOwn(step)) : undefined;
+  return next?.turn?.variables?.before ?? steps[latest]?.turn?.variables?.state;
 }
 
 /** The nodes that have variables at any step, in the order of their cards. */
