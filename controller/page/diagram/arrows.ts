@@ -9,6 +9,8 @@ import { type Line, type Sheet, yOf } from "./sheet.ts";
 const progresses = { waiting: 0.5, lost: 0.7 } as const;
 /** The width of a line in pixels. */
 const steepBelow = 100;
+/** Rows that are this many pixels apart have room for further labels between them. */
+const tallAbove = 110;
 /** The height of the arc that a row sends to itself, in pixels. */
 const arcHeight = 12;
 
@@ -53,7 +55,8 @@ export function spotsAlong({ rows, fontSize }: Sheet, [from, to]: Line): readonl
   // Steep lines have close neighbours, so their labels stand nearer to the sender, and leave the other half to the replies.
   const forward = Math.sign(to.y - from.y) / 2;
   const shifts = Math.abs(to.x - from.x) < steepBelow ? [-forward, forward, 0] : [0, -forward, forward];
-  const points = shifts
+  const isTall = (rows[0]?.height ?? 0) > tallAbove;
+  const points = [...shifts, ...(isTall ? [-1.5, 1.5, -2.5, 2.5] : [])]
     .flatMap((shift) => fromSender.map(({ y, height }) => y + height / 2 + shift * (fontSize + 3)))
     .map((y) => (y - from.y) / (to.y - from.y))
     .filter((part) => part > 0 && part < 1)

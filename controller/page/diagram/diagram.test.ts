@@ -14,13 +14,14 @@ const data: DiagramData = {
   ],
   bands: [{ row: "n1", start: 2, end: null, look: "bar", label: "leader" }],
   marks: [
-    { row: "n2", at: 1, look: "print", label: "x".repeat(500) },
+    { row: "n2", at: 1, label: "x".repeat(500) },
+    { row: "n3", at: 1.5, look: "print", label: "nextIndex 3" },
     { row: "n2", at: 5, look: "error", label: "threw" },
   ],
   folds: [{ start: 2, end: 4, label: "38 heartbeats" }],
 };
 
-test("each part has its label, a broadcast has one, and a long one is shortened", () => {
+test("each part but a print has its label, a broadcast has one, and a long one is shortened", () => {
   const { words } = sketchDiagram({ data, now: 5, end: 5 }, box);
   const labels = ["vote?", "append", "leader", `${"x".repeat(31)}…`, "!", "threw", "38 heartbeats"];
   expect(words.toSorted()).toEqual([...data.rows, ...labels].sort());
@@ -53,6 +54,26 @@ test("of a long and crowded run, only the window is drawn, and the strong arrow 
   expect(lines.length).toBeLessThan(200);
   expect(words).toEqual(expect.arrayContaining(["refused", "leader"]));
   expect(overlapsIn(texts)).toEqual([]);
+});
+
+test("where arrows are kept clear, a label that would hide other arrows is left out", () => {
+  const arrows = [0, 0.1, 0.2, 0.3].map((start) => ({
+    from: "n1",
+    to: "n2",
+    start,
+    end: start + 0.1,
+    label: `append ${start}`,
+  }));
+  const labelsOf = (keepsArrowsClear: boolean) => {
+    const crowd = { rows: data.rows, arrows, bands: [], marks: [], keepsArrowsClear };
+    return sketchDiagram({ data: crowd, now: 9, end: 9 }, box).words.filter((word) => word.startsWith("append"));
+  };
+  expect(labelsOf(true).length).toBeLessThan(labelsOf(false).length);
+});
+
+test("a long run scrolls, unless all of it is to be shown", () => {
+  expect(scrollFor(layOut(data.rows, 300, box), box.width, 300, 0)).toBeGreaterThan(0);
+  expect(scrollFor(layOut(data.rows, 300, box, true), box.width, 300, 0)).toBe(0);
 });
 
 test("the window stands still for a step back, and follows a jump", () => {

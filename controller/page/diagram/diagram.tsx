@@ -16,14 +16,16 @@ type DiagramProps = {
   readonly now: number;
   /** The end of the run, which sets the scale. */
   readonly end?: number;
+  /** Whether the whole run must fit the width, however dense that is. */
+  readonly showsAll?: boolean;
   /** Gets the time of a click, from 0 to `end` and not rounded. The caller offers keys for the same. */
   readonly onChoose?: (time: number) => void;
 };
 
-export function Diagram({ data, now, end = now, onChoose }: DiagramProps) {
+export function Diagram({ data, now, end = now, showsAll = false, onChoose }: DiagramProps) {
   const [element, size] = useSize<HTMLElement>();
   const [scrolled, setScrolled] = useState(0);
-  const layout = layOut(data.rows, end, size);
+  const layout = layOut(data.rows, end, size, showsAll);
   const { left, right, unit } = layout;
   const sentences = useMemo(() => sentencesOf(data, now), [data, now]);
   useStyleChanges();

@@ -20,6 +20,8 @@ const tipRadius = 5;
 const faintRadius = 3;
 const headGap = 3;
 const lettersMax = 32;
+/** Where arrows are kept clear, the label of one may lie on this many, its own included. Faint ones do not count. */
+const crossings = { strong: 3, plain: 1 } as const;
 
 /**
  * @param left The width of the column of names.
@@ -51,14 +53,24 @@ export function drawDiagram(sheet: Sheet, data: DiagramData, left: number, shows
   canvas.clearRect(0, 0, left, height);
 
   const labels = [
-    ...marks.toReversed().map((mark) => markLabel(sheet, mark)),
+    ...marks
+      .filter(({ look }) => look !== "print")
+      .toReversed()
+      .map((mark) => markLabel(sheet, mark)),
     ...folds.map((fold) => foldLabel(sheet, fold)),
     ...bands.map((band) => bandLabel(sheet, band, left)),
-    ...arrowLabels(sheet, arrows.toReversed()),
+    ...arrowLabels(sheet, arrows.toReversed(), data.keepsArrowsClear),
   ];
   const tips = arrows.filter(({ fate }) => fate !== "arrived").map(({ line: [, to] }) => square(to.x, to.y, tipRadius));
   const ranked = labels.filter(({ text }) => text !== "").sort((one, other) => one.rank - other.rank);
-  writeLabels(sheet, ranked, { left, boxes: [...boxes, ...tips], lines: arrows.map(({ line }) => line) });
+  const avoided = arrows.filter(({ emphasis }) => !data.keepsArrowsClear || emphasis !== "faint");
+  const heads = avoided.map(({ line: [, to] }) => square(to.x, to.y, tipRadius));
+  writeLabels(sheet, ranked, {
+    left,
+    boxes: [...boxes, ...tips],
+    lines: avoided.map(({ line }) => line),
+    shapes: [...barsOf(sheet, bands), ...heads],
+  });
   const size = sheet.fontSize + 1;
   const names = rows.map(
     ({ name, y }): Label => ({ text: name, size, face: "bold", spots: [{ x: left - 4, y, side: -1 }] }),
@@ -116,6 +128,16 @@ function stopBefore(marks: readonly Box[], [from, to]: Line): Line {
   return [from, { x: to.x, y: to.y - Math.sign(to.y - from.y) * headGap }];
 }
 
+/** The bands that are drawn as a stroke on their row. */
+function barsOf(sheet: Sheet, bands: readonly Band[]): readonly Box[] {
+  return bands
+    .filter(({ look }) => look !== "cut" && look !== "down")
+    .map((band) => {
+      const [from, to] = extentOf(sheet, band);
+      return { x: (from + to) / 2, y: yOf(sheet, band.row), width: to - from, height: sheet.barHeight };
+    });
+}
+
 function square(x: number, y: number, radius: number): Box {
   return { x, y, width: 2 * radius, height: 2 * radius };
 }
@@ -149,7 +171,6 @@ function markLabel(sheet: Sheet, mark: Mark): RankedLabel {
   if (at === sheet.now) spots.unshift({ x: x + markRadii[look] + 1, y: yOf(sheet, row), side: 1 });
   return {
     ...labelOf(sheet, mark, spots),
-    ...(look === "print" && { face: "code" }),
     ...(look === "error" && { colour: sheet.theme.cut }),
   };
 }
@@ -173,7 +194,7 @@ function foldLabel(sheet: Sheet, fold: Fold): RankedLabel {
 }
 
 /** Equal messages that leave and end together have one label. */
-function arrowLabels(sheet: Sheet, arrows: readonly PlacedArrow[]): readonly RankedLabel[] {
+function arrowLabels(sheet: Sheet, arrows: readonly PlacedArrow[], keepsClear = false): readonly RankedLabel[] {
   const labels = new Map<string, RankedLabel>();
   for (const arrow of arrows.filter(({ isCopy }) => !isCopy)) {
     const { from, start, end, label, line, fate } = arrow;
@@ -185,7 +206,8 @@ function arrowLabels(sheet: Sheet, arrows: readonly PlacedArrow[]): readonly Ran
     const atTip = shifts.map((shift): Spot => ({ x: tipX, y: y + shift * (sheet.fontSize + 3), side: 1, cost }));
     const besideArc = besideRow(sheet, from, shadeHalf).map((at): Spot => ({ x: line[0].x, y: at, side: 0 }));
     const spots = [...atTip, ...(from === arrow.to ? besideArc : spotsAlong(sheet, line))];
-    const shared = labels.get(key) ?? labelOf(sheet, arrow, []);
+    const limit = keepsClear && { crossingsMax: arrow.emphasis === "strong" ? crossings.strong : crossings.plain };
+    const shared = labels.get(key) ?? { ...labelOf(sheet, arrow, []), ...limit };
     labels.set(key, { ...shared, tint: colourOfArrow(sheet, arrow), spots: [...shared.spots, ...spots] });
   }
   return [...labels.values()];

@@ -12,6 +12,8 @@ export type DiagramData = {
   readonly bands: readonly Band[];
   readonly marks: readonly Mark[];
   readonly folds?: readonly Fold[];
+  /** Whether the label of an arrow is left out where it would hide other arrows. For diagrams whose messages can be inspected. */
+  readonly keepsArrowsClear?: boolean;
 };
 
 /** Where room is short, stronger things keep their labels. The default is `plain`. */
@@ -48,7 +50,7 @@ export type Band = Labelled & {
 export type Mark = Labelled & {
   readonly row: string;
   readonly at: number;
-  /** The default is `dot`. The label of `print` is a line that a program printed. */
+  /** The default is `dot`. The label of `print` is a line that a program printed: too long to draw, it is only for screen readers. */
   readonly look?: "dot" | "decision" | "timer" | "print" | "error" | "crash" | "pause" | "question";
 };
 

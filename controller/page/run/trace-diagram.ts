@@ -66,6 +66,7 @@ export function diagramOf(steps: readonly TimedStep[], folds: readonly Span[], a
     arrows: arrowsOf(steps, at, emphasisOf).filter(({ from, to }) => rows.includes(from) && rows.includes(to)),
     bands: rows.flatMap((row) => [...bandsOf(steps, row, cutOf), ...bandsOf(steps, row, roleOf)]),
     marks,
+    keepsArrowsClear: true,
     folds: folds.map(({ first, last }) => {
       const end = steps[first]?.end ?? 0;
       return { start: end - room.fold, end, label: `+${last - first + 1}` };
@@ -159,7 +160,8 @@ function marksOf(
 ): readonly Pick<Mark, "look" | "label">[] {
   const { turn, prints = [] } = step;
   const printed = prints.slice(-1).map(({ text }) => ({ look: "print", label: text }) as const);
-  const deed = isShown || step.isCause ? deedOf(step) : undefined;
+  const isRestart = turn?.input === "start" && step.atUs !== 0;
+  const deed = isShown || step.isCause || isRestart ? deedOf(step) : undefined;
   const label = isFirstMismatch ? "saved differs from reported" : deed;
   const labelled = label === undefined ? {} : { label };
   if (turn?.error !== undefined) return [...printed, { look: "error", label: "threw" }];
