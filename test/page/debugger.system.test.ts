@@ -16,7 +16,7 @@ const parts = [
   ".code",
   ".stages",
   ".diagnosis",
-  ".tabletop",
+  ".board-row",
   ".space-time",
   ".inspector",
   ".run-panes",
@@ -76,7 +76,7 @@ describe.skipIf(lacksBrowser)("a lab as a debugger", () => {
     await page.getByRole("heading", { name: "Passed" }).waitFor();
     expect(await stored()).toBe(before);
 
-    const boxes = () => Promise.all([".code", ".tabletop"].map((each) => page.locator(each).boundingBox()));
+    const boxes = () => Promise.all([".code", ".board-row"].map((each) => page.locator(each).boundingBox()));
     const usual = await boxes();
     await replaceCode(page, "const a = ;");
     await page.getByText("A run of your earlier code").waitFor();
@@ -95,22 +95,20 @@ describe.skipIf(lacksBrowser)("a lab as a debugger", () => {
     await settled(page, "all that this lab asks for");
   });
 
-  test("given more requests than fit in a row, then a button offers them, and an order can be lost by hand", async () => {
+  test("given a takeover, then its menus offer faults and requests, and an order can be lost by hand", async () => {
     const page = await openLab(11, readProgram(findLab("11"), "answer/leader.ts"), "all that this lab asks for");
     await button(page, "Take over here").click();
     await settled(page, "You are in control");
-    await button(page, "Pull cable").click();
-    await button(page, "Plug in all cables").first().waitFor();
+    await act(page, "Nodes", "n1", "Pull cable");
+    await page.getByRole("group", { name: "Cluster view" }).getByText("cut off").waitFor();
     expect(await button(page, "1 order").count()).toBe(0);
-    await button(page, "Send a request…").click();
-    await button(page, "1 order").click();
+    await act(page, "Requests", "n1", "1 order");
     await page.getByText('n1 receives "1 order"').waitFor();
-    expect(await button(page, "Send a request…").getAttribute("aria-expanded")).toBe("false");
+    expect(await button(page, "Requests").getAttribute("aria-expanded")).toBe("false");
 
     await replaceCode(page, "export const mayAnswer = () => true;");
     await settled(page, "Your code still fails");
-    await button(page, "n2").click();
-    await button(page, "start election").click();
+    await act(page, "Requests", "n2", "start election");
     await page.getByText('n2 receives "start election"').waitFor();
     await button(page, "Let it run").click();
     await settled(page, "1 answered order is gone");
@@ -141,6 +139,12 @@ describe.skipIf(lacksBrowser)("a lab as a debugger", () => {
 /** Waits for a diagnosis, and for its run. */
 function settled(page: Page, diagnosis: string): Promise<void> {
   return page.locator(".right[aria-busy=false] .problem", { hasText: diagnosis }).waitFor();
+}
+
+/** Chooses a node's action in a menu of the takeover. */
+async function act(page: Page, menu: string, node: string, action: string): Promise<void> {
+  await button(page, menu).click();
+  await button(page.getByRole("group", { name: node }), action).click();
 }
 
 function part(page: Page, verb: string) {

@@ -3,7 +3,7 @@
 import type { LabFailure } from "../../course/grade.ts";
 import type { Trace } from "../../course/trace/trace.ts";
 import { noTrace, useCursor } from "../run/cursor.ts";
-import { RunPanes } from "../run/run-panes.tsx";
+import { ExampleRun } from "../run/run-panes.tsx";
 import type { Attempt } from "./attempt.ts";
 import { EarlyNote } from "./earlier-steps.tsx";
 import { Markdown } from "./markdown.tsx";
@@ -54,7 +54,7 @@ function Example({ failure, trace }: { readonly failure: LabFailure; readonly tr
   const cursor = useCursor(trace, true);
   return (
     <>
-      <RunPanes cursor={cursor} />
+      <ExampleRun cursor={cursor} />
       <div class="run-details">
         <FailureDetails failure={failure} cursor={cursor} />
       </div>

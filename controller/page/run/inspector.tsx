@@ -1,4 +1,4 @@
-/** One step in detail: what a node received, printed, sent and saved. */
+/** One step in detail: what a node printed, received, sent and saved. */
 
 import type { ComponentChildren } from "preact";
 import { groupBy } from "../../../device/lists.ts";
@@ -8,6 +8,8 @@ import type { Cursor } from "./cursor.ts";
 import { Place } from "./place.tsx";
 
 const unfoldedLettersMax = 40;
+/** Older items that have not changed are shown only when the inspector has the focus, or fills the window. */
+const newestItems = 2;
 
 /** Its size is the same for all steps, so that the controls stay under the pointer. */
 export function Inspector({ cursor: { trace, at, isPlaying } }: { readonly cursor: Cursor }) {
@@ -37,50 +39,83 @@ type TurnProps = { readonly step: TraceStep; readonly turn: TracedTurn; readonly
 function Turn({ step: { prints = [], messages }, turn, trace }: TurnProps) {
   const { node, input, sent, saved, mismatch, timerMs, error } = turn;
   const hasTimers = trace.steps.some((step) => typeof step.turn?.timerMs === "number");
-  const hasPrints = trace.steps.some((step) => step.prints !== undefined);
-  const noPrints = trace.processes ? "nothing to standard error" : "nothing; try console.log";
-  const broadcasts = [...groupBy(sent, ({ content, place }) => `${place} ${content}`).values()];
   const isChanged = saved.some(({ before }) => before !== undefined);
   return (
-    <div class="turn">
-      <div>
-        <Part title={`${node} received`}>
-          {typeof input === "object" && <Message message={input} way={`from ${input.from}`} />}
-        </Part>
-        <Part title={`${node} printed`} otherwise={hasPrints ? "nothing" : noPrints}>
-          {prints.length > 0 && <samp>{prints.map(({ text }) => text).join("\n")}</samp>}
-        </Part>
-      </div>
-      {error === undefined ? (
-        <div>
-          <Part title={`${node} sent`}>
-            {sent.length > 0 &&
-              broadcasts.map((all) => all[0] && <Message message={all[0]} way={`to ${receiversOf(all, messages)}`} />)}
-          </Part>
-          {hasTimers && timerMs !== undefined && (
-            <Part title="Next timer" otherwise="not set">
-              {timerMs !== null && `in ${Math.ceil(timerMs)} ms`}
-            </Part>
-          )}
-        </div>
-      ) : (
-        <Part title={`${node} threw`}>
-          <samp class="thrown">{error.text}</samp>
+    <>
+      {prints.length > 0 && (
+        <Part title={`${node} printed`}>
+          <samp>{prints.map(({ text }) => text).join("\n")}</samp>
         </Part>
       )}
-      <Part
-        title={`${node} ${isChanged ? "saved" : "had saved"}`}
-        otherwise={trace.processes === "real time" ? "not recorded" : "nothing"}
-      >
-        {saved.length > 0 && (
-          <>
-            {mismatch && <div class="mismatch">{mismatch}</div>}
-            <Fields fields={saved} />
-          </>
+      <div class="turn">
+        {typeof input === "object" && (
+          <Part title={`${node} received`}>
+            <Message message={input} way={`from ${input.from}`} />
+          </Part>
         )}
-      </Part>
-    </div>
+        {error === undefined ? (
+          <div>
+            <Part title={`${node} sent`}>{sent.length > 0 && <Sent sent={sent} messages={messages} />}</Part>
+            {hasTimers && timerMs !== undefined && (
+              <Part title="Next timer" otherwise="not set">
+                {timerMs !== null && `in ${Math.ceil(timerMs)} ms`}
+              </Part>
+            )}
+          </div>
+        ) : (
+          <Part title={`${node} threw`}>
+            <samp class="thrown">{error.text}</samp>
+          </Part>
+        )}
+        <Part
+          title={`${node} ${isChanged ? "saved" : "had saved"}`}
+          otherwise={trace.processes === "real time" ? "not recorded" : "nothing"}
+        >
+          {saved.length > 0 && (
+            <>
+              {mismatch && <div class="mismatch">{mismatch}</div>}
+              <Fields fields={saved} />
+            </>
+          )}
+        </Part>
+      </div>
+    </>
   );
+}
+
+type SentProps = { readonly sent: readonly TracedMessage[]; readonly messages: readonly TracedMessage[] };
+
+/** Equal messages are listed once. Of several that one line has sent, the later ones show only how they differ from the first. */
+function Sent({ sent, messages }: SentProps) {
+  const broadcasts = [...groupBy(sent, ({ content, place }) => `${place} ${content}`).values()];
+  return (
+    <>
+      {broadcasts.map((copies, at) => {
+        const [message] = copies;
+        if (message === undefined) return null;
+        const way = `to ${receiversOf(copies, messages)}`;
+        if (at === 0) return <Message message={message} way={way} />;
+        const first = sent.find(({ label, place }) => label === message.label && place === message.place);
+        const fields = first === message ? [] : differencesOf(message.fields ?? [], first?.fields ?? []);
+        return (
+          <div>
+            {fields.length === 0 ? (
+              <Message message={message} way={way} />
+            ) : (
+              <>
+                the same {way}, but <Fields fields={fields} />
+              </>
+            )}
+          </div>
+        );
+      })}
+    </>
+  );
+}
+
+/** The fields that `others` lack, or have with another value. */
+function differencesOf(fields: readonly Field[], others: readonly Field[]): readonly Field[] {
+  return fields.filter((field) => !others.some(({ name, text }) => name === field.name && text === field.text));
 }
 
 /** Names the receivers of a broadcast, and the copies that are lost at once. */
@@ -104,8 +139,7 @@ function Message({ message, way }: { readonly message: TracedMessage; readonly w
   const { label, place, fields = [] } = message;
   return (
     <>
-      <Place place={place}>{label}</Place> {way}
-      <Fields fields={fields} />
+      <Place place={place}>{label}</Place> {way} <Fields fields={fields} />
     </>
   );
 }
@@ -113,15 +147,18 @@ function Message({ message, way }: { readonly message: TracedMessage; readonly w
 /** The items of lists come last, since they are long. The newest come first among them, since lists change at their end. */
 function Fields({ fields }: { readonly fields: readonly Field[] }) {
   const isItem = ({ name }: Field) => name.endsWith("]");
-  const ordered = [...fields.filter((field) => !isItem(field)), ...fields.filter(isItem).reverse()];
+  const items = fields.filter(isItem).reverse();
+  const minor = items.filter(({ before }, at) => at >= newestItems && before === undefined);
+  const classOf = (field: Field) =>
+    `${isItem(field) || isBulky(field) ? "folded" : ""} ${minor.includes(field) ? "minor" : ""}`;
   return (
-    <div class="fields">
-      {ordered.map((field) => (
-        <span key={field.name} class={isItem(field) || isBulky(field) ? "folded" : undefined}>
+    <span class="fields">
+      {[...fields.filter((field) => !isItem(field)), ...items].map((field) => (
+        <span key={field.name} class={classOf(field)}>
           {fieldText(field)}
         </span>
       ))}
-    </div>
+    </span>
   );
 }
 

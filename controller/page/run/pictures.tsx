@@ -1,12 +1,14 @@
-/** The two pictures of a run: the cluster at one step, and the diagram of its past. */
+/** The pictures of a run: the cluster at one step, with or without its cables, and the diagram of its past. */
 
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import type { TracedMachine } from "../../course/trace/trace.ts";
+import type { Trace, TracedMachine, TraceStep } from "../../course/trace/trace.ts";
 import { Diagram } from "../diagram/diagram.tsx";
 import { reducedMotion } from "../tab/reduced-motion.ts";
+import { BoardRow } from "../table/board-row.tsx";
 import { Table, type TableProps } from "../table/table.tsx";
 import { wire } from "../table/wiring.ts";
 import type { Cursor } from "./cursor.ts";
+import { cutWordsOf } from "./cut-words.ts";
 import { diagramOf, stepNear, timeSteps } from "./trace-diagram.ts";
 
 const travelMs = 400;
@@ -19,7 +21,19 @@ const cellsOfCard = 3;
 
 type ClusterProps = Pick<TableProps, "cableAction" | "cardAction"> & { readonly cursor: Cursor };
 
-/** The machines after the cursor's step. The node that ran is marked. */
+/** The machines after the cursor's step, in one low row. The node that ran is marked. */
+export function RunBoards({ cursor: { trace, at }, cardAction = () => null }: ClusterProps) {
+  const room = useMemo(() => roomOf(trace), [trace]);
+  const step = trace.steps[at];
+  if (step === undefined) return null;
+  const machines = machinesOf(trace, step, step.cards).map((machine) => {
+    const badge = [machine.badge, cutWordsOf(step, machine.name)].filter(Boolean).join(", ");
+    return { ...machine, badge };
+  });
+  return <BoardRow machines={machines} marked={markedIn(step)} room={room} cardAction={cardAction} />;
+}
+
+/** The same with switch, cables and the step's messages. The node that ran is marked. */
 export function RunCluster({ cursor: { trace, at }, ...actions }: ClusterProps) {
   const progress = useTravel(at);
   const step = trace.steps[at];
@@ -35,18 +49,45 @@ export function RunCluster({ cursor: { trace, at }, ...actions }: ClusterProps) 
     isReply: message.isWaiting === true,
     progress: waitingShare + (message.isWaiting ? 0 : (1 - waitingShare) * progress),
   }));
-  const marked = step.turn && !step.turn.error ? [step.turn.node] : [];
-  const disputed = step.isCause ? disputedEntry(trace.problem ?? "") : undefined;
-  const machines = cards.map((card) => titled(disputed === undefined ? card : withLogUpTo(disputed, card)));
-  return <Table data={{ ...wire(machines, step.sides), messages }} marked={marked} {...actions} />;
+  const wiring = wire(machinesOf(trace, step, cards), step.sides);
+  return <Table data={{ ...wiring, messages }} marked={markedIn(step)} {...actions} />;
 }
 
+type RunDiagramProps = { readonly cursor: Cursor; readonly showsAll?: boolean };
+
 /** A click shows the nearest step, or opens a fold. */
-export function RunDiagram({ cursor: { trace, at, folds, go } }: { readonly cursor: Cursor }) {
+export function RunDiagram({ cursor: { trace, at, folds, go }, showsAll = false }: RunDiagramProps) {
   const steps = useMemo(() => timeSteps(trace.steps, folds), [trace, folds]);
   const data = useMemo(() => diagramOf(steps, folds, at), [steps, at]);
   const end = Math.max(diagramUnitsMin, steps.at(-1)?.end ?? 0);
-  return <Diagram data={data} now={steps[at]?.end ?? 0} end={end} onChoose={(time) => go(stepNear(steps, time))} />;
+  return (
+    <Diagram
+      data={data}
+      now={steps[at]?.end ?? 0}
+      end={end}
+      showsAll={showsAll}
+      onChoose={(time) => go(stepNear(steps, time))}
+    />
+  );
+}
+
+function markedIn({ turn }: TraceStep): readonly string[] {
+  return turn && !turn.error ? [turn.node] : [];
+}
+
+/** The most that any board shows during a run. */
+function roomOf({ steps }: Trace) {
+  const boards = steps.flatMap(({ cards }) => cards.filter(({ kind }) => kind === "board"));
+  return {
+    lines: boards.reduce((most, { lines = [] }) => Math.max(most, lines.length), 0),
+    hasLog: boards.some(({ log = [] }) => log.length > 0),
+  };
+}
+
+/** At a cause of the problem, the logs end at the entry that it names. */
+function machinesOf({ problem = "" }: Trace, { isCause }: TraceStep, cards: readonly TracedMachine[]) {
+  const disputed = isCause ? disputedEntry(problem) : undefined;
+  return cards.map((card) => titled(disputed === undefined ? card : withLogUpTo(disputed, card)));
 }
 
 /** The highest index that a problem names, and that fits on a card together with the first one that it names. */

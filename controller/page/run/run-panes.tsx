@@ -1,25 +1,19 @@
-/** A run, step by step: the cluster, the space-time diagram, the inspector and the controls. */
+/** A run, step by step: the boards, the space-time diagram, the step with its variables, and the controls. */
 
 import type { ComponentChildren } from "preact";
-import { useRef } from "preact/hooks";
-import type { Action } from "../../course/trace/play.ts";
-import { PlayControls, tableActions } from "../play/controls.tsx";
+import { useRef, useState } from "preact/hooks";
+import { tableActions } from "../play/actions.tsx";
 import { type Cursor, hasNodes } from "./cursor.ts";
 import { Inspector } from "./inspector.tsx";
-import { RunCluster, RunDiagram } from "./pictures.tsx";
+import { Pane } from "./pane.tsx";
+import { RunBoards, RunCluster, RunDiagram } from "./pictures.tsx";
 import { StepControls, useStepKeys } from "./step-controls.tsx";
-
-/** Lets the user continue a run by hand. Each call leads to a new trace. */
-export type Takeover = {
-  readonly isTakenOver: { readonly value: boolean };
-  takeOver(step: number): unknown;
-  act(action: Action): unknown;
-  leave(): unknown;
-};
+import { type Takeover, TakeoverButton, TakeoverRow } from "./takeover.tsx";
+import { hasVariables, Variables } from "./variables/variables.tsx";
 
 type RunPanesProps = {
   readonly cursor: Cursor;
-  readonly player?: Takeover;
+  readonly player: Takeover;
   /** Whether the code has changed since this run, and has no run of its own. */
   readonly isStale?: boolean;
   /** Replaces the pictures. */
@@ -31,56 +25,84 @@ export function RunPanes({ cursor, player, isStale = false, cover }: RunPanesPro
   const { trace, at, targets } = cursor;
   const view = useRef<HTMLDivElement>(null);
   useStepKeys(cursor, view);
-  const isTakenOver = player?.isTakenOver.value === true;
-  const isAtEnd = at === targets.last;
-  const canAct = isTakenOver && isAtEnd && !isStale;
-  const canTakeOver = !isStale && trace.steps[at]?.moveCount !== undefined;
-  const act = (action: Action) => player?.act(action);
-  const moveCount = trace.steps.at(-1)?.moveCount ?? Number.POSITIVE_INFINITY;
-  const undone = trace.steps.findLastIndex((step) => (step.moveCount ?? moveCount) < moveCount);
+  const [wantsCables, setCables] = useState(false);
   if (trace.steps.length === 0) return null;
+  const isTakenOver = player.isTakenOver.value;
+  const isPulling = isTakenOver && wantsCables;
+  const canAct = isTakenOver && at === targets.last && !isStale;
+  const actions = canAct && tableActions(trace.choices, (action) => player.act(action));
+  // A run without nodes has no diagram, so only the cables show its messages.
+  const Boards = isPulling || !hasNodes(trace) ? RunCluster : RunBoards;
   return (
     <div class={hasNodes(trace) ? "run-panes of-nodes" : "run-panes"} ref={view}>
       <div class={isStale ? "run-pictures stale" : "run-pictures"}>
-        {cover || (
+        {cover ? (
+          <Pane key="details" name="the details" class="details-pane">
+            {cover}
+          </Pane>
+        ) : (
           <>
-            <RunCluster cursor={cursor} {...(canAct && tableActions(trace.choices, act))} />
-            {hasNodes(trace) && <RunDiagram cursor={cursor} />}
+            <Pane name="the boards" class="boards-pane">
+              <Boards cursor={cursor} {...actions} />
+            </Pane>
+            {hasNodes(trace) && <DiagramPane cursor={cursor} />}
           </>
         )}
         {isStale && <p class="stale-note">A run of your earlier code</p>}
       </div>
-      <Inspector cursor={cursor} />
-      {isTakenOver && (
-        <div class="run-actions" data-paused={!canAct}>
-          <PlayControls choices={trace.choices} onAct={act}>
-            <button type="button" aria-disabled={undone < 0} onClick={() => player.takeOver(undone)}>
-              Undo
-            </button>
-          </PlayControls>
-          {!isAtEnd && canTakeOver && (
-            <p>
-              <button type="button" class="run-button" onClick={() => player.takeOver(at)}>
-                Continue from here
-              </button>
-              This discards the later steps.
-            </p>
-          )}
-        </div>
-      )}
-      <StepControls cursor={cursor}>
-        {player && trace.play && (
-          <button
-            type="button"
-            class={trace.problem === undefined && !isTakenOver ? "run-button" : ""}
-            aria-disabled={!isTakenOver && !canTakeOver}
-            title={isTakenOver || canTakeOver || isStale ? undefined : "This run is long. Choose an earlier step."}
-            onClick={() => (isTakenOver ? player.leave() : canTakeOver && player.takeOver(at))}
-          >
-            {isTakenOver ? "Back to the check" : "Take over here"}
-          </button>
+      <div class="step-panes">
+        <Pane name="this step" class="inspector-pane">
+          <Inspector cursor={cursor} />
+        </Pane>
+        {hasVariables(trace) && (
+          <Pane name="the variables" class="variables-pane">
+            <Variables cursor={cursor} />
+          </Pane>
         )}
-      </StepControls>
+      </div>
+      <div class="run-controls">
+        {isTakenOver && (
+          <TakeoverRow cursor={cursor} player={player} isStale={isStale}>
+            <button type="button" aria-pressed={isPulling} onClick={() => setCables(!isPulling)}>
+              Cables
+            </button>
+          </TakeoverRow>
+        )}
+        <StepControls cursor={cursor}>
+          {trace.play && <TakeoverButton cursor={cursor} player={player} isStale={isStale} />}
+        </StepControls>
+      </div>
     </div>
+  );
+}
+
+/** A run that is only watched, before the learner has code. Its messages travel along the cables. */
+export function ExampleRun({ cursor }: { readonly cursor: Cursor }) {
+  const view = useRef<HTMLDivElement>(null);
+  useStepKeys(cursor, view);
+  if (cursor.trace.steps.length === 0) return null;
+  return (
+    <div class={hasNodes(cursor.trace) ? "run-panes of-nodes" : "run-panes"} ref={view}>
+      <div class="run-pictures">
+        <RunCluster cursor={cursor} />
+        {hasNodes(cursor.trace) && <RunDiagram cursor={cursor} />}
+      </div>
+      <Inspector cursor={cursor} />
+      <div class="run-controls">
+        <StepControls cursor={cursor} />
+      </div>
+    </div>
+  );
+}
+
+function DiagramPane({ cursor }: { readonly cursor: Cursor }) {
+  const [showsAll, setShowsAll] = useState(false);
+  return (
+    <Pane name="the diagram" class="diagram-pane">
+      <RunDiagram cursor={cursor} showsAll={showsAll} />
+      <button type="button" class="whole-run" aria-pressed={showsAll} onClick={() => setShowsAll(!showsAll)}>
+        Whole run
+      </button>
+    </Pane>
   );
 }

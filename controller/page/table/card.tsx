@@ -123,7 +123,8 @@ function CardLine({ text, look = "plain", variant, tally, room }: Line & { reado
   );
 }
 
-function Marks({ count, of, needed, names = [] }: Tally) {
+/** The marks of a tally, which screen readers get in words. */
+export function Marks({ count, of, needed, names = [] }: Tally) {
   const label = [`${count} of ${of}`, ...names, ...(needed ? [`${needed} needed`] : [])].join(", ");
   return (
     <span class="card-tally" role="img" aria-label={label} title={label}>
@@ -134,7 +135,8 @@ function Marks({ count, of, needed, names = [] }: Tally) {
   );
 }
 
-function LogCell(cell: PlacedCell) {
+/** An entry of a log, at its place in the row. */
+export function LogCell(cell: PlacedCell) {
   const { index, text, tone = 0, variant, state, left, width, isShort, isHalf } = cell;
   const hasText = text !== "" && !isShort && !(isHalf && isStacked(text));
   const style = { "--left": `${left}`, "--width": `${width}`, ...(!isShort && shrunkTo(width, cellWidth(cell))) };

@@ -2,6 +2,7 @@
 
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { Reason } from "../../../course/work/versions.ts";
+import { Pane } from "../../run/pane.tsx";
 import { GoToLine } from "../../run/place.tsx";
 import type { Attempt } from "../attempt.ts";
 import { EarlyNote } from "../earlier-steps.tsx";
@@ -47,34 +48,36 @@ export function Workbench({ attempt }: { readonly attempt: Attempt }) {
         ) : (
           <InstructionCard guide={guide} />
         )}
-        <p class="files">
-          <button type="button" aria-pressed={shown === "code"} onClick={() => choose("code")}>
-            {lab.file}
-          </button>
-          {answer !== null && (
-            <button type="button" aria-pressed={shown === "answer"} onClick={() => choose("answer")}>
-              a model answer
+        <Pane name="the code" class="code-pane">
+          <p class="files">
+            <button type="button" aria-pressed={shown === "code"} onClick={() => choose("code")}>
+              {lab.file}
             </button>
-          )}
-          <button type="button" aria-pressed={shown === "versions"} onClick={() => choose("versions")}>
-            earlier versions
-          </button>
-          <button type="button" class="quiet" onClick={() => attempt.showExample()}>
-            the question
-          </button>
-          <button type="button" class="quiet" onClick={() => replace(startOf(lab), "reset")}>
-            start again
-          </button>
-        </p>
-        <Code
-          attempt={attempt}
-          label={lab.file}
-          source={attempt.source}
-          isHidden={shown !== "code"}
-          onOpen={setEditor}
-        />
-        {shown === "versions" && <VersionList attempt={attempt} onChoose={(source) => replace(source, "restore")} />}
-        {shown === "answer" && answer !== null && <Code attempt={attempt} label="A model answer" source={answer} />}
+            {answer !== null && (
+              <button type="button" aria-pressed={shown === "answer"} onClick={() => choose("answer")}>
+                a model answer
+              </button>
+            )}
+            <button type="button" aria-pressed={shown === "versions"} onClick={() => choose("versions")}>
+              earlier versions
+            </button>
+            <button type="button" class="quiet" onClick={() => attempt.showExample()}>
+              the question
+            </button>
+            <button type="button" class="quiet" onClick={() => replace(startOf(lab), "reset")}>
+              start again
+            </button>
+          </p>
+          <Code
+            attempt={attempt}
+            label={lab.file}
+            source={attempt.source}
+            isHidden={shown !== "code"}
+            onOpen={setEditor}
+          />
+          {shown === "versions" && <VersionList attempt={attempt} onChoose={(source) => replace(source, "restore")} />}
+          {shown === "answer" && answer !== null && <Code attempt={attempt} label="A model answer" source={answer} />}
+        </Pane>{" "}
         <p class="lab-brief small" hidden={!isReset || attempt.source !== startOf(lab)}>
           <b>Your previous code is kept under "earlier versions".</b>
         </p>
