@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Page } from "playwright-core";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { builtCommand, endOf } from "../../controller/base/command.fixture.ts";
 import { findLab } from "../../controller/course/lab-folders.ts";
@@ -26,7 +27,7 @@ describe.skipIf(lacksBrowser)("a failure in the terminal", () => {
     const localStorage = [{ name: `adrift lab ${lab.name}`, value: JSON.stringify({ source: "// an evening" }) }];
     const storageState = { cookies: [], origins: [{ origin: new URL(address).origin, localStorage }] };
     const page = await open(address, { storageState, reducedMotion: "reduce" });
-    expect(printed).toContain(oneLine(await page.locator(".diagnosis.fails .problem").innerText()));
+    expect(printed).toContain(await problemOn(page));
     await button(page, "Details").click();
     await page.getByText(/\d nodes, .*?, seed \d+/.exec(printed)?.[0] ?? "no case").waitFor();
     await button(page, "Take over here").click();
@@ -57,7 +58,7 @@ describe.skipIf(lacksBrowser)("a failure in the terminal", () => {
     );
     const { address, printed } = await followAdvice({ "raft.py": source }, ["--", "python3", "raft.py"]);
     const page = await open(address, { reducedMotion: "reduce" });
-    expect(printed).toContain(oneLine(await page.locator(".diagnosis .problem").innerText()));
+    expect(printed).toContain(await problemOn(page));
     const step = await page.getByRole("region", { name: "This step" }).innerText();
     expect(oneLine(step)).toMatch(/printed <b>counting<\/b>.*sent request_vote.*saved.*current_term: 1/);
     await page.getByText("but not take over").waitFor();
@@ -85,6 +86,11 @@ async function followAdvice(files: Record<string, string>, args: readonly string
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (more) => (text += more));
   await expect.poll(() => text, { timeout }).toContain("until Ctrl-C");
   return { address: /http:\S+/.exec(text)?.[0] ?? "", printed: oneLine(out), path };
+}
+
+/** What the diagnosis of a failure says after the name of the broken property. */
+async function problemOn(page: Page): Promise<string> {
+  return oneLine(await page.locator(".diagnosis.fails .problem").innerText()).replace(/^Broken: .*? – /, "");
 }
 
 function oneLine(text: string): string {

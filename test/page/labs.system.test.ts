@@ -64,6 +64,7 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
     await replaceCode(page, fileOfLab("wrong/does-not-forward.ts"));
     await problem(page, 'n2 delivered "A", but n3 never delivered it.').waitFor();
     await page.getByRole("heading", { name: "1 of 3 guarantees holds" }).waitFor();
+    await button(page, "Why?").click();
     await page.getByText('"reliable": if one surviving node delivers').waitFor();
     await page.locator(".right[aria-busy=false]").waitFor();
     await button(page, "Details").click();

@@ -102,7 +102,8 @@ test("given a run that is stuck, then taking it over does not hide its failure",
   const { problem, steps } = trace();
   await player.takeOver(steps.length - 1);
   expect(trace().problem).toBeUndefined();
-  expect(playedWords(trace(), problem).text).toMatch(/still fails.*every node reports/);
+  const { text, advice } = playedWords(trace(), problem);
+  expect(`${text} ${advice}`).toMatch(/still fails.*every node reports/);
 });
 
 test("given a Raft that reads by lease, then a stale read after early timers names the skewed clocks", () => {

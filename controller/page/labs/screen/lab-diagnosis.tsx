@@ -2,7 +2,8 @@
 
 import type { ComponentChildren } from "preact";
 import type { LabFailure } from "../../../course/grade.ts";
-import { Diagnosis } from "../../run/diagnosis.tsx";
+import { Diagnosis, Problem } from "../../run/diagnosis.tsx";
+import { headlineOf } from "../../run/headline.ts";
 import { Place } from "../../run/place.tsx";
 import type { Attempt } from "../attempt.ts";
 import type { Guide } from "../guide/guide.ts";
@@ -26,7 +27,7 @@ export function LabDiagnosis({ attempt, guide, more }: LabDiagnosisProps) {
   const [result, fault, trace] = [attempt.result.value, attempt.fault.value, player.trace.value];
   const explained = ({ problem, place }: Pick<LabFailure, "problem" | "place">) => (
     <>
-      {withCode(problem)} {adviceFor(problem, lab)} <Place place={place} />
+      <Problem text={problem} /> {adviceFor(problem, lab)} <Place place={place} />
     </>
   );
   if (fault !== null) {
@@ -39,28 +40,28 @@ export function LabDiagnosis({ attempt, guide, more }: LabDiagnosisProps) {
     const isGraded = result !== null && "results" in result && !attempt.isChecking.value;
     const { kind, text, advice } = playedWords(trace ?? {}, isGraded ? (result.failure?.problem ?? null) : undefined);
     return (
-      <Diagnosis kind={kind} advice={<p>{advice}</p>}>
-        {withCode(text)}
+      <Diagnosis kind={kind} advice={advice && withCode(advice)}>
+        <Problem text={text} />
       </Diagnosis>
     );
   }
   if (result === null || "problem" in result || attempt.isRunAhead) {
-    const meanwhile = trace && (trace.problem ?? "Meanwhile, this is an ordinary run of your code.");
-    const advice = attempt.progress.value !== null && <p>Now checking "{attempt.progress.value}".</p>;
+    const progress = attempt.progress.value !== null && <span>Now checking "{attempt.progress.value}".</span>;
+    const meanwhile =
+      trace?.problem === undefined
+        ? ", and this is an ordinary run of your code."
+        : `: ${headlineOf(trace.problem).headline}`;
     return (
-      <Diagnosis kind="waits" advice={advice}>
-        The checks are running. {meanwhile}
+      <Diagnosis kind="waits" more={progress}>
+        The checks are running{trace ? meanwhile : "."}
       </Diagnosis>
     );
   }
   const { failure } = result;
   if (failure === null) {
-    const advice = trace?.play && (
-      <p>This is your code at work. Play the run, or take over and try to break it. {more}</p>
-    );
     return (
-      <Diagnosis kind="passes" advice={advice || more}>
-        Your code does all that this lab asks for.
+      <Diagnosis kind="passes" more={more}>
+        Your code does all that this lab asks for{trace?.play ? ": take over, and try to break it." : "."}
       </Diagnosis>
     );
   }
@@ -69,21 +70,19 @@ export function LabDiagnosis({ attempt, guide, more }: LabDiagnosisProps) {
   const rule = failure.rule === undefined ? guaranteeOf(failure, lab) : withCode(`Check this rule. ${failure.rule}`);
   const advice = (
     <>
-      {isOtherRun && <p>This failure cannot be drawn, so you see another run. The details tell its story.</p>}
       {failure.absentFields?.slice(0, 2).map(({ text, place }) => (
         <p key={text}>
           Always undefined: {withCode(text)} <Place place={place} />
         </p>
       ))}
-      <p>
-        {isFailureExpected ? whenToGoOn : rule} {more}
-      </p>
+      <p>{isFailureExpected ? whenToGoOn : rule}</p>
     </>
   );
   return (
-    <Diagnosis kind={isFailureExpected ? "plain" : "fails"} advice={advice}>
-      {isFailureExpected && "Expected at this step. "}
+    <Diagnosis kind={isFailureExpected ? "plain" : "fails"} advice={advice} more={more}>
+      {isFailureExpected && "Expected at this step: "}
       {explained(failure)}
+      {isOtherRun && <small>This failure cannot be drawn, so you see another run. The details tell its story.</small>}
     </Diagnosis>
   );
 }

@@ -2,7 +2,8 @@
 
 import type { TerminalRun } from "../../../course/terminal/terminal-run.ts";
 import { hasNodes, noTrace, useCursor } from "../../run/cursor.ts";
-import { Diagnosis } from "../../run/diagnosis.tsx";
+import { Diagnosis, Problem } from "../../run/diagnosis.tsx";
+import { Pane } from "../../run/pane.tsx";
 import { GoToLine, Place } from "../../run/place.tsx";
 import { RunPanes } from "../../run/run-panes.tsx";
 import { withCode } from "../markdown.tsx";
@@ -35,17 +36,21 @@ export function TerminalView({ lab, run, player, tools }: OpenedTerminalRun) {
             <p>{withCode(nextSteps)}</p>
           </div>
         </div>
-        {files.view}
+        <Pane name="the code" class="code-pane">
+          {files.view}
+        </Pane>
       </section>
       <Divider />
       <section class="right" aria-label="Result" aria-busy={player.isBusy.value}>
         <div class="outcome">
           <GoToLine.Provider value={files.goTo}>
             {player.isTakenOver.value ? (
-              <Diagnosis kind={played.kind}>{withCode(played.text)}</Diagnosis>
+              <Diagnosis kind={played.kind} advice={played.advice && withCode(played.advice)}>
+                <Problem text={played.text} />
+              </Diagnosis>
             ) : (
               <Diagnosis kind="fails" advice={advice}>
-                {withCode(failure.problem)} <Place place={failure.place} />
+                <Problem text={failure.problem} /> <Place place={failure.place} />
               </Diagnosis>
             )}
             <RunPanes cursor={cursor} player={player} />
