@@ -187,7 +187,7 @@ function withBareKeys(json: string): string {
   return json.replace(/"([a-z_]\w*)":|"(?:[^"\\]|\\.)*"/gi, (all, key?: string) => (key ? `${key}:` : all));
 }
 
-/** A step in which no node ran. */
+/** A step in which no node ran. Below a diagram, what the step has not changed is hidden like the older items of a list. */
 function Contents({ step: { prints = [], messages, cards } }: { readonly step: TraceStep }) {
   return (
     <ul aria-label="Messages and states">
@@ -197,7 +197,7 @@ function Contents({ step: { prints = [], messages, cards } }: { readonly step: T
         </li>
       ))}
       {messages.map(({ from, to, label, content = label, place, isWaiting, loss }) => (
-        <li>
+        <li class={isWaiting ? "aside" : undefined}>
           <b>{`${from} → ${to}`}</b> {isWaiting ? "on its way" : loss && "lost"} <code>{content}</code>{" "}
           <Place place={place} />
         </li>
@@ -205,7 +205,7 @@ function Contents({ step: { prints = [], messages, cards } }: { readonly step: T
       {cards
         .filter(({ state }) => state)
         .map(({ name, state }) => (
-          <li>
+          <li class="aside">
             <b>{name}</b> <code>{state}</code>
           </li>
         ))}
