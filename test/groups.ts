@@ -67,6 +67,7 @@ export const gate: readonly Group[] = [
       "test/zookeeper/encrypted",
       "test/page/start",
       "test/page/debugger",
+      "test/page/small-window",
       "test/real-servers/power-cut",
     ),
   },

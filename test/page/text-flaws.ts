@@ -29,13 +29,19 @@ const finder = `async (mayScroll) => {
   await document.fonts.ready;
   for (let frame = 0; frame < 3; frame += 1) await new Promise(requestAnimationFrame);
   const lineage = (element) => (element === null ? [] : [element, ...lineage(element.parentElement)]);
+  // An element without a box, such as a lab's workbench, clips nothing, and no ancestor clips a fixed element.
+  const framesOf = (element) => {
+    if (element === null) return [];
+    const { display, position } = getComputedStyle(element);
+    return [...(display === "contents" ? [] : [element]), ...(position === "fixed" ? [] : framesOf(element.parentElement))];
+  };
   const isSeen = (element) =>
     element.checkVisibility({ visibilityProperty: true }) &&
     lineage(element).map((each) => getComputedStyle(each)).every((style) => style.clipPath === "none" && style.display !== "none");
   // The texts of guides and labs scroll inside the frame. Only their code and tables may scroll sideways.
   const isScrolledAway = (element, top, right, bottom) =>
     element.closest(".step-frame > main:not(.told)") !== null &&
-    lineage(element).filter((each) => getComputedStyle(each).overflowY === "auto").some((pane) => {
+    framesOf(element).filter((each) => getComputedStyle(each).overflowY === "auto").some((pane) => {
       const edge = pane.getBoundingClientRect();
       return top < edge.top || bottom > edge.bottom || (right > edge.right && pane.matches("pre, table, .cm-scroller"));
     });
@@ -66,7 +72,7 @@ const finder = `async (mayScroll) => {
   const flaws = boxes.flatMap((box, at) => {
     const { element, text } = box;
     const body = element.closest(".card-face") ?? element.closest(".parcels > g")?.querySelector("rect");
-    const frames = [...lineage(element).filter((each) => getComputedStyle(each).overflow !== "visible"), body ?? []].flat();
+    const frames = [...framesOf(element).filter((each) => getComputedStyle(each).overflow !== "visible"), body ?? []].flat();
     const isCut = [screen, ...frames.map((each) => each.getBoundingClientRect())].some((frame) => leaves(box, frame));
     const others = boxes.slice(0, at).filter((other) => other.element !== element || element.tagName === "CANVAS");
     return [
