@@ -26,6 +26,7 @@ describe.skipIf(lacksBrowser)("the variables of a lab's run", () => {
 
     await item("Changes", /votedFor: \S+ → "n\d"/).waitFor();
     await item("Locals of onRequestVote", /isUpToDate:\s+false/).waitFor();
+    await variables.getByRole("button", { name: "onRequestVote" }).first().click();
     await page.locator(".ran", { hasText: "voteFor(src);" }).waitFor();
 
     const note = item("State", "note:");
