@@ -7,11 +7,11 @@ import { ask, lastTurn, played, withoutProbed } from "./played.fixture.ts";
 import { hasVariables } from "./variables.tsx";
 import { stateAt, subjectOf } from "./view.ts";
 
-const after = (...given: Parameters<typeof played>) => lastTurn(played(...given));
+const turnOf = (...given: Parameters<typeof played>) => lastTurn(played(...given));
 
 describe("the state", () => {
   test("has the variables of the node's function and of its file, without functions, imports and the node", () => {
-    const { state, changes } = after(`
+    const { state, changes } = turnOf(`
       import { errorCodes } from "adrift-raft/node";
       export let starts = 0;
       export default function (node) {
@@ -34,7 +34,7 @@ describe("the state", () => {
   });
 
   test("has private, inherited and static fields, also of an instance that no variable holds", () => {
-    const { state, changes } = after(`
+    const { state, changes } = turnOf(`
       class Base { #term = 1; get #hidden() { throw 1; } raise() { this.#term += 1; } }
       class Server extends Base {
         static #count = 0;
@@ -47,7 +47,7 @@ describe("the state", () => {
   });
 
   test("has what factories and callbacks have captured, for each of their calls", () => {
-    const { state, changes } = after(`
+    const { state, changes } = turnOf(`
       function createPeer(id) { let next = 1; const scratch = 0; return { advance() { next += 1; }, get next() { return next; } }; }
       function createNode({ ids }) {
         const peers = ids.map(createPeer);
@@ -60,7 +60,7 @@ describe("the state", () => {
   });
 
   test("shows that two followers share an object, and ends at cycles", () => {
-    const { state, changes } = after(`export default () => {
+    const { state, changes } = turnOf(`export default () => {
       const ring = { size: 1 };
       ring.self = ring;
       const peers = new Map(((start) => [["n2", start], ["n3", start]])({ next: 3 }));
@@ -78,7 +78,7 @@ describe("the state", () => {
       const [first, second, third] = [10, 20, 30].map((ms) => after(ms, () => second.cancel()));
       return {};
     };`;
-    const { state } = after(source, [{ kind: "timer", node: "n1" }]);
+    const { state } = turnOf(source, [{ kind: "timer", node: "n1" }]);
     expect(state).toEqual({ first: "10 ms timer, fired", second: "20 ms timer, cancelled", third: "30 ms timer" });
   });
 
@@ -110,7 +110,7 @@ describe("the state", () => {
   });
 
   test("of a start that throws has the variables up to there", () => {
-    const { state, error } = after("export default () => {\nlet a = 1;\nlet b = c;\nlet c = 2; };", []);
+    const { state, error } = turnOf("export default () => {\nlet a = 1;\nlet b = c;\nlet c = 2; };", []);
     expect(state).toEqual({ a: "1" });
     expect(error).toEqual({ text: expect.stringContaining("before initialization"), place: "own.ts:3" });
   });
@@ -141,7 +141,7 @@ describe("a turn", () => {
     };`;
 
   test("has the lines that ran, and leads to the method that decided", () => {
-    const { ranLines, lines, locals } = after(source, [ask("go", { term: 4 })]);
+    const { ranLines, lines, locals } = turnOf(source, [ask("go", { term: 4 })]);
     expect(ranLines).toEqual([3, 4, 6, 7, 8, 9, 12, 15, 16, 17, 21]);
     expect(lines).toEqual([6, 12, "own.ts"]);
     expect(locals[0]).toEqual([
