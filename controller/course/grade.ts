@@ -9,6 +9,7 @@ import type { CheckName } from "./labs/checks.ts";
 import { type Bundle, errorText, type Learner, loadLearner, type Mistake } from "./script/learner.ts";
 import { createPlaceFinder, placeOfError } from "./script/places.ts";
 import { findAsync, findWaiting } from "./script/waiting.ts";
+import type { Findings } from "./steps/finding.ts";
 import type { Print } from "./trace/trace.ts";
 
 /** The result of a learner's code. */
@@ -27,6 +28,8 @@ export type LabFailure = Failure & {
   /** The last lines that the code printed in the run that failed, and how many came before them. */
   readonly prints: readonly Print[];
   readonly earlierPrints?: number;
+  /** In a session that guides the learner: what the step checks find in the same code, from this check's first step on. */
+  readonly findings?: Findings;
 };
 
 /** A failure of an earlier version of the code. */

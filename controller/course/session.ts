@@ -6,6 +6,7 @@ import type { AnswerTo, Job } from "./judge/jobs.ts";
 import type { LabCheck, LabDescription } from "./lab.ts";
 import type { CheckName } from "./labs/checks.ts";
 import type { Bundle, Mistake } from "./script/learner.ts";
+import type { Instruction } from "./steps/instruction.ts";
 
 /** Where the learner works: a folder, or a browser tab. */
 export type Desk = {
@@ -59,11 +60,14 @@ export class LabSession {
   readonly #lab: LabDescription;
   readonly #desk: Desk;
   readonly #judge: Judge;
+  readonly #instructions: readonly Instruction[];
 
-  constructor(lab: LabDescription, desk: Desk, judge: Judge) {
+  /** @param instructions If given, each failure also has the findings of their step checks. */
+  constructor(lab: LabDescription, desk: Desk, judge: Judge, instructions: readonly Instruction[] = []) {
     this.#lab = lab;
     this.#desk = desk;
     this.#judge = judge;
+    this.#instructions = instructions;
   }
 
   /** Grades the learner's code. What failed last time runs first. */
@@ -71,7 +75,8 @@ export class LabSession {
     const code = await this.#desk.bundle();
     if ("problem" in code) return code;
     const { earlier } = this.#desk.progress;
-    const ask = (checks: readonly CheckName[]) => this.#judge.ask({ kind: "grade", bundle: code, checks, earlier });
+    const ask = async (checks: readonly CheckName[]) =>
+      await this.#withFindings(await this.#judge.ask({ kind: "grade", bundle: code, checks, earlier }), code);
     const isInStages = this.#lab.checks.some(({ stage }) => stage !== undefined);
     const isReordered = earlier !== null && follower.onEarlyFailure !== undefined;
     const result = await (isInStages || isReordered
@@ -93,7 +98,7 @@ export class LabSession {
     const job = { kind: "seeds", bundle: code, checks: this.#checks, fromSeed, seedsMax, forMs } as const;
     const trials = await this.#judge.ask(job);
     if ("seeds" in trials && trials.failure !== null) this.#desk.progress = progressAfter(trials.failure);
-    return trials;
+    return await this.#withFindings(trials, code);
   }
 
   /** The hints for a failure. */
@@ -111,6 +116,18 @@ export class LabSession {
       throw new Error(`${this.#lab.title}: the run that answers the question does not fail.`);
     }
     return result.failure;
+  }
+
+  /** The verdict stands whatever happens to the step checks: if they hang or throw, the failure has no findings. */
+  async #withFindings<Found extends Grade | Trials>(found: Found | Mistake, bundle: Bundle): Promise<Found | Mistake> {
+    if ("problem" in found || found.failure === null) return found;
+    const { failure } = found;
+    const first = this.#instructions.findIndex(({ check }) => check === failure.check);
+    const names = this.#instructions.slice(first).flatMap(({ tick }) => tick ?? []);
+    if (names.length === 0) return found;
+    const answer = await this.#judge.ask({ kind: "steps", bundle, names }).catch(() => null);
+    if (answer === null || "problem" in answer) return found;
+    return { ...found, failure: { ...failure, findings: answer.findings } };
   }
 
   get #checks() {

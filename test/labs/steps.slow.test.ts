@@ -61,6 +61,7 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
     const code = await bundleWork(lab, step);
     const result = "problem" in code ? code : grade(allChecks, code, checks, null);
     expect("problem" in result ? result : result.failure?.check).toBe(step.fails);
-    expect(failureIn(result)?.problem).toMatch(new RegExp(step.fields.get("expect") ?? ""));
+    const next = steps.slice(steps.indexOf(step) + 1).find(({ previous, program }) => program !== previous);
+    expect(failureIn(result)?.problem).toMatch(new RegExp(next?.fields.get("look if") ?? ""));
   });
 });

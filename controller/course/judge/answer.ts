@@ -2,6 +2,7 @@
 
 import { messageOf, stackOf } from "../../../device/errors.ts";
 import { type Checks, checkOf, grade, trySeeds } from "../grade.ts";
+import { checkSteps } from "../labs/step-checks.ts";
 import { traceOf, traceOfPlay } from "../scenes/tracing.ts";
 import type { Job, JudgeMessage } from "./jobs.ts";
 
@@ -28,6 +29,8 @@ function run(job: Job, checks: Checks, nowMs: () => number) {
       return { trace: traceOf(checkOf(checks, job.check), job.bundle, job.failure) };
     case "play":
       return { trace: traceOfPlay(checkOf(checks, job.check), job.bundle, job.play) };
+    case "steps":
+      return { findings: checkSteps(job.bundle, job.names) };
     default:
       return job satisfies never;
   }

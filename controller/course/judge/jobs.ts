@@ -3,6 +3,7 @@
 import type { EarlierFailure, Grade, LabFailure, Trials } from "../grade.ts";
 import type { CheckName } from "../labs/checks.ts";
 import type { Bundle, Mistake } from "../script/learner.ts";
+import type { Findings } from "../steps/finding.ts";
 import type { Play } from "../trace/play.ts";
 import type { Trace } from "../trace/trace.ts";
 
@@ -35,10 +36,13 @@ type TraceJob = {
 /** Plays the moves of a run that was taken over. */
 type PlayJob = { readonly kind: "play"; readonly bundle: Bundle; readonly check: CheckName; readonly play: Play };
 
-export type Job = GradeJob | SeedsJob | TraceJob | PlayJob;
+/** Runs the checks of single instructions. */
+type StepsJob = { readonly kind: "steps"; readonly bundle: Bundle; readonly names: readonly string[] };
+
+export type Job = GradeJob | SeedsJob | TraceJob | PlayJob | StepsJob;
 
 type Traced = { readonly trace: Trace | null };
-type Answers = { grade: Grade; seeds: Trials; trace: Traced; play: Traced };
+type Answers = { grade: Grade; seeds: Trials; trace: Traced; play: Traced; steps: { readonly findings: Findings } };
 
 /** The answer to a job: its result, or the mistake that stopped the code early. */
 export type AnswerTo<Given extends Job> = Answers[Given["kind"]] | Mistake;

@@ -6,13 +6,15 @@ import type { Listing } from "./listing.ts";
 export type Instruction = {
   /** The check towards which this step works. */
   readonly check: string;
+  /** The name of its step check. Without one, the instruction holds when its check passes. */
+  readonly tick: string | undefined;
   readonly title: string;
   /** What to do. */
   readonly text: string;
-  /** What the picture of a run shows once that is done. */
+  /** What the failing run shows until that is done. */
   readonly lookFor: string | undefined;
-  /** A regular expression for the problem that remains after this step, because a later one solves it. */
-  readonly expected: string | undefined;
+  /** With `tick`: a regular expression for the problem of the run that `lookFor` describes. */
+  readonly lookIf: string | undefined;
   /** Comes before the hints of the check. */
   readonly hint: string | undefined;
   /** The model's program with the changes of this step. If it has none, the function that already does the work. */

@@ -16,10 +16,11 @@ export function readInstructions(lab: Lab): readonly Instruction[] {
     const shown = fields.get("shows");
     return {
       check: check.check,
+      tick: fields.get("tick"),
       title: fields.get("title") ?? check.name,
       text,
       lookFor: fields.get("look"),
-      expected: fields.get("expect"),
+      lookIf: fields.get("look if"),
       hint: fields.get("hint"),
       code: shown === undefined ? listChanges(linesOf(previous), linesOf(program)) : listFunction(program, shown),
     };

@@ -248,7 +248,8 @@ function caseOf(orders: number, surprises: readonly SurpriseKind[]): SmallCase {
   return { ids, clients: [requests], surprises, view, settleMs: 10_000, goesOn };
 }
 
-function programOf(learner: Learner, isShown = false): Program {
+/** The phone and the shop as one program, which starts the one that its node is named after. */
+export function programOf(learner: Learner, isShown = false): Program {
   return learnersProgram(learner, (node) => startNode(learner, node), isShown);
 }
 

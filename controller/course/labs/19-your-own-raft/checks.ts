@@ -114,7 +114,8 @@ function timed({ atUs, text }: StageFailure["story"][number]): string {
   return `${seconds(atUs)}: ${text}`;
 }
 
-function programOf(learner: Learner): Program {
+/** The learner's Raft as a program for the simulator. */
+export function programOf(learner: Learner): Program {
   return learnersProgram(learner, (node) => {
     const given = learner.journal.history === null ? node : withCheckedReports(node);
     const handlers = handlersFrom(functionOf<Program>(learner, "default")(given), []);

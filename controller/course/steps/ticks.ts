@@ -1,0 +1,78 @@
+/**
+ * Which instructions of a lab hold, and which one is next.
+ *
+ * A check that passes ticks all its instructions, whatever their step checks would find: an answer of an unforeseen design
+ * is never held back. From the failing check on, the step checks decide.
+ */
+
+import type { RaftProperty } from "../../check/raft/violation.ts";
+import type { LabFailure } from "../grade.ts";
+import type { Finding } from "./finding.ts";
+import type { Instruction } from "./instruction.ts";
+import { isChanged } from "./listing.ts";
+
+/** How one version of the code stands. */
+export type Ticks = {
+  readonly failure: LabFailure | null;
+  /** By instruction. */
+  readonly holding: readonly boolean[];
+  /** The first instruction that does not hold. If all of the failing check hold, or of the lab, it is their last one. */
+  readonly current: number;
+  /** Why `current` does not hold; `null` if no step check has found a reason. */
+  readonly finding: Finding | null;
+  /** Whether the failing run is the one that the "Look for" of `current` describes. */
+  readonly isRunDescribed: boolean;
+  /** Whether, moreover, the model's code fails in this way before that step, and no safety rule is broken. */
+  readonly isOnlyUnwritten: boolean;
+};
+
+/** What unfinished code lacks without doing harm. Every other property is a safety rule. */
+const harmlessLacks: readonly RaftProperty[] = [
+  "a leader is elected",
+  "a leader stays",
+  "clients are answered",
+  "all nodes catch up",
+  "a follower catches up in few round trips",
+  "the saved state stays small",
+];
+
+/** The ticks of code with this first failure, or with none. */
+export function ticksOf(instructions: readonly Instruction[], failure: LabFailure | null): Ticks {
+  const findingOf = ({ tick }: Instruction) => (tick === undefined ? undefined : failure?.findings?.[tick]);
+  const failing = instructions.filter(({ check }) => check === failure?.check);
+  const passedCount = failing[0] === undefined ? instructions.length : instructions.indexOf(failing[0]);
+  const holds = (instruction: Instruction) => {
+    if (instructions.indexOf(instruction) < passedCount) return true;
+    // The only instruction of a check asks for all that the check does.
+    return findingOf(instruction) === null && !(failing.length === 1 && failing[0] === instruction);
+  };
+  /** The instructions of the same check that need new code, and not only a look at the old. */
+  const writtenBeside = ({ check }: Instruction) =>
+    instructions.filter((each) => each.check === check && needsCode(each));
+
+  const open = instructions.find((each) => !holds(each));
+  // A later stage may be the cause, if the learner has begun it or it needs no code: snapshots break earlier stages.
+  const isDue = open !== undefined && (failing.includes(open) || writtenBeside(open).slice(0, 1).every(holds));
+  const step = isDue ? open : (failing.at(-1) ?? instructions.at(-1));
+  if (step === undefined) throw new RangeError("The lab has no instructions.");
+
+  const current = instructions.indexOf(step);
+  const finding = findingOf(step) ?? null;
+  // If later steps hold, this one is written too, and has a bug.
+  const isBeyond = writtenBeside(step).some((each) => instructions.indexOf(each) > current && holds(each));
+  const problem = failure?.problem ?? "";
+  const isRunDescribed =
+    finding?.kind === "missing" && !isBeyond && step.lookIf !== undefined && new RegExp(step.lookIf).test(problem);
+  const isOnlyUnwritten = isRunDescribed && needsCode(step) && isHarmless(problem);
+  return { failure, holding: instructions.map(holds), current, finding, isRunDescribed, isOnlyUnwritten };
+}
+
+function needsCode({ code }: Instruction): boolean {
+  return code.some(isChanged);
+}
+
+/** Whether a problem is a missing handler or a lack of progress. An unknown one is not. */
+function isHarmless(problem: string): boolean {
+  const isLack = harmlessLacks.some((property) => problem.startsWith(`Broken: "${property}".`));
+  return isLack || /has no handler for "|^The network is calm, but there is no decision/.test(problem);
+}
