@@ -66,7 +66,7 @@ export class Attempt {
     this.tools = tools;
     this.chosenCheck.value = lab.checks.at(-1)?.check;
     this.#desk = new TabDesk(lab, tools);
-    this.#session = new LabSession(lab, this.#desk, this.#judge);
+    this.#session = new LabSession(lab, this.#desk, this.#judge, lab.instructions);
     this.prediction.value = this.#desk.prediction;
     if (this.#desk.prediction !== null) this.begin();
     this.#stopFollowing = revision.subscribe(() => {

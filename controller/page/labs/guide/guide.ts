@@ -6,6 +6,7 @@ import type { Grade } from "../../../course/grade.ts";
 import { hintsFor } from "../../../course/hint.ts";
 import { failureIn, type Result } from "../../../course/session.ts";
 import type { Instruction } from "../../../course/steps/instruction.ts";
+import { type Ticks, ticksOf } from "../../../course/steps/ticks.ts";
 import { keep, readKept } from "../../tab/progress.ts";
 import type { Attempt } from "../attempt.ts";
 import { isStartOf } from "../store/code.ts";
@@ -15,6 +16,9 @@ export type Panel = "task" | "protocol" | "code";
 
 type Work = Pick<Attempt, "lab" | "result" | "source" | "earlyNote">;
 
+/** Typing adds and removes fewer lines than this between two results. */
+const typedLinesMax = 12;
+
 /** The guide of an attempt, which follows its results. */
 export function useGuide(attempt: Attempt): Guide {
   const guide = useMemo(() => new Guide(attempt), [attempt]);
@@ -22,21 +26,32 @@ export function useGuide(attempt: Attempt): Guide {
   return guide;
 }
 
-/** Moves on when a check passes. Between the steps of one check, the learner moves: no check can tell them apart. */
+/**
+ * Keeps the card on the first instruction that does not hold. Half-written code often breaks an earlier one for a while, so
+ * typing only leads on, and never back. Other code, pasted or restored, leads anywhere. Code that does not run, and a
+ * result that arrives after the learner has turned the page, lead nowhere.
+ */
 export class Guide {
   readonly work: Work;
-  /** The index of the current instruction. */
+  /** The index of the instruction on the card. */
   readonly at = signal(0);
   readonly panel = signal<Panel | null>(null);
   /** The hint on display. It stays while the learner tries it out, until the instruction changes. */
   readonly hint = signal<string | null>(null);
   /** The names of the checks whose passing has led to the current instruction. */
   readonly passed = signal<readonly string[]>([]);
-  /** The first instruction of the check that failed in the latest grade; past the last one if none did. */
-  readonly #failing = signal(0);
+  /** Those of the latest code that ran; `null` before its first result. */
+  readonly ticks = signal<Ticks | null>(null);
+  /** The code of the latest result. `isOther`: it was pasted, restored, or there when the lab was opened. */
+  #checked: { readonly source: string; readonly isOther: boolean };
+  /** The code at the time when the learner last turned the page. Reset by a result of newer code. */
+  #pagedAt: string | null = null;
+  /** Whether the learner has turned to another instruction than the first that does not hold. Reset when the two meet. */
+  #isBrowsing = false;
 
   constructor(work: Work) {
     this.work = work;
+    this.#checked = { source: work.source, isOther: true };
     const { instruction = 0 } = readKept(`lab ${work.lab.name}`);
     if (instruction in work.lab.instructions) this.at.value = instruction;
   }
@@ -47,16 +62,16 @@ export class Guide {
     return instruction;
   }
 
-  /** Whether the check of the current instruction passes. */
+  /** Whether the instruction on the card holds. */
   get isDone(): boolean {
-    return this.at.value < this.#failing.value;
+    return this.holds(this.at.value);
   }
 
-  /** Whether the code fails as the model's does after the current instruction. That does not prove the step right. */
-  get isFailureExpected(): boolean {
-    const { expected } = this.instruction;
-    const failure = failureIn(this.work.result.value);
-    return expected !== undefined && failure !== null && new RegExp(expected).test(failure.problem);
+  /** The sentence that puts a failure down to an unwritten step; `null` if the failure must be shown as a bug. */
+  get unwrittenNote(): string | null {
+    const ticks = this.ticks.value;
+    const step = ticks?.isOnlyUnwritten ? this.work.lab.instructions[ticks.current] : undefined;
+    return step === undefined ? null : `Step ${this.stepsBeside(step).indexOf(step) + 1} does not hold yet. `;
   }
 
   /** The hints for the current instruction, including those for common mistakes that fit the failure. */
@@ -71,10 +86,20 @@ export class Guide {
     return hint === undefined ? ofCheck : [hint, ...ofCheck];
   }
 
-  /** The first instruction of an earlier check that fails; `null` if there is none. */
+  /** The first instruction that does not hold, if it comes before the one on the card; otherwise `null`. */
   get earlierFailing(): number | null {
-    const failure = failureIn(this.work.result.value);
-    return failure === null || this.isDone || failure.check === this.instruction.check ? null : this.#failing.value;
+    const current = this.ticks.value?.current;
+    return current !== undefined && current < this.at.value ? current : null;
+  }
+
+  holds(at: number): boolean {
+    return this.ticks.value?.holding[at] ?? false;
+  }
+
+  /** The instructions that are counted together with this one: those of its stage, or else all of the lab. */
+  stepsBeside({ check }: Instruction): readonly Instruction[] {
+    const { instructions, stages } = this.work.lab;
+    return instructions.filter((each) => stages.length === 0 || each.check === check);
   }
 
   /** Shows the next hint, and the first one again after the last. */
@@ -91,37 +116,61 @@ export class Guide {
   choose(at: number): void {
     if (!(at in this.work.lab.instructions)) return;
     this.#show(at);
+    this.#pagedAt = this.work.source;
     keep(`lab ${this.work.lab.name}`, { instruction: at });
   }
 
-  /** Half-written code often breaks an earlier check, so only a return to the starting code leads back. */
+  /** Takes in a result of the present code. */
   follow(result: Result | null): void {
-    if (result === null || "problem" in result) return;
+    if (result === null) return;
     const { lab, source } = this.work;
-    const { instructions } = lab;
-    const { failure } = result;
-    const failing = failure ? instructions.findIndex(({ check }) => check === failure.check) : instructions.length;
-    const hasAdvanced = failing > this.#failing.value;
-    if (failing < this.#failing.value) this.passed.value = [];
-    this.#failing.value = failing;
-    if (failing === 0 && this.at.value > 0 && isStartOf(lab, source)) this.choose(0);
-    else if (hasAdvanced && this.isDone) this.#advance(failing, result);
+    if (source !== this.#checked.source) {
+      // The model's code for a step is pasted piece by piece, and must stay open meanwhile.
+      const isPasted = this.panel.value !== "code" && isOtherCode(this.#checked.source, source);
+      this.#checked = { source, isOther: isPasted || isStartOf(lab, source) };
+    }
+    if (source !== this.#pagedAt) this.#pagedAt = null;
+    if ("problem" in result) return;
+    const [before, ticks] = [this.ticks.value, ticksOf(lab.instructions, result.failure)];
+    this.ticks.value = ticks;
+    if (before !== null && ticks.current < before.current) this.passed.value = [];
+    const place = this.#placeAfter(before, ticks);
+    if (place !== this.at.value) this.#move(place, result);
+    if (place === ticks.current) this.#isBrowsing = false;
   }
 
-  #advance(failing: number, { results }: Grade): void {
+  #placeAfter(before: Ticks | null, { current, holding }: Ticks): number {
+    const at = this.at.value;
+    if (this.#pagedAt !== null) return at;
+    if (before === null || this.#checked.isOther) return current;
+    const isNewlyTicked = holding[at] && !before.holding[at];
+    // A learner who has left an instruction open is not sent back to it.
+    if (this.#isBrowsing) return isNewlyTicked ? Math.max(current, holding.indexOf(false, at), at) : at;
+    return isNewlyTicked ? current : Math.max(current, at);
+  }
+
+  #move(place: number, { results }: Grade): void {
     const { checks, instructions } = this.work.lab;
-    const done = new Set(instructions.slice(this.at.value, failing).map(({ check }) => check));
-    this.#show(Math.min(failing, instructions.length - 1));
+    const left = new Set(instructions.slice(this.at.value, place).map(({ check }) => check));
+    this.#show(place);
     // An early failure comes without the results of the checks before it.
-    const graded = new Set(results.map(({ check }) => check));
-    this.passed.value = checks.filter(({ check }) => done.has(check) && graded.has(check)).map(({ name }) => name);
+    const passing = new Set(results.filter(({ isPassed }) => isPassed).map(({ check }) => check));
+    this.passed.value = checks.filter(({ check }) => left.has(check) && passing.has(check)).map(({ name }) => name);
   }
 
   #show(at: number): void {
     this.at.value = at;
+    this.#isBrowsing = at !== this.ticks.value?.current;
     this.hint.value = null;
     this.passed.value = [];
     // Each step's code needs its own request.
     if (this.panel.value === "code") this.panel.value = null;
   }
+}
+
+function isOtherCode(before: string, after: string): boolean {
+  const linesOf = (source: string) => new Set(source.split("\n").map((line) => line.trim()));
+  const [old, next] = [linesOf(before), linesOf(after)];
+  const changed = [...old, ...next].filter((line) => old.has(line) !== next.has(line));
+  return changed.length > typedLinesMax;
 }

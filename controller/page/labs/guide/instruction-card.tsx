@@ -1,5 +1,6 @@
 /** The current instruction of a lab, with the buttons for more help. */
 
+import type { ComponentChildren } from "preact";
 import { listed } from "../../../base/words.ts";
 import { StuckNote } from "../earlier-steps.tsx";
 import { Markdown, withCode } from "../markdown.tsx";
@@ -10,7 +11,7 @@ type Props = { readonly guide: Guide };
 /** Stands above the learner's code. */
 export function InstructionCard({ guide }: Props) {
   const { lab, earlyNote } = guide.work;
-  const { text, lookFor } = guide.instruction;
+  const { text, lookFor, tick } = guide.instruction;
   const opener = (panel: Panel, label: string, look: string) => (
     <button type="button" class={look} aria-expanded={guide.panel.value === panel} onClick={() => guide.toggle(panel)}>
       {label}
@@ -23,9 +24,9 @@ export function InstructionCard({ guide }: Props) {
       </div>
       <Heading guide={guide} />
       <p>{withCode(text)}</p>
-      {lookFor !== undefined && (
+      {(tick ?? lookFor) !== undefined && (
         <p class="look-for">
-          <b>Look for:</b> {withCode(lookFor)}
+          <Note guide={guide} />
         </p>
       )}
       <div class="guide-row">
@@ -34,6 +35,7 @@ export function InstructionCard({ guide }: Props) {
         </button>
         {/* The code would give away the answer to the lab that this one continues. */}
         {earlyNote === undefined && opener("code", "Show this step's code", "guide-button")}
+        {tick !== undefined && <Marks guide={guide} />}
         {opener("task", "Whole task", "quiet pushed")}
         {lab.protocol !== null && opener("protocol", "Protocol", "quiet")}
       </div>
@@ -47,16 +49,61 @@ export function InstructionCard({ guide }: Props) {
 /** Says why the instruction has changed by itself. */
 function Passed({ guide }: Props) {
   const names = guide.passed.value.map((name) => `"${name}"`);
-  if (names.length === 0 || guide.isDone) return null;
+  if (names.length === 0 || guide.ticks.value?.failure === null) return null;
   return <p class="just-passed">✓ Your code passes {listed(names)}. Here is your next task.</p>;
 }
 
-/** In a lab with stages, the steps of each stage are counted from 1. */
+/** One line on how the instruction stands. Its "Look for" appears only beside a run that it describes. */
+function Note({ guide }: Props) {
+  const { lab } = guide.work;
+  const { check, tick, lookFor = "" } = guide.instruction;
+  const ticks = guide.ticks.value;
+  const labelled = (label: string, text: ComponentChildren) => (
+    <>
+      <b>{label}:</b> {text}
+    </>
+  );
+  if (tick === undefined) return labelled("Look for", withCode(lookFor));
+  if (ticks === null || ticks.failure === null) return null;
+  if (ticks.current !== guide.at.value) {
+    return (
+      <button type="button" class="quiet" onClick={() => guide.choose(ticks.current)}>
+        Go to the step to work on: {lab.instructions[ticks.current]?.title}
+      </button>
+    );
+  }
+  if (ticks.isRunDescribed) return labelled("Look for", withCode(lookFor));
+  if (ticks.finding !== null) return labelled("Not yet", `${ticks.finding.text}.`);
+  if (ticks.failure.findings === undefined) return null;
+  const name = lab.checks.find((each) => each.check === check)?.name;
+  return <>No step is missing, but "{name}" still fails. Its run shows why.</>;
+}
+
+/** The steps of the stage: a tick for each that holds, and its number for each other. */
+function Marks({ guide }: Props) {
+  const { instructions } = guide.work.lab;
+  return (
+    <ol class="step-marks" aria-label="Steps">
+      {guide.stepsBeside(guide.instruction).map((step, place) => {
+        const holds = guide.holds(instructions.indexOf(step));
+        const label = `${step.title}: ${holds ? "holds" : "not yet"}`;
+        return (
+          <li key={step.title} aria-current={step === guide.instruction ? "step" : undefined}>
+            <span class={holds ? "holds" : undefined} role="img" aria-label={label} title={label}>
+              {holds ? "✓" : place + 1}
+            </span>
+          </li>
+        );
+      })}
+    </ol>
+  );
+}
+
 function Heading({ guide }: Props) {
   const { instruction } = guide;
   const { instructions, stages } = guide.work.lab;
   const stage = stages.findIndex(({ check }) => check === instruction.check);
-  const steps = instructions.filter(({ check }) => stage === -1 || check === instruction.check);
+  const steps = guide.stepsBeside(instruction);
   const arrow = (to: number, label: string, text: string) => (
     <button
       type="button"
