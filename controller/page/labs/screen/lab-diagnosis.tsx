@@ -11,9 +11,6 @@ import { withCode } from "../markdown.tsx";
 import type { TabLab } from "../tab-lab.ts";
 import { playedWords } from "./played-words.ts";
 
-const whenToGoOn =
-  'A later step solves this. Once you have written this one and see its "Look for", press "Next step".';
-
 type LabDiagnosisProps = {
   readonly attempt: Attempt;
   readonly guide: Guide;
@@ -66,7 +63,7 @@ export function LabDiagnosis({ attempt, guide, more }: LabDiagnosisProps) {
     );
   }
   const isOtherRun = trace?.play !== undefined && trace.problem !== failure.problem && !player.isBusy.value;
-  const { isFailureExpected } = guide;
+  const { unwrittenNote } = guide;
   const rule = failure.rule === undefined ? guaranteeOf(failure, lab) : withCode(`Check this rule. ${failure.rule}`);
   const advice = (
     <>
@@ -75,12 +72,12 @@ export function LabDiagnosis({ attempt, guide, more }: LabDiagnosisProps) {
           Always undefined: {withCode(text)} <Place place={place} />
         </p>
       ))}
-      <p>{isFailureExpected ? whenToGoOn : rule}</p>
+      <p>{rule}</p>
     </>
   );
   return (
-    <Diagnosis kind={isFailureExpected ? "plain" : "fails"} advice={advice} more={more}>
-      {isFailureExpected && "Expected at this step: "}
+    <Diagnosis kind={unwrittenNote === null ? "fails" : "plain"} advice={advice} more={more}>
+      {unwrittenNote}
       {explained(failure)}
       {isOtherRun && <small>This failure cannot be drawn, so you see another run. The details tell its story.</small>}
     </Diagnosis>
