@@ -12,6 +12,7 @@ import { findLab, readLabs } from "../../course/lab-folders.ts";
 import { commandIn, type Language } from "../../course/lab-programs.ts";
 import { isExperiment } from "../../course/script/experiment-bundle.ts";
 import { failureIn, LabSession, type Result, type Session } from "../../course/session.ts";
+import { readInstructions } from "../../course/steps/read-instructions.ts";
 import { courseText, textAfterLab } from "../../course/syllabus/course-text.ts";
 import { readCourse } from "../../course/syllabus/read-course.ts";
 import { readLabState, readProgress } from "../../course/syllabus/read-progress.ts";
@@ -84,7 +85,7 @@ async function check(shell: Shell, found: Lab, workspace: Workspace, options: La
   const judge = new Judge(!isOnce && workspace.command === null);
   try {
     const words = workspace.command;
-    const ofScript = new LabSession(found, workspace, judge);
+    const ofScript = new LabSession(found, workspace, judge, isOnce ? [] : readInstructions(found));
     const session = words === null ? ofScript : new CommandSession(found, workspace, words, ofScript);
     const page = pageOf(shell, workspace);
     if (isOnce && workspace.earlyNote !== undefined) shell.err.write(paragraphs(workspace.earlyNote, page.columns));

@@ -12,6 +12,7 @@ import type { Lab, LabCheck } from "../lab.ts";
 import type { Mistake } from "../script/learner.ts";
 import type { Instruction } from "../steps/instruction.ts";
 import { excerptsOf, isChanged } from "../steps/listing.ts";
+import { ticksOf } from "../steps/ticks.ts";
 import type { Print } from "../trace/trace.ts";
 
 /** The terminal, and the learner's code. */
@@ -66,6 +67,14 @@ export function gradeText(lab: Lab, { results, failure }: Grade, page: Page): st
     (failure.rule === undefined ? "" : `${paragraphs(`Check this rule. ${failure.rule}`, columns)}\n`) +
     `${lab.checks.map((each) => markOf(each, results, paint)).join("  ")}\n`
   );
+}
+
+/** The first instruction that does not hold, and why. Empty if no step check has found anything. */
+export function openStepText(instructions: readonly Instruction[], failure: LabFailure | null, page: Page): string {
+  const { current, finding } = ticksOf(instructions, failure);
+  if (finding === null) return "";
+  const text = `Your next step is "${instructions[current]?.title}". Not yet: ${printable(finding.text)}.`;
+  return `\n${paragraphs(text, page.columns)}`;
 }
 
 /** A mistake that prevents the code from running. */

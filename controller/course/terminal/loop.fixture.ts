@@ -4,11 +4,12 @@ import { join } from "node:path";
 import { painter } from "../../base/paint.ts";
 import { findLab } from "../lab-folders.ts";
 import { type Judge, LabSession } from "../session.ts";
+import type { Instruction } from "../steps/instruction.ts";
 import { Workspace } from "../workspace.ts";
 import { runLoop } from "./loop.ts";
 
 /** Starts a lab's loop with the starting point, whose prediction is made. */
-export function startLoop(number: string, folder: string, judge: Judge) {
+export function startLoop(number: string, folder: string, judge: Judge, instructions: readonly Instruction[] = []) {
   const lab = findLab(number);
   const workspace = new Workspace(lab, join(folder, lab.name));
   workspace.prepare();
@@ -19,7 +20,7 @@ export function startLoop(number: string, folder: string, judge: Judge) {
   const loop = runLoop({
     lab,
     workspace,
-    session: new LabSession(lab, workspace, judge),
+    session: new LabSession(lab, workspace, judge, instructions),
     screen: { write: (more) => (text += more), isTerminal: true, isColoured: false, isClosed: false, columns: 100 },
     page: { columns: 100, paint: painter(false), lineAt: (place) => workspace.lineAt(place) },
     keyboard: { read: () => keys.shift() ?? null },

@@ -1,10 +1,15 @@
-import { appendFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { terminal } from "../../base/terminal.ts";
-import type { CheckName } from "../labs/checks.ts";
+import { answerTo } from "../judge/answer.ts";
+import type { Job } from "../judge/jobs.ts";
+import { findLab } from "../lab-folders.ts";
+import { allChecks, type CheckName } from "../labs/checks.ts";
 import type { Judge, Result } from "../session.ts";
+import { readInstructions } from "../steps/read-instructions.ts";
+import { readSteps } from "../steps/read-steps.ts";
 import { startLoop } from "./loop.fixture.ts";
 
 /** Lab 19 after a session that ended at its second stage. The test gives the verdict of each check. */
@@ -80,4 +85,15 @@ test("given the last hint, then the code of this step is shown on request, and t
   await loop;
   expect(text()).toMatch(/Hint 2.*Model answer: best effort.*\n\+ +node\.send\(/s);
   expect(workspace.source).toBe(workspace.start);
+});
+
+test("given two written steps, then the third is named, and its code is the first on offer", async () => {
+  const lab = findLab("21");
+  const judge = { ask: async (job: Job) => Object(answerTo(job, allChecks)).answer, interrupt: () => undefined };
+  const { workspace, loop, press, text } = startLoop("21", temporaryFolder(), judge, readInstructions(lab));
+  writeFileSync(join(workspace.path, lab.file), readSteps(lab)[1]?.program ?? "");
+  await expect.poll(text, { timeout: 60_000 }).toMatch(/Your next step is "choose the value"\. Not yet: a proposer/);
+  for (const key of "hhhaq") press(key);
+  await loop;
+  expect(text().match(/Model answer: .*/g)).toEqual(["Model answer: choose the value"]);
 });

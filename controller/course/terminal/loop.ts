@@ -17,6 +17,7 @@ import { isExperiment } from "../script/experiment-bundle.ts";
 import { failureIn, gradeAfterTrials, type Result, type Session } from "../session.ts";
 import type { Instruction } from "../steps/instruction.ts";
 import { readInstructions } from "../steps/read-instructions.ts";
+import { ticksOf } from "../steps/ticks.ts";
 import { textAfterLab } from "../syllabus/course-text.ts";
 import { readCourse } from "../syllabus/read-course.ts";
 import { readProgress } from "../syllabus/read-progress.ts";
@@ -27,6 +28,7 @@ import {
   gradeText,
   hintText,
   mistakeText,
+  openStepText,
   type Page,
   paragraphs,
   questionText,
@@ -79,6 +81,7 @@ export async function runLoop(setting: LoopSetting): Promise<boolean> {
 
 class Loop {
   readonly #setting: LoopSetting;
+  readonly #instructions: readonly Instruction[];
   #version = "";
   /** The failure that a debugger can show; `null` without one, and for experiments, which have no code. */
   #failure: LabFailure | null = null;
@@ -88,7 +91,7 @@ class Loop {
   #hintsShown = 0;
   /** The stage at which the learner is; `null` if the code does not run or has passed, and in labs without stages. */
   #stage: NonNullable<LabCheck["stage"]> | null = null;
-  /** The failing check's steps whose code has not been shown. Empty in labs with stages, which offer whole programs. */
+  /** The failing check's open steps whose code has not been shown. Empty in labs with stages: they offer programs. */
   #steps: readonly Instruction[] = [];
   /** Whether `q` was pressed. */
   #hasQuit = false;
@@ -100,6 +103,7 @@ class Loop {
 
   constructor(setting: LoopSetting) {
     this.#setting = setting;
+    this.#instructions = readInstructions(setting.lab);
   }
 
   /** Asks for a prediction, then shows what happens. Returns false if the learner ends the lab instead. */
@@ -206,7 +210,8 @@ class Loop {
     this.#stage = lab.checks.find(({ check }) => check === failure?.check)?.stage ?? null;
     this.#hints = failure === null ? [] : session.hintsFor(failure);
     this.#hintsShown = 0;
-    this.#steps = this.#stage === null ? readInstructions(lab).filter(({ check }) => check === failure?.check) : [];
+    const open = this.#instructions.slice(ticksOf(this.#instructions, failure).current);
+    this.#steps = this.#stage === null ? open.filter(({ check }) => check === failure?.check) : [];
     this.#isPassed = "results" in result && failure === null;
     const hasLargerCases = session.trySeeds !== undefined && haveLargerCases(lab.checks.map(({ check }) => check));
     this.#trials = this.#isPassed && hasLargerCases ? { seeds: 0, ms: 0 } : null;
@@ -223,7 +228,8 @@ class Loop {
   #draw(result: Result, textBelow: string): void {
     const { lab, page } = this.#setting;
     this.#clear();
-    this.#write(("problem" in result ? mistakeText(result, page) : gradeText(lab, result, page)) + textBelow);
+    this.#write("problem" in result ? mistakeText(result, page) : gradeText(lab, result, page));
+    this.#write(openStepText(this.#instructions, failureIn(result), page) + textBelow);
     this.#textBelow = textBelow;
   }
 
