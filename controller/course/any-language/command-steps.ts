@@ -57,7 +57,7 @@ function beginStep(
   };
   // A process asks anew for its next wake in each turn, so the step that started the timer is unknown.
   const timer = message === null && !isFirst && previous !== undefined ? { step: previous, place: null } : null;
-  return { number, node, atMs, describe, message, timer, sent: [], printed: [] };
+  return { number, node, atMs, describe, message, timer, sent: [], printed: [], worded: (each) => each };
 }
 
 /** Whether this message is the subject of `problem`. The bench quotes a wrong answer, and a message without a receiver. */

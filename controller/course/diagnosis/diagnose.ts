@@ -22,10 +22,11 @@ const clueStepsMax = 5_000;
 
 /** Never changes the verdict: a failure that does not happen again stays as it is. */
 export function diagnose(
-  { repeat, runAgain = repeat, adviseOn }: Check,
+  { repeat, runAgain = repeat, adviseOn, playing }: Check,
   learner: Learner,
   failure: Failure,
 ): Diagnosis {
+  learner.looks = playing?.looks;
   const rerun: Rerun = (focus) => {
     learner.entropy = createRandom("crypto");
     return learner.journal.watch(() => runAgain(learner, failure.again), { endMs: failure.endMs, ...focus });

@@ -22,6 +22,8 @@ export type NodeStep = Step & {
   /** Where its timer was started. */
   readonly timer: Origin | null;
   readonly sent: Sending[];
+  /** A message of this step as the lab shows it. */
+  readonly worded: (message: Message) => Message;
 };
 
 /** A line of the learner that ran in a step. */

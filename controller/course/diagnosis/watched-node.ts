@@ -23,9 +23,10 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
   const { history } = journal;
   if (history === null) return startProgram(program, start);
 
+  const worded = (message: Message) => ({ ...message, body: learner.looks?.inOwnWords?.(message.body) ?? message.body });
   let nowMs = 0;
   const begin = (describe: () => string, message: Message | null = null, timer: Origin | null = null): NodeStep => {
-    const begun = { ...journal.begin(start.id, describe), atMs: nowMs, message, timer, sent: [] };
+    const begun = { ...journal.begin(start.id, describe), atMs: nowMs, message, timer, sent: [], worded };
     if (!journal.isMuted) history.steps.push(begun);
     return begun;
   };
@@ -79,7 +80,8 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
       nowMs = atMs;
       const isOver = history.stop !== null || atMs > (history.endMs ?? atMs);
       journal.isMuted = isOver || message?.src === observer;
-      if (message !== null) step = begin(() => receivingText(message), message);
+      const received = message && worded(message);
+      if (received !== null) step = begin(() => receivingText(received), message);
       journal.step = step;
       origins = [];
       try {

@@ -69,7 +69,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     client,
     hidesAnswers: setting.hidesAnswers,
     separatesClients: first.view === undefined,
-    inOwnWords: withoutRequestIds,
+    inOwnWords: (body: Body) => withoutRequestIds(body, first),
     ...setting.looks,
   };
   const caseOf = ({ seed, small = 0 }: Omit<Again, "surprises">): SmallCase =>
@@ -191,9 +191,11 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
   }
 }
 
-/** In these labs, the simulator numbers the clients' requests, and no code reads that. */
-function withoutRequestIds({ msg_id: _id, in_reply_to: _to, ...body }: Body): Body {
-  return body;
+/** The simulator numbers the clients' requests, and no code reads that. The learner's own messages stay whole. */
+function withoutRequestIds(body: Body, { clients }: SmallCase): Body {
+  const { msg_id: _id, in_reply_to: _to, ...rest } = body;
+  const isOfClient = clients.flat().some(({ body: { type } }) => [type, `${type}_ok`].includes(body.type));
+  return isOfClient ? rest : body;
 }
 
 /** What follows in a storm only repeats. */

@@ -34,7 +34,7 @@ export function traceOf(
     return journal.watch(() => check.tracePassed?.(learner) ?? traceOfUsualCase(check, learner)).result ?? null;
   const { problem, again, shownSteps: stepsMax } = failure;
   const repeated = journal.watch(() => check.repeat(learner, again), { stepsMax }).result;
-  if (repeated?.play !== undefined) return traceOfPlay(check, bundle, repeated.play);
+  if (repeated?.play !== undefined) return endingIn(problem, traceOfPlay(check, bundle, repeated.play));
   if (repeated?.recording === undefined) return traceOfPlay(check, bundle, null);
   const isSame =
     stepsMax !== undefined ||
@@ -53,6 +53,13 @@ export function traceOf(
   const trace = { ...recording.end(problem, failure.place), problem };
   const boards = recording.cards.filter(({ kind }) => kind === "board");
   return recording instanceof WorldRecording && boards.length > nodesMax ? focused(trace) : trace;
+}
+
+/** A long case compares only at its end, so its moves may show an earlier sign of the problem. */
+function endingIn(problem: string, played: Trace | null): Trace | null {
+  const last = played?.steps.at(-1);
+  if (played?.problem === undefined || played.problem === problem || last === undefined) return played;
+  return { ...played, problem, steps: played.steps.with(-1, { ...last, notes: [...(last.notes ?? []), played.problem] }) };
 }
 
 function traceOfUsualCase({ usualCase, repeat }: Check, learner: Learner): Trace | undefined {

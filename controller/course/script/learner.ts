@@ -64,8 +64,8 @@ export type Learner = {
   entropy: Random;
   /** Present only in a run that is traced for the page: the line that last sent each message. */
   readonly tracedLines?: Map<string, string | null>;
-  /** In such a run: how its check shows nodes and clients. */
-  readonly looks?: Looks | undefined;
+  /** In such a run, and in a diagnosis: how the check shows nodes, clients and messages. */
+  looks?: Looks | undefined;
 };
 
 export { LearnerMistake };

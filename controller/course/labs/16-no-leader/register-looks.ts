@@ -19,9 +19,9 @@ export function registerLooks(): Looks {
       const { type = "", number, question, answer } = body;
       if (type === "answer") return stores.has(number) ? { type: "stored" } : { ...answer, type: "has" };
       if (type !== "question") return "value" in body ? { type, value: body["value"] } : { type };
-      if (question.copy === null) stores.delete(number);
-      else stores.add(number);
-      return { ...question.copy, type: question.copy === null ? "newest" : "store" };
+      if (question?.copy) stores.add(number);
+      else stores.delete(number);
+      return { ...question?.copy, type: stores.has(number) ? "store" : "newest" };
     },
   };
 }
