@@ -102,6 +102,13 @@ export class ScriptedRun {
     this.settle();
   }
 
+  /** Loses the late messages. Returns whether there were any. */
+  loseLate(): boolean {
+    const lost = this.#late.splice(0);
+    for (const flight of lost) flight.lost = "noise";
+    return lost.length > 0;
+  }
+
   /** Ends a node for good. Its late messages are lost. */
   kill(id: string): void {
     this.#lastViews.set(id, this.viewOf(id));

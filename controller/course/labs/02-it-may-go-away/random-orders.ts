@@ -7,7 +7,7 @@ import type { ScriptedRun } from "../../scenes/scripted-run.ts";
 
 /** `age` counts the later messages that wait for the same node. */
 export type OrderStep =
-  | { readonly kind: "tap" | "wait" }
+  | { readonly kind: "tap" | "wait" | "lose" }
   | { readonly kind: "restart"; readonly node: string }
   | { readonly kind: "arrive"; readonly node: string; readonly age: number };
 
@@ -17,11 +17,13 @@ const stepsPerRun = 30;
 export function drawOrderSteps(random: Random, restarts: boolean): readonly OrderStep[] {
   const kinds = ["tap", "wait", "wait", "arrive", "arrive", "arrive", "arrive", "restart"] as const;
   const allowed = kinds.filter((kind) => restarts || kind !== "restart");
-  return Array.from({ length: stepsPerRun }, (): OrderStep => {
+  const steps = Array.from({ length: stepsPerRun }, (): OrderStep => {
     const [kind, node] = [random.pick(allowed), random.pick(["phone", "shop", "shop"])];
     if (kind === "arrive") return { kind, node, age: random.pick([0, 0, 1, 2, stepsPerRun]) };
     return kind === "restart" ? { kind, node } : { kind };
   });
+  // Old copies would repair what the shop has forgotten.
+  return random.chance(1, 2) ? [...steps, { kind: "lose" }] : steps;
 }
 
 /** Takes a step in a run whose messages are all late. Returns a sentence, unless it has no effect. */
@@ -32,6 +34,8 @@ export function takeOrderStep(run: ScriptedRun, step: OrderStep): readonly strin
       return [`phone takes order ${run.calls.length}.`];
     case "wait":
       return run.waitForMessage() ? ["A timer ends, and its messages are late."] : [];
+    case "lose":
+      return run.loseLate() ? ["All late messages are lost."] : [];
     case "restart":
       run.restart(step.node);
       return [restartOf(step.node)];
