@@ -170,11 +170,11 @@ test("a step has what its node received, printed, sent and saved, and an endless
   expect(request).toMatchObject({ isCause: true, prints: [{ text: "got A" }] });
   expect(request.turn).toMatchObject({
     input: { from: "client", fields: [{ name: "value", text: '"A"' }] },
-    lines: [2, 6],
+    lines: [2, 5, "own.ts"],
     saved: [{ name: "value", text: '"A"', before: "" }],
     sent: [{ id: last.turn.input.id, place: "own.ts:5" }],
   });
-  expect(last.turn).toMatchObject({ node: "n2", lines: [7, 9], error: { place: "own.ts:8" } });
+  expect(last.turn).toMatchObject({ node: "n2", lines: [7, 8, "own.ts"], error: { place: "own.ts:8" } });
 });
 
 test("given an edit that removes a message, then its delivery is skipped until the edit is undone", async () => {
