@@ -30,7 +30,7 @@ describe.skipIf(lacksBrowser)("steps that tick by themselves", () => {
         .count(),
     ).toBe(4);
     await cardOf(page).getByText("carries all entries again").waitFor();
-    await resultOf(page).getByText("Step 5 does not hold yet.").waitFor();
+    await resultOf(page).getByText("Step 5 does not hold yet:").waitFor();
     await (await barrierFinder(page))("the ticks");
 
     await page.keyboard.type("a = ;");

@@ -52,7 +52,8 @@ export function roundOf(steps: readonly NodeStep[]): readonly Link[] {
 /** What the learner's line did. */
 export function sentenceOf(origin: Origin | Sending): Sentence {
   const { node, message, timer, worded } = origin.step;
-  const cause = message === null ? `${timer === null ? "At its start" : "In a timer"}` : `On "${worded(message).body.type}"`;
+  const cause =
+    message === null ? `${timer === null ? "At its start" : "In a timer"}` : `On "${worded(message).body.type}"`;
   const deed = "message" in origin ? sendingText(worded(origin.message)) : "starts a timer";
   return { text: `${cause}, ${node} ${deed}.`, place: origin.place };
 }

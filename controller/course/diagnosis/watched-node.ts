@@ -23,7 +23,10 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
   const { history } = journal;
   if (history === null) return startProgram(program, start);
 
-  const worded = (message: Message) => ({ ...message, body: learner.looks?.inOwnWords?.(message.body) ?? message.body });
+  const worded = (message: Message) => ({
+    ...message,
+    body: learner.looks?.inOwnWords?.(message.body) ?? message.body,
+  });
   let nowMs = 0;
   const begin = (describe: () => string, message: Message | null = null, timer: Origin | null = null): NodeStep => {
     const begun = { ...journal.begin(start.id, describe), atMs: nowMs, message, timer, sent: [], worded };

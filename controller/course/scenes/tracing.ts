@@ -59,7 +59,11 @@ export function traceOf(
 function endingIn(problem: string, played: Trace | null): Trace | null {
   const last = played?.steps.at(-1);
   if (played?.problem === undefined || played.problem === problem || last === undefined) return played;
-  return { ...played, problem, steps: played.steps.with(-1, { ...last, notes: [...(last.notes ?? []), played.problem] }) };
+  return {
+    ...played,
+    problem,
+    steps: played.steps.with(-1, { ...last, notes: [...(last.notes ?? []), played.problem] }),
+  };
 }
 
 function traceOfUsualCase({ usualCase, repeat }: Check, learner: Learner): Trace | undefined {

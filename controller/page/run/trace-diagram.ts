@@ -181,7 +181,8 @@ function deedOf({ turn, place, notes = [] }: TraceStep): string | undefined {
   if (turn.input === "start" && place === null) return "restarts";
   const subject = `${turn.node} `;
   const note = notes.findLast((each) => each.startsWith(subject));
-  if (note !== undefined) return note.slice(subject.length).replace(/ (\(|when ).*| its log(?= up to)|(?<=^is stuck):.*|\.$/g, "");
+  if (note !== undefined)
+    return note.slice(subject.length).replace(/ (\(|when ).*| its log(?= up to)|(?<=^is stuck):.*|\.$/g, "");
   if (turn.input === "timer" && turn.timerMs === null) return "no timer left";
   const hasSaved = turn.saved.some(({ before }) => before !== undefined);
   return hasSaved && turn.sent.length === 0 ? "saves, sends nothing" : undefined;

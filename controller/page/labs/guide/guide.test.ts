@@ -52,7 +52,7 @@ test("given a failure, then it is put down to a step only if the model fails ali
   fail("raft-elect", "raft-vote", "TypeError");
   expect(guide.unwrittenNote).toBeNull();
   type("raft-elect", "raft-vote", 'n0 has no handler for "request_vote".');
-  expect(guide.unwrittenNote).toBe("Step 2 does not hold yet. ");
+  expect(guide.unwrittenNote).toBe("Step 2 does not hold yet: ");
 });
 
 test("given an edit that breaks an earlier stage or the syntax for a while, then the instruction and its hint stay", () => {

@@ -71,7 +71,7 @@ export class Guide {
   get unwrittenNote(): string | null {
     const ticks = this.ticks.value;
     const step = ticks?.isOnlyUnwritten ? this.work.lab.instructions[ticks.current] : undefined;
-    return step === undefined ? null : `Step ${this.stepsBeside(step).indexOf(step) + 1} does not hold yet. `;
+    return step === undefined ? null : `Step ${this.stepsBeside(step).indexOf(step) + 1} does not hold yet: `;
   }
 
   /** The hints for the current instruction, including those for common mistakes that fit the failure. */
