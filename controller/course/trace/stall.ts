@@ -33,10 +33,20 @@ export function endingInStall(steps: readonly TraceStep[], stuck: readonly strin
   const { turn: _turn, notes: _notes, prints: _prints, ...state } = last;
   const end = { ...state, text: "The run ends.", place: null, messages: [] };
   const { node, input } = idle.turn;
+  const [at, others] = [steps.indexOf(idle), withLastTimers(steps)];
   if (input === "start" && idle.atUs === 0)
-    return { steps: [...steps, markedAsStuck(end, node, "no message has reached it.")], at: steps.length };
-  const marked = steps.map((step) => (step === idle ? markedAsStuck(idle, node, "this is its last step.") : step));
-  return { steps: last === idle ? marked : [...marked, end], at: steps.indexOf(idle) };
+    return { steps: [...others, markedAsStuck(end, node, "no message has reached it.")], at: steps.length };
+  const marked = others.with(at, markedAsStuck(idle, node, "this is its last step."));
+  return { steps: last === idle ? marked : [...marked, end], at };
+}
+
+/** A node often waits for one that has stopped trying. Marks each node's last turn, if that is a timer which has set no other. */
+function withLastTimers(steps: readonly TraceStep[]): readonly TraceStep[] {
+  const lastTurns = new Map(steps.map((step) => [step.turn?.node, step]));
+  return steps.map((step) => {
+    const { node, input, timerMs } = step.turn ?? {};
+    return input === "timer" && timerMs === null && lastTurns.get(node) === step ? { ...step, isCause: true } : step;
+  });
 }
 
 /** An election or a client's request in vain says more than the messages that follow it, and those more than a timer. */
