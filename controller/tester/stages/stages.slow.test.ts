@@ -6,7 +6,7 @@ import { slackOf } from "../../check/raft/boots.ts";
 import { checkReports } from "../../check/raft/check-reports.ts";
 import { tryProgram } from "../trial.fixture.ts";
 import { basicStageNames } from "../workload/stages/names.ts";
-import { casesOfStage } from "../workload/stages/plots.ts";
+import { casesForCalls, casesOfStage } from "../workload/stages/plots.ts";
 import { drawnCase, runInProcess, searchStage, stageSettings, tryCase } from "./in-process.ts";
 import { raftOf, type Style } from "./raft.fixture.ts";
 
@@ -277,4 +277,16 @@ test("a malformed report is shown with what it must look like", () => {
     'n0 sent bench the report {"type":"raft_role","role":"Follower","term":0}, but "role" must be "follower", "candidate" or "leader". ' +
       'Example: {"type":"raft_role","role":"follower","term":3}',
   );
+});
+
+test.each(styles)("a correct Raft passes the cases for blocking calls, in the style %j", (style) => {
+  const cases = basicStageNames.flatMap((stage) => casesForCalls(stage, {}));
+  expect(cases.map((each) => tryCase(raftOf(style), each)?.problem)).toEqual(cases.map(() => undefined));
+});
+
+test("a fault that is active when a node fails has not ended", () => {
+  const failing: Program = (node) => ({ ...raftOf({})(node), write: () => expect.unreachable() });
+  const { result } = tryCase(failing, { stage: "replicate", seed: 1, nodeCount: 3, schedule: "crash:B,write:A" });
+  expect(result.faults).toHaveLength(1);
+  expect(result.faults[0].toUs).toBeGreaterThan(result.events.at(-1).atUs);
 });
