@@ -49,7 +49,7 @@ export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = fal
 
 function randomOrders(restarts: boolean): LongCase {
   const draw = (random: Random) => drawOrderSteps(random, restarts);
-  return withRandomSteps(100, draw, (learner, steps) => {
+  return withRandomSteps(150, draw, (learner, steps) => {
     const run = new ScriptedRun(learner, programOf(learner), ids, view);
     run.isLate = ({ src, dest }) => src !== dest;
     const story = steps.flatMap((step) => takeOrderStep(run, step));

@@ -16,10 +16,13 @@ const stepsPerRun = 30;
 /** The steps of one run. */
 export function drawOrderSteps(random: Random, restarts: boolean): readonly OrderStep[] {
   const kinds = ["tap", "wait", "wait", "arrive", "arrive", "arrive", "arrive", "restart"] as const;
-  const allowed = kinds.filter((kind) => restarts || kind !== "restart");
+  // If no timer ends and only new messages arrive, an early order stays missing for long.
+  const isHasty = random.chance(1, 3);
+  const allowed = kinds.filter((kind) => (restarts || kind !== "restart") && !(isHasty && kind === "wait"));
+  const ages = isHasty ? [0] : [0, 0, 1, 2, stepsPerRun];
   const steps = Array.from({ length: stepsPerRun }, (): OrderStep => {
     const [kind, node] = [random.pick(allowed), random.pick(["phone", "shop", "shop"])];
-    if (kind === "arrive") return { kind, node, age: random.pick([0, 0, 1, 2, stepsPerRun]) };
+    if (kind === "arrive") return { kind, node, age: random.pick(ages) };
     return kind === "restart" ? { kind, node } : { kind };
   });
   // Old copies would repair what the shop has forgotten.
