@@ -89,7 +89,9 @@ class Narrator {
     if (role === "leader") {
       const { campaign } = before;
       if (campaign !== null && atUs - campaign.atUs <= promptUs) this.lines.splice(this.lines.lastIndexOf(campaign), 1);
-      const votes = [{ granted: this.#votersFor(node, term).size, voters: this.#size }];
+      // A single node votes and wins in one step, and may report its role first.
+      const granted = this.#size === 1 ? 1 : this.#votersFor(node, term).size;
+      const votes = [{ granted, voters: this.#size }];
       const text = `${node} gets ${votesText(votes)} and becomes the leader, in term ${term}.`;
       this.lines.push({ atUs, kind: "elected", text, votes });
     } else if (role === "follower" && before.role === "leader") {
