@@ -224,7 +224,8 @@ describe("adrift test with processes", () => {
   });
 
   test("a program that uses the network runs in real time, and the output says why", async () => {
-    const { status, out } = await run("-w echo -- node network.js");
+    const { status, out, err } = await run("-w echo -- node network.js");
+    expect(err).toContain("The test begins again in real time, because the program uses the network");
     expect(out).toContain("in real time, because the program uses the network");
     expect(status).toBe(0);
   });
