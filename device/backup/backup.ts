@@ -1,6 +1,6 @@
 /** The data of a cluster apart from its boards, and the cluster that is founded from it. See decision 0053. */
 
-import type { Founding, Lineage } from "../founding.ts";
+import type { Founding, Lineage } from "../cluster-identity.ts";
 import type { MachineHost } from "../machine/host.ts";
 import type { LogIndex, Term } from "../raft/index.ts";
 import type { Disk, SegmentDisk } from "../storage/index.ts";

@@ -1,6 +1,6 @@
 /** Decides whether a cluster has lost its majority for good, so that `recover` may continue from a survivor. */
 
-import { settledIdOf } from "../founding.ts";
+import { settledIdOf } from "../cluster-identity.ts";
 import { type MemberId, simpleConfiguration } from "../raft/index.ts";
 import type { Task } from "../storage/task.ts";
 import { isOlderCopy, type Progress, readProgress } from "./older-copies.ts";

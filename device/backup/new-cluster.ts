@@ -1,6 +1,6 @@
 /** Decides whether a new cluster may replace the present one, and where its log begins. */
 
-import { type Founding, lineageOf } from "../founding.ts";
+import { type Founding, lineageOf } from "../cluster-identity.ts";
 import { type LogIndex, simpleConfiguration } from "../raft/index.ts";
 import type { NewCluster, Origin } from "./backup.ts";
 import type { InspectedCard, UsedCard } from "./read-card.ts";

@@ -1,6 +1,6 @@
 /** Finds the data directories that are older copies, and so cannot vote. */
 
-import { settledIdOf } from "../founding.ts";
+import { settledIdOf } from "../cluster-identity.ts";
 import type { MemberId } from "../raft/index.ts";
 import { cardRules } from "../replica/cards/rules.ts";
 import { type Sighting, Witness } from "../replica/cards/witness.ts";

@@ -1,6 +1,6 @@
 /** Reads the cards of stopped boards, without changing them. */
 
-import { type Founding, settledIdOf } from "../founding.ts";
+import { type Founding, settledIdOf } from "../cluster-identity.ts";
 import { isCount, objectOr, parseJson } from "../json.ts";
 import type { MachineHost } from "../machine/host.ts";
 import { type Configuration, type LogIndex, simpleConfiguration, type Term } from "../raft/index.ts";

@@ -1,6 +1,6 @@
 /** Chooses the card from which a cluster continues. */
 
-import { settledIdOf } from "../founding.ts";
+import { settledIdOf } from "../cluster-identity.ts";
 import { isQuorum } from "../raft/configuration.ts";
 import { type Configuration, type MemberId, rules as raftRules } from "../raft/index.ts";
 import type { InspectedCard, UsedCard } from "./read-card.ts";

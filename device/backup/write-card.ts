@@ -1,6 +1,6 @@
 /** Writes the card of a new cluster's founder. */
 
-import { formatOfFounding, foundingFormat } from "../founding.ts";
+import { formatOfFounding, foundingFormat } from "../cluster-identity.ts";
 import { contentLabels } from "../machine/labels.ts";
 import { simpleConfiguration } from "../raft/index.ts";
 import { bootFile, encodeBootRecord } from "../storage/boot-record.ts";

@@ -1,6 +1,6 @@
 /** The formats that a gateway may log while a cluster is being updated. */
 
-import { foundingFormat } from "../founding.ts";
+import { foundingFormat } from "../cluster-identity.ts";
 import type { GatewayHost } from "./gateway.ts";
 
 /** Whether all members read format 4. Until then, commands must have their form of format 3. */

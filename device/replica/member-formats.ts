@@ -1,6 +1,6 @@
 /** Which formats a cluster may use while its members run different releases: see `docs/reference/formats.md`. */
 
-import { foundingFormat } from "../founding.ts";
+import { foundingFormat } from "../cluster-identity.ts";
 import type { MachineHost } from "../machine/host.ts";
 import { Tree } from "../machine/tree/tree.ts";
 import type { Raft } from "../raft/index.ts";

@@ -6,7 +6,7 @@
  * timers, so the host alone determines the order of events.
  */
 
-import { settledIdOf } from "../founding.ts";
+import { settledIdOf } from "../cluster-identity.ts";
 import { createMachineHost, type MachineHost, type StatePart, UnknownMachine } from "../machine/host.ts";
 import { type Effects, type Entry, InvariantViolation, LostEntries, type Raft, type Save } from "../raft/index.ts";
 import { declareIncomplete, emptyBatch } from "../storage/index.ts";

@@ -1,6 +1,6 @@
 /** Formats a disk for a new member. */
 
-import type { Founding } from "../founding.ts";
+import type { Founding } from "../cluster-identity.ts";
 import { type BootRecord, bootFile, encodeBootRecord } from "./boot-record.ts";
 import { type Disk, type Done, orElse } from "./disk.ts";
 import { marksFile, removeFiles, sortFiles } from "./files.ts";

@@ -1,6 +1,6 @@
 /** Raises the label of the boot record before a disk holds content that older versions would misread. They then refuse the disk. */
 
-import { formatOfFounding } from "../founding.ts";
+import { formatOfFounding } from "../cluster-identity.ts";
 import type { Entry } from "../raft/types.ts";
 import { type BootRecord, bootFile, encodeBootRecord } from "./boot-record.ts";
 import type { Disk, DiskResult, Done } from "./disk.ts";

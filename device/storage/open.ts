@@ -1,7 +1,7 @@
 /** Opens a disk: recovers its contents, repairs the end of the log, and creates the storage. */
 
 import { joinBytes } from "../bytes.ts";
-import { formatOfFounding } from "../founding.ts";
+import { formatOfFounding } from "../cluster-identity.ts";
 import { type Disk, type Done, orElse } from "./disk.ts";
 import { removeFiles } from "./files.ts";
 import { labelFor, raiseLabel } from "./labelling.ts";

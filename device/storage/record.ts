@@ -17,7 +17,7 @@
 
 import { viewOf } from "../bytes.ts";
 import { crc32c } from "../crc32c.ts";
-import { type Founding, parseFounding } from "../founding.ts";
+import { type Founding, parseFounding } from "../cluster-identity.ts";
 import { parseJson, toAsciiJson } from "../json.ts";
 import type { Entry, HardState, LogIndex, Term } from "../raft/types.ts";
 import { readAscii, writeAscii } from "./ascii.ts";

@@ -1,6 +1,6 @@
 /** Rebuilds the state of the log from the records of all segments, in order. */
 
-import type { Founding } from "../founding.ts";
+import type { Founding } from "../cluster-identity.ts";
 import type { Entry, HardState, LogIndex, Term } from "../raft/types.ts";
 import type { LogRecord } from "./record.ts";
 

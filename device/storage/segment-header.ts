@@ -3,7 +3,7 @@
  * segments can be removed once a snapshot covers their entries.
  */
 
-import { type Founding, parseFounding } from "../founding.ts";
+import { type Founding, parseFounding } from "../cluster-identity.ts";
 import { isCount, isObject } from "../json.ts";
 import type { HardState, LogIndex, Term } from "../raft/types.ts";
 import { type BootRecord, parseBootRecord } from "./boot-record.ts";

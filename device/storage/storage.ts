@@ -3,7 +3,7 @@
  * §5.1) as a write-ahead log on a `Disk`. No method blocks. An operation completes by a later call of `done`.
  */
 
-import type { Founding } from "../founding.ts";
+import type { Founding } from "../cluster-identity.ts";
 import type { Entry, HardState, Snapshot, SnapshotPart, StatePart } from "../raft/types.ts";
 import type { BootRecord } from "./boot-record.ts";
 import type { DiskError, Done } from "./disk.ts";

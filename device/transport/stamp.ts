@@ -1,6 +1,6 @@
 /** What a board states about its card with each status, and with each payload to another board: see decision 0048. */
 
-import { type Founding, parseFounding } from "../founding.ts";
+import { type Founding, parseFounding } from "../cluster-identity.ts";
 import type { LogIndex, MemberId, Term } from "../raft/types.ts";
 import type { Fields } from "./fields.ts";
 

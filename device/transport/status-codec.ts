@@ -1,6 +1,6 @@
 /** The encoding of a board's status, which is retained by the broker, and of its will. */
 
-import { foundingIdPattern } from "../founding.ts";
+import { foundingIdPattern } from "../cluster-identity.ts";
 import { type JsonObject, toAsciiJson } from "../json.ts";
 import { replicationKinds } from "../raft/options.ts";
 import type { Decoded } from "./decoded.ts";

@@ -1,6 +1,6 @@
 /** Builds a board of a world, and connects it with the network, the invariants, the services and a supervisor. */
 
-import { foundingFormat } from "../../device/founding.ts";
+import { foundingFormat } from "../../device/cluster-identity.ts";
 import type { Random } from "../../device/random.ts";
 import type { Observer, ReplicaEvent, Status, Wire } from "../../device/replica/host.ts";
 import { type Done, formatStorage } from "../../device/storage/index.ts";

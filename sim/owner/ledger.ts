@@ -1,6 +1,6 @@
 /** A client that writes through all that the owner does, and the checks of what it was promised. */
 
-import { foundingFormat } from "../../device/founding.ts";
+import { foundingFormat } from "../../device/cluster-identity.ts";
 import { hasSameItems } from "../../device/lists.ts";
 import type { MachineHost } from "../../device/machine/host.ts";
 import type { Reply } from "../../device/transport/protocol.ts";

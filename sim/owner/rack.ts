@@ -4,7 +4,7 @@
  */
 
 import { recordsFolder } from "../../device/backup/index.ts";
-import { foundingFormat } from "../../device/founding.ts";
+import { foundingFormat } from "../../device/cluster-identity.ts";
 import type { Json } from "../../device/json.ts";
 import { contentLabels, formatMax } from "../../device/machine/labels.ts";
 import type { Machine } from "../../device/machine/machine.ts";

@@ -11,7 +11,7 @@ import {
 } from "../../../device/backup/index.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
 import { canGo, type Departure, metadataIn } from "../../../device/departure/index.ts";
-import { settledIdOf } from "../../../device/founding.ts";
+import { settledIdOf } from "../../../device/cluster-identity.ts";
 import { createMachineHost } from "../../../device/machine/host.ts";
 import { createMachines } from "../../../device/machine/machines.ts";
 import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";

@@ -1,6 +1,6 @@
 /** A board's connections to all brokers of the bench. */
 
-import { foundingFormat } from "../../founding.ts";
+import { foundingFormat } from "../../cluster-identity.ts";
 import type { AddressedMessage } from "../../gateway/gateway.ts";
 import { formatMax } from "../../machine/labels.ts";
 import { type BrokerConnection, Connection, type ConnectionHandlers, type Published } from "../../mqtt/connection.ts";

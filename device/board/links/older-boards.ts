@@ -4,7 +4,7 @@
  * machine `kv`, without fences. A board that has a machine may still lack its later formats.
  */
 
-import { foundingFormat } from "../../founding.ts";
+import { foundingFormat } from "../../cluster-identity.ts";
 import { isObject, type Json } from "../../json.ts";
 import { contentOfSnapshot, formatMax, formatOf } from "../../machine/labels.ts";
 import { decodeCommand } from "../../machine/log-command.ts";

@@ -2,7 +2,7 @@
 
 import { randomInt } from "node:crypto";
 import { networkInterfaces } from "node:os";
-import { type Founding, lineageFormat } from "../../founding.ts";
+import { type Founding, lineageFormat } from "../../cluster-identity.ts";
 import { cardRules } from "../../replica/cards/rules.ts";
 import type { BoardStatus, StatusEnvelope, TwinNotice } from "../../transport/envelope.ts";
 

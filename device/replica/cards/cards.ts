@@ -1,6 +1,6 @@
 /** Keeps the messages of foreign and outdated cards from the core, by the stamps of their boards. See decisions 0048 and 0057. */
 
-import { settledIdOf } from "../../founding.ts";
+import { settledIdOf } from "../../cluster-identity.ts";
 import type { Raft } from "../../raft/index.ts";
 import type { BootRecord, Storage } from "../../storage/index.ts";
 import { boardOf } from "../../transport/message-codec.ts";
@@ -9,7 +9,7 @@ import type { Stamp } from "../../transport/stamp.ts";
 import type { BoardId } from "../identity.ts";
 import type { MemberFormats } from "../member-formats.ts";
 import type { ReplicaSettings } from "../settings.ts";
-import { ClusterIdentity } from "./cluster-identity.ts";
+import { ClusterIdentity } from "./identity-agreement.ts";
 import type { Doubts } from "./doubts.ts";
 import { isProbe } from "./majority-probe.ts";
 import { Removal } from "./removal.ts";

@@ -3,7 +3,7 @@
  * show the removal. The other boards therefore name it in their stamps. See decision 0057.
  */
 
-import { settledIdOf } from "../../founding.ts";
+import { settledIdOf } from "../../cluster-identity.ts";
 import type { Raft } from "../../raft/index.ts";
 import { emptyBatch, type Storage } from "../../storage/index.ts";
 import { type EntryId, type Stamp, stampValidUs } from "../../transport/stamp.ts";

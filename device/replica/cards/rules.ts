@@ -1,6 +1,6 @@
 /** The rules by which a board trusts the card of another, each a pure function, so that a mutant can replace one. */
 
-import { type Founding, rootsOf, settledIdOf } from "../../founding.ts";
+import { type Founding, rootsOf, settledIdOf } from "../../cluster-identity.ts";
 import type { LogIndex, MemberId } from "../../raft/index.ts";
 import type { Stamp } from "../../transport/stamp.ts";
 

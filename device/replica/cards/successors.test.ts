@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Founding, lineageOf } from "../../founding.ts";
+import { type Founding, lineageOf } from "../../cluster-identity.ts";
 import { contentLabels } from "../../machine/labels.ts";
 import { stampValidUs } from "../../transport/stamp.ts";
 import { startBoard } from "../board.fixture.ts";

@@ -1,6 +1,6 @@
 /** The restored clusters that a board sees, and which clusters they replace. Nothing is stored: see decision 0057. */
 
-import type { Founding } from "../../founding.ts";
+import type { Founding } from "../../cluster-identity.ts";
 import { type Stamp, type Successor, stampValidUs } from "../../transport/stamp.ts";
 import type { BoardId } from "../identity.ts";
 import type { ReplicaSettings } from "../settings.ts";

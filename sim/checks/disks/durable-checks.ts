@@ -3,7 +3,7 @@
  * each short window between two operations.
  */
 
-import { foundingFormat, settledIdOf } from "../../../device/founding.ts";
+import { foundingFormat, settledIdOf } from "../../../device/cluster-identity.ts";
 import { createRandom } from "../../../device/random.ts";
 import type { Replica } from "../../../device/replica/replica.ts";
 import { bootFile, decodeBootRecord } from "../../../device/storage/boot-record.ts";

@@ -21,7 +21,7 @@ import { readSettled, type Unfinished } from "../backup/unfinished.ts";
 import { type Call, runCall, surveyOf } from "./call.ts";
 import { choose, readCopies } from "./cards.ts";
 import type { RestoreOptions } from "./find-site.ts";
-import { foundCluster, type Replacement } from "./founding.ts";
+import { foundCluster, type Replacement } from "./bootstrap.ts";
 import { abandon, complete, offerSettlement, reportUnfinished } from "./interrupted.ts";
 import { missingText } from "./plan-text.ts";
 import { enforce } from "./refusals.ts";

@@ -12,7 +12,7 @@ import { readSettled } from "../backup/unfinished.ts";
 import { type Call, runCall, surveyOf } from "./call.ts";
 import { choose, readCopies } from "./cards.ts";
 import type { RestoreOptions } from "./find-site.ts";
-import { foundCluster } from "./founding.ts";
+import { foundCluster } from "./bootstrap.ts";
 import { abandon, offerSettlement, reportUnfinished } from "./interrupted.ts";
 import { missingText } from "./plan-text.ts";
 

@@ -14,7 +14,7 @@ import {
   type Survey,
 } from "../../../../device/backup/index.ts";
 import { messageOf } from "../../../../device/errors.ts";
-import { lineageFormat } from "../../../../device/founding.ts";
+import { lineageFormat } from "../../../../device/cluster-identity.ts";
 import { indexOfZxid } from "../../../../device/machine/tree/node.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import type { Interruption } from "../../../base/shell.ts";

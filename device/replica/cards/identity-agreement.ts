@@ -1,6 +1,6 @@
 /** How a board gets the identity of its cluster: it draws one as the leader, or takes its leader's. See decision 0048. */
 
-import { type Founding, foundingFormat, settledIdOf } from "../../founding.ts";
+import { type Founding, foundingFormat, settledIdOf } from "../../cluster-identity.ts";
 import { encodeCommand } from "../../machine/log-command.ts";
 import type { LogIndex, Raft, Term } from "../../raft/index.ts";
 import type { MemberFormats } from "../member-formats.ts";
