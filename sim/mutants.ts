@@ -7,7 +7,7 @@ import { type SessionRules, sessionRules } from "../device/machine/sessions.ts";
 import { type LogIndex, type MemberId, type Rules, rules } from "../device/raft/index.ts";
 import { type MemberRules, memberRules } from "../device/replica/members.ts";
 import type { Replication } from "../hardware/model.ts";
-import { cardMutants } from "./card-mutants.ts";
+import { cardMutants } from "./directory-mutants.ts";
 import { appliesTo, consensus, type Laws, lawful, type Mutant } from "./laws.ts";
 import { ownerMutants } from "./owner/mutants.ts";
 import { pullMutants } from "./pull-mutants.ts";

@@ -133,7 +133,7 @@ const rest: readonly Group[] = [
     isThorough: true,
     files: [
       ...system(
-        "sim/checks/cards/*",
+        "sim/checks/bad-disk/*",
         "controller/experiment/fuzz/*",
         "controller/cli/{damage,fuzz}",
         "controller/runs/campaign/campaign",

@@ -8,7 +8,7 @@ import type { RaftOptions } from "../../device/raft/index.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/model.ts";
-import { type BadCard, demandSurvivalOfBadCard } from "../../sim/checks/cards/bad-card.ts";
+import { type BadCard, demandSurvivalOfBadCard } from "../../sim/checks/bad-disk/bad-disk.ts";
 import { chooseSufficientPart, demandLiveness, healPart } from "../../sim/checks/liveness.ts";
 import { demandProgressUnderLoad, type SlowMember } from "../../sim/checks/slow-member.ts";
 import type { LivenessFailure } from "../../sim/checks/violation.ts";

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { startFile } from "../partitions/log/names.ts";
 import { encodeOwner, ownerFile } from "../storage/owner-file.ts";
 import { wait } from "../storage/task.ts";
-import { finish } from "./cards.fixture.ts";
+import { finish } from "./directories.fixture.ts";
 import { readReplicas } from "./event-log-replicas.ts";
 import { boards, frameBytes, log, replicaOf, stateWithTopic, summaryOf } from "./replicas.fixture.ts";
 import { restoreRules } from "./rules.ts";

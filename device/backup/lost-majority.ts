@@ -4,7 +4,7 @@ import { settledIdOf } from "../cluster-identity.ts";
 import { type MemberId, simpleConfiguration } from "../raft/index.ts";
 import type { Task } from "../storage/task.ts";
 import { isOlderCopy, type Progress, readProgress } from "./older-copies.ts";
-import type { InspectedCard, UsedCard } from "./read-card.ts";
+import type { InspectedCard, UsedCard } from "./read-directory.ts";
 import { type RestoreRules, restoreRules } from "./rules.ts";
 import { membersOn, type Refusal, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
 import { hasMajority } from "./survivors.ts";

@@ -3,7 +3,7 @@
 import { type Founding, lineageOf } from "../cluster-identity.ts";
 import { type LogIndex, simpleConfiguration } from "../raft/index.ts";
 import type { NewCluster, Origin } from "./backup.ts";
-import type { InspectedCard, UsedCard } from "./read-card.ts";
+import type { InspectedCard, UsedCard } from "./read-directory.ts";
 import { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
 import { membersOn, type Refusal, type RunningBoard, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
 import { hasMajority } from "./survivors.ts";

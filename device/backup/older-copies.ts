@@ -2,10 +2,10 @@
 
 import { settledIdOf } from "../cluster-identity.ts";
 import type { MemberId } from "../raft/index.ts";
-import { cardRules } from "../replica/cards/rules.ts";
-import { type Sighting, Witness } from "../replica/cards/witness.ts";
+import { cardRules } from "../replica/data-directory/rules.ts";
+import { type Sighting, Witness } from "../replica/data-directory/witness.ts";
 import { type Task, wait } from "../storage/task.ts";
-import type { UsedCard } from "./read-card.ts";
+import type { UsedCard } from "./read-directory.ts";
 
 /** How much a member has saved, and how much it has seen the other members save. */
 export type Progress = {

@@ -10,7 +10,7 @@ import { findSegments } from "../partitions/log/names.ts";
 import { encodeOwner, ownerFile } from "../storage/owner-file.ts";
 import { wait } from "../storage/task.ts";
 import type { Backup } from "./backup.ts";
-import { emptyDisks, finish, machines } from "./cards.fixture.ts";
+import { emptyDisks, finish, machines } from "./directories.fixture.ts";
 
 /** The boards, which are all in sync. */
 export const boards = ["x", "y", "z"];

@@ -6,7 +6,7 @@ import { encodeCommand } from "../machine/log-command.ts";
 import { openAcl, zxidOf } from "../machine/tree/node.ts";
 import { stampBatch } from "../partitions/batch/index.ts";
 import { run } from "../storage/task.ts";
-import { backupOf, emptyDisks, finish, machines, next, recordsOf } from "./cards.fixture.ts";
+import { backupOf, emptyDisks, finish, machines, next, recordsOf } from "./directories.fixture.ts";
 import {
   type Backup,
   chooseSurvivor,

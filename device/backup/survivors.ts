@@ -3,7 +3,7 @@
 import { settledIdOf } from "../cluster-identity.ts";
 import { isQuorum } from "../raft/configuration.ts";
 import { type Configuration, type MemberId, rules as raftRules } from "../raft/index.ts";
-import type { InspectedCard, UsedCard } from "./read-card.ts";
+import type { InspectedCard, UsedCard } from "./read-directory.ts";
 import { type RestoreRules, restoreRules } from "./rules.ts";
 
 /** The result of the choice. */

@@ -16,7 +16,7 @@ import {
 } from "../raft/index.ts";
 import { boardOf, boardsOf } from "../transport/message-codec.ts";
 import type { JoinOffer, JoinRequest, Offer } from "../transport/protocol.ts";
-import { cardRules } from "./cards/rules.ts";
+import { cardRules } from "./data-directory/rules.ts";
 import type { BoardId } from "./identity.ts";
 
 /** The boards that an operator has removed. */

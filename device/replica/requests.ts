@@ -4,7 +4,7 @@ import type { Applied, MachineHost } from "../machine/host.ts";
 import { encodeCommand, hasValidNumbers, type LogCommand, type SessionCommand } from "../machine/log-command.ts";
 import type { Entry, LogIndex, Raft, ReadResult } from "../raft/index.ts";
 import type { Administration, Outcome, Reply, Request } from "../transport/protocol.ts";
-import type { Cards } from "./cards/cards.ts";
+import type { Cards } from "./data-directory/directory-guard.ts";
 import type { Handover } from "./handover.ts";
 import type { Via, Wire } from "./host.ts";
 import { setMembers } from "./members.ts";

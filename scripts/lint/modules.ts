@@ -35,7 +35,7 @@ const device: Rules = {
     "device/storage",
     "device/machine",
     "device/transport",
-    "device/replica/cards",
+    "device/replica/data-directory",
     "device/partitions",
   ],
   "device/node": [leaves],

@@ -4,7 +4,7 @@ import type { Applied } from "../../device/machine/host.ts";
 import type { Machine } from "../../device/machine/machine.ts";
 import type { Random } from "../../device/random.ts";
 import type { Bench, NodeName } from "../../hardware/model.ts";
-import type { FileSet } from "../checks/cards/harms.ts";
+import type { FileSet } from "../checks/bad-disk/harms.ts";
 import type { LivenessFailure } from "../checks/violation.ts";
 import type { ServiceGateway } from "../cluster/board-ports.ts";
 import type { HistoryEvent } from "../cluster/history.ts";

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { cardProblems } from "../../controller/bench/cluster/cards.ts";
+import { cardProblems } from "../../controller/bench/cluster/misplaced-data.ts";
 import { rackHosts } from "../../controller/bench/cutters/hosts/command-host.ts";
 import {
   bootStartBytes,

@@ -22,7 +22,7 @@ const files = [
   "controller/cli/members/members.ts",
   "controller/bench/setup/members/plan.ts",
   "controller/cli/services/event-log/commands.ts",
-  "controller/bench/cluster/cards.ts",
+  "controller/bench/cluster/misplaced-data.ts",
   "controller/bench/cutters/leases/cutters.ts",
   "controller/bench/cutters/open-cutter.ts",
   "controller/course/syllabus/course-text.ts",
@@ -38,7 +38,7 @@ const files = [
   "controller/runs/real-time.ts",
   "controller/bench/setup/backup/rack-folder.ts",
   "device/board/broker-main.ts",
-  "device/replica/cards/obstacles.ts",
+  "device/replica/data-directory/obstacles.ts",
 ];
 
 const user = new User();

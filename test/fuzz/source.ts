@@ -19,7 +19,7 @@ export const measuredFolders = [
   "device/raft",
   "device/raft/more-rules",
   "device/replica",
-  "device/replica/cards",
+  "device/replica/data-directory",
   "device/storage",
 ];
 

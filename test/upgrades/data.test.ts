@@ -8,7 +8,7 @@ import { encodeCommand } from "../../device/machine/log-command.ts";
 import { createMachines } from "../../device/machine/machines.ts";
 import type { Snapshot } from "../../device/raft/index.ts";
 import { createRandom } from "../../device/random.ts";
-import { Witness } from "../../device/replica/cards/witness.ts";
+import { Witness } from "../../device/replica/data-directory/witness.ts";
 import { open } from "../../device/replica/opening.ts";
 import { decodeBootRecord } from "../../device/storage/boot-record.ts";
 import type { Recovered, Storage } from "../../device/storage/index.ts";

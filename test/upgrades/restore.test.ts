@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { readBackupFile } from "../../controller/bench/setup/backup/backup-file.ts";
-import { backupOf, emptyDisks, finish, machines, next, recordsOf } from "../../device/backup/cards.fixture.ts";
+import { backupOf, emptyDisks, finish, machines, next, recordsOf } from "../../device/backup/directories.fixture.ts";
 import { inspectCard, partitionsOf, renew, writeCard } from "../../device/backup/index.ts";
 import { ballast, isSince, type ReleaseName, readStored, releases, unpack } from "./stored.fixture.ts";
 

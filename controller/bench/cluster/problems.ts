@@ -2,11 +2,11 @@
 
 import { closingTexts } from "../../../device/gateway/closing.ts";
 import { printable } from "../../../device/printable.ts";
-import { type Obstacle, obstaclesOf } from "../../../device/replica/cards/obstacles.ts";
+import { type Obstacle, obstaclesOf } from "../../../device/replica/data-directory/obstacles.ts";
 import { benchCommand, clientCommand } from "../../base/advice.ts";
 import { listed } from "../../base/words.ts";
 import type { BoardRow } from "./board-table.ts";
-import { type CardProblem, cardProblems, onlineStatuses } from "./cards.ts";
+import { type CardProblem, cardProblems, onlineStatuses } from "./misplaced-data.ts";
 
 /** Why a board does not take part, has lost records or has closed a connection, and the cure. */
 export type Problem = Omit<Obstacle, "kind"> & {

@@ -16,7 +16,7 @@ import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import type { Bench, Board, Broker, NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
-import type { BoardCards } from "../cards/board-cards.ts";
+import type { BoardCards } from "../disks/board-disks.ts";
 import { configurePorts, type ServedProtocol } from "../protocol-ports.ts";
 import { writeConfiguration } from "./board-files.ts";
 import { BoardProcess } from "./board-process.ts";

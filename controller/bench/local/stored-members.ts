@@ -16,7 +16,7 @@ import { createMachineHost } from "../../../device/machine/host.ts";
 import { createMachines } from "../../../device/machine/machines.ts";
 import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";
 import { boardOf, boardsOf } from "../../../device/transport/message-codec.ts";
-import { viewOf } from "../cluster/stopped-cards.ts";
+import { viewOf } from "../cluster/stopped-directories.ts";
 
 /** The members according to the most recent log. All lists have the names of boards. */
 export type StoredMembers = {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure, type Death } from "../../base/bench.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
-import { BoardCards } from "../cards/board-cards.ts";
+import { BoardCards } from "../disks/board-disks.ts";
 import { defaultSecurePort, type RackAccess, urlOf } from "../cluster/access.ts";
 import { createRunKeys } from "../keys/key-folder.ts";
 import type { Endpoint } from "../local/broker-process.ts";

@@ -6,7 +6,7 @@ import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../bench/cluster/access.ts";
 import { isLeading } from "../../bench/cluster/board-table.ts";
-import { onlineStatuses } from "../../bench/cluster/cards.ts";
+import { onlineStatuses } from "../../bench/cluster/misplaced-data.ts";
 import { drainProblem, type Problem, problemsOf } from "../../bench/cluster/problems.ts";
 import { toleranceOf, toleranceText } from "../../bench/cluster/redundancy.ts";
 import { mixedReplication } from "../../bench/cluster/replication.ts";

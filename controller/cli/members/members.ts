@@ -11,7 +11,7 @@ import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/s
 import { alignedRows } from "../../base/words.ts";
 import type { RunningCluster } from "../../bench/cluster/access.ts";
 import { leaderOf } from "../../bench/cluster/agreement.ts";
-import { onlineStatuses } from "../../bench/cluster/cards.ts";
+import { onlineStatuses } from "../../bench/cluster/misplaced-data.ts";
 import { toleranceOf, withSharedBrokers } from "../../bench/cluster/redundancy.ts";
 import { findCluster } from "../../bench/running/find-cluster.ts";
 import { askOverview } from "../../bench/running/overview.ts";

@@ -2,8 +2,8 @@
 
 import { type Random, shuffled } from "../../../device/random.ts";
 import type { Bench } from "../../../hardware/model.ts";
-import { type BadCard, groups } from "../../../sim/checks/cards/bad-card.ts";
-import { harms, raftFiles } from "../../../sim/checks/cards/harms.ts";
+import { type BadCard, groups } from "../../../sim/checks/bad-disk/bad-disk.ts";
+import { harms, raftFiles } from "../../../sim/checks/bad-disk/harms.ts";
 import { defaultNetworkOptions, type NetworkOptions } from "../../../sim/network/network-types.ts";
 import type { Drawn } from "../../../sim/services/service.ts";
 

@@ -8,7 +8,7 @@ import { hangTimeoutUs } from "../../../device/raft/options.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import type { Replication } from "../../../hardware/model.ts";
-import type { BadCard } from "../../../sim/checks/cards/bad-card.ts";
+import type { BadCard } from "../../../sim/checks/bad-disk/bad-disk.ts";
 import type { Differences } from "../../../sim/cluster/differences.ts";
 import type { Workload } from "../../../sim/cluster/workload.ts";
 import { type ListedService, simServices } from "../../../sim/services/services.ts";

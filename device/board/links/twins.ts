@@ -3,7 +3,7 @@
 import { randomInt } from "node:crypto";
 import { networkInterfaces } from "node:os";
 import { type Founding, lineageFormat } from "../../cluster-identity.ts";
-import { cardRules } from "../../replica/cards/rules.ts";
+import { cardRules } from "../../replica/data-directory/rules.ts";
 import type { BoardStatus, StatusEnvelope, TwinNotice } from "../../transport/envelope.ts";
 
 /** Settings of `Twins`. */

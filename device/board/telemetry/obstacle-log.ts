@@ -1,7 +1,7 @@
 /** Logs why this board does not take part, and which boards it ignores, once for each change. */
 
 import type { GatewayHost } from "../../gateway/gateway.ts";
-import { obstaclesOf } from "../../replica/cards/obstacles.ts";
+import { obstaclesOf } from "../../replica/data-directory/obstacles.ts";
 import type { BoardStatus, StatusEnvelope } from "../../transport/envelope.ts";
 import { boardOf } from "../../transport/message-codec.ts";
 

@@ -1,6 +1,6 @@
 /** The event log's files on a card. */
 
-import type { FileSet } from "../../checks/cards/harms.ts";
+import type { FileSet } from "../../checks/bad-disk/harms.ts";
 
 const folders = ["kafka"];
 /** Captures the first offset of a segment of partition 0. */

@@ -8,7 +8,7 @@ import {
   settlementOf,
 } from "../../../../device/backup/index.ts";
 import { incomingPrefix } from "../../../../device/board/disk/data-folder.ts";
-import { readCard } from "../../cluster/stopped-cards.ts";
+import { readCard } from "../../cluster/stopped-directories.ts";
 import { asidePrefix, cardFolders, idsIn, moveIn, setAside, stagedPrefix } from "./install.ts";
 import type { BoardFolder, Site } from "./site.ts";
 

@@ -19,7 +19,7 @@ import { emptyMachines } from "../backup/backup-file.ts";
 import { foldersOf, whileStopped } from "../backup/site.ts";
 import { readSettled, type Unfinished } from "../backup/unfinished.ts";
 import { type Call, runCall, surveyOf } from "./call.ts";
-import { choose, readCopies } from "./cards.ts";
+import { choose, readCopies } from "./directories.ts";
 import type { RestoreOptions } from "./find-site.ts";
 import { foundCluster, type Replacement } from "./bootstrap.ts";
 import { abandon, complete, offerSettlement, reportUnfinished } from "./interrupted.ts";

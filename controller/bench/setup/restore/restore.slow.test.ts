@@ -10,7 +10,7 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { readStored, unpack } from "../../../../test/upgrades/stored.fixture.ts";
 import { namesIn } from "../../../base/file-system.ts";
 import { createTestShell, type TestShell } from "../../../base/shell.fixture.ts";
-import { readCard } from "../../cluster/stopped-cards.ts";
+import { readCard } from "../../cluster/stopped-directories.ts";
 import { initCluster } from "../../local/init-cluster.ts";
 import { emptyMachines, firstLines, lastLine } from "../backup/backup-file.ts";
 import { LocalFolder } from "../backup/folders.ts";

@@ -10,7 +10,7 @@ import { emptyMachines, readBackupFile } from "../backup/backup-file.ts";
 import { foldersOf } from "../backup/site.ts";
 import { readSettled } from "../backup/unfinished.ts";
 import { type Call, runCall, surveyOf } from "./call.ts";
-import { choose, readCopies } from "./cards.ts";
+import { choose, readCopies } from "./directories.ts";
 import type { RestoreOptions } from "./find-site.ts";
 import { foundCluster } from "./bootstrap.ts";
 import { abandon, offerSettlement, reportUnfinished } from "./interrupted.ts";

@@ -6,7 +6,7 @@
 import { lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../../../base/file-system.ts";
-import type { MountSpace } from "../../../bench/cards/mount-space.ts";
+import type { MountSpace } from "../../../bench/disks/mount-space.ts";
 
 /** These are empty, or get mounts of their own. */
 const replaced = ["/dev", "/proc", "/run", "/sys", "/tmp"];

@@ -3,7 +3,7 @@
  * The tunnel's packets leave through the board's own interfaces, so every cut affects them.
  */
 
-import { holdNamespace, runSystemCommand } from "../../../bench/cards/mount-space.ts";
+import { holdNamespace, runSystemCommand } from "../../../bench/disks/mount-space.ts";
 import type { Tunnels } from "../protocol.ts";
 
 /** Where the kernel receives VXLAN. */

@@ -3,7 +3,7 @@
 import { expect, test } from "vitest";
 import { createRandom } from "../../../device/random.ts";
 import { testSeed } from "../../../test/seed.ts";
-import { failureWith, harmsToFiles, variantsOf } from "./bad-card.fixture.ts";
+import { failureWith, harmsToFiles, variantsOf } from "./bad-disk.fixture.ts";
 
 test.each(harmsToFiles)("given $files.name of one board, $harm, then each board later leads with all data", (harm) => {
   const random = createRandom(`${testSeed} ${harm.files.name} ${harm.harm}`);

@@ -11,7 +11,7 @@ import { eventLogFiles } from "../../services/event-log/files.ts";
 import { defaultEventLogSettings } from "../../services/event-log/settings.ts";
 import { targets } from "../../services/event-log/sim-event-log.ts";
 import { demandAgreement, runUntil } from "../liveness.ts";
-import { type BadCard, demandSurvivalOfBadCard, groups } from "./bad-card.ts";
+import { type BadCard, demandSurvivalOfBadCard, groups } from "./bad-disk.ts";
 import { harms, raftFiles } from "./harms.ts";
 
 /** Each set of files with each harm. */

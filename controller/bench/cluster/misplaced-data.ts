@@ -1,6 +1,6 @@
 /** Which running boards have a card that does not belong on the bench, according to their statuses. */
 
-import { type Obstacle, strangersOf } from "../../../device/replica/cards/obstacles.ts";
+import { type Obstacle, strangersOf } from "../../../device/replica/data-directory/obstacles.ts";
 import { benchCommand } from "../../base/advice.ts";
 import { listed } from "../../base/words.ts";
 import type { BoardStatuses } from "./agreement.ts";

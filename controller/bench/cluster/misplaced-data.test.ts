@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { cardProblems } from "./cards.ts";
+import { cardProblems } from "./misplaced-data.ts";
 
 const row = (board: string, status = {}, presence = "online") => ({ board, presence, status });
 const blamed = (...rows) => cardProblems(rows).map(({ board }) => board);

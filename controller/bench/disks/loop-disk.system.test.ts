@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { createRandom } from "../../../device/random.ts";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { LoopCard } from "./loop-card.ts";
+import { LoopCard } from "./loop-disk.ts";
 import { MountSpace } from "./mount-space.ts";
 
 test.skipIf(lacks("root", "/dev/loop-control", "mkfs.ext4", "perl"))(

@@ -3,7 +3,7 @@
 import { memberRules } from "../device/replica/members.ts";
 import { lawful, type Mutant } from "./laws.ts";
 
-/** The mutants of `device/replica/cards/rules.ts`. */
+/** The mutants of `device/replica/data-directory/rules.ts`. */
 export const cardMutants: readonly Mutant[] = [
   {
     name: "knows-its-cluster-by-name",

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { messageOf } from "../../../device/errors.ts";
 import { createRandom } from "../../../device/random.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { LoopCard } from "./loop-card.ts";
+import { LoopCard } from "./loop-disk.ts";
 import { MountSpace } from "./mount-space.ts";
 
 const sizeMib = 4_096;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { bootFile } from "../storage/boot-record.ts";
-import { emptyDisks, finish, machines, next } from "./cards.fixture.ts";
+import { emptyDisks, finish, machines, next } from "./directories.fixture.ts";
 import { type Backup, labelAfterRenewal, renew, writeCard } from "./index.ts";
 import { boards, stateWithTopic } from "./replicas.fixture.ts";
 

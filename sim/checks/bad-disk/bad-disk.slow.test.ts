@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { mutantNamed } from "../../mutants.ts";
-import { failureWith, harmsToFiles, variantsOf } from "./bad-card.fixture.ts";
+import { failureWith, harmsToFiles, variantsOf } from "./bad-disk.fixture.ts";
 
 // Only about half of all seeds expose the first mutant.
 test.each([
