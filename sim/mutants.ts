@@ -9,7 +9,7 @@ import { type MemberRules, memberRules } from "../device/replica/members.ts";
 import type { Replication } from "../hardware/model.ts";
 import { cardMutants } from "./directory-mutants.ts";
 import { appliesTo, consensus, type Laws, lawful, type Mutant } from "./laws.ts";
-import { ownerMutants } from "./owner/mutants.ts";
+import { ownerMutants } from "./operations/mutants.ts";
 import { pullMutants } from "./pull-mutants.ts";
 import { simServices } from "./services/services.ts";
 

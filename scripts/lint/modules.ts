@@ -19,7 +19,7 @@ const device: Rules = {
   "device/client": [leaves, "device/transport"],
   "device/replica": [leaves, "device/raft", "device/storage", "device/machine", "device/transport"],
   "device/partitions": [leaves, "device/storage", "device/machine"],
-  "device/departure": [leaves, "device/storage/disk.ts", "device/machine"],
+  "device/removal": [leaves, "device/storage/disk.ts", "device/machine"],
   "device/gateway": [
     leaves,
     "device/storage/disk.ts",
@@ -27,7 +27,7 @@ const device: Rules = {
     "device/client",
     "device/transport",
     "device/partitions",
-    "device/departure",
+    "device/removal",
   ],
   "device/backup": [
     leaves,
@@ -106,7 +106,7 @@ export const modules: Rules = {
     "device/partitions",
     "device/gateway",
     "device/backup",
-    "device/departure",
+    "device/removal",
     "device/node",
     "device/algorithms",
     "device/spelling",

@@ -8,7 +8,7 @@ import {
   metadataFrom,
   metadataQuestion,
   type Tolerance,
-} from "../../../device/departure/index.ts";
+} from "../../../device/removal/index.ts";
 import { groupBy } from "../../../device/lists.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../hardware/bench.ts";

@@ -10,7 +10,7 @@ import {
   restoreRules,
 } from "../../../device/backup/index.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
-import { canGo, type Departure, metadataIn } from "../../../device/departure/index.ts";
+import { canGo, type Departure, metadataIn } from "../../../device/removal/index.ts";
 import { settledIdOf } from "../../../device/cluster-identity.ts";
 import { createMachineHost } from "../../../device/machine/host.ts";
 import { createMachines } from "../../../device/machine/machines.ts";

@@ -1,7 +1,7 @@
 /** Asks the boards of a running cluster for their status, once. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import type { Metadata } from "../../../device/departure/index.ts";
+import type { Metadata } from "../../../device/removal/index.ts";
 import type { ConnectedClient } from "../../../device/mqtt/client.ts";
 import { namesResolved } from "../../../device/mqtt/host-names.ts";
 import { patient } from "../../base/patience.ts";

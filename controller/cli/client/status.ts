@@ -1,6 +1,6 @@
 /** `adrift status`: prints the status of the boards of a running cluster. */
 
-import { drainingBoards } from "../../../device/departure/index.ts";
+import { drainingBoards } from "../../../device/removal/index.ts";
 import { appendTo } from "../../../device/lists.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";

@@ -1,6 +1,6 @@
 /** `adrift members`: lists, adds and removes the members of a running cluster. */
 
-import { drainingBoards } from "../../../device/departure/index.ts";
+import { drainingBoards } from "../../../device/removal/index.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { clientCommand, rackCommand } from "../../base/advice.ts";

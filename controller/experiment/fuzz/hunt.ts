@@ -2,7 +2,7 @@
 
 import type { Replication } from "../../../hardware/model.ts";
 import { lawful, type Mutant } from "../../../sim/laws.ts";
-import { ownerMutants } from "../../../sim/owner/mutants.ts";
+import { ownerMutants } from "../../../sim/operations/mutants.ts";
 import { drawScenario } from "./scenario.ts";
 import { failureOfSeed, isHostileSeed } from "./seed.ts";
 import type { Failure } from "./seed-run.ts";

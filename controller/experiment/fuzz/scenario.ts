@@ -46,7 +46,7 @@ export type Scenario = Omit<Settings, "workload" | "written"> & {
   readonly badCard: BadCard | null;
   /** The machines with a slow link. */
   readonly slowLinks: readonly string[] | null;
-  /** Whether a trial of `sim/owner` follows. Never with slow links, which have their own ending. */
+  /** Whether a trial of `sim/operations` follows. Never with slow links, which have their own ending. */
   readonly hasOwner: boolean;
 };
 

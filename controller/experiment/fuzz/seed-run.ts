@@ -2,13 +2,13 @@
 
 import { defaultRaftOptions } from "../../../device/raft/index.ts";
 import type { Replication } from "../../../hardware/model.ts";
-import { createDiskTrials } from "../../../sim/checks/disks/disk-trials.ts";
+import { createDiskTrials } from "../../../sim/checks/disks/disk-tests.ts";
 import { checkOpens, createDurableChecks } from "../../../sim/checks/disks/durable-checks.ts";
 import { watchLimits } from "../../../sim/checks/limit-watch.ts";
 import { demandLargeEntry, slowLinksOf } from "../../../sim/checks/slow-links.ts";
 import { demandRepairOfLoss } from "../../../sim/cluster/unnoticed-loss.ts";
 import type { DiskCheck } from "../../../sim/cluster/world-settings.ts";
-import { runOwnerTrial } from "../../../sim/owner/trial.ts";
+import { runOwnerTrial } from "../../../sim/operations/scenario.ts";
 import { type History, historyOf } from "../../check/history/operations.ts";
 import type { SimulatedRun } from "../run-result.ts";
 import { checkerOf } from "../services/check-history.ts";

@@ -3,7 +3,7 @@
  * board's partitions and the coordinator of groups, and takes their commands to Raft's leader.
  */
 
-import { type DepartureRules, inheritanceOf, onlyCopiesOf } from "../../departure/index.ts";
+import { type DepartureRules, inheritanceOf, onlyCopiesOf } from "../../removal/index.ts";
 import { drainFormat, type TopicsCommand } from "../../machine/topics/index.ts";
 import { BoardPartitions, type Partitions, type PartitionsHost, slownessOf } from "../../partitions/index.ts";
 import { type Logs, type LogsOptions, openLogs } from "../../partitions/log/index.ts";

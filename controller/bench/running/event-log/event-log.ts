@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { metadataQuestion } from "../../../../device/departure/index.ts";
+import { metadataQuestion } from "../../../../device/removal/index.ts";
 import { errors, type RequestInput, type ResponseBody } from "../../../../device/gateway/kafka/codec/index.ts";
 import { type Json, listOr } from "../../../../device/json.ts";
 import {

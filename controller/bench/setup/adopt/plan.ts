@@ -7,7 +7,7 @@
  * board, and no board gets a second log with a vote. What a cluster gives up with a replaced member is in `losses`.
  */
 
-import type { ClusterState } from "../../../../device/departure/index.ts";
+import type { ClusterState } from "../../../../device/removal/index.ts";
 import { rackCommand } from "../../../base/advice.ts";
 import { clusterStateOf } from "../../cluster/redundancy.ts";
 import { replicationIn } from "../../cluster/replication.ts";

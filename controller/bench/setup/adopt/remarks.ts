@@ -1,6 +1,6 @@
 /** What the user must know before an adoption: what is lost, what changes, and what is left to do. */
 
-import { canGo } from "../../../../device/departure/index.ts";
+import { canGo } from "../../../../device/removal/index.ts";
 import { benchCommand } from "../../../base/advice.ts";
 import { listed } from "../../../base/words.ts";
 import { clusterStateOf, partitionsText } from "../../cluster/redundancy.ts";

@@ -1,6 +1,6 @@
 /** The steps of a plan, and the order in which boards restart. */
 
-import { type ClusterState, canGo, type RemovalPlan } from "../../../../device/departure/index.ts";
+import { type ClusterState, canGo, type RemovalPlan } from "../../../../device/removal/index.ts";
 import type { Bench } from "../../../../hardware/bench.ts";
 import { listed } from "../../../base/words.ts";
 import { rackBrokers } from "../../cluster/access.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { metadataWith } from "../../../../device/departure/metadata.fixture.ts";
+import { metadataWith } from "../../../../device/removal/metadata.fixture.ts";
 import type { BoardStatus } from "../../../../device/transport/envelope.ts";
 import { type BoardStatuses, isInAgreement } from "../../cluster/agreement.ts";
 import { effectsOfRestart, hasCaughtUp, inOrder, isLeader, successorOf, whyNotWithout } from "./order.ts";

@@ -1,6 +1,6 @@
 /** Which board is updated next, and whether the others can do without it meanwhile. */
 
-import { canGo, type Metadata, metadataFrom } from "../../../../device/departure/index.ts";
+import { canGo, type Metadata, metadataFrom } from "../../../../device/removal/index.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
 import { listed } from "../../../base/words.ts";
 import { type BoardStatuses, isInAgreement, leaderOf } from "../../cluster/agreement.ts";

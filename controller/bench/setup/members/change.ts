@@ -10,7 +10,7 @@ import {
   planDeparture,
   type RemovalPlan,
   type RemovalState,
-} from "../../../../device/departure/index.ts";
+} from "../../../../device/removal/index.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../../hardware/bench.ts";
 import { benchCommand, clientCommand } from "../../../base/advice.ts";

@@ -7,7 +7,7 @@ import {
   forecast,
   type Metadata,
   type Tolerance,
-} from "../../../../device/departure/index.ts";
+} from "../../../../device/removal/index.ts";
 import type { BoardStatus } from "../../../../device/transport/envelope.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../../hardware/bench.ts";

@@ -1,6 +1,6 @@
 /** Shows how far a membership change has come, and measures how long it has been stuck. */
 
-import type { Move } from "../../../../device/departure/index.ts";
+import type { Move } from "../../../../device/removal/index.ts";
 import { count, listed } from "../../../base/words.ts";
 import type { BoardStatuses } from "../../cluster/agreement.ts";
 import { partitionsText } from "../../cluster/redundancy.ts";

@@ -1,4 +1,4 @@
-/** The plan for removing boards, in words. `device/departure` makes the decisions. */
+/** The plan for removing boards, in words. `device/removal` makes the decisions. */
 
 import {
   drainingBoards,
@@ -6,7 +6,7 @@ import {
   type Move,
   type RemovalObstacle,
   type RemovalPlan,
-} from "../../../../device/departure/index.ts";
+} from "../../../../device/removal/index.ts";
 import { groupBy } from "../../../../device/lists.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../../hardware/bench.ts";

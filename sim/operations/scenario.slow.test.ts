@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { ownerMutants } from "./mutants.ts";
-import { runOwnerTrial } from "./trial.ts";
+import { runOwnerTrial } from "./scenario.ts";
 
 test.each(["push", "pull"] as const)(
   "given %s replication, then a cluster survives its owner",

@@ -4,7 +4,7 @@ import { shuffled } from "../../device/random.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import { witnessUs } from "../checks/bad-disk/bad-disk.ts";
 import { completeRemoval, planRemoval } from "./membership.ts";
-import type { Owner } from "./owner.ts";
+import type { Owner } from "./rack-operator.ts";
 import { places, type RackCard, second, statusesUs } from "./rack.ts";
 import { settle } from "./settle.ts";
 

@@ -1,12 +1,12 @@
 /** Disks that die or are damaged while a majority works. */
 
-import { type Copies, canGo, failuresSurvived } from "../../device/departure/index.ts";
+import { type Copies, canGo, failuresSurvived } from "../../device/removal/index.ts";
 import { shuffled } from "../../device/random.ts";
 import { bootFile } from "../../device/storage/boot-record.ts";
 import { clusterStateOf } from "./cluster-state.ts";
 import { metadataOf } from "./event-log-boards.ts";
 import { drawVictim, electUncleanly, handoversTo, hasWeakTopic, pairOf } from "./event-log-topics.ts";
-import type { Owner } from "./owner.ts";
+import type { Owner } from "./rack-operator.ts";
 import { type RackCard, second } from "./rack.ts";
 
 /** Harms one disk. In most trials with the event log, a cut has just left the other replica of a partition behind. */

@@ -10,7 +10,7 @@ import { harmAnyDisk } from "./disk-faults.ts";
 import { createTopics } from "./event-log-topics.ts";
 import type { Ledger } from "./ledger.ts";
 import { changeMembers, removeDeadBoard } from "./membership.ts";
-import { Owner, TrialEnded } from "./owner.ts";
+import { Owner, TrialEnded } from "./rack-operator.ts";
 import { recover, recoverByMistake } from "./recoveries.ts";
 import { interruptRestore, restore, restoreTwice } from "./restores.ts";
 import { settle } from "./settle.ts";

@@ -16,7 +16,7 @@ import { createMachineHost, type MachineHost } from "../../device/machine/host.t
 import { shuffled } from "../../device/random.ts";
 import type { GuaranteedRecord } from "./event-log-ledger.ts";
 import { damageRecord, valuesInBackup, valuesOn } from "./event-log-records.ts";
-import type { Acknowledged, Owner } from "./owner.ts";
+import type { Acknowledged, Owner } from "./rack-operator.ts";
 import type { RackCard } from "./rack.ts";
 
 /** A backup, and the keys and records that a restore of it must have. */

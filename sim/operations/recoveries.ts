@@ -6,7 +6,7 @@ import { type Chosen, choose, flipBits, inspect, readBackup } from "./backups.ts
 import { surveyOf } from "./cluster-state.ts";
 import { damageLog } from "./disk-faults.ts";
 import { hasKey } from "./ledger.ts";
-import type { Owner } from "./owner.ts";
+import type { Owner } from "./rack-operator.ts";
 import { type RackCard, second, statusesUs } from "./rack.ts";
 import { restore } from "./restores.ts";
 

@@ -1,7 +1,7 @@
 /** The checks between two actions. */
 
 import { settleTopics } from "./event-log-topics.ts";
-import type { Owner } from "./owner.ts";
+import type { Owner } from "./rack-operator.ts";
 import { statusesUs } from "./rack.ts";
 
 /** Waits until the boards in the rack are the voters, have all writes and records, and have seen each other's statuses. */

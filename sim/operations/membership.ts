@@ -6,14 +6,14 @@ import {
   planDeparture,
   type RemovalPlan,
   type RemovalStep,
-} from "../../device/departure/index.ts";
+} from "../../device/removal/index.ts";
 import { hasSameItems } from "../../device/lists.ts";
 import { shuffled } from "../../device/random.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import { clusterStateOf } from "./cluster-state.ts";
 import { harmDisk, titleOf } from "./disk-faults.ts";
 import { checkCopies, drawVictim, electUncleanly, hasWeakTopic, submit } from "./event-log-topics.ts";
-import type { Owner } from "./owner.ts";
+import type { Owner } from "./rack-operator.ts";
 import { places, type RackCard, second, statusesUs } from "./rack.ts";
 import { settle } from "./settle.ts";
 

@@ -15,7 +15,7 @@ import { run } from "../../device/storage/task.ts";
 import { disksOf, emptyMachines, inspect, type Saved } from "./backups.ts";
 import { surveyOf } from "./cluster-state.ts";
 import { growToThree } from "./membership.ts";
-import type { Owner } from "./owner.ts";
+import type { Owner } from "./rack-operator.ts";
 import { places, type RackCard, second, statusesUs } from "./rack.ts";
 
 /** Restores onto one to five boards, possibly behind a cut. The former cluster's other boards stop only if the command insists. */

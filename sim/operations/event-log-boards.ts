@@ -1,7 +1,7 @@
 /** The event log on the rack's boards: the production gateway, with one folder on each disk as on a real board. */
 
 import { recordsFolder } from "../../device/backup/event-log-records.ts";
-import { type DepartureRules, departureRules, metadataIn } from "../../device/departure/index.ts";
+import { type DepartureRules, departureRules, metadataIn } from "../../device/removal/index.ts";
 import type { StoringHost } from "../../device/gateway/gateway.ts";
 import { KafkaGateway } from "../../device/gateway/kafka/gateway.ts";
 import { kafka } from "../../device/gateway/kafka/protocol.ts";

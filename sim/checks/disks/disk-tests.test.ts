@@ -10,7 +10,7 @@ import {
   voted,
 } from "../../../device/storage/storage.fixture.ts";
 import type { DiskChange } from "./disk-changes.ts";
-import { tryChangedDisks } from "./disk-trials.ts";
+import { tryChangedDisks } from "./disk-tests.ts";
 
 describe("given a disk with several segments and a snapshot", () => {
   const disk = formattedDisk();

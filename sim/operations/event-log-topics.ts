@@ -6,7 +6,7 @@ import type { Log, Read } from "../../device/partitions/log/index.ts";
 import { type Task, wait } from "../../device/storage/task.ts";
 import { metadataOf } from "./event-log-boards.ts";
 import { recordsOf, valuesOn } from "./event-log-records.ts";
-import type { Owner } from "./owner.ts";
+import type { Owner } from "./rack-operator.ts";
 import type { RackCard } from "./rack.ts";
 
 const topics = [

@@ -1,11 +1,11 @@
 /** What the operator's commands find out about the rack, as the input of their pure decisions. */
 
 import type { RunningBoard, Survey } from "../../device/backup/index.ts";
-import type { RemovalState } from "../../device/departure/index.ts";
+import type { RemovalState } from "../../device/removal/index.ts";
 import { isMember } from "../../device/raft/index.ts";
 import { boardOf, boardsOf } from "../../device/transport/message-codec.ts";
 import { metadataOf } from "./event-log-boards.ts";
-import type { Owner } from "./owner.ts";
+import type { Owner } from "./rack-operator.ts";
 import { clusterName, places, type Rack, type RackCard } from "./rack.ts";
 
 /** The cluster from the leader's side of any cut. `null` during a membership change, or if no leader could answer a query. */
