@@ -53,7 +53,7 @@ const directWriters = [
 
 const usersOfMathRandom = [
   // They have it in the text of a program under test.
-  "controller/cli/trial/test.system.test.ts",
+  "controller/cli/test-run/test.system.test.ts",
   "controller/course/judge/judge.system.test.ts",
   "controller/tester/boards/boards.system.test.ts",
   "test/lint/purity.test.ts",

@@ -4,8 +4,8 @@ import { painter } from "../base/paint.ts";
 import type { ConcludedRun } from "../experiment/analysis/conclude.ts";
 import type { JunitCase, JunitSuite } from "../experiment/report/junit.ts";
 import { runText } from "../experiment/report/run-text.ts";
-import type { ReportedTrial } from "../tester/report/trial-figures.ts";
-import { trialText } from "../tester/report/trial-text.ts";
+import type { ReportedTrial } from "../tester/report/figures.ts";
+import { trialText } from "../tester/report/text.ts";
 
 type Suite = Omit<JunitSuite, "seconds">;
 

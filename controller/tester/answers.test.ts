@@ -5,7 +5,7 @@ import type { WorkloadName } from "../experiment/programs/workload-names.ts";
 import type { StartHost } from "./drive.ts";
 import { meshBench } from "./node-bench.ts";
 import { startDatabase, startLock, startLogs, startText } from "./programs.fixture.ts";
-import { tryHosts } from "./trial.fixture.ts";
+import { tryHosts } from "./test-run.fixture.ts";
 
 type Execute = (request: Body) => Body;
 

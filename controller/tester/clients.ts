@@ -5,7 +5,7 @@ import { type Body, errorCodes, isDefinite, type Message } from "../../device/no
 import { noTicket, type Ticket } from "../../sim/kernel/queue.ts";
 import type { NodeWorld } from "../../sim/nodes/nodes.ts";
 import type { Call } from "../check/workloads/calls.ts";
-import { NodeFailure } from "./trial-types.ts";
+import { NodeFailure } from "./settings.ts";
 import { answerProblem, type Workload, withEmptyFields } from "./workload/workload.ts";
 
 /** A request to a node. */

@@ -8,8 +8,8 @@ import type { MachineStall } from "../experiment/run-result.ts";
 import type { NodeDirectories } from "./disk/node-directory.ts";
 import { type Guard, Interrupted } from "./guarded.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
-import { Trial } from "./trial.ts";
-import { EndlessTurn, type HostListener, type TrialSettings } from "./trial-types.ts";
+import { Trial } from "./test-run.ts";
+import { EndlessTurn, type HostListener, type TrialSettings } from "./settings.ts";
 
 /** How the caller follows and stops a trial. */
 export type Watcher = {

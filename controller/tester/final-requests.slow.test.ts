@@ -4,12 +4,12 @@ import { expect, test } from "vitest";
 import { createRandom } from "../../device/random.ts";
 import { EventQueue } from "../../sim/kernel/queue.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { judgeTrial } from "./analysis/trial.ts";
+import { judgeTrial } from "./analysis/judge.ts";
 import { Clients } from "./clients.ts";
 import { FinalRequests } from "./final-requests.ts";
 import { meshBench } from "./node-bench.ts";
-import { evidenceRows } from "./report/trial-evidence.ts";
-import { noFaults, tryProgram } from "./trial.fixture.ts";
+import { evidenceRows } from "./report/evidence.ts";
+import { noFaults, tryProgram } from "./test-run.fixture.ts";
 import { workloads } from "./workload/index.ts";
 import { linearizableStore } from "./workload/registers.ts";
 

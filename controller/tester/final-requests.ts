@@ -6,8 +6,8 @@ import type { NodeWorld } from "../../sim/nodes/nodes.ts";
 import type { Call } from "../check/workloads/calls.ts";
 import type { Clients } from "./clients.ts";
 import { drawnKinds } from "./faults/nemesis.ts";
-import { predates, type TrialSettings } from "./trial-types.ts";
-import type { Recovery } from "./workload/trial-result.ts";
+import { predates, type TrialSettings } from "./settings.ts";
+import type { Recovery } from "./workload/test-result.ts";
 import { type Requests, settleUs } from "./workload/workload.ts";
 
 /** What the final requests use. */

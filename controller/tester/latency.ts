@@ -1,7 +1,7 @@
 /** Draws the travel times of messages. */
 
 import type { Random } from "../../device/random.ts";
-import type { Latency } from "./trial-types.ts";
+import type { Latency } from "./settings.ts";
 
 /** The base latency in virtual time, as on a fast network. It varies, so that messages can overtake each other. */
 const networkUs = { min: 100, max: 1_000 };

@@ -8,8 +8,8 @@ import { findHang, type Records } from "./analysis/hangs.ts";
 import type { Clients } from "./clients.ts";
 import { type BoardConditions, FinalRequests } from "./final-requests.ts";
 import type { Liars } from "./liars.ts";
-import type { TrialSettings } from "./trial-types.ts";
-import type { Recovery } from "./workload/trial-result.ts";
+import type { TrialSettings } from "./settings.ts";
+import type { Recovery } from "./workload/test-result.ts";
 import type { RequestScript, Requests, Slot } from "./workload/workload.ts";
 
 /** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */

@@ -4,7 +4,7 @@ import { parseExact } from "../../device/node/exact-json.ts";
 import type { Message } from "../../device/node/message.ts";
 import { excerpt, missingLineBreak } from "./line-break.ts";
 import type { ProgramCommand } from "./program-process.ts";
-import { NodeFailure } from "./trial-types.ts";
+import { NodeFailure } from "./settings.ts";
 
 /** Parses a line of standard output. Returns an explanation if it is not a message. */
 export function parseMessage(node: string, line: string, command: ProgramCommand): Message | NodeFailure {

@@ -9,10 +9,10 @@ import { DataDirectories } from "./disk/data-directories.ts";
 import { parseMessage } from "./parse-message.ts";
 import { initiator } from "./process-host.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
-import { inVirtualTime, type TrialTools, withSimulatedNetwork } from "./run-trial.ts";
+import { inVirtualTime, type TrialTools, withSimulatedNetwork } from "./run-test.ts";
 import { namedAddresses } from "./sockets/addresses.ts";
 import { type Allowance, forStart, lateStart, lateTurn } from "./time-limit.ts";
-import { EndlessTurn, NodeFailure, OutsideWorld, Runaway, type TrialSettings } from "./trial-types.ts";
+import { EndlessTurn, NodeFailure, OutsideWorld, Runaway, type TrialSettings } from "./settings.ts";
 
 /** For a second start, if the first has used up its own time. */
 const forSecondStart: Allowance = { computing: 5, working: 5, waiting: 5 };

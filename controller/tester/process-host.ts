@@ -16,8 +16,8 @@ import { parseMessage } from "./parse-message.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
 import { type Allowance, forStart, forTurn, lateServer, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
 import type { Transcript } from "./transcript.ts";
-import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./trial-types.ts";
-import type { BypassWay } from "./workload/trial-result.ts";
+import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./settings.ts";
+import type { BypassWay } from "./workload/test-result.ts";
 
 /** The dependencies of a process host. */
 export type HostTools = {

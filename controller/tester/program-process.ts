@@ -15,7 +15,7 @@ import { messageDescriptor } from "./program/compiled.ts";
 import { goHeadline, goReportLines, readGoReport } from "./program/go-report.ts";
 import { splitOutput } from "./shared-output.ts";
 import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
-import { NodeFailure, Runaway } from "./trial-types.ts";
+import { NodeFailure, Runaway } from "./settings.ts";
 
 /** How to start a program. */
 export type ProgramCommand = {

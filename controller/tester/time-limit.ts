@@ -2,7 +2,7 @@
 
 import type { BegunTurn } from "../../sim/nodes/node-host.ts";
 import type { Usage } from "./process-meter.ts";
-import { EndlessTurn, Runaway, silence } from "./trial-types.ts";
+import { EndlessTurn, Runaway, silence } from "./settings.ts";
 
 /** What a program spends time on: its first process computes, any of its processes does, or all of them wait. */
 type Activity = "computing" | "working" | "waiting";

@@ -4,7 +4,7 @@ import type { Random } from "../../device/random.ts";
 import type { Flight, NodeWorld } from "../../sim/nodes/nodes.ts";
 import type { NoiseSettings } from "../base/bench-action.ts";
 import type { Liars } from "./liars.ts";
-import type { TrialSettings } from "./trial-types.ts";
+import type { TrialSettings } from "./settings.ts";
 
 /** A probability, as numerator and denominator. */
 type Chance = readonly [number, number];

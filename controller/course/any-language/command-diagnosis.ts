@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { shortened } from "../../base/words.ts";
 import type { Transcript } from "../../tester/transcript.ts";
 import type { StageCase } from "../../tester/workload/stages/schedule.ts";
-import type { ProgramFailure, TrialResult } from "../../tester/workload/trial-result.ts";
+import type { ProgramFailure, TrialResult } from "../../tester/workload/test-result.ts";
 import type { Failure } from "../check.ts";
 import { chainTo, type Link, roundOf, sentenceOf } from "../diagnosis/causes.ts";
 import { causesMax, type Diagnosis, withoutAdvice } from "../diagnosis/diagnose.ts";

@@ -5,7 +5,7 @@ import type { Message } from "../../../device/node/index.ts";
 import { isReport, MalformedReport, ReportReader } from "../../../device/node/raft-reports.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import type { Transcript } from "../../tester/transcript.ts";
-import type { TrialResult } from "../../tester/workload/trial-result.ts";
+import type { TrialResult } from "../../tester/workload/test-result.ts";
 import type { NodeStep } from "../diagnosis/journal.ts";
 import { receivingText } from "../diagnosis/message-text.ts";
 

@@ -12,7 +12,7 @@ import { UserError } from "../../base/shell.ts";
 import { checkedWords, findCommand, goSourceIn, UnavailableProgram } from "../../tester/program/find-program.ts";
 import { BuildFailure, MissingGo } from "../../tester/program/go-build.ts";
 import { sitecustomize, withPythonSettings } from "../../tester/program/python.ts";
-import { preload } from "../../tester/run-trial.ts";
+import { preload } from "../../tester/run-test.ts";
 import { compileMistake, gradeCommand, type LabCommand } from "../any-language/command-session.ts";
 import type { Trials } from "../grade.ts";
 import { confine, inside } from "../judge/confinement.ts";

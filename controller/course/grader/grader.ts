@@ -7,7 +7,7 @@ import { memoryKibIn } from "../../base/child/memory.ts";
 import { entriesIn, orElse, removePath } from "../../base/file-system.ts";
 import { ProgramProcess } from "../../tester/program-process.ts";
 import { checkEveryMs } from "../../tester/time-limit.ts";
-import { NodeFailure } from "../../tester/trial-types.ts";
+import { NodeFailure } from "../../tester/settings.ts";
 import type { Trials } from "../grade.ts";
 import { limits, type View } from "../judge/confinement.ts";
 import type { Lab } from "../lab.ts";

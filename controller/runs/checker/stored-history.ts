@@ -16,14 +16,14 @@ import type { Call, Judged } from "../../check/workloads/calls.ts";
 import { modelCallOf } from "../../check/workloads/model-calls.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { type WorkloadName, workloadNames } from "../../experiment/programs/workload-names.ts";
-import { judgeWithLosses } from "../../tester/analysis/trial-losses.ts";
+import { judgeWithLosses } from "../../tester/analysis/losses.ts";
 import { bodyText } from "../../tester/report/body-text.ts";
 import { workloads } from "../../tester/workload/index.ts";
 import { answerProblem } from "../../tester/workload/workload.ts";
 import { runFiles } from "../run-folder.ts";
 import { trialVerdictSchema } from "../schemas.ts";
 import { readFrom, readJson, readRecord } from "../stored-run.ts";
-import { workloadSettingsOf } from "../trial/settings.ts";
+import { workloadSettingsOf } from "../test-run/settings.ts";
 import type { Job } from "./checker.ts";
 import type { JudgeEvents } from "./model-file.ts";
 

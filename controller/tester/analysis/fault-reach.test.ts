@@ -1,8 +1,8 @@
 /** A fault counts only if it has reached the program. */
 
 import { expect, test } from "vitest";
-import { trialEvidence } from "../report/trial-evidence.ts";
-import { judgeFaults } from "./trial-faults.ts";
+import { trialEvidence } from "../report/evidence.ts";
+import { judgeFaults } from "./faults.ts";
 
 const lostMessage = { kind: "message", atUs: 1, by: "n0", message: { dest: "n1" }, lost: "cut" };
 

@@ -7,7 +7,7 @@
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { count } from "../../base/words.ts";
-import type { Bypass, IdleFault, NodeFault, TrialResult } from "../workload/trial-result.ts";
+import type { Bypass, IdleFault, NodeFault, TrialResult } from "../workload/test-result.ts";
 import { isOfSocket } from "./socket-traffic.ts";
 
 type Recorded = Pick<TrialResult, "faults" | "bypasses" | "events" | "nodes">;

@@ -13,9 +13,9 @@ import { count, seconds } from "../../base/words.ts";
 import { broken, type Call, type Judged } from "../../check/workloads/calls.ts";
 import type { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { bodyText } from "../report/body-text.ts";
-import type { TrialResult } from "../workload/trial-result.ts";
+import type { TrialResult } from "../workload/test-result.ts";
 import type { Workload } from "../workload/workload.ts";
-import { isClient } from "./trial-costs.ts";
+import { isClient } from "./costs.ts";
 
 /** What a trial has recorded, so far or in the end. */
 export type Records = Pick<TrialResult, "nodes" | "events" | "faults"> & {

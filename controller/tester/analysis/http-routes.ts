@@ -3,7 +3,7 @@
 import { groupBy } from "../../../device/lists.ts";
 import type { Call, Judged } from "../../check/workloads/calls.ts";
 import { bodyText } from "../report/body-text.ts";
-import type { NodeFault } from "../workload/trial-result.ts";
+import type { NodeFault } from "../workload/test-result.ts";
 
 /** A segment without a digit may still be an id, whose few requests have all had bad luck. */
 const errorsMin = 5;

@@ -3,10 +3,10 @@ import type { Body } from "../../../device/node/message.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
-import { noFaults } from "../trial.fixture.ts";
+import { noFaults } from "../test-run.fixture.ts";
 import { workloads } from "../workload/index.ts";
-import type { TrialResult } from "../workload/trial-result.ts";
-import { judgeTrial } from "./trial.ts";
+import type { TrialResult } from "../workload/test-result.ts";
+import { judgeTrial } from "./judge.ts";
 
 const second = 1_000_000;
 const finalAt = 30;

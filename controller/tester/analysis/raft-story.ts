@@ -6,7 +6,7 @@ import { count } from "../../base/words.ts";
 import { answerText, commandText } from "../../check/raft/commands.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import { type Call, endOf } from "../../check/workloads/calls.ts";
-import type { TrialResult } from "../workload/trial-result.ts";
+import type { TrialResult } from "../workload/test-result.ts";
 
 /** Something that happened, since the start of the nodes. `report` is the one that the step describes. */
 export type StoryStep = { readonly atUs: number; readonly text: string; readonly report?: RaftReport };

@@ -2,7 +2,7 @@
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import type { TrialResult } from "../workload/trial-result.ts";
+import type { TrialResult } from "../workload/test-result.ts";
 
 /**
  * The result in which these calls have the outcome `fail`. A client cannot decide that when it gives up, since a request

@@ -15,7 +15,7 @@ import { ExperimentPlan } from "../faults/experiment-plan.ts";
 import { drawnKinds, Nemesis } from "../faults/nemesis.ts";
 import type { FaultChange, FaultPlan } from "../faults/plan.ts";
 import { RecordedPlan } from "../faults/recorded-plan.ts";
-import type { TrialSettings } from "../trial-types.ts";
+import type { TrialSettings } from "../settings.ts";
 import { AdapterFaults } from "./adapter-faults.ts";
 import { FaultLog } from "./fault-log.ts";
 import { directActions, directBench } from "./network.ts";

@@ -2,7 +2,7 @@
 
 import { listed } from "../../base/words.ts";
 import type { FaultChange } from "../faults/plan.ts";
-import type { IdleFault, NodeFault } from "../workload/trial-result.ts";
+import type { IdleFault, NodeFault } from "../workload/test-result.ts";
 
 /** A fault, and the nodes that it has not spared so far. `toUs` is infinite while it lasts. For `offUs`, see `noteOff`. */
 type Entry = Pick<IdleFault, "line"> & { fault: NodeFault; readonly hit: Set<string>; offUs?: number };

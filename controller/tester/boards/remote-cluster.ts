@@ -10,7 +10,7 @@ import { returnWithinUs } from "../../bench/bench-driver.ts";
 import { realTime, waitUntil } from "../../bench/time.ts";
 import { drawnKinds } from "../faults/nemesis.ts";
 import { sitecustomize } from "../program/python.ts";
-import type { TrialSettings } from "../trial-types.ts";
+import type { TrialSettings } from "../settings.ts";
 import type { NetworkSetup, Shipment } from "./protocol.ts";
 import { RemoteNode, type RemoteParts } from "./remote-node.ts";
 import type { Waiting } from "./waiting.ts";

@@ -7,7 +7,7 @@ import { createInterface } from "node:readline";
 import { expect, onTestFinished, test } from "vitest";
 import { createRandom } from "../../../device/random.ts";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
-import { preload } from "../run-trial.ts";
+import { preload } from "../run-test.ts";
 import { DataDirectory } from "./data-directory.ts";
 import { parseFileCall } from "./file-call.ts";
 import type { StopPoint } from "./node-directory.ts";

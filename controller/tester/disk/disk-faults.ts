@@ -6,7 +6,7 @@ import { sectorBytes } from "../../../sim/kernel/tears.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { RecordedStop } from "../../experiment/file/schema.ts";
 import type { Traffic } from "../traffic.ts";
-import type { Bypass, DiskStop, DrawnEntry, IdleFault, NodeFault } from "../workload/trial-result.ts";
+import type { Bypass, DiskStop, DrawnEntry, IdleFault, NodeFault } from "../workload/test-result.ts";
 import type { FileCall } from "./file-call.ts";
 import type { NodeDirectories, StopPoint } from "./node-directory.ts";
 import { type Operation, operationText, pathText } from "./operation.ts";

@@ -12,8 +12,8 @@ import { Roles } from "../../experiment/roles.ts";
 import type { Occurrence } from "../../experiment/schedule.ts";
 import type { Planner } from "../../experiment/separation.ts";
 import { type Lack, Targets } from "../../experiment/targets.ts";
-import { predates, type TrialSettings } from "../trial-types.ts";
-import type { IdleFault } from "../workload/trial-result.ts";
+import { predates, type TrialSettings } from "../settings.ts";
+import type { IdleFault } from "../workload/test-result.ts";
 import type { FaultChange, FaultPlan, TrialView } from "./plan.ts";
 import { separationText, wordsOf } from "./words.ts";
 

@@ -6,8 +6,8 @@ import type { Bench, Cable } from "../../../hardware/model.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { type BenchAction, manners } from "../../base/bench-action.ts";
 import type { Noise } from "../traffic.ts";
-import type { TrialSettings } from "../trial-types.ts";
-import type { NodeFaultKind } from "../workload/trial-result.ts";
+import type { TrialSettings } from "../settings.ts";
+import type { NodeFaultKind } from "../workload/test-result.ts";
 import { isMesh } from "./cast.ts";
 import type { Executor } from "./executor.ts";
 

@@ -5,7 +5,7 @@ import { createRandom } from "../../../device/random.ts";
 import { createFaultInjector } from "../../experiment/fault-injector.ts";
 import { faultActions } from "../../experiment/planner/fault-actions.ts";
 import { meshBench } from "../node-bench.ts";
-import { nodeFaultKinds, survivableFaultKinds } from "../workload/trial-result.ts";
+import { nodeFaultKinds, survivableFaultKinds } from "../workload/test-result.ts";
 import { Nemesis } from "./nemesis.ts";
 import type { FaultChange } from "./plan.ts";
 

@@ -1,7 +1,7 @@
 /** The faults of a trial as a sequence of changes, which the simulator and the boards carry out. */
 
 import type { BenchAction } from "../../base/bench-action.ts";
-import type { DrawnEntry, IdleFault, NodeFault } from "../workload/trial-result.ts";
+import type { DrawnEntry, IdleFault, NodeFault } from "../workload/test-result.ts";
 
 /** What a plan can know of the running nodes, and ask of their clients. */
 export type TrialView = {

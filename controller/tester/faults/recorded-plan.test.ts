@@ -4,7 +4,7 @@ import { createFaultInjector } from "../../experiment/fault-injector.ts";
 import { faultActions } from "../../experiment/planner/fault-actions.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { meshBench } from "../node-bench.ts";
-import type { TrialSettings } from "../trial-types.ts";
+import type { TrialSettings } from "../settings.ts";
 import { RecordedPlan } from "./recorded-plan.ts";
 
 const text = `program: a.py

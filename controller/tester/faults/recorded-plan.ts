@@ -5,8 +5,8 @@ import type { FaultInjector } from "../../experiment/fault-injector.ts";
 import { whyImpossible } from "../../experiment/fault-kinds.ts";
 import { withNames } from "../../experiment/file/target.ts";
 import { type Occurrence, planOccurrences, stepsOf } from "../../experiment/schedule.ts";
-import type { TrialSettings } from "../trial-types.ts";
-import type { IdleFault } from "../workload/trial-result.ts";
+import type { TrialSettings } from "../settings.ts";
+import type { IdleFault } from "../workload/test-result.ts";
 import type { FaultChange, FaultPlan, TrialView } from "./plan.ts";
 import { undoneJumpText, wordsOf } from "./words.ts";
 

@@ -1,8 +1,8 @@
 /** The scenes of a run: for seed 1 a fixed opening, and then drawn ones. */
 
 import { createRandom } from "../../../device/random.ts";
-import { predates, type TrialSettings } from "../trial-types.ts";
-import type { NodeFaultKind } from "../workload/trial-result.ts";
+import { predates, type TrialSettings } from "../settings.ts";
+import type { NodeFaultKind } from "../workload/test-result.ts";
 import {
   type Drawing,
   drawCrashLoop,

@@ -1,6 +1,6 @@
 /** Decides from the nodes' answers and reports whether a change of `--nemesis` must still wait. */
 
-import type { TrialSettings } from "../trial-types.ts";
+import type { TrialSettings } from "../settings.ts";
 import type { TrialView } from "./plan.ts";
 
 /**

@@ -4,7 +4,7 @@ import { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { type HttpRequest, httpTypeOf } from "../../check/workloads/http-calls.ts";
 import { ProcessHost } from "../process-host.ts";
 import { ProgramProcess } from "../program-process.ts";
-import type { NodeFailure } from "../trial-types.ts";
+import type { NodeFailure } from "../settings.ts";
 import { withAdapter } from "./adapter.ts";
 import { refusedAnswer, resetAnswer, responseBytesMax, unreadableAnswer } from "./exchange.ts";
 import { isListening } from "./local-ports.ts";

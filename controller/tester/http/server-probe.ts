@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { LogFile } from "../../bench/local/log-file.ts";
 import { DataDirectories } from "../disk/data-directories.ts";
 import { type ProgramCommand, ProgramProcess } from "../program-process.ts";
-import { inVirtualTime, type TrialTools, withSimulatedNetwork } from "../run-trial.ts";
+import { inVirtualTime, type TrialTools, withSimulatedNetwork } from "../run-test.ts";
 import { forStart, lateServer } from "../time-limit.ts";
-import type { TrialSettings } from "../trial-types.ts";
+import type { TrialSettings } from "../settings.ts";
 import { isListening, localAddresses } from "./local-ports.ts";
 
 const pollEveryMs = 50;

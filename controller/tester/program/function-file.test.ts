@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { type ProgramCommand, ProgramProcess } from "../program-process.ts";
-import { tryProgram } from "../trial.fixture.ts";
+import { tryProgram } from "../test-run.fixture.ts";
 import { tryInProcess, withCommand } from "./function-file.ts";
 
 const folder = useTemporaryFolder();

@@ -9,7 +9,7 @@ import type { Hosting } from "../../../sim/nodes/node-host.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { removePath } from "../../base/file-system.ts";
 import type { ProgramCommand } from "../program-process.ts";
-import { OutsideWorld } from "../trial-types.ts";
+import { OutsideWorld } from "../settings.ts";
 import { AsyncWatch } from "./async-watch.ts";
 import { CapturedOutput, type NodeLogs } from "./captured-output.ts";
 import { compileProject, hasTopLevelAwait, type Project } from "./compile-project.ts";

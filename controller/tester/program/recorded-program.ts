@@ -3,7 +3,7 @@
 import type { Turn } from "../../../device/node/index.ts";
 import type { Death } from "../../../sim/nodes/node-host.ts";
 import type { StartHost } from "../drive.ts";
-import { NodeFailure } from "../trial-types.ts";
+import { NodeFailure } from "../settings.ts";
 
 /** How a turn has ended, and whether the node has answered `init` in it. */
 export type RecordedTurn = { readonly outcome: Turn | Death; readonly isReady: boolean };

@@ -3,8 +3,8 @@
 import { printable } from "../../../device/printable.ts";
 import { count } from "../../base/words.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
-import type { DiskStop } from "../workload/trial-result.ts";
-import type { ReportedTrial } from "./trial-figures.ts";
+import type { DiskStop } from "../workload/test-result.ts";
+import type { ReportedTrial } from "./figures.ts";
 
 /** One line of the story. `isDamage` marks what was lost, and the stop itself. */
 export type DiskLine = { readonly atUs: number; readonly text: string; readonly isDamage: boolean };

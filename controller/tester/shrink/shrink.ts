@@ -9,7 +9,7 @@
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
 import { hangPromise } from "../analysis/hangs.ts";
-import type { JudgedTrial } from "../analysis/trial.ts";
+import type { JudgedTrial } from "../analysis/judge.ts";
 import { cutAfter, type Variant, type VariantRun, withEarlyEnd } from "./variant.ts";
 
 /** Yields the variants to run. Receives their runs, or `null` for one that could not be completed. */

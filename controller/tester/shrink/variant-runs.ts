@@ -4,12 +4,12 @@ import { isDeepStrictEqual } from "node:util";
 import { YamlFileError } from "../../../hardware/bench.ts";
 import { UserError } from "../../base/shell.ts";
 import { suspectOf, worksWithOthers } from "../analysis/hangs.ts";
-import { judgeTrial } from "../analysis/trial.ts";
+import { judgeTrial } from "../analysis/judge.ts";
 import { withUndeliveredFailed } from "../analysis/undelivered.ts";
 import { readLogs, restoreLogs } from "../report/node-logs.ts";
-import type { TrialTools } from "../run-trial.ts";
-import { OutsideWorld, type TrialSettings } from "../trial-types.ts";
-import type { TrialResult } from "../workload/trial-result.ts";
+import type { TrialTools } from "../run-test.ts";
+import { OutsideWorld, type TrialSettings } from "../settings.ts";
+import type { TrialResult } from "../workload/test-result.ts";
 import { Shrinker } from "./shrink.ts";
 import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
 

@@ -5,9 +5,9 @@ import { groupBy } from "../../../device/lists.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import { count } from "../../base/words.ts";
 import { faultsSpelledFor, parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
-import type { JudgedTrial } from "../analysis/trial.ts";
-import type { TrialSettings } from "../trial-types.ts";
-import type { DrawnEntry, TrialResult } from "../workload/trial-result.ts";
+import type { JudgedTrial } from "../analysis/judge.ts";
+import type { TrialSettings } from "../settings.ts";
+import type { DrawnEntry, TrialResult } from "../workload/test-result.ts";
 import type { Slot } from "../workload/workload.ts";
 
 /** What differs from the original run. Times count from the clients' start. */

@@ -3,7 +3,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { beforeAll, expect, test } from "vitest";
-import { createModelRuns } from "../../runs/trial/model-runs.fixture.ts";
+import { createModelRuns } from "../../runs/test-run/model-runs.fixture.ts";
 import { prelude, scenarios } from "./scenarios.fixture.ts";
 
 const { folder, run, write, read } = createModelRuns();

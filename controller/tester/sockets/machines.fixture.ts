@@ -5,7 +5,7 @@ import { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { meshBench } from "../node-bench.ts";
 import { bodyText, flightRemark } from "../report/body-text.ts";
 import { Traffic } from "../traffic.ts";
-import { TrialSockets } from "./trial-sockets.ts";
+import { TrialSockets } from "./run-sockets.ts";
 
 export const places = { n1: { address: "10.80.0.1", port: 40_000 }, n2: { address: "10.80.0.2", port: 8080 } };
 export const heavyNoise = { lost: [1, 4], repeated: [1, 4], late: [1, 4], lateUsMax: 500_000 };

@@ -4,7 +4,7 @@ import type { Random } from "../../../device/random.ts";
 import type { Loss, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { travelUs } from "../latency.ts";
 import type { Traffic } from "../traffic.ts";
-import type { Latency } from "../trial-types.ts";
+import type { Latency } from "../settings.ts";
 import type { PacketTrace } from "./packet-trace.ts";
 
 /** What a wire needs of its trial. */

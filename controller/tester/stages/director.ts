@@ -8,7 +8,7 @@ import { slackOf } from "../../check/raft/boots.ts";
 import type { Clients } from "../clients.ts";
 import type { Load } from "../load.ts";
 import type { Traffic } from "../traffic.ts";
-import { predates, type TrialSettings } from "../trial-types.ts";
+import { predates, type TrialSettings } from "../settings.ts";
 import { isLaterStage } from "../workload/stages/names.ts";
 import {
   type LaterVerb,
@@ -17,7 +17,7 @@ import {
   type StageCase,
   type StageRecord,
 } from "../workload/stages/schedule.ts";
-import type { NodeFault } from "../workload/trial-result.ts";
+import type { NodeFault } from "../workload/test-result.ts";
 import { audit } from "./audit.ts";
 import { ClusterView } from "./cluster-view.ts";
 import { rejoin, staySmall, uncompactedMax } from "./costs.ts";

@@ -2,7 +2,7 @@
 
 import { listed } from "../../base/words.ts";
 import type { Traffic } from "../traffic.ts";
-import type { NodeFault } from "../workload/trial-result.ts";
+import type { NodeFault } from "../workload/test-result.ts";
 import { electDespite, type StageContext, until, type Waiting } from "./progress.ts";
 import type { StageStory } from "./story.ts";
 

@@ -1,8 +1,8 @@
 /** Searches a stage for a failure, and then for the smallest schedule that shows it. The caller runs each case. */
 
-import type { JudgedTrial } from "../analysis/trial.ts";
+import type { JudgedTrial } from "../analysis/judge.ts";
 import { type StageCase, scheduleOf, wordsOf } from "../workload/stages/schedule.ts";
-import type { TrialResult } from "../workload/trial-result.ts";
+import type { TrialResult } from "../workload/test-result.ts";
 
 /** A run of a case. */
 export type StageRun = { readonly stageCase: StageCase; readonly result: TrialResult; readonly judged: JudgedTrial };

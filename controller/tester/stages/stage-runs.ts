@@ -2,17 +2,17 @@
 
 import type { Program } from "../../../device/node/index.ts";
 import type { MessageLog, Witness } from "../../../sim/nodes/nodes.ts";
-import { judgeTrial } from "../analysis/trial.ts";
+import { judgeTrial } from "../analysis/judge.ts";
 import { runGuarded } from "../drive.ts";
 import { withGuard } from "../guarded.ts";
 import { type NodeLogs, readLogs, restoreLogs } from "../report/node-logs.ts";
-import { type NodeProgram, runTrial, type TrialTools } from "../run-trial.ts";
+import { type NodeProgram, runTrial, type TrialTools } from "../run-test.ts";
 import { Transcript } from "../transcript.ts";
-import type { TrialSettings } from "../trial-types.ts";
+import type { TrialSettings } from "../settings.ts";
 import type { StageName } from "../workload/stages/names.ts";
 import { casesForCalls, casesOfStage, drawnCase } from "../workload/stages/plots.ts";
 import type { StageCase } from "../workload/stages/schedule.ts";
-import type { TrialResult } from "../workload/trial-result.ts";
+import type { TrialResult } from "../workload/test-result.ts";
 import { runInProcess, stageSettings } from "./in-process.ts";
 import { type Search, type SearchResult, type Shrinking, type StageRun, search } from "./search.ts";
 

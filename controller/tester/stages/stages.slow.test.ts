@@ -4,7 +4,7 @@ import { createRandom } from "../../../device/random.ts";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { slackOf } from "../../check/raft/boots.ts";
 import { checkReports } from "../../check/raft/check-reports.ts";
-import { tryProgram } from "../trial.fixture.ts";
+import { tryProgram } from "../test-run.fixture.ts";
 import { basicStageNames } from "../workload/stages/names.ts";
 import { casesForCalls, casesOfStage } from "../workload/stages/plots.ts";
 import { drawnCase, runInProcess, searchStage, stageSettings, tryCase } from "./in-process.ts";

@@ -12,7 +12,7 @@ import type { Call } from "../../../check/workloads/calls.ts";
 import { stepOf } from "../../../tester/analysis/raft-story.ts";
 import { readAnswer } from "../../../tester/clients.ts";
 import type { StageFailure } from "../../../tester/stages/in-process.ts";
-import { NodeFailure } from "../../../tester/trial-types.ts";
+import { NodeFailure } from "../../../tester/settings.ts";
 import { judgeRegisters, linearizableStore } from "../../../tester/workload/registers.ts";
 import { isLaterStage, type StageName, stageNames } from "../../../tester/workload/stages/names.ts";
 import type { Offer, PlayedCall, PlayedRun, Rules } from "../../play/rules.ts";

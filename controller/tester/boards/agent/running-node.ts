@@ -8,7 +8,7 @@ import { orElse } from "../../../base/file-system.ts";
 import { OutsideFiles } from "../../disk/outside-files.ts";
 import { messageIds } from "../../message-ids.ts";
 import { type HostTools, ProcessHost } from "../../process-host.ts";
-import { EndlessTurn, NodeFailure, Runaway } from "../../trial-types.ts";
+import { EndlessTurn, NodeFailure, Runaway } from "../../settings.ts";
 import type { Happening, NetworkSetup } from "../protocol.ts";
 import { ipAddressesIn } from "./node-addresses.ts";
 import { dataFolder, type Workspace } from "./workspace.ts";

@@ -1,0 +1,199 @@
+/** The statistics of a trial, and the caveats about its result. */
+
+import type { Flight } from "../../../sim/nodes/nodes.ts";
+import { quantilesOf } from "../../base/quantiles.ts";
+import { count, grouped, shortened } from "../../base/words.ts";
+import { countOutcomes } from "../../check/history/operations.ts";
+import { isHttpResponse } from "../../check/workloads/http-calls.ts";
+import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import { faultEffects, unreachedKinds } from "../analysis/fault-reach.ts";
+import type { JudgedTrial } from "../analysis/judge.ts";
+import type { TrialCosts } from "../analysis/costs.ts";
+import { idleSentence, kindsTried, unreachedSentence } from "../analysis/faults.ts";
+import type { Shrunk } from "../shrink/variant.ts";
+import type { TrialResult } from "../workload/test-result.ts";
+
+/** The last of one or several runs: the first that failed, or the one with the last seed. */
+export type ReportedTrial = {
+  readonly result: TrialResult;
+  readonly judged: JudgedTrial;
+  readonly costs: TrialCosts;
+  readonly seed: number;
+  /** The number of runs, not counting the repeat of the first one. */
+  readonly runs: number;
+  /** Why the run is not in virtual time; `null` if it is. */
+  readonly realTime: string | null;
+  /**
+   * The first event, as JSON, that differs between two runs with the first seed. A side is `null` if its run had
+   * already ended.
+   */
+  readonly difference: { readonly first: string | null; readonly second: string | null } | null;
+  /** Whether a second run with this seed was the same. Missing if there was none. */
+  readonly repeats?: boolean;
+  readonly shrunk?: Shrunk | undefined;
+};
+
+/** Counts of requests and messages, and latencies. */
+export function trialFigures({ result, costs }: Pick<ReportedTrial, "result" | "costs">) {
+  const { calls, unsentRequests, nodes, events } = result;
+  const { serverMessages, allMessages, operations, stable } = costs;
+  const perOperation = (messages: number) =>
+    operations === 0 ? null : Math.round((100 * messages) / operations) / 100;
+  const between = events.filter(
+    (event): event is Flight =>
+      event.kind === "message" && nodes.includes(event.by) && nodes.includes(event.message.dest),
+  );
+  return {
+    requests: calls.length,
+    ...countOutcomes(calls),
+    unsentRequests,
+    messagesBetweenNodes: between.length,
+    lostAtCuts: countLostAtCuts(result),
+    serverMessages,
+    messagesPerOperation: perOperation(serverMessages),
+    allMessagesPerOperation: perOperation(allMessages),
+    requestLatencyMs: requestLatencyMs(result),
+    stableLatencyMs: quantilesOf(stable.map(({ latencyMs }) => latencyMs)),
+  };
+}
+
+function countLostAtCuts({ events }: TrialResult): number {
+  return events.filter((event) => event.kind === "message" && event.lost === "cut").length;
+}
+
+function requestLatencyMs({ calls }: TrialResult) {
+  return quantilesOf(
+    calls.flatMap(({ invokedAtUs, completedAtUs }) =>
+      completedAtUs === null ? [] : (completedAtUs - invokedAtUs) / 1_000,
+    ),
+  );
+}
+
+/** `0.2 ms`, `1,250 ms`. */
+export function milliseconds(ms: number): string {
+  return `${ms < 10 ? Math.round(ms * 10) / 10 : grouped(ms)} ms`;
+}
+
+/** A longer lag is in the range of the timeouts that programs use. */
+const lagUsMax = 200_000;
+
+/** The caveats that limit what the result proves. */
+export function trialCaveats({
+  result,
+  judged,
+  realTime,
+  difference,
+  repeats,
+}: Pick<ReportedTrial, "result" | "judged" | "realTime" | "difference" | "repeats">): readonly string[] {
+  const { failure, interrupted } = result;
+  const tried = kindsTried(result);
+  // A fault that was asked for by name is a promise's reason instead.
+  const idle = (result.idleFaults ?? [])
+    .flatMap((fault) => (tried.has(fault.kind) ? [] : idleSentence(fault)))
+    .concat(unreachedKinds(result).map(unreachedSentence))
+    .filter((sentence) => !judged.promises.some(({ reason }) => reason.includes(sentence)));
+  const caveats = [...new Set(idle), ...(result.remarks ?? []), ...shortfallOf(result)];
+  const { verdict, lostWrites = 0 } = judged;
+  if (verdict === "valid" && lostWrites > 0) {
+    const why = result.hasNetwork === true ? "losses are allowed" : "its guarantee allows old reads";
+    caveats.push(`The final reads lack ${count(lostWrites, "acknowledged write")}. The run is valid because ${why}.`);
+  }
+  caveats.push(...weakFaults(result));
+  if (verdict === "valid") caveats.push(...littleToLose(result), ...serverErrors(result, judged));
+  if (realTime !== null) {
+    caveats.push(
+      `This run was in real time, because ${realTime}. So it cannot be repeated exactly, and another run may end differently.`,
+    );
+  }
+  const stalls = new MachineStalls(result);
+  if (stalls.lostUs > 0 || result.lagUs > lagUsMax) {
+    const late = `This machine was too busy: messages were delivered up to ${milliseconds(result.lagUs / 1_000)} late.`;
+    caveats.push(
+      `${stalls.lostUs > 0 ? stalls.sentence : late} ` +
+        "That distorts the latencies, and can cause timeouts and retries. Repeat the run when the machine is idle.",
+    );
+  }
+  if (result.hasThreads === true) caveats.push(threadsCaveat(repeats));
+  else if (difference !== null) {
+    caveats.push(
+      "Two runs with the same seed were different, so this program cannot be repeated exactly. The usual causes: a clock, randomness, a thread, the order of a map, or files from an earlier run.",
+      `first run:  ${eventText(difference.first)}`,
+      `second run: ${eventText(difference.second)}`,
+    );
+  }
+  if (interrupted && failure === null) caveats.push("The run was stopped early.");
+  return caveats;
+}
+
+function threadsCaveat(repeats: boolean | undefined): string {
+  const cause = "the program's own scheduler orders its threads";
+  if (repeats === undefined) return `This run may not repeat exactly, because ${cause}.`;
+  return repeats
+    ? `A second run with this seed was the same, although ${cause}.`
+    : `This run does not repeat exactly, because ${cause}. That is no error. The verdict and the report are those of the recorded run.`;
+}
+
+/** Caveats about faults that count, but had little to act on. */
+function weakFaults(result: TrialResult): readonly string[] {
+  const { messagesLostAtCuts: lost, messagesFalsified } = faultEffects(result);
+  const more = "Try more requests (--rate 100), or more runs (--runs 50).";
+  const hasSockets = result.bypasses?.some(({ way }) => way === "sockets") === true;
+  return [
+    ...(lost === 0 ? [`No message was lost at a cut: this run shows nothing about cuts. ${more}`] : []),
+    ...(lost !== undefined && hasSockets ? ["The nodes also have sockets, which no cut has affected."] : []),
+    ...(messagesFalsified === 0
+      ? ["No liar sent a message with a client's number, so this run shows nothing about liars."]
+      : []),
+  ];
+}
+
+/** Stops that follow fewer successes than this often leave them intact by chance. */
+const successesMin = 10;
+
+/** A caveat if the nodes had confirmed few of many requests when they were last stopped, as happens if they start slowly. */
+function littleToLose({ calls, faults, unsentRequests }: TrialResult): readonly string[] {
+  const stops = faults.filter(({ kind }) => kind === "crash" || kind === "power-cut");
+  const lastUs = Math.max(...stops.map(({ fromUs }) => fromUs));
+  const early = calls.filter(({ outcome, completedAtUs }) => outcome === "ok" && (completedAtUs ?? 0) <= lastUs).length;
+  if (stops.length === 0 || early >= successesMin || calls.length + unsentRequests < 4 * successesMin) return [];
+  return [
+    `Only ${count(early, "request")} had succeeded before the last crash or power cut, so there was little to lose. If the nodes ` +
+      "take long to start, raise --time-limit. Otherwise try more runs (--runs 10).",
+  ];
+}
+
+/** A model accepts a status from 500 on as an unknown outcome, even if no fault explains it. */
+function serverErrors({ calls, faults }: TrialResult, { promises }: JudgedTrial): readonly string[] {
+  const errors = calls.filter(({ outcome, answer }) => outcome === "info" && answer !== null && isHttpResponse(answer));
+  if (errors.length === 0 || faults.length > 0 || promises.some(({ name }) => name === "availability")) return [];
+  return [
+    `${count(errors.length, "request")} got an error status, although there was no fault. To fail such a run, add --availability total.`,
+  ];
+}
+
+/** Fewer unsent requests than this are normal at the end of a short run. */
+const unsentMin = 10;
+
+/** A caveat if the clients sent less than two thirds of the requests that were due. */
+function shortfallOf(result: TrialResult): readonly string[] {
+  const { calls, unsentRequests: unsent } = result;
+  const sent = calls.filter(({ isFinal }) => !isFinal).length;
+  if (unsent < unsentMin || sent >= 2 * unsent) return [];
+  const percent = (100 * sent) / (sent + unsent);
+  const median = requestLatencyMs(result)?.median;
+  const unanswered = calls.filter(({ answer }) => answer === null).length;
+  const reasons = [
+    "a client waits for each answer before its next request",
+    ...(median === undefined ? [] : [`the median answer took ${milliseconds(median)}`]),
+    ...(unanswered === 0 ? [] : [`${count(unanswered, "request")} timed out`]),
+  ];
+  return [
+    `Only ${grouped(sent)} of the ${grouped(sent + unsent)} requests that the rate asks for were sent ` +
+      `(${percent.toFixed(percent < 1 ? 1 : 0)} %): ${reasons.join("; ")}. ` +
+      "So this run shows nothing about that rate. Use more clients (--concurrency), or a lower --rate.",
+  ];
+}
+
+function eventText(event: string | null): string {
+  return event === null ? "(it had ended)" : shortened(event, 300);
+}

@@ -1,0 +1,158 @@
+/** Renders the result of a trial as a single HTML page. */
+
+import type { Flight } from "../../../sim/nodes/nodes.ts";
+import type { Quantiles } from "../../base/quantiles.ts";
+import { grouped, seconds } from "../../base/words.ts";
+import { type Markup, markup, trusted } from "../../experiment/report/markup.ts";
+import { framePlace } from "../../experiment/report/page-frame.ts";
+import {
+  expectationHtml,
+  explanationHtml,
+  factsHtml,
+  figuresHtml,
+  madeAt,
+  type Row,
+  reportPage,
+  storyLineHtml,
+} from "../../experiment/report/report-html.ts";
+import { lossReasons } from "../analysis/judge.ts";
+import { isClient } from "../analysis/costs.ts";
+import { sizeText } from "../shrink/variant.ts";
+import type { DiskStop } from "../workload/test-result.ts";
+import { bodyText, flightRemark } from "./body-text.ts";
+import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
+import { faultLines } from "./reported-story.ts";
+import { evidenceRows } from "./evidence.ts";
+import { trialExplanationOf } from "./explanation.ts";
+import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./figures.ts";
+import { logsHtml } from "./logs.ts";
+import { trialPlots } from "./plots.ts";
+
+/** Renders the page: the promises, a picture of the messages that show what went wrong, and how to run it again. */
+export function renderTrialReport(
+  trial: ReportedTrial,
+  { name, startedAt, commandLine }: { name: string; startedAt: string; commandLine: string },
+): string {
+  const { result, judged, seed, realTime, shrunk } = trial;
+  const facts: readonly Row[] = [
+    ...(judged.lostWrites === undefined ? [] : [["lost writes", String(judged.lostWrites)] as const]),
+    ["nodes", String(result.nodes.length)],
+    ["seed", String(seed)],
+    ...(shrunk === undefined ? [] : [["shrunk from", sizeText(shrunk.from)] as const]),
+    ["time", realTime === null ? "virtual" : "real"],
+    ...(realTime === null ? [["fingerprint", result.fingerprint] as const] : []),
+    madeAt(startedAt),
+  ];
+  const promises = judged.promises.map(({ name, verdict, reason }) => expectationHtml(looks[verdict], name, reason));
+  const orders = judged.promises.flatMap((each) =>
+    each.diagram ? markup`<pre class="scrolled">${each.diagram}</pre>` : [],
+  );
+  const explanation = trialExplanationOf(trial);
+  const { atUs = null, text = "" } =
+    judged.violation === null ? (explanation?.observed ?? {}) : { ...judged.violation, text: judged.violation.problem };
+  const evidence = evidenceRows(result).map(([label, what]) => markup`<tr><td>${label}</td><td>${what}</td></tr>`);
+  const content = markup`${factsHtml(facts, trialCaveats(trial))}
+${explanationHtml(explanation)}
+<section><h2>Guarantees</h2><ul class="expectations">${promises}</ul>${orders}${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
+${evidence.length === 0 ? null : markup`<section><h2>What the verdict rests on</h2><table class="evidence">${evidence}</table></section>`}
+${stepsHtml(trial)}
+${lastErrors(trial)}
+${suspectStops(trial).map(diskHtml)}
+${trusted(framePlace)}
+${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(trial)}</div></section>`}
+${logsHtml(result, atUs === null ? null : { atUs, text })}
+${trialPlots(trial)}
+<div class="columns">
+<section><h2>Faults</h2>${faults(trial)}</section>
+<section><h2>Figures</h2>${figuresTable(trial)}</section>
+</div>`;
+  return reportPage(name, commandLine, judged.verdict, content);
+}
+
+const looks = { valid: "met", invalid: "unmet", unknown: "open" } as const;
+
+function stepsHtml({ judged: { steps } }: ReportedTrial): Markup | null {
+  const lines = steps.map(({ atUs, text }) => storyLineHtml({ atUs, kind: "board", text }));
+  return steps.length === 0 ? null : markup`<section><h2>What happened</h2><ol class="story">${lines}</ol></section>`;
+}
+
+function diskHtml(stop: DiskStop): Markup {
+  const lines = diskLines(stop).map(({ atUs, text, isDamage }) =>
+    storyLineHtml({ atUs, kind: isDamage ? "fault" : "board", text }),
+  );
+  return markup`<section><h2>${diskTitle(stop)}</h2><ol class="story">${lines}</ol></section>`;
+}
+
+function lastErrors({ result: { failure } }: ReportedTrial): Markup | null {
+  if (failure === null || failure.lastErrors.length === 0) return null;
+  return markup`<section><h2>Its last errors</h2><pre class="command">${failure.lastErrors.join("\n")}</pre></section>`;
+}
+
+function figuresTable(trial: ReportedTrial): Markup {
+  const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs, ...counts } =
+    trialFigures(trial);
+  const inWords = (name: string) => name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  const points = ["median", "p95", "p99", "max"] as const;
+  const spread = (name: string, quantiles: Quantiles | null) =>
+    quantiles === null ? [] : points.map((point): Row => [`${name}, ${point}`, milliseconds(quantiles[point])]);
+  return figuresHtml([
+    ...Object.entries(counts).map(([name, value]): Row => [inWords(name), grouped(value)]),
+    ["msgs-per-op of servers", String(messagesPerOperation ?? "none")],
+    ["msgs-per-op with clients", String(allMessagesPerOperation ?? "none")],
+    ...spread("request latency", requestLatencyMs),
+    ...spread("stable latency", stableLatencyMs),
+  ]);
+}
+
+function faults({ result: { faults: all } }: ReportedTrial): Markup {
+  if (all.length === 0) return markup`<p>None.</p>`;
+  const lines = faultLines(all, Infinity).map((line) => storyLineHtml(line));
+  return markup`<ol class="story">${lines}</ol>`;
+}
+
+const rowHeight = 34;
+const headHeight = 40;
+const columnWidth = 130;
+const timeWidth = 80;
+const textWidth = 480;
+
+/** A column for each participant, time from top to bottom, and an arrow for each message. Lost ones end halfway. */
+function diagram({ result, judged: { story } }: ReportedTrial): Markup {
+  const involved = new Set(story.flatMap(({ by, message }) => [by, message.dest]));
+  const names = [...involved].sort(
+    (one, other) =>
+      rank(one, result.nodes) - rank(other, result.nodes) || one.localeCompare(other, "en", { numeric: true }),
+  );
+  const x = (name: string) => timeWidth + names.indexOf(name) * columnWidth + columnWidth / 2;
+  const height = headHeight + story.length * rowHeight + 10;
+  const right = timeWidth + names.length * columnWidth;
+  const lanes = names.map(
+    (name) => markup`<text x="${x(name)}" y="20" text-anchor="middle" font-weight="bold">${name}</text>
+<line x1="${x(name)}" x2="${x(name)}" y1="${headHeight - 12}" y2="${height}" stroke="currentColor" opacity="0.25"/>`,
+  );
+  const arrows = story.map((flight, at) => arrow(flight, headHeight + at * rowHeight + rowHeight / 2, x, right));
+  return markup`<svg width="${right + textWidth}" height="${height}" font-size="13" fill="currentColor" role="img" aria-label="Messages in the order of time">
+<defs><marker id="head" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="8" markerHeight="8" orient="auto"><path d="M0 0L8 4L0 8Z" fill="context-stroke"/></marker></defs>
+${lanes}${arrows}</svg>`;
+}
+
+function arrow(flight: Flight, y: number, x: (name: string) => number, right: number): Markup {
+  const { by, message, lost, atUs } = flight;
+  const [from, to] = [x(by), x(message.dest)];
+  const end = lost === null ? to : (from + to) / 2;
+  const colour = lost === null ? "currentColor" : "#d33";
+  const cross =
+    lost === null
+      ? null
+      : markup`<text x="${end}" y="${y + 5}" text-anchor="middle" fill="#d33" font-size="18">✕</text>`;
+  const why = lost !== null ? `, lost: ${lossReasons[lost]}` : flightRemark(flight, ", ");
+  return markup`<text x="0" y="${y + 4}" opacity="0.7">${seconds(atUs)}</text>
+<line x1="${from}" x2="${end}" y1="${y}" y2="${y}" stroke="${colour}" stroke-width="1.5" marker-end="${lost === null ? "url(#head)" : ""}"/>
+<circle cx="${from}" cy="${y}" r="3" fill="${colour}"/>${cross}
+<text x="${right + 10}" y="${y + 4}">${bodyText(message.body, 60)}${why}</text>`;
+}
+
+/** Clients first, then nodes, then services. */
+function rank(name: string, nodes: readonly string[]): number {
+  return isClient(name) ? 0 : nodes.includes(name) ? 1 : 2;
+}

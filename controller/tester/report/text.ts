@@ -1,0 +1,139 @@
+/** Renders the result of a trial for a terminal. */
+
+import { printable, printableLines } from "../../../device/printable.ts";
+import type { Flight } from "../../../sim/nodes/nodes.ts";
+import type { Paint } from "../../base/paint.ts";
+import type { Quantiles } from "../../base/quantiles.ts";
+import { count, seconds } from "../../base/words.ts";
+import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import { explanationLines, outcomesText, verdictWord, wrapped } from "../../experiment/report/text.ts";
+import { lossReasons } from "../analysis/judge.ts";
+import { sizeText } from "../shrink/variant.ts";
+import type { TrialResult } from "../workload/test-result.ts";
+import { bodyText, flightRemark } from "./body-text.ts";
+import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
+import { faultLines } from "./reported-story.ts";
+import { evidenceRows } from "./evidence.ts";
+import { trialExplanationOf } from "./explanation.ts";
+import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./figures.ts";
+
+/** The verdict, each promise, and the messages that show what went wrong. */
+export function trialText(
+  trial: ReportedTrial,
+  { columns, paint }: { readonly columns: number; readonly paint: Paint },
+): string {
+  const { result, judged, shrunk } = trial;
+  const { verdict, promises, story, steps, advice } = judged;
+  const figures = trialFigures(trial);
+  const lines = [
+    `${verdictWord(verdict, paint)}  ${stallsOf(result)}${summaryOf(trial, figures)}`,
+    ...originLines(trial),
+    "",
+  ];
+  const marks = { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") };
+  const width = Math.max(...promises.map(({ name }) => name.length));
+  for (const { name, verdict: each, reason } of promises) {
+    for (const [at, part] of wrapped(reason, Math.max(40, columns - width - 5)).entries()) {
+      lines.push(at === 0 ? `${marks[each]} ${name.padEnd(width)}  ${part}` : `${" ".repeat(width + 4)}${part}`);
+    }
+  }
+  for (const { diagram } of promises) if (diagram) lines.push("", diagram.replaceAll(/^(?=.)/gm, "  "));
+  lines.push(...explanationLines(trialExplanationOf(trial), columns));
+  const { lastErrors } = result.failure ?? { lastErrors: [] };
+  if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", printableLines(line))}`));
+  for (const stop of suspectStops(trial)) {
+    const shown = diskLines(stop).map(
+      ({ atUs, text, isDamage }) => `${timeOf(atUs, paint)}  ${isDamage ? paint("red", text) : text}`,
+    );
+    lines.push("", `${diskTitle(stop)}:`, ...shown);
+  }
+  if (story.length > 0 || (shrunk !== undefined && result.faults.length > 0))
+    lines.push("", ...storyLines(trial, columns, paint));
+  if (steps.length > 0) lines.push("", ...steps.map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`));
+  const rule = steps.length > 0 || judged.violation !== null ? "See Figure 2 of the Raft paper. " : "";
+  if (advice !== null) lines.push("", ...wrapped(rule + advice, columns - 1));
+  const evidence = evidenceRows(result).flatMap(([label, text]) =>
+    wrapped(text, Math.max(40, columns - 20)).map((part, at) => `  ${(at === 0 ? label : "").padEnd(17)}${part}`),
+  );
+  // The figures of a shrunk run say nothing about the program.
+  if (evidence.length > 0 && shrunk === undefined)
+    lines.push("", ...evidence, ...(result.failure === null ? costLines(figures, result) : []));
+  for (const caveat of trialCaveats(trial)) lines.push("", ...wrapped(caveat, columns - 1));
+  return `${lines.join("\n")}\n`;
+}
+
+type Figures = ReturnType<typeof trialFigures>;
+
+function stallsOf(result: TrialResult): string {
+  const { lostUs, sentence } = new MachineStalls(result);
+  return lostUs === 0 ? "" : `${sentence} `;
+}
+
+function summaryOf({ result, judged, seed, runs }: ReportedTrial, figures: Figures): string {
+  if (result.stage !== undefined) {
+    const { stage } = result.stage.stageCase;
+    const which = judged.verdict === "valid" ? `${count(runs, "run")}; the last one` : "this run";
+    return `Stage ${stage}: ${which} has ${count(result.nodes.length, "node")} and ${count(result.faults.length, "fault")}.`;
+  }
+  const { requests, messagesBetweenNodes: messages } = figures;
+  const { lostWrites = 0 } = judged;
+  const parts = [
+    ...(lostWrites > 0 ? [`The final reads lack ${count(lostWrites, "acknowledged write")}`] : []),
+    `${count(requests, "request")} to ${count(result.nodes.length, "node")}: ${outcomesText(figures)}`,
+    ...(result.hasNetwork === true ? [] : [`${count(messages, "message")} between nodes`]),
+    ...(runs > 1 ? [`run ${runs}, with seed ${seed}`] : []),
+  ];
+  return result.nodes.length === 0 ? "The program did not start as a node." : `${parts.join("; ")}.`;
+}
+
+function originLines({ shrunk, seed }: ReportedTrial): readonly string[] {
+  if (shrunk === undefined) return [];
+  return [`Shrunk from the run with seed ${seed}, which had ${sizeText(shrunk.from)}.`];
+}
+
+/** The figures by which efficiency is graded, under names close to Maelstrom's. */
+function costLines(figures: Figures, { hasNetwork }: TrialResult): readonly string[] {
+  const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs } = figures;
+  const spread = ({ median, max }: Quantiles) => `median ${milliseconds(median)}, maximum ${milliseconds(max)}`;
+  const messages = `${messagesPerOperation} for each request, among nodes and services; ${allMessagesPerOperation} with those of clients`;
+  return [
+    ...(hasNetwork === true ? [] : [`  msgs-per-op      ${messages}`]),
+    ...(requestLatencyMs === null ? [] : [`  request latency  ${spread(requestLatencyMs)}`]),
+    ...(stableLatencyMs === null
+      ? []
+      : [`  stable latency   ${spread(stableLatencyMs)}, until a value is visible on all nodes`]),
+  ];
+}
+
+const faultLinesMax = 10;
+
+/** Messages in the order of time, and the first faults between them. In a shrunk run, all faults matter. */
+function storyLines({ result, judged, shrunk }: ReportedTrial, columns: number, paint: Paint): readonly string[] {
+  const { story } = judged;
+  const [first, last] = shrunk === undefined ? [story[0]?.atUs ?? 0, story.at(-1)?.atUs ?? 0] : [0, Infinity];
+  const faults = faultLines(result.faults, Infinity)
+    .filter(({ atUs }) => atUs >= first && atUs <= last)
+    .map(({ atUs, kind, text }) => ({ atUs, text: paint(kind === "fault" ? "red" : "green", printable(text)) }));
+  const [next] = faults.splice(faultLinesMax);
+  const events = [
+    ...story.map((flight) => ({ atUs: flight.atUs, text: messageLine(flight, columns - 14, paint) })),
+    ...faults,
+    ...(next === undefined
+      ? []
+      : [{ atUs: next.atUs, text: paint("dim", "More faults follow. The report lists them.") }]),
+  ];
+  return events.sort((one, other) => one.atUs - other.atUs).map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`);
+}
+
+function timeOf(atUs: number, paint: Paint): string {
+  return paint("dim", seconds(atUs).padStart(10));
+}
+
+function messageLine(flight: Flight, columns: number, paint: Paint): string {
+  const { by, message, lost } = flight;
+  const { dest, body } = message;
+  const route = printable(`${by} ${lost === null ? "→" : "✂"} ${dest}`).padEnd(12);
+  const loss = lost !== null ? `  lost: ${lossReasons[lost]}` : flightRemark(flight, "  ");
+  const text = `${route}${bodyText(body, Math.max(20, columns - 14 - loss.length))}${loss}`;
+  return loss === "" ? text : paint("red", text);
+}
