@@ -3,7 +3,7 @@ import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { builtCommand } from "../controller/base/command.fixture.ts";
-import { readyBench } from "../controller/base/ready.ts";
+import { readyBench } from "../controller/base/built-in.ts";
 import { checkHistory, parseEvent } from "../controller/check/index.ts";
 import { hasProgram, parseProgramExperiment } from "../controller/experiment/programs/program-experiment.ts";
 import { prepare } from "../controller/runs/prepare.ts";

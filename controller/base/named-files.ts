@@ -15,7 +15,7 @@ import {
   readyExperimentNames,
   simulatedExperimentNames,
   type TextFile,
-} from "./ready.ts";
+} from "./built-in.ts";
 import { UserError } from "./shell.ts";
 import { capitalized } from "./words.ts";
 

@@ -1,6 +1,6 @@
 /** Ready experiments for tests in real time: the same faults and promises in a third of the time. */
 
-import { readyExperiment } from "../base/ready.ts";
+import { readyExperiment } from "../base/built-in.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { formatExperiment } from "../experiment/file/format.ts";
 import type { Schedule, ScheduledFault } from "../experiment/model.ts";

@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { useTemporaryFolder } from "../../test/folders.fixture.ts";
-import { readyExperimentNames } from "../base/ready.ts";
+import { readyExperimentNames } from "../base/built-in.ts";
 import { condensedExperiment } from "./condensed.fixture.ts";
 
 /** Creates a folder with these files, and each ready experiment condensed as `NAME.yaml`. It is removed after the tests. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { mutants } from "../../sim/mutants.ts";
-import { readyBench, readyExperiment } from "../base/ready.ts";
+import { readyBench, readyExperiment } from "../base/built-in.ts";
 import { historyOf, isContradictory } from "../check/index.ts";
 import { damageOf } from "../experiment/damage.ts";
 import { parseExperiment } from "../experiment/experiment.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
-import { readyBench } from "../base/ready.ts";
+import { readyBench } from "../base/built-in.ts";
 import type { Act } from "./acts.ts";
 import { parseExperiment } from "./experiment.ts";
 import { allParts } from "./parts.ts";

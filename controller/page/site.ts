@@ -9,7 +9,7 @@ import {
   readyExperiment,
   readyExperimentNames,
   simulatedExperimentNames,
-} from "../base/ready.ts";
+} from "../base/built-in.ts";
 import { readCourse } from "../course/syllabus/read-course.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { Experiment } from "../experiment/model.ts";

@@ -3,7 +3,7 @@
 import { type Bench, parseBench, YamlFileError } from "../../hardware/bench.ts";
 import type { Replication } from "../../hardware/model.ts";
 import type { BenchKind } from "../base/bench.ts";
-import type { TextFile } from "../base/ready.ts";
+import type { TextFile } from "../base/built-in.ts";
 import { forEmulatedBoards } from "../bench/qemu/emulation.ts";
 import { systemProblems } from "../bench/system-limits.ts";
 import { parseExperiment } from "../experiment/experiment.ts";

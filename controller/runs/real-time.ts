@@ -29,7 +29,7 @@ import type { LinkEvent, RealRun, StepEvent } from "../experiment/run-result.ts"
 import { PagePerson } from "../page/live/page-person.ts";
 import type { WatchedRun } from "../page/live/watched-run.ts";
 import { watchMachine } from "../tester/machine-watch.ts";
-import { type KeptRun, keepRun, openJournal, openRunFolder } from "./keep.ts";
+import { type KeptRun, keepRun, openJournal, openRunFolder } from "./store.ts";
 import type { Prepared } from "./prepare.ts";
 import type { RunFolder } from "./run-folder.ts";
 

@@ -21,7 +21,7 @@ import { platform } from "../../device/board/platform.ts";
 import { errorCode } from "../../device/errors.ts";
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import { orElse, removePath } from "../base/file-system.ts";
-import type { TextFile } from "../base/ready.ts";
+import type { TextFile } from "../base/built-in.ts";
 import { replaceFile, unfinishedPath } from "../base/whole-file.ts";
 
 /** The files of a run's folder. */

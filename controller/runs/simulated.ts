@@ -10,7 +10,7 @@ import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
 import { services } from "../experiment/services/services.ts";
 import type { SimulationSettings } from "../experiment/session.ts";
 import { simulateBySeconds } from "../experiment/simulate.ts";
-import { type KeptRun, keepRun, openRunFolder } from "./keep.ts";
+import { type KeptRun, keepRun, openRunFolder } from "./store.ts";
 import type { Prepared } from "./prepare.ts";
 
 /** An experiment to simulate. With a mutant, the run continues until a client observes a wrong answer. */

@@ -6,7 +6,7 @@ import { runInRealTime } from "../bench/run.ts";
 import { createStandIn } from "../bench/stand-in-bench.fixture.ts";
 import { concludeFromEvents } from "../experiment/analysis/whole-run.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { keepRun, type RunInputs } from "./keep.ts";
+import { keepRun, type RunInputs } from "./store.ts";
 import { RunFolder } from "./run-folder.ts";
 
 /** @param folder The folder that contains `runs/`. */

@@ -10,7 +10,7 @@ import { parseExact } from "../../device/node/exact-json.ts";
 import type { Schedule } from "../../sim/hostile/steps.ts";
 import { orElse } from "../base/file-system.ts";
 import { adrift } from "../base/invocation.ts";
-import type { TextFile } from "../base/ready.ts";
+import type { TextFile } from "../base/built-in.ts";
 import { UserError } from "../base/shell.ts";
 import type { RealRecord, RunRecord } from "../experiment/run-result.ts";
 import { latestName, runFiles } from "./run-folder.ts";

@@ -1,5 +1,5 @@
 import { describe } from "vitest";
-import { readyBench } from "../../controller/base/ready.ts";
+import { readyBench } from "../../controller/base/built-in.ts";
 import { type LocalBench, startLocalBench } from "../../controller/bench/local/local-bench.ts";
 import { connect } from "../../device/mqtt/client.ts";
 import { parseBench } from "../../hardware/bench.ts";

@@ -50,7 +50,7 @@ export async function publicNames(types: Types): Promise<readonly Member[]> {
     ["experiment.yaml", keysOf(JSON.parse(read("controller/experiment/experiment.schema.json")))],
     ["board.yaml", keysOf(board)],
     ["ready benches", yamlFilesIn("hardware/benches")],
-    ["ready experiments", yamlFilesIn("controller/experiment/ready")],
+    ["ready experiments", yamlFilesIn("controller/experiment/built-in")],
     ["mutants", ownerOfNames(allMutants.map(({ name }) => name))],
     ["topics", topics()],
     ["metrics", ownerOfNames(read("device/board/telemetry/metrics.ts").match(/(?<=")adrift_\w+/g) ?? [])],

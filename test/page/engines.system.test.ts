@@ -3,7 +3,7 @@ import { EventEmitter, once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, test } from "vitest";
-import { readyBench, readyExperiment } from "../../controller/base/ready.ts";
+import { readyBench, readyExperiment } from "../../controller/base/built-in.ts";
 import { parseExperiment } from "../../controller/experiment/experiment.ts";
 import { allParts } from "../../controller/experiment/parts.ts";
 import { Session } from "../../controller/experiment/session.ts";

@@ -5,7 +5,7 @@
  */
 
 import { readFileSync, writeFileSync } from "node:fs";
-import { defaultBench } from "../../controller/base/ready.ts";
+import { defaultBench } from "../../controller/base/built-in.ts";
 import { damageOf } from "../../controller/experiment/damage.ts";
 import { expectsWrongAnswer } from "../../controller/experiment/file/expectations.ts";
 import { drawScenario, firstStartUs } from "../../controller/experiment/fuzz/scenario.ts";

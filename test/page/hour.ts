@@ -1,7 +1,7 @@
 /** Measures the page after a simulated hour: its memory, how soon it responds, and its frames while a user moves through the run. */
 
 import type { Browser, Page } from "playwright-core";
-import { readyBench } from "../../controller/base/ready.ts";
+import { readyBench } from "../../controller/base/built-in.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readFreeExperiment, readSite } from "../../controller/page/site.ts";
 import { parseBench } from "../../hardware/bench.ts";

@@ -4,7 +4,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { Browser, Page } from "playwright-core";
 import type { BenchWatcher, ExperimentBench } from "../../controller/base/bench.ts";
-import { readyBench } from "../../controller/base/ready.ts";
+import { readyBench } from "../../controller/base/built-in.ts";
 import { serveLivePage } from "../../controller/page/live/live-page.ts";
 import { LiveRecorder } from "../../controller/page/live/live-recorder.ts";
 import { readFreeExperiment } from "../../controller/page/site.ts";

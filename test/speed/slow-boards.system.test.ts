@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readyExperiment } from "../../controller/base/ready.ts";
+import { readyExperiment } from "../../controller/base/built-in.ts";
 import { expectValidRun } from "../../controller/bench/local/run.fixture.ts";
 import { useTemporaryFolder } from "../folders.fixture.ts";
 import { lacks } from "../parts.fixture.ts";

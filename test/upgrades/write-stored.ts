@@ -53,7 +53,7 @@ try {
   if (isSince(name, "06df1a3b")) await recordRestoredRack();
   await recordRuns();
   add("benches", join(release.folder, "hardware/benches"));
-  add("experiments", join(release.folder, "controller/experiment/ready"));
+  add("experiments", join(release.folder, "controller/experiment/built-in"));
   writeStored(name, files);
 } finally {
   release.remove();

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from "vitest";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { type BenchClient, BenchFailure, type ExperimentBench } from "../../base/bench.ts";
-import { readyExperiment, readyExperimentNames } from "../../base/ready.ts";
+import { readyExperiment, readyExperimentNames } from "../../base/built-in.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { realTime } from "../time.ts";
 import { connectClients } from "./run-clients.ts";

@@ -6,7 +6,7 @@ import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { errorCode } from "../../../device/errors.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { findBench, findBenchHere, unwritable } from "../../base/named-files.ts";
-import { defaultBench } from "../../base/ready.ts";
+import { defaultBench } from "../../base/built-in.ts";
 import { UserError } from "../../base/shell.ts";
 import { createFile } from "../../base/whole-file.ts";
 import { defaultKeyName } from "./client-with-keys.ts";

@@ -5,7 +5,7 @@ import { Tree } from "../../../device/machine/tree/index.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import { type Controllable, carryOutRequest } from "./control.ts";
 import { askBench, NoBenchError } from "./control-client.ts";
 import type { ControlRequest } from "./control-protocol.ts";

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { readyExperimentNames } from "../../base/ready.ts";
+import { readyExperimentNames } from "../../base/built-in.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
 import { useRunFolder } from "../run-folder.fixture.ts";
 import { actionsOf, expectValidRun, experimentsOfPromises, processesLeft, startRun } from "./run.fixture.ts";

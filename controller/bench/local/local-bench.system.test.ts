@@ -5,7 +5,7 @@ import type { BoardStatus, StatusEnvelope } from "../../../device/transport/enve
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import { ClusterObserver } from "../cluster/observer.ts";
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "./local-bench.ts";
 

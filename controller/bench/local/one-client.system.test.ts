@@ -8,7 +8,7 @@ import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { builtProgram } from "../../base/command.fixture.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import { fillKeyFolder } from "../keys/key-folder.ts";
 import { rosterOf } from "../keys/roster.ts";
 import { expectInTime, type MissedDeadline } from "../stalls.fixture.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import { UserError } from "../../base/shell.ts";
 import { completeGroups, planPartition } from "./partition.ts";
 

@@ -7,7 +7,7 @@ import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { controllerNode, parseBench } from "../../../hardware/bench.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { readyBench, readyExperiment, readyExperimentNames } from "../../base/ready.ts";
+import { readyBench, readyExperiment, readyExperimentNames } from "../../base/built-in.ts";
 import { useRunFolder } from "../run-folder.fixture.ts";
 import { netnsLeftovers, sweepNetnsLeftovers } from "./leftovers.ts";
 import { addressOf, planNetwork } from "./plan-network.ts";

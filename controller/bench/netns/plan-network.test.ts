@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import { managedBench } from "./managed-bench.ts";
 import { addressOf, type NetworkPlan, planNetwork } from "./plan-network.ts";
 

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { readyExperiment, readyExperimentNames } from "../../base/ready.ts";
+import { readyExperiment, readyExperimentNames } from "../../base/built-in.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { problems, settingsProblem } from "../../experiment/feasibility/problems.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import { formatPromise } from "../../experiment/file/expectations.ts";
 import { prepare } from "../../runs/prepare.ts";
 

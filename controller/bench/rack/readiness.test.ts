@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import type { BoardRow } from "../cluster/board-table.ts";
 import { type ObservedCluster, Readiness } from "./readiness.ts";
 

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench, readyBenchNames, readyExperiment, readyExperimentNames } from "../../base/ready.ts";
+import { readyBench, readyBenchNames, readyExperiment, readyExperimentNames } from "../../base/built-in.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { problems, settingsProblem } from "../../experiment/feasibility/problems.ts";

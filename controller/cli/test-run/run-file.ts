@@ -5,7 +5,7 @@ import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { adrift } from "../../base/invocation.ts";
 import { painter } from "../../base/paint.ts";
-import type { TextFile } from "../../base/ready.ts";
+import type { TextFile } from "../../base/built-in.ts";
 import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { asOneLine } from "../../base/terminal.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ReplicaEvent } from "../../../device/replica/host.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import type { Fault } from "../model.ts";
 import type { RunEvent } from "../run-result.ts";
 import { services } from "../services/services.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, inject, it } from "vitest";
-import { readyExperiment, readyExperimentNames } from "../../base/ready.ts";
+import { readyExperiment, readyExperimentNames } from "../../base/built-in.ts";
 import { parseExperiment } from "../experiment.ts";
 import { drawScenario } from "../fuzz/scenario.ts";
 import type { Experiment } from "../model.ts";

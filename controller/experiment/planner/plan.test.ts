@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, inject, it } from "vitest";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
-import { readyBench as readyBenchFile, readyBenchNames } from "../../base/ready.ts";
+import { readyBench as readyBenchFile, readyBenchNames } from "../../base/built-in.ts";
 import { checkPlan, compareWithBruteForce } from "./plan.checks.fixture.ts";
 import { arbitraryCase, stepsOf } from "./plan.fixture.ts";
 import { type PossiblePlan, plan, planFault, type Wish } from "./plan.ts";

@@ -3,7 +3,7 @@ import { parseBench } from "../../../hardware/bench.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
 import { painter } from "../../base/paint.ts";
-import { readyBench, readyExperiment } from "../../base/ready.ts";
+import { readyBench, readyExperiment } from "../../base/built-in.ts";
 import { noOutcome } from "../../runs/stored-run.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { simulateAndConclude } from "../analysis/whole-run.ts";

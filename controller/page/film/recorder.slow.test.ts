@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { isObject } from "../../../device/json.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench, readyExperiment } from "../../base/ready.ts";
+import { readyBench, readyExperiment } from "../../base/built-in.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { allParts } from "../../experiment/parts.ts";
 import { Session } from "../../experiment/session.ts";

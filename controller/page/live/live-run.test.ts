@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import { createStandIn } from "../../bench/stand-in-bench.fixture.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { logAt } from "../tab/logs.ts";

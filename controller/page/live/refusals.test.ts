@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import { refusalsOf } from "./refusals.ts";
 
 test("given a bench of local processes, then it supports all acts", () => {

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { encodeCommand } from "../../../device/machine/log-command.ts";
 import type { Entry } from "../../../device/raft/types.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import { Film } from "../film/film.ts";
 import { LogRecorder } from "../film/log-recorder.ts";
 import { Texts } from "../film/texts.ts";

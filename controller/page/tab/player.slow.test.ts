@@ -1,6 +1,6 @@
 import { expect, inject, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { messageAt } from "../film/film-message.ts";
 import type { FromWorker, RunDescription, ToWorker } from "../worker/protocol.ts";

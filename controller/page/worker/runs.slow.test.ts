@@ -1,6 +1,6 @@
 import { expect, inject, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/ready.ts";
+import { readyBench } from "../../base/built-in.ts";
 import type { Act } from "../../experiment/acts.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import type { Columns, ColumnTypes } from "../film/columns.ts";

@@ -6,7 +6,7 @@ import type { Bench } from "../../../hardware/bench.ts";
 import { panelOf } from "../../../hardware/panel.ts";
 import type { BenchKind } from "../../base/bench.ts";
 import { portsFrom } from "../../base/ports.ts";
-import type { TextFile } from "../../base/ready.ts";
+import type { TextFile } from "../../base/built-in.ts";
 import type { Shell } from "../../base/shell.ts";
 import { absentPerson } from "../../bench/cutters/person.ts";
 import { attendPanel } from "../../bench/panel/attend.ts";

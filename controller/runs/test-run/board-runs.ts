@@ -4,7 +4,7 @@ import { dirname, resolve } from "node:path";
 import type { Bench } from "../../../hardware/model.ts";
 import { initCommand } from "../../base/advice.ts";
 import { BenchFailure, type RealKind } from "../../base/bench.ts";
-import type { TextFile } from "../../base/ready.ts";
+import type { TextFile } from "../../base/built-in.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { localSites } from "../../bench/agents/sites.ts";
 import { refuseBypasses } from "../../bench/bench-driver.ts";

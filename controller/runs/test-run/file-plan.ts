@@ -1,7 +1,7 @@
 /** Plans the trial of an experiment with a learner's own nodes. */
 
 import { YamlFileError } from "../../../hardware/bench.ts";
-import type { TextFile } from "../../base/ready.ts";
+import type { TextFile } from "../../base/built-in.ts";
 import { UserError } from "../../base/shell.ts";
 import { problems } from "../../experiment/feasibility/problems.ts";
 import { adapterKind } from "../../experiment/programs/adapter-kinds.ts";

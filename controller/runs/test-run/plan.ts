@@ -1,7 +1,7 @@
 /** Decides what `adrift test` runs: which program, where, and with which settings. */
 
 import { resolve } from "node:path";
-import type { TextFile } from "../../base/ready.ts";
+import type { TextFile } from "../../base/built-in.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
 import { type NodeBench, requireCables } from "../../tester/find-bench.ts";
 import { findCommand, goSourceIn, isModule } from "../../tester/program/find-program.ts";

@@ -1,6 +1,6 @@
 /** Converts the options of `adrift test` to the settings of a trial. */
 
-import type { TextFile } from "../../base/ready.ts";
+import type { TextFile } from "../../base/built-in.ts";
 import { UserError } from "../../base/shell.ts";
 import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
 import type { ExperimentFile } from "../../experiment/file/schema.ts";

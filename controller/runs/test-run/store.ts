@@ -1,7 +1,7 @@
 /** Stores a trial of a learner's nodes in a folder under `runs/`, beside the runs of experiments. */
 
 import { orElse } from "../../base/file-system.ts";
-import type { TextFile } from "../../base/ready.ts";
+import type { TextFile } from "../../base/built-in.ts";
 import type { Shell } from "../../base/shell.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { trialDocument } from "../../tester/report/document.ts";
@@ -9,7 +9,7 @@ import type { ReportedTrial } from "../../tester/report/figures.ts";
 import { renderTrialReport } from "../../tester/report/html.ts";
 import type { TrialJournal } from "../../tester/run-test.ts";
 import { registerHistory } from "../../tester/workload/registers.ts";
-import { finishFolder, openFolder, originOf } from "../keep.ts";
+import { finishFolder, openFolder, originOf } from "../store.ts";
 import { type RunFolder, type RunJournal, runFiles } from "../run-folder.ts";
 import type { TrialRecord } from "../schemas.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { temporaryFolder } from "../../../../test/folders.fixture.ts";
-import { readyBench } from "../../../base/ready.ts";
+import { readyBench } from "../../../base/built-in.ts";
 import { recordSshLogin } from "../../keys/ssh-logins.ts";
 import { decideFounding } from "./card-record.ts";
 

@@ -4,7 +4,7 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { lawful } from "../../../../sim/laws.ts";
 import { mutantNamed } from "../../../../sim/mutants.ts";
 import type { LockChange } from "../../../../sim/services/coordination/applications/lock-belief.ts";
-import { readyBench, readyExperiment } from "../../../base/ready.ts";
+import { readyBench, readyExperiment } from "../../../base/built-in.ts";
 import { checkHistory, historyOf } from "../../../check/index.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
 import type { ConcludedRun } from "../../analysis/conclude.ts";

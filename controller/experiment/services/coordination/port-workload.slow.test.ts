@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { mutants } from "../../../../sim/mutants.ts";
-import { readyExperiment } from "../../../base/ready.ts";
+import { readyExperiment } from "../../../base/built-in.ts";
 import { checkHistory } from "../../../check/check-events.ts";
 import { parseExperiment } from "../../experiment.ts";
 import { settingsProblem } from "../../feasibility/problems.ts";

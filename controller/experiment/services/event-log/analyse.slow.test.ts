@@ -1,6 +1,6 @@
 import { describe, expect, inject, test } from "vitest";
 import { painter } from "../../../base/paint.ts";
-import { readyExperiment } from "../../../base/ready.ts";
+import { readyExperiment } from "../../../base/built-in.ts";
 import { judgeAny } from "../../../check/any-verdict.ts";
 import { readAnyHistory } from "../../../check/history/formats.ts";
 import { type ConcludedRun, lostAnswersOf } from "../../analysis/conclude.ts";

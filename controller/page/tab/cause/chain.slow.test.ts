@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { lawful } from "../../../../sim/laws.ts";
 import { mutants } from "../../../../sim/mutants.ts";
-import { readyBench, readyExperiment } from "../../../base/ready.ts";
+import { readyBench, readyExperiment } from "../../../base/built-in.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import { allParts } from "../../../experiment/parts.ts";
 import { Film } from "../../film/film.ts";

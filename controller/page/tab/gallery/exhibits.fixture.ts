@@ -1,7 +1,7 @@
 /** Chooses the runs of the gallery and the first screen, and sketches them. */
 
 import { createHash } from "node:crypto";
-import { defaultBench } from "../../../base/ready.ts";
+import { defaultBench } from "../../../base/built-in.ts";
 import type { Film, FilmSpan } from "../../film/film.ts";
 import { readOffered } from "../../site.ts";
 import type { RunDescription } from "../../worker/protocol.ts";

@@ -1,5 +1,5 @@
 import { expect, inject, test } from "vitest";
-import { readyExperimentNames, simulatedExperimentNames } from "../../../base/ready.ts";
+import { readyExperimentNames, simulatedExperimentNames } from "../../../base/built-in.ts";
 import { exhibited, exhibitOf, sourceOf } from "./exhibits.fixture.ts";
 import exhibits from "./exhibits.json" with { type: "json" };
 

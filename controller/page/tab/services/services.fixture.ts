@@ -1,5 +1,5 @@
 import { parseBench } from "../../../../hardware/bench.ts";
-import { readyExperiment } from "../../../base/ready.ts";
+import { readyExperiment } from "../../../base/built-in.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import type { Film } from "../../film/film.ts";
 import type { Branch } from "../branch.ts";

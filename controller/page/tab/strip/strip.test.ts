@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
-import { readyBench } from "../../../base/ready.ts";
+import { readyBench } from "../../../base/built-in.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import { allParts } from "../../../experiment/parts.ts";
 import { listingCanvas, overlapsIn, theme } from "../../diagram/canvas.fixture.ts";

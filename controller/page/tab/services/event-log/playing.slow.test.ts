@@ -1,5 +1,5 @@
 import { expect, inject, test } from "vitest";
-import { readyExperiment } from "../../../../base/ready.ts";
+import { readyExperiment } from "../../../../base/built-in.ts";
 import { figureOf, run } from "../../../../experiment/services/event-log/run.fixture.ts";
 import { filmedReady } from "../services.fixture.ts";
 

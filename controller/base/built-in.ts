@@ -9,7 +9,7 @@ export type TextFile = Origin & { readonly name: string; readonly text: string }
 /** The ready bench for users who name none. */
 export const defaultBench = "five-boards";
 
-const experimentFolder = new URL("../experiment/ready/", import.meta.url);
+const experimentFolder = new URL("../experiment/built-in/", import.meta.url);
 const simulatedFolder = new URL("../experiment/simulated/", import.meta.url);
 const benchFolder = new URL("../../hardware/benches/", import.meta.url);
 

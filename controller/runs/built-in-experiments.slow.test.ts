@@ -5,7 +5,7 @@ import {
   readyExperiment,
   readyExperimentNames,
   simulatedExperimentNames,
-} from "../base/ready.ts";
+} from "../base/built-in.ts";
 import { simulateAndConclude } from "../experiment/analysis/whole-run.ts";
 import { prepare } from "./prepare.ts";
 

@@ -3,7 +3,7 @@
 import { basename, join } from "node:path";
 import { messageOf } from "../../device/errors.ts";
 import type { Bench } from "../../hardware/bench.ts";
-import type { TextFile } from "../base/ready.ts";
+import type { TextFile } from "../base/built-in.ts";
 import type { Shell } from "../base/shell.ts";
 import { version } from "../base/version.ts";
 import { Chronicler } from "../experiment/analysis/chronicler.ts";
