@@ -113,7 +113,7 @@ describe("given the package, packed and installed in an empty folder", () => {
     expect(files).toEqual(
       expect.arrayContaining(["README.md", "LICENSE", "CHANGELOG.md", "dist/hardware/benches/five-boards.yaml"]),
     );
-    expect(files.filter((file) => /^dist\/controller\/experiment\/ready\/.+\.yaml$/.test(file))).not.toEqual([]);
+    expect(files.filter((file) => /^dist\/controller\/experiment\/built-in\/.+\.yaml$/.test(file))).not.toEqual([]);
     // Labs are files that the learner changes.
     const sources = files.filter((file) => /\.(?:test|suite)\.|(?<!\.d)\.ts$|\.tgz$/.test(file));
     expect(sources.filter((file) => !file.startsWith("dist/docs/labs/"))).toEqual([]);

@@ -144,15 +144,15 @@ describe("the ready experiments", () => {
     }));
 
   it("include 24 for every bench", () => {
-    expect(filesIn("ready/")).toHaveLength(24);
+    expect(filesIn("built-in/")).toHaveLength(24);
   });
 
-  it.each([...filesIn("ready/"), ...filesIn("simulated/")])(
+  it.each([...filesIn("built-in/"), ...filesIn("simulated/")])(
     "$file runs on its bench, is named like its file, and explains what it shows",
     ({ file, path }) => {
       const text = readFileSync(path, "utf8");
       const experiment = parseExperiment(text, "other.yaml");
-      const kind = path.pathname.includes("/ready/") ? "local" : "simulated";
+      const kind = path.pathname.includes("/built-in/") ? "local" : "simulated";
       expect(problems(experiment, readyBench(experiment.bench ?? "five-boards"), kind)).toEqual([]);
       expect(`${experiment.name}.yaml`).toBe(file);
       expect(experiment.question).toMatch(/^[^.?]+\?$/);

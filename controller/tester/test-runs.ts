@@ -84,7 +84,7 @@ export type TrialsWatcher = Watcher & {
 /** Runs trials, and returns the last one. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
 export async function runTrials(plan: TrialPlan, watcher: TrialsWatcher, logFolder?: string): Promise<ReportedTrial> {
   const cleanup = new CleanupProcess();
-  const folder = logFolder ?? mkdtempSync(join(tmpdir(), "adrift-trial-"));
+  const folder = logFolder ?? mkdtempSync(join(tmpdir(), "adrift-test-run-"));
   if (logFolder === undefined) cleanup.remove(folder);
   const tools: TrialTools = { cleanup, logFolder: folder, watcher, onErrorLine: watcher.onErrorLine };
   try {

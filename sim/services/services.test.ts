@@ -179,6 +179,6 @@ test("no shared file of the simulator or the campaign imports a service's folder
       );
   });
   // Like backups, the operator's trials have files of their own for the only service with data outside Raft's log.
-  const ofEventLog = ["boards", "mutants", "producer"].map((part) => `owner/event-log-${part}.ts`);
+  const ofEventLog = ["boards", "mutants", "producer"].map((part) => `operations/event-log-${part}.ts`);
   expect(importers.sort()).toEqual(["cluster/harness-former.ts", ...ofEventLog]);
 });

@@ -123,8 +123,8 @@ describe.skipIf(lacks("mcopy"))("given a card that was written as init advises",
   });
 
   test.each([
-    ["is of another founding [cluster/cards.ts]", reportOf("pi-1", { strangers: ["pi-2"] }), "pi-1"],
-    ["is a copy [cluster/cards.ts]", reportOf("pi-1", { copies: ["one", "another"] }), "pi-2"],
+    ["is of another founding [cluster/misplaced-data.ts]", reportOf("pi-1", { strangers: ["pi-2"] }), "pi-1"],
+    ["is a copy [cluster/misplaced-data.ts]", reportOf("pi-1", { copies: ["one", "another"] }), "pi-2"],
   ])("when it %s, then the advised flash lets it join without its data", async (_, report, board) => {
     boot();
     user.write(data, "foreign");

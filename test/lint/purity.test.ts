@@ -16,7 +16,7 @@ const pureFiles = [
   "device/replica/pure.ts",
   "device/partitions/pure.ts",
   "device/backup/pure.ts",
-  "device/departure/pure.ts",
+  "device/removal/pure.ts",
   "device/gateway/pure.ts",
   "device/node/pure.ts",
   "device/algorithms/pure.ts",

@@ -88,7 +88,7 @@ export async function repeatNode(
   }
   const command = findCommand(bin, words, folder);
   const cleanup = new CleanupProcess();
-  const logFolder = mkdtempSync(join(tmpdir(), "adrift-trial-"));
+  const logFolder = mkdtempSync(join(tmpdir(), "adrift-test-run-"));
   cleanup.remove(logFolder);
   try {
     const recorded = {
