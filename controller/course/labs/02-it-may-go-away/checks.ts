@@ -13,7 +13,7 @@ import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
-import { drawOrderSteps, restartOf, takeOrderStep } from "./random-orders.ts";
+import { drawOrderSteps, drawQuietSteps, restartOf, takeOrderStep } from "./random-orders.ts";
 
 const ids = ["phone", "shop"];
 const cable = cableBetween("phone", "shop");
@@ -44,11 +44,12 @@ export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = fal
   const ofPhone = mayRepeat || restarts ? [longCut(restarts), ordersInCut(restarts)] : [];
   const ofShop = mayRepeat ? [] : [oldCopy(restarts), outOfOrder];
   const ofBoth = mayRepeat || restarts ? [endOfRetries(restarts, 0), endOfRetries(restarts, 1)] : [];
-  return withLongCases(small, [...ofPhone, ...ofShop, ...ofBoth, ...(mayRepeat ? [] : [randomOrders(restarts)])]);
+  const random = mayRepeat ? [] : [drawOrderSteps, drawQuietSteps].map((draw) => randomOrders(draw, restarts));
+  return withLongCases(small, [...ofPhone, ...ofShop, ...ofBoth, ...random]);
 }
 
-function randomOrders(restarts: boolean): LongCase {
-  const draw = (random: Random) => drawOrderSteps(random, restarts);
+function randomOrders(drawSteps: typeof drawOrderSteps, restarts: boolean): LongCase {
+  const draw = (random: Random) => drawSteps(random, restarts);
   return withRandomSteps(150, draw, (learner, steps) => {
     const run = new ScriptedRun(learner, programOf(learner), ids, view);
     run.isLate = ({ src, dest }) => src !== dest;

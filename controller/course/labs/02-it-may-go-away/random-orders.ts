@@ -7,7 +7,7 @@ import type { ScriptedRun } from "../../scenes/scripted-run.ts";
 
 /** `age` counts the later messages that wait for the same node. */
 export type OrderStep =
-  | { readonly kind: "tap" | "wait" | "lose" }
+  | { readonly kind: "tap" | "wait" | "lose" | "settle" }
   | { readonly kind: "restart"; readonly node: string }
   | { readonly kind: "arrive"; readonly node: string; readonly age: number };
 
@@ -29,6 +29,14 @@ export function drawOrderSteps(random: Random, restarts: boolean): readonly Orde
   return random.chance(1, 2) ? [...steps, { kind: "lose" }] : steps;
 }
 
+/** The steps of a short run, in which the phone often has no open order. The last order is lost at first. */
+export function drawQuietSteps(random: Random, restarts: boolean): readonly OrderStep[] {
+  const usual: readonly OrderStep[] = [{ kind: "tap" }, { kind: "settle" }, { kind: "settle" }, { kind: "wait" }];
+  const ofRestarts = ["phone", "shop"].map((node): OrderStep => ({ kind: "restart", node }));
+  const steps = Array.from({ length: 4 }, () => random.pick(restarts ? [...usual, ...ofRestarts] : usual));
+  return [{ kind: "tap" }, ...steps, { kind: "tap" }, { kind: "lose" }];
+}
+
 /** Takes a step in a run whose messages are all late. Returns a sentence, unless it has no effect. */
 export function takeOrderStep(run: ScriptedRun, step: OrderStep): readonly string[] {
   switch (step.kind) {
@@ -39,6 +47,13 @@ export function takeOrderStep(run: ScriptedRun, step: OrderStep): readonly strin
       return run.waitForMessage() ? ["A timer ends, and its messages are late."] : [];
     case "lose":
       return run.loseLate() ? ["All late messages are lost."] : [];
+    case "settle": {
+      const { isLate } = run;
+      run.isLate = () => false;
+      run.release();
+      run.isLate = isLate;
+      return ["All late messages arrive, and so do the answers to them."];
+    }
     case "restart":
       run.restart(step.node);
       return [restartOf(step.node)];

@@ -72,6 +72,8 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
       { ...caseOf([[10, 20], [5]]), surprisesMax: 3 },
       { ...caseOf([[10], [5], [7]]), surprisesMax: 3 },
       { ...caseOf(unusualPayments, unusualTokens), surprisesMax: 2 },
+      // The same write twice is no duplicate if a refund lies between.
+      { ...caseOf([[5, -5, 5, -5, 1], [1]]), surprisesMax: 1 },
     ],
     draw: (random) => caseOf(holders.map(() => drawPayments(random))),
     judge: (run) => judge(run, isSumChecked),

@@ -18,6 +18,7 @@ import { functionOf, type Learner } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
 import { broadcastCase, broadcastJudge } from "./broadcast-cases.ts";
 import { broadcastNarrator } from "./broadcast-narrator.ts";
+import { randomDeaths } from "./random-deaths.ts";
 
 /** What the learner writes: `deliver` shows a message to the clients of this node. */
 type CreateHandlers = (node: Node, deliver: (message: Json) => void) => unknown;
@@ -49,9 +50,9 @@ export function broadcastCheck(promise: BroadcastPromise): Check {
   });
   // Without a death, the later promises add nothing to the first.
   const long = promise === "best-effort" ? [oldCopies, relay(promise), deadMinority, unusualTexts] : [relay(promise)];
-  if (promise === "best-effort")
-    long.push(shuffledTalks((learner) => programOf(learner, false), broadcastJudge(promise)));
+  if (promise === "best-effort") long.push(shuffledTalks(hiddenProgramOf, broadcastJudge(promise)));
   if (promise === "uniform") long.push(lonelyMinority);
+  long.push(promise === "best-effort" ? manyWriters : randomDeaths(hiddenProgramOf, broadcastJudge(promise)));
   return withFirstSeeds(withLongCases(small, long), 30);
 }
 
@@ -64,7 +65,7 @@ const deadMinority: LongCase = {
   run(learner, nodes) {
     const ids = boardsOf(nodes);
     const dead = minorityOf(ids);
-    const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+    const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
     for (const id of dead) run.kill(id);
     run.request(`n${nodes}`, { type: "broadcast", message: "A" });
     endDelays(run, ids.slice(dead.length), 1);
@@ -81,7 +82,7 @@ const lonelyMinority: LongCase = {
   run(learner, nodes) {
     const ids = boardsOf(nodes);
     const few = minorityOf(ids);
-    const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+    const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
     run.isLate = ({ src, dest }) => few.includes(src) && !few.includes(dest);
     run.request("n1", { type: "broadcast", message: "A" });
     run.passYear();
@@ -98,18 +99,34 @@ const unusualTexts = withUnusualTexts((learner, one, other) => {
   // A published right answer counts copies in a plain object, and must still pass.
   if (one in Object.prototype) return null;
   const ids = boardsOf(3);
-  const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+  const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
   for (const message of [one, other]) run.request("n1", { type: "broadcast", message });
   endDelays(run, ids, 2);
   return run.finding(broadcastJudge("best-effort"), [`A person at n1 writes "${one}", and then "${other}".`]);
 });
+
+/** Fails if the ids of messages collide once names and counters have two digits: `n1` and 11, but also `n11` and 1. */
+const manyWriters: LongCase = {
+  sizes: [12],
+  run(learner, nodes) {
+    const ids = boardsOf(nodes);
+    const writers = [...ids.map(() => "n1"), ...ids.slice(1)];
+    const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
+    for (const [place, id] of writers.entries()) run.request(id, { type: "broadcast", message: `${place + 1}` });
+    endDelays(run, ids, writers.length);
+    return run.finding(broadcastJudge("best-effort"), [
+      `There are ${nodes} nodes. People at n1 write ${nodes} messages, from "1" to "${nodes}".`,
+      `People at n2 to n${nodes} write one message each, from "${nodes + 1}" to "${writers.length}".`,
+    ]);
+  },
+};
 
 /** Copies arrive when nodes with a bounded memory have forgotten their messages. */
 const oldCopies: LongCase = {
   sizes: sizesUpTo(1_100),
   run(learner, messages) {
     const ids = boardsOf(3);
-    const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+    const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
     run.isLate = ({ src, dest }) => src === "n3" || dest === "n1";
     for (let number = 1; number <= messages; number += 1) run.send("n1", { type: "broadcast", message: `${number}` });
     run.settle();
@@ -134,7 +151,7 @@ function relay(promise: BroadcastPromise): LongCase {
     run(learner, hops) {
       const ids = boardsOf(2 * hops + 3);
       const row = ids.slice(0, hops);
-      const run = new ScriptedRun(learner, programOf(learner, false), ids, view);
+      const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
       const slow = dies ? row : row.slice(0, -1);
       run.isLate = ({ src, dest }) => slow.includes(src) && dest !== ids[ids.indexOf(src) + 1];
       run.request("n1", { type: "broadcast", message: "A" });
@@ -158,6 +175,10 @@ function endDelays(run: ScriptedRun, survivors: readonly string[], messages: num
 
 function programOf(learner: Learner, isShown: boolean): Program {
   return learnersProgram(learner, (node) => startNode(learner, node, isShown), isShown);
+}
+
+function hiddenProgramOf(learner: Learner): Program {
+  return programOf(learner, false);
 }
 
 function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
