@@ -54,6 +54,11 @@ test("given a failing stage whose steps all hold, then the next stage does not b
   expect(ticks).toMatchObject({ current: 4, finding: null });
 });
 
+test("given a finding in a later stage that does not fit the run, then the failing stage stays", () => {
+  const failure = failureAt(raft, "raft-elect", "raft-terms-before-lengths", 'Broken: "a leader is elected".');
+  expect(ticksOf(raft, failure)).toMatchObject({ current: 4, finding: null });
+});
+
 test("given a failing check with one step, then that step has no tick", () => {
   const ticks = ticksOf(paxos, failureAt(paxos, "paxos-repeats", "paxos-restart"));
   expect([ticks.current, ticks.holding[5]]).toEqual([5, false]);

@@ -50,19 +50,27 @@ export function ticksOf(instructions: readonly Instruction[], failure: LabFailur
   const writtenBeside = ({ check }: Instruction) =>
     instructions.filter((each) => each.check === check && needsCode(each));
 
+  /** Whether later steps hold. Then this one is written too, and the code has a bug. */
+  const isBeyond = (instruction: Instruction) =>
+    writtenBeside(instruction).some(
+      (each) => instructions.indexOf(each) > instructions.indexOf(instruction) && holds(each),
+    );
+  const problem = failure?.problem ?? "";
+  const describesRun = ({ lookIf }: Instruction) => lookIf !== undefined && new RegExp(lookIf).test(problem);
+  /** A bug upsets the short runs of many steps. So a later stage is blamed only if it is half written, or fits the run. */
+  const mayBeCause = (instruction: Instruction) => {
+    const [first] = writtenBeside(instruction);
+    return first === undefined ? describesRun(instruction) : holds(first) && !isBeyond(instruction);
+  };
+
   const open = instructions.find((each) => !holds(each));
-  // A later stage may be the cause, if the learner has begun it or it needs no code: snapshots break earlier stages.
-  const isDue = open !== undefined && (failing.includes(open) || writtenBeside(open).slice(0, 1).every(holds));
+  const isDue = open !== undefined && (failing.includes(open) || mayBeCause(open));
   const step = isDue ? open : (failing.at(-1) ?? instructions.at(-1));
   if (step === undefined) throw new RangeError("The lab has no instructions.");
 
   const current = instructions.indexOf(step);
   const finding = findingOf(step) ?? null;
-  // If later steps hold, this one is written too, and has a bug.
-  const isBeyond = writtenBeside(step).some((each) => instructions.indexOf(each) > current && holds(each));
-  const problem = failure?.problem ?? "";
-  const isRunDescribed =
-    finding?.kind === "missing" && !isBeyond && step.lookIf !== undefined && new RegExp(step.lookIf).test(problem);
+  const isRunDescribed = finding?.kind === "missing" && !isBeyond(step) && describesRun(step);
   const isOnlyUnwritten = isRunDescribed && needsCode(step) && isHarmless(problem);
   return { failure, holding: instructions.map(holds), current, finding, isRunDescribed, isOnlyUnwritten };
 }
