@@ -35,7 +35,7 @@ export function upToViolation(steps: readonly TraceStep[], { atUs, evidence }: V
  */
 export function withCauses(steps: readonly TraceStep[], told: WeakSet<TraceStep>): readonly TraceStep[] {
   const senders = new Map(steps.flatMap((step) => (step.turn?.sent ?? []).map(({ id }) => [id, step] as const)));
-  const causes = new Set(steps.filter(({ isMoment, turn }) => isMoment && turn === undefined));
+  const causes = new Set(steps.filter(isFault));
   let latest = steps.filter((step) => step.isCause || told.has(step) || step === steps.at(-1));
   for (let hops = 0; hops <= hopsMax; hops += 1) {
     latest = [...new Set(latest.flatMap((step) => quorumOf(step, steps)))];
@@ -51,6 +51,12 @@ export function withCauses(steps: readonly TraceStep[], told: WeakSet<TraceStep>
     if (lastSave !== undefined && causes.has(step)) causes.add(lastSave);
   }
   return steps.map((step) => (causes.has(step) ? { ...step, isCause: true } : step));
+}
+
+/** A fault of the network, a crash, or the restart that follows it. */
+function isFault({ isMoment, turn }: TraceStep, at: number, steps: readonly TraceStep[]): boolean {
+  if (turn === undefined) return isMoment;
+  return turn.input === "start" && steps.slice(0, at).some((earlier) => earlier.turn?.node === turn.node);
 }
 
 /** The message whose arrival or loss is the step. */

@@ -79,6 +79,7 @@ export function decisionRules(learner: Learner): Rules {
     start(start) {
       // The same seeds as in `DecisionRun`.
       decisions.start(start.id);
+      if (!decisions.byNode.has(start.id)) roles.delete(start.id);
       const host = startHost({ ...start, seed: starts++ });
       const turn: typeof host.turn = (input, done) => {
         if (input.message?.src === "client") {
