@@ -60,13 +60,13 @@ function stateOf(result: Grade["results"][number] | undefined, isCurrent: boolea
   return isCurrent ? "holds" : "held";
 }
 
-function verdictOf({ lab, source, isPassed, isChecking, fault, result: { value: result } }: Attempt) {
+function verdictOf({ lab, source, isPassed, isChecking, progress, fault, result: { value: result } }: Attempt) {
   if (fault.value !== null) return ["", "Not checked"];
   if (result === null || isChecking.value) return ["", "Checking"];
   if ("problem" in result) return ["", "Does not run"];
   if (isPassed) return ["passes", "Passed"];
   if (isStartOf(lab, source)) return ["", "Your turn"];
   const held = result.results.filter((each) => each.isPassed).length;
-  if (held === 0) return ["", "Fails"];
+  if (held === 0) return ["", progress.value === null ? "Fails" : "Fails, and still checking"];
   return ["", `${held} of ${lab.checks.length} guarantees ${held === 1 ? "holds" : "hold"}`];
 }
