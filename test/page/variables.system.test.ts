@@ -28,6 +28,8 @@ describe.skipIf(lacksBrowser)("the variables of a lab's run", () => {
     await item("Locals of onRequestVote", /isUpToDate:\s+false/).waitFor();
     await variables.getByRole("button", { name: "onRequestVote" }).first().click();
     await page.locator(".ran", { hasText: "voteFor(src);" }).waitFor();
+    await page.getByRole("region", { name: "This step" }).getByRole("button", { name: "voteFor" }).click();
+    await page.locator(".ran", { hasText: "function voteFor(" }).waitFor();
 
     const note = item("State", "note:");
     expect(await note.textContent()).toMatch(/…$/);
@@ -41,6 +43,11 @@ describe.skipIf(lacksBrowser)("the variables of a lab's run", () => {
     const atVote = await pinned.allTextContents();
     await button(page, "Step back").click();
     await expect.poll(() => pinned.allTextContents()).not.toEqual(atVote);
+
+    await variables.getByRole("button", { name: /last change on n\d/ }).click();
+    await variables.locator(".name.changed", { hasText: "votedFor" }).waitFor();
+    await page.getByRole("slider", { name: "Step" }).press("End");
+    await button(page, "Step back").click();
 
     await button(page, "Take over here").click();
     await page

@@ -70,6 +70,8 @@ export type TracedTurn = {
   readonly lines?: readonly [first: number, last: number, file: string];
   /** All lines that ran, such as `raft.ts:12`. */
   readonly ran?: readonly string[];
+  /** Those of them in which the branch of an `if` did not run. */
+  readonly ranPartly?: readonly string[];
   /** Absent unless the node runs a learner's TypeScript. */
   readonly variables?: TracedVariables;
   /** The time until the node's next timer fires; `null` if none is set. Absent if that is unknown. */

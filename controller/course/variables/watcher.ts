@@ -69,7 +69,7 @@ export class Watcher {
   }
 
   /** Returns what has run since `beginTurn`, and what the node holds now. Empty if the node has never run the learner's code. */
-  endTurn(node: string): Pick<TracedTurn, "lines" | "ran" | "variables"> {
+  endTurn(node: string): Pick<TracedTurn, "lines" | "ran" | "ranPartly" | "variables"> {
     const activity = this.#activity;
     this.#activity = null;
     const earlier = this.#nodes.get(node);
@@ -85,7 +85,14 @@ export class Watcher {
     const spans = [...activity.calls.keys(), ...activity.statements];
     const ran = [...new Set(spans.flatMap((span) => this.#placesOf(span)))];
     const lines = this.#linesOf(deciding);
-    return { variables, ran, ...(lines && { lines }) };
+    return { variables, ran, ranPartly: this.#untakenIn(ran, activity), ...(lines && { lines }) };
+  }
+
+  /** Those of the lines that have a branch which did not run, as in `if (isNew) save();`. */
+  #untakenIn(lines: readonly string[], { statements }: Activity): readonly string[] {
+    const untaken = this.#probes.statements.filter((site) => site.isBranch && !statements.has(site));
+    const places = new Set(untaken.map(({ from }) => this.#probes.placeAt(from)));
+    return lines.filter((line) => places.has(line));
   }
 
   #addCall(call: Call): void {

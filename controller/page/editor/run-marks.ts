@@ -17,10 +17,11 @@ export const runMarks = StateField.define<DecorationSet>({
   provide: (field) => EditorView.decorations.from(field),
 });
 
-function decorate({ ran, exception }: RunMarks, doc: Text): DecorationSet {
+function decorate({ ran, ranPartly = [], exception }: RunMarks, doc: Text): DecorationSet {
   const ranges: Range<Decoration>[] = [];
   for (const line of ran) {
-    if (line >= 1 && line <= doc.lines) ranges.push(Decoration.line({ class: "ran" }).range(doc.line(line).from));
+    const mark = Decoration.line({ class: ranPartly.includes(line) ? "ran partly" : "ran" });
+    if (line >= 1 && line <= doc.lines) ranges.push(mark.range(doc.line(line).from));
   }
   if (exception !== null && exception.line >= 1 && exception.line <= doc.lines) {
     const { from, to, text } = doc.line(exception.line);

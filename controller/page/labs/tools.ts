@@ -34,6 +34,8 @@ export type LabEditor = {
 export type RunMarks = {
   /** The lines that ran. */
   readonly ran: readonly number[];
+  /** Those of them in which the branch of an `if` did not run. */
+  readonly ranPartly?: readonly number[];
   /** The text appears beneath the line. */
   readonly exception: { readonly line: number; readonly text: string } | null;
 };

@@ -19,7 +19,7 @@ export function useCodeMarks(editor: LabEditor | null, attempt: Attempt, cursor:
     const handler = step === undefined ? null : handlerOf(step);
     // A text below a line that is still being typed would make the code jump.
     const exception = stop ? { line: lineOf(stop), text: "" } : exceptionOf(step);
-    editor?.markRun({ ran: linesThatRan(step), exception });
+    editor?.markRun({ ...linesThatRan(step), exception });
     const isUntouched = isStartOf(lab, source) && at >= targets.last;
     const line = (isUntouched && beginningIn(source)) || (exception?.line ?? handler?.first);
     if (line !== undefined) editor?.reveal(line, exception || isUntouched ? line : handler?.last);
@@ -27,9 +27,11 @@ export function useCodeMarks(editor: LabEditor | null, attempt: Attempt, cursor:
 }
 
 /** The lines of a file that ran in a step. Default: those of all files, for a program that has only one. */
-export function linesThatRan(step: TraceStep | undefined, file?: string): RunMarks["ran"] {
-  const places = step?.turn?.ran ?? (step?.place ? [step.place] : []);
-  return places.filter((place) => file === undefined || fileOf(place) === file).map(lineOf);
+export function linesThatRan(step: TraceStep | undefined, file?: string): Pick<RunMarks, "ran" | "ranPartly"> {
+  const { ran = step?.place ? [step.place] : [], ranPartly = [] } = step?.turn ?? {};
+  const linesOf = (places: readonly string[]) =>
+    places.filter((place) => file === undefined || fileOf(place) === file).map(lineOf);
+  return { ran: linesOf(ran), ranPartly: linesOf(ranPartly) };
 }
 
 /** The lines to scroll to: those of the function that decided in a step. */

@@ -29,7 +29,7 @@ export function useFiles(files: TerminalRun["files"], tools: LabTools, step: Tra
   useLayoutEffect(() => {
     const handler = step !== undefined && file?.name === handlerFile ? handlerOf(step) : null;
     const exception = file?.name === errorFile ? exceptionOf(step) : null;
-    editor.current?.markRun({ ran: linesThatRan(step, file?.name), exception });
+    editor.current?.markRun({ ...linesThatRan(step, file?.name), exception });
     if (choice?.line !== undefined) editor.current?.goTo(choice.line);
     else if (exception !== null) editor.current?.reveal(exception.line);
     else if (handler !== null) editor.current?.reveal(handler.first, handler.last);

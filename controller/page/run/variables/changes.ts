@@ -1,7 +1,8 @@
 /** What a turn has changed in a node's state, down to single fields. */
 
+import type { TraceStep } from "../../../course/trace/trace.ts";
 import { type Composite, isTimer, type Value } from "../../../course/variables/value.ts";
-import { isNoise, labelOf, type Path, type Resolved, type View } from "./view.ts";
+import { isNoise, labelOf, type Path, type Resolved, View } from "./view.ts";
 
 /** `before` is absent if the part is new, and `after` if it is gone. */
 export type Change = {
@@ -62,6 +63,19 @@ export function changesBetween(before: View, after: View): readonly Change[] {
   const all = ofParts(partsOf(before), partsOf(after), (key) => ({ path: [key], label: key }));
   const isOfTimer = (change: Change) => isTimer(change.after) || isTimer(change.before);
   return [...all.filter((change) => !isOfTimer(change)), ...all.filter(isOfTimer)];
+}
+
+/** The index of the latest step before `at` in which a node has created or changed the value at a path; -1 if there is none. */
+export function lastChangeBefore(steps: readonly TraceStep[], at: number, node: string, path: Path): number {
+  return steps.findLastIndex(({ turn }, index) => {
+    if (index >= at || turn?.node !== node || turn.variables === undefined) return false;
+    const { state, before = [] } = turn.variables;
+    const [old, now] = [new View({ state: before }), new View({ state })];
+    const [oldValue, value] = [old.at(path), now.at(path)];
+    if (typeof oldValue !== "object" || typeof value !== "object") return oldValue !== value;
+    // A part of the value may have changed, or something that contains it may have been replaced.
+    return changesBetween(old, now).some((change) => change.path.every((key, depth) => key === (path[depth] ?? key)));
+  });
 }
 
 /** Whether `one` lacks the entry at this index of `other`. If `one` is cut, that is sure only of those that `other` has more. */

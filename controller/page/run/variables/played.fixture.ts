@@ -59,7 +59,7 @@ export function lastTurn({ steps }: Trace) {
 export function withoutProbed(trace: Trace): Trace {
   const steps = trace.steps.map((step) => {
     if (step.turn === undefined) return step;
-    const { variables: _variables, ran: _ran, lines: _lines, ...turn } = step.turn;
+    const { variables: _variables, ran: _ran, ranPartly: _ranPartly, lines: _lines, ...turn } = step.turn;
     return { ...step, turn };
   });
   return { ...trace, steps };

@@ -3,11 +3,27 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { bundle } from "../../../course/script/bundle.ts";
+import { lastChangeBefore } from "./changes.ts";
 import { ask, lastTurn, played, withoutProbed } from "./played.fixture.ts";
 import { hasVariables } from "./variables.tsx";
 import { stateAt, subjectOf } from "./view.ts";
 
 const turnOf = (...given: Parameters<typeof played>) => lastTurn(played(...given));
+
+test("the last change of a value is the step that has set it or a part of it, and at first the start", () => {
+  const source = `export default () => {
+    const state = { match: { n2: 0 }, term: 0 };
+    return { ack() { state.match.n2 += 1; }, vote() { state.term += 1; } };
+  };`;
+  const { steps } = played(source, [ask("ack"), ask("vote"), ask("vote")]);
+  const inputBefore = (at, ...path) => {
+    const { input } = steps[lastChangeBefore(steps, at, "n1", ["state", ...path])].turn;
+    return input.label ?? input;
+  };
+  expect([inputBefore(steps.length, "match", "n2"), inputBefore(steps.length, "match")]).toEqual(["ack", "ack"]);
+  expect(inputBefore(steps.length)).toBe("vote");
+  expect(inputBefore(lastChangeBefore(steps, steps.length, "n1", ["state", "match"]), "match")).toBe("start");
+});
 
 describe("the state", () => {
   test("has the variables of the node's function and of its file, without functions, imports and the node", () => {
@@ -149,6 +165,18 @@ describe("a turn", () => {
       { granted: "true", step: "2", term: "4", src: '"c1"', this: "Server {term: 3}" },
     ]);
     expect(locals.at(-1)).toMatchObject(["isNewer", { term: "4", return: "true" }]);
+  });
+
+  test("names the lines whose branch was not taken", () => {
+    const { ranPartly } = turnOf(`export default () => ({ go({ type }) {
+      if (type === "go") console.log(1);
+      if (type === "stop") console.log(2);
+      if (type === "stop") { console.log(3); }
+      if (type === "stop") {
+        console.log(4);
+      }
+    } });`);
+    expect(ranPartly).toEqual(["own.ts:3", "own.ts:4"]);
   });
 
   test("of a program in several files has the lines of each, also for an error", async () => {

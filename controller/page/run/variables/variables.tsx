@@ -1,12 +1,13 @@
 /** The variables of a node at the step that is shown: the pinned ones of all nodes, what has changed, the state and the locals. */
 
+import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { count } from "../../../base/words.ts";
 import type { Trace, TraceStep } from "../../../course/trace/trace.ts";
 import type { Entry, TracedCall } from "../../../course/variables/value.ts";
 import type { Cursor } from "../cursor.ts";
 import { Place } from "../place.tsx";
-import { type Change, changesBetween } from "./changes.ts";
+import { type Change, changesBetween, lastChangeBefore } from "./changes.ts";
 import { Entries, Item, Name, type Shown, Text } from "./entries.tsx";
 import { keyOf, type Pin, type Pins, usePins } from "./pins.ts";
 import { isDown, nodesOf, shownEntries, stateAt, subjectOf, View } from "./view.ts";
@@ -20,7 +21,7 @@ export function hasVariables({ steps }: Trace): boolean {
 }
 
 /** Fills its box, and scrolls inside. It follows the acting node, unless the learner chooses another one for this step. */
-export function Variables({ cursor: { trace, at } }: { readonly cursor: Cursor }) {
+export function Variables({ cursor: { trace, at, go } }: { readonly cursor: Cursor }) {
   const { steps } = trace;
   const step = steps[at];
   const nodes = useMemo(() => nodesOf(steps), [steps]);
@@ -48,7 +49,9 @@ export function Variables({ cursor: { trace, at } }: { readonly cursor: Cursor }
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
       <div class="variables-body" ref={body} tabIndex={0}>
         {pinned.map((pin) => (
-          <Comparison key={keyOf(pin.path)} pin={pin} pins={pins} nodes={nodes} steps={steps} at={at} />
+          <Comparison key={keyOf(pin.path)} pin={pin} pins={pins} nodes={nodes} steps={steps} at={at}>
+            <LastChange steps={steps} at={at} node={node} pin={pin} go={go} />
+          </Comparison>
         ))}
         <NodeVariables node={node} step={step} state={stateAt(steps, at, node)} pins={pins} />
       </div>
@@ -171,10 +174,12 @@ type ComparisonProps = {
   readonly nodes: readonly string[];
   readonly steps: readonly TraceStep[];
   readonly at: number;
+  /** What follows the values. */
+  readonly children: ComponentChildren;
 };
 
 /** A pinned variable, as each node has it after this step. */
-function Comparison({ pin, pins, nodes, steps, at }: ComparisonProps) {
+function Comparison({ pin, pins, nodes, steps, at, children }: ComparisonProps) {
   return (
     <div class="pinned">
       <Name pin={pin} pins={pins}>
@@ -201,6 +206,20 @@ function Comparison({ pin, pins, nodes, steps, at }: ComparisonProps) {
           );
         })}
       </ul>
+      {children}
     </div>
+  );
+}
+
+type LastChangeProps = Pick<ComparisonProps, "steps" | "at" | "pin"> & Pick<Cursor, "go"> & { readonly node: string };
+
+/** Leads from a wrong value to the step that has set it. */
+function LastChange({ steps, at, node, pin, go }: LastChangeProps) {
+  const changedAt = useMemo(() => lastChangeBefore(steps, at, node, pin.path), [steps, at, node, pin]);
+  if (changedAt === -1) return null;
+  return (
+    <button type="button" class="quiet place" onClick={() => go(changedAt)}>
+      « last change on {node}
+    </button>
   );
 }
