@@ -3,7 +3,7 @@
 import { isCount, isList, isText, objectOr } from "./json.ts";
 
 /** The identity of one founding of a cluster. */
-export type Founding = {
+export type ClusterIdentity = {
   /** Random hexadecimal digits. */
   readonly id: string;
   /** Present while the identity of another leader may still replace it. */
@@ -22,11 +22,11 @@ export type Lineage = {
   readonly roots: readonly string[] | null;
 };
 
-/** The form of `Founding.id`. */
-export const foundingIdPattern = /^[0-9a-f]{1,32}$/;
+/** The form of `ClusterIdentity.id`. */
+export const identityPattern = /^[0-9a-f]{1,32}$/;
 
 /** The first format with identities. */
-export const foundingFormat = 6;
+export const identityFormat = 6;
 
 /** The first format with lineages. */
 export const lineageFormat = 8;
@@ -35,18 +35,18 @@ export const lineageFormat = 8;
 const rootsMax = 8;
 
 /** The format that a board must read to store this identity. */
-export function formatOfFounding({ lineage }: Founding): number {
-  return lineage === undefined ? foundingFormat : lineageFormat;
+export function formatOfIdentity({ lineage }: ClusterIdentity): number {
+  return lineage === undefined ? identityFormat : lineageFormat;
 }
 
 /** The roots that a cluster's successor inherits; `null` if they are unknown. */
-export function rootsOf(founding: Founding | null): Lineage["roots"] {
+export function rootsOf(founding: ClusterIdentity | null): Lineage["roots"] {
   if (founding === null) return null;
   return founding.lineage === undefined ? [founding.id] : founding.lineage.roots;
 }
 
 /** The lineage of a cluster that starts at `index` in place of the `former` ones. `null` stands for an unknown identity. */
-export function lineageOf(index: number, former: readonly (Founding | null)[]): Lineage {
+export function lineageOf(index: number, former: readonly (ClusterIdentity | null)[]): Lineage {
   // The cluster of a tentative identity may have settled on another.
   const inherited = former.map((founding) => (founding?.isTentative ? null : rootsOf(founding)));
   const roots = [...new Set(inherited.flatMap((ids) => ids ?? []))].sort();
@@ -54,12 +54,12 @@ export function lineageOf(index: number, former: readonly (Founding | null)[]): 
 }
 
 /** The id of an identity that can no longer change; otherwise `null`. */
-export function settledIdOf(founding: Founding | null): string | null {
+export function settledIdOf(founding: ClusterIdentity | null): string | null {
   return founding === null || founding.isTentative ? null : founding.id;
 }
 
 /** Parses an identity; `null` if `value` is not one. */
-export function parseFounding(value: unknown): Founding | null {
+export function parseIdentity(value: unknown): ClusterIdentity | null {
   const { id, isTentative, isInherited, lineage } = objectOr(value);
   if (!isId(id)) return null;
   if (lineage !== undefined) return parseRestored(id, lineage);
@@ -69,12 +69,12 @@ export function parseFounding(value: unknown): Founding | null {
 }
 
 /** A restored cluster has its settled identity from the start. */
-function parseRestored(id: string, lineage: unknown): Founding | null {
+function parseRestored(id: string, lineage: unknown): ClusterIdentity | null {
   const { index, roots } = objectOr(lineage);
   const hasRoots = roots === null || (isList(roots) && roots.length <= rootsMax && roots.every(isId));
   return isCount(index) && hasRoots ? { id, lineage: { index, roots } } : null;
 }
 
 function isId(value: unknown): value is string {
-  return isText(value) && foundingIdPattern.test(value);
+  return isText(value) && identityPattern.test(value);
 }

@@ -4,11 +4,11 @@ import { describe, expect, it } from "vitest";
 import type { Bench, Cable, Damage } from "./bench.ts";
 import { controllerNode, parseBench, reachability } from "./bench.ts";
 
-const fiveBoards = readyBench("five-boards");
-const twoSwitches = readyBench("two-switches");
-const inboxPerBoard = readyBench("inbox-per-board");
+const fiveBoards = builtInBench("five-boards");
+const twoSwitches = builtInBench("two-switches");
+const inboxPerBoard = builtInBench("inbox-per-board");
 
-function readyBench(name: string): Bench {
+function builtInBench(name: string): Bench {
   return parseBench(readFileSync(new URL(`benches/${name}.yaml`, import.meta.url), "utf8"), `${name}.yaml`);
 }
 

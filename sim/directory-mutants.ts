@@ -4,7 +4,7 @@ import { memberRules } from "../device/replica/members.ts";
 import { lawful, type Mutant } from "./laws.ts";
 
 /** The mutants of `device/replica/data-directory/rules.ts`. */
-export const cardMutants: readonly Mutant[] = [
+export const directoryMutants: readonly Mutant[] = [
   {
     name: "knows-its-cluster-by-name",
     section: "§3.8",

@@ -1,7 +1,7 @@
 /** The replaceable rules of a board. A mutant replaces one of them. */
 
 import type { RestoreRules } from "../device/backup/rules.ts";
-import type { DepartureRules } from "../device/removal/rules.ts";
+import type { RemovalRules } from "../device/removal/rules.ts";
 import { createFirstMachines } from "../device/machine/first-machines.ts";
 import type { Machine } from "../device/machine/machine.ts";
 import type { SessionRules } from "../device/machine/sessions.ts";
@@ -26,7 +26,7 @@ export type Laws = {
   /** The rules of a restore (`device/backup/rules.ts`). Default: the correct ones. */
   readonly restoreRules?: RestoreRules;
   /** The rules by which boards go (`device/removal/rules.ts`). Default: the correct ones. */
-  readonly departureRules?: DepartureRules;
+  readonly departureRules?: RemovalRules;
   /**
    * Called at each start of a board, since a mutant may keep state or use the board's clock. The result creates the
    * board's empty machines, except those that services add. A machine with broken rules passes them through `review`.

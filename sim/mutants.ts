@@ -7,9 +7,9 @@ import { type SessionRules, sessionRules } from "../device/machine/sessions.ts";
 import { type LogIndex, type MemberId, type Rules, rules } from "../device/raft/index.ts";
 import { type MemberRules, memberRules } from "../device/replica/members.ts";
 import type { Replication } from "../hardware/model.ts";
-import { cardMutants } from "./directory-mutants.ts";
+import { directoryMutants } from "./directory-mutants.ts";
 import { appliesTo, consensus, type Laws, lawful, type Mutant } from "./laws.ts";
-import { ownerMutants } from "./operations/mutants.ts";
+import { operatorMutants } from "./operations/mutants.ts";
 import { pullMutants } from "./pull-mutants.ts";
 import { simServices } from "./services/services.ts";
 
@@ -423,13 +423,13 @@ export const mutants: readonly Mutant[] = [
     decision: "used its lease again after an abandoned transfer, although its request to campaign could still arrive",
     laws: consensus({ mayResumeLease: (isTransferOver) => isTransferOver }),
   },
-  ...cardMutants,
+  ...directoryMutants,
   ...pullMutants,
   ...simServices.flatMap((service) => service.mutants.map((mutant) => ({ ...mutant, service: service.name }))),
 ];
 
 /** Those that an experiment can expose, and those that only a campaign can. */
-export const allMutants: readonly Mutant[] = [...mutants, ...ownerMutants];
+export const allMutants: readonly Mutant[] = [...mutants, ...operatorMutants];
 
 /** The mutants whose rules exist with this kind of replication; all without one. */
 export function mutantsFor(replication: Replication | undefined): readonly Mutant[] {

@@ -3,7 +3,7 @@ import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test, vi } from "vitest";
 import { builtCommand } from "../controller/base/command.fixture.ts";
-import { readyBench } from "../controller/base/built-in.ts";
+import { builtInBench } from "../controller/base/built-in.ts";
 import { checkHistory, parseEvent } from "../controller/check/index.ts";
 import { hasProgram, parseProgramExperiment } from "../controller/experiment/programs/program-experiment.ts";
 import { prepare } from "../controller/runs/prepare.ts";
@@ -180,7 +180,7 @@ function checkExample({ language, text }: Block, fileName: string): void {
 /** Checks an experiment against its bench. */
 function checkExperiment(text: string, fileName: string): void {
   prepare({ name: fileName, text }, "simulated", ({ bench }) => {
-    const benchFile = readyBench(bench ?? "five-boards");
+    const benchFile = builtInBench(bench ?? "five-boards");
     if (benchFile === null) throw new Error(`${fileName} needs the unknown bench ${bench}.`);
     return benchFile;
   });

@@ -83,7 +83,7 @@ export type ExperimentBench = {
   /** The brokers that stopped answering by themselves so far. Missing where the bench runs the brokers. */
   readonly brokerOutages?: () => readonly BrokerOutage[];
   /** On a netns bench: whether a power cut takes what a board has not flushed. */
-  readonly hasCards?: boolean;
+  readonly hasLoopDisks?: boolean;
   /** Where a board is on this machine. Missing for boards that are machines of their own. */
   readonly placeOf?: (board: string) => LocalPlace;
   /** Prepares to start this program as an agent on the boards. Only on racks. */

@@ -14,7 +14,7 @@ const simulatedFolder = new URL("../experiment/simulated/", import.meta.url);
 const benchFolder = new URL("../../hardware/benches/", import.meta.url);
 
 /** The names of the ready experiments for every kind of bench, sorted. */
-export function readyExperimentNames(): readonly string[] {
+export function builtInExperimentNames(): readonly string[] {
   return namesIn(experimentFolder);
 }
 
@@ -24,21 +24,21 @@ export function simulatedExperimentNames(): readonly string[] {
 }
 
 /** The names of the ready benches, sorted. */
-export function readyBenchNames(): readonly string[] {
+export function builtInBenchNames(): readonly string[] {
   return namesIn(benchFolder);
 }
 
 /** A ready experiment of either kind; `null` if the name is unknown. */
-export function readyExperiment(name: string): TextFile | null {
+export function builtInExperiment(name: string): TextFile | null {
   return (
-    readyFile(experimentFolder, readyExperimentNames(), name) ??
-    readyFile(simulatedFolder, simulatedExperimentNames(), name)
+    builtInFile(experimentFolder, builtInExperimentNames(), name) ??
+    builtInFile(simulatedFolder, simulatedExperimentNames(), name)
   );
 }
 
 /** A ready bench; `null` if the name is unknown. */
-export function readyBench(name: string): TextFile | null {
-  return readyFile(benchFolder, readyBenchNames(), name);
+export function builtInBench(name: string): TextFile | null {
+  return builtInFile(benchFolder, builtInBenchNames(), name);
 }
 
 function namesIn(folder: URL): readonly string[] {
@@ -46,7 +46,7 @@ function namesIn(folder: URL): readonly string[] {
   return files.map((file) => file.slice(0, -".yaml".length)).sort();
 }
 
-function readyFile(folder: URL, names: readonly string[], name: string): TextFile | null {
+function builtInFile(folder: URL, names: readonly string[], name: string): TextFile | null {
   if (!names.includes(name)) return null;
   const file = `${name}.yaml`;
   return { name: file, text: readFileSync(new URL(file, folder), "utf8") };

@@ -9,10 +9,10 @@ import { unknownName } from "../../hardware/suggestion.ts";
 import { type BenchKind, realKinds } from "./bench.ts";
 import {
   defaultBench,
-  readyBench,
-  readyBenchNames,
-  readyExperiment,
-  readyExperimentNames,
+  builtInBench,
+  builtInBenchNames,
+  builtInExperiment,
+  builtInExperimentNames,
   simulatedExperimentNames,
   type TextFile,
 } from "./built-in.ts";
@@ -57,13 +57,13 @@ function splitOnce(text: string): readonly [string, string?] {
 
 /** The experiment of this name or in this file. A name with a dot or a slash is always a file. */
 export function findExperiment(given: string, folder: string): TextFile {
-  const known = [...readyExperimentNames(), ...simulatedExperimentNames()];
-  return find(given, folder, "experiment", known, readyExperiment);
+  const known = [...builtInExperimentNames(), ...simulatedExperimentNames()];
+  return find(given, folder, "experiment", known, builtInExperiment);
 }
 
 /** The bench of this name or in this file. */
 export function findBench(given: string, folder: string): TextFile {
-  return find(given, folder, "bench", readyBenchNames(), readyBench);
+  return find(given, folder, "bench", builtInBenchNames(), builtInBench);
 }
 
 /** The named bench or, without a name, that of `bench.yaml` in this folder, or else the default one. */
@@ -82,7 +82,7 @@ function find(
   folder: string,
   what: string,
   known: readonly string[],
-  ready: typeof readyBench,
+  ready: typeof builtInBench,
 ): TextFile {
   if (given === "")
     throw new UserError(`The name of the ${what} is empty: give a file, or one of ${known.join(", ")}.`);

@@ -1,6 +1,6 @@
 /** Ready experiments for tests in real time: the same faults and promises in a third of the time. */
 
-import { readyExperiment } from "../base/built-in.ts";
+import { builtInExperiment } from "../base/built-in.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { formatExperiment } from "../experiment/file/format.ts";
 import type { Schedule, ScheduledFault } from "../experiment/model.ts";
@@ -11,7 +11,7 @@ const pauseUs = 2_000_000;
 
 /** The text of a ready experiment in which each fault occurs only once. How long faults last and overlap does not change. */
 export function condensedExperiment(name: string): string {
-  const experiment = parseExperiment(readyExperiment(name)?.text ?? "", name);
+  const experiment = parseExperiment(builtInExperiment(name)?.text ?? "", name);
   const [first] = planExperiment(experiment);
   const byUs = (first?.atUs ?? 0) - pauseUs;
   const faults = experiment.faults.map((fault) => ({ ...fault, schedule: condensedSchedule(fault, byUs) }));

@@ -3,13 +3,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { useTemporaryFolder } from "../../test/folders.fixture.ts";
-import { readyExperimentNames } from "../base/built-in.ts";
+import { builtInExperimentNames } from "../base/built-in.ts";
 import { condensedExperiment } from "./condensed.fixture.ts";
 
 /** Creates a folder with these files, and each ready experiment condensed as `NAME.yaml`. It is removed after the tests. */
 export function useRunFolder(files: Readonly<Record<string, string>> = {}): string {
   const folder = useTemporaryFolder();
-  for (const name of readyExperimentNames()) writeFileSync(join(folder, `${name}.yaml`), condensedExperiment(name));
+  for (const name of builtInExperimentNames()) writeFileSync(join(folder, `${name}.yaml`), condensedExperiment(name));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   return folder;
 }

@@ -410,7 +410,7 @@ class RealTimeRun {
       ...ending,
       ...(loss !== null && { liveness: null, interrupted: true }),
       ...(onBoards !== null && { clientsOnBoards: true as const }),
-      ...(this.#bench.hasCards === true && { hasCards: true as const }),
+      ...(this.#bench.hasLoopDisks === true && { hasLoopDisks: true as const }),
       lateUsMax: this.#lateUsMax,
     };
     const records = { zeroUs: this.#zeroUs, run, events: this.#events, waits: this.#waits, flight };

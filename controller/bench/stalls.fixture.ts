@@ -52,7 +52,7 @@ export function stallIn(...texts: readonly string[]): string | undefined {
 }
 
 /** The miss in the text that `adrift test` prints, if its verdict is unknown. */
-export function missOfTrial(printed: string): Miss | null {
+export function missOfTestRun(printed: string): Miss | null {
   const text = printed.replaceAll(/\s+/g, " ");
   const what = /\bUNKNOWN .*/.exec(text)?.[0];
   if (what === undefined) return null;

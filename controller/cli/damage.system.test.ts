@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { mutants } from "../../sim/mutants.ts";
-import { readyBench, readyExperiment } from "../base/built-in.ts";
+import { builtInBench, builtInExperiment } from "../base/built-in.ts";
 import { historyOf, isContradictory } from "../check/index.ts";
 import { damageOf } from "../experiment/damage.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
@@ -19,9 +19,9 @@ describe("given the experiment that the reference names for a mutant", () => {
   test.each(shown)(
     "$name: $experiment gives a client a wrong answer, and none without the mutant",
     ({ laws, experiment }) => {
-      const { name, text } = readyExperiment(experiment) ?? { name: experiment, text: "" };
+      const { name, text } = builtInExperiment(experiment) ?? { name: experiment, text: "" };
       const parsed = parseExperiment(text, name);
-      const benchFile = readyBench(parsed.bench ?? "five-boards");
+      const benchFile = builtInBench(parsed.bench ?? "five-boards");
       const bench = parseBench(benchFile?.text ?? "", benchFile?.name ?? "");
       const isWrong = (seed: number, mutant: object): boolean =>
         isContradictory(historyOf(simulate(parsed, bench, { seed, ...mutant }).history));

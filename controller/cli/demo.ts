@@ -16,7 +16,7 @@ import type { SimulatedRun } from "../experiment/run-result.ts";
 import { readSiteLazily } from "../page/site.ts";
 import { prepare } from "../runs/prepare.ts";
 import { addPageToReport } from "../runs/report-page.ts";
-import { simulateAndKeep } from "../runs/simulated.ts";
+import { simulateAndStore } from "../runs/simulated.ts";
 import { pagePort } from "./options.ts";
 import { statusOf } from "./status.ts";
 
@@ -32,7 +32,7 @@ export async function demo(shell: Shell, options: DemoOptions): Promise<ExitStat
   const experimentFile = { name: "demo.yaml", text: readFileSync(file, "utf8") };
   const prepared = prepare(experimentFile, "simulated", () => findBench("five-boards", shell.folder), options);
   const simulation = { ...prepared, settings: { seed: options.seed } };
-  const { concluded, folder } = await simulateAndKeep(simulation, shell);
+  const { concluded, folder } = await simulateAndStore(simulation, shell);
   const kept = folder === null ? null : relative(shell.folder, folder);
   const columns = Math.min(out.columns, columnsMax);
   const lines = [

@@ -26,8 +26,8 @@ export async function replay(
 ): Promise<ExitStatus> {
   const stored = readRunFolder(given, shell.folder);
   if (stored.kind === "program") {
-    const { replayTrial } = await import("./test-run/replay.ts");
-    return replayTrial(shell, stored, options, program);
+    const { replayTestRun } = await import("./test-run/replay.ts");
+    return replayTestRun(shell, stored, options, program);
   }
   if (options.node !== undefined)
     throw new UserError(`--node is for runs of your own nodes, as \`${adrift} test\` makes them.`);

@@ -8,7 +8,7 @@ import type { RealKind } from "../base/bench.ts";
 import { adrift } from "../base/invocation.ts";
 import { chooseBench, defaultBenchOf, findBench, findExperiment } from "../base/named-files.ts";
 import { painter } from "../base/paint.ts";
-import { defaultBench, readyExperiment, readyExperimentNames, simulatedExperimentNames } from "../base/built-in.ts";
+import { defaultBench, builtInExperiment, builtInExperimentNames, simulatedExperimentNames } from "../base/built-in.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
 import { asOneLine } from "../base/terminal.ts";
 import { enterNamespace, placeOfPage } from "../bench/netns/namespace.ts";
@@ -22,12 +22,12 @@ import { wrapped } from "../experiment/report/text.ts";
 import { verdictDocument } from "../experiment/report/verdict-document.ts";
 import { JunitFile } from "../runs/junit-file.ts";
 import { experimentSuite } from "../runs/junit-suites.ts";
-import type { KeptRun } from "../runs/store.ts";
+import type { FinishedRun } from "../runs/store.ts";
 import { findDamage, findMutant, requireRule } from "../runs/mutant.ts";
 import { prepare } from "../runs/prepare.ts";
-import { runAndKeep, type ShownRun } from "../runs/real-time.ts";
+import { runAndStore, type ShownRun } from "../runs/real-time.ts";
 import { addPageToReport } from "../runs/report-page.ts";
-import { simulateAndKeep } from "../runs/simulated.ts";
+import { simulateAndStore } from "../runs/simulated.ts";
 import { pagePort, type RunOptions } from "./options.ts";
 import { statusOf } from "./status.ts";
 
@@ -71,8 +71,8 @@ export async function run(shell: Shell, given: string | undefined, options: RunO
   const seed = fixedSeed ?? (await drawSeed());
   const kept =
     choice.kind === "simulated"
-      ? { ...(await simulateAndKeep({ ...prepared, settings: { seed }, mutant }, shell)), leftovers: [] }
-      : await runAndKeep({ ...prepared, seed, kind: choice.kind }, shell, await shownRun(choice.kind, options, shell));
+      ? { ...(await simulateAndStore({ ...prepared, settings: { seed }, mutant }, shell)), leftovers: [] }
+      : await runAndStore({ ...prepared, seed, kind: choice.kind }, shell, await shownRun(choice.kind, options, shell));
   if (options.json === true) printDocument(kept, seed, shell);
   else print(kept, seed, mutant, shell);
   if (options.bench === undefined && shell.err.isTerminal && existsSync(join(shell.folder, "keys", "ssh"))) {
@@ -105,9 +105,9 @@ function experimentFor(mutant: Mutant | undefined): string {
 }
 
 function list({ out }: Shell, { json }: RunOptions): ExitStatus {
-  const names = [...readyExperimentNames(), ...simulatedExperimentNames()];
+  const names = [...builtInExperimentNames(), ...simulatedExperimentNames()];
   const experiments = names.map((name) => {
-    const { name: file, text } = readyExperiment(name) ?? { name, text: "" };
+    const { name: file, text } = builtInExperiment(name) ?? { name, text: "" };
     const { description, bench } = parseExperiment(text, file);
     return { name, description, bench: bench ?? defaultBench };
   });
@@ -124,7 +124,7 @@ function list({ out }: Shell, { json }: RunOptions): ExitStatus {
   return exitStatus.done;
 }
 
-type StoredRun = KeptRun & { readonly leftovers: readonly string[] };
+type StoredRun = FinishedRun & { readonly leftovers: readonly string[] };
 
 function printDocument({ concluded, folder, leftovers }: StoredRun, seed: number, { out, folder: base }: Shell): void {
   const { experiment, bench, run } = concluded;
@@ -146,7 +146,7 @@ function printDocument({ concluded, folder, leftovers }: StoredRun, seed: number
 }
 
 function print(
-  { concluded, folder }: KeptRun,
+  { concluded, folder }: FinishedRun,
   seed: number,
   mutant: Mutant | undefined,
   { out, folder: base }: Shell,

@@ -49,7 +49,7 @@ export function grade(
 }
 
 /** Loads code and runs it. Returns the learner's mistake if there is one. */
-function withLearner<Result extends Grade | Trials>(
+function withLearner<Result extends Grade | SeedsResult>(
   bundle: Bundle,
   run: (learner: Learner) => Result,
 ): Result | Mistake {
@@ -92,7 +92,7 @@ function labFailureOf(checks: Checks, learner: Learner, check: CheckName, failur
 }
 
 /** Random cases that were tried. */
-export type Trials = { readonly seeds: number; readonly failure: LabFailure | null };
+export type SeedsResult = { readonly seeds: number; readonly failure: LabFailure | null };
 
 /** Tries the larger random cases of all checks, while `shouldContinue` returns true. */
 export function trySeeds(
@@ -101,7 +101,7 @@ export function trySeeds(
   names: readonly CheckName[],
   fromSeed: number,
   shouldContinue: (seeds: number) => boolean,
-): Trials | Mistake {
+): SeedsResult | Mistake {
   return withLearner(bundle, (learner) => {
     let seeds = 0;
     while (shouldContinue(seeds)) {

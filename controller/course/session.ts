@@ -1,6 +1,6 @@
 /** One learner's lab: grades the code as it is now, and remembers what failed. */
 
-import type { CheckResult, EarlierFailure, Grade, LabFailure, Trials } from "./grade.ts";
+import type { CheckResult, EarlierFailure, Grade, LabFailure, SeedsResult } from "./grade.ts";
 import { type Hint, hintsFor } from "./hint.ts";
 import type { AnswerTo, Job } from "./judge/jobs.ts";
 import type { LabCheck, LabDescription } from "./lab.ts";
@@ -92,13 +92,13 @@ export class LabSession {
   }
 
   /** Tries larger random cases of code that has passed. */
-  async trySeeds(fromSeed: number, seedsMax: number, forMs: number): Promise<Trials | Mistake> {
+  async trySeeds(fromSeed: number, seedsMax: number, forMs: number): Promise<SeedsResult | Mistake> {
     const code = await this.#desk.bundle();
     if ("problem" in code) return code;
     const job = { kind: "seeds", bundle: code, checks: this.#checks, fromSeed, seedsMax, forMs } as const;
-    const trials = await this.#judge.ask(job);
-    if ("seeds" in trials && trials.failure !== null) this.#desk.progress = progressAfter(trials.failure);
-    return await this.#withFindings(trials, code);
+    const searched = await this.#judge.ask(job);
+    if ("seeds" in searched && searched.failure !== null) this.#desk.progress = progressAfter(searched.failure);
+    return await this.#withFindings(searched, code);
   }
 
   /** The hints for a failure. */
@@ -119,7 +119,7 @@ export class LabSession {
   }
 
   /** The verdict stands whatever happens to the step checks: if they hang or throw, the failure has no findings. */
-  async #withFindings<Found extends Grade | Trials>(found: Found | Mistake, bundle: Bundle): Promise<Found | Mistake> {
+  async #withFindings<Found extends Grade | SeedsResult>(found: Found | Mistake, bundle: Bundle): Promise<Found | Mistake> {
     if ("problem" in found || found.failure === null) return found;
     const { failure } = found;
     const first = this.#instructions.findIndex(({ check }) => check === failure.check);
@@ -179,7 +179,7 @@ export function failureIn(result: Result | null): LabFailure | null {
 }
 
 /** The grade of code that has passed all checks, and then fails in a larger random case. */
-export function gradeAfterTrials(lab: LabDescription, failure: LabFailure): Grade {
+export function gradeAfterSeeds(lab: LabDescription, failure: LabFailure): Grade {
   const results = lab.checks.map(({ check }) => ({ check, isPassed: check !== failure.check, summary: "" }));
   return { results: results.slice(0, results.findIndex(({ isPassed }) => !isPassed) + 1), failure };
 }

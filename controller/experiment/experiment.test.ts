@@ -24,7 +24,7 @@ function faultOf(line: string): Fault | undefined {
   return parseExperiment(`duration: 30s\nfaults:\n  - { ${line} }`, "mine.yaml").faults[0]?.fault;
 }
 
-function readyBench(name: string): Bench {
+function builtInBench(name: string): Bench {
   const file = new URL(`../../hardware/benches/${name}.yaml`, import.meta.url);
   return parseBench(readFileSync(file, "utf8"), `${name}.yaml`);
 }
@@ -153,7 +153,7 @@ describe("the ready experiments", () => {
       const text = readFileSync(path, "utf8");
       const experiment = parseExperiment(text, "other.yaml");
       const kind = path.pathname.includes("/built-in/") ? "local" : "simulated";
-      expect(problems(experiment, readyBench(experiment.bench ?? "five-boards"), kind)).toEqual([]);
+      expect(problems(experiment, builtInBench(experiment.bench ?? "five-boards"), kind)).toEqual([]);
       expect(`${experiment.name}.yaml`).toBe(file);
       expect(experiment.question).toMatch(/^[^.?]+\?$/);
       expect(experiment.description).not.toBe("");

@@ -11,12 +11,12 @@ import { faultActions } from "./planner/fault-actions.ts";
 import { resolveBoards } from "./resolve.ts";
 import { planExperiment } from "./schedule.ts";
 
-const fiveBoards = readyBench("five-boards");
-const twoSwitches = readyBench("two-switches");
+const fiveBoards = builtInBench("five-boards");
+const twoSwitches = builtInBench("two-switches");
 const boards = fiveBoards.boards.map((board) => board.name);
 const view: ClusterView = { boards, leader: "pi-3", voters: boards };
 
-function readyBench(name: string): Bench {
+function builtInBench(name: string): Bench {
   const file = new URL(`../../hardware/benches/${name}.yaml`, import.meta.url);
   return parseBench(readFileSync(file, "utf8"), `${name}.yaml`);
 }
@@ -237,7 +237,7 @@ describe("a split by cables", () => {
     const groupOf = fc.array(fc.nat(2), { minLength: 5, maxLength: 5 });
     fc.assert(
       fc.property(
-        fc.constantFrom(fiveBoards, twoSwitches, readyBench("inbox-per-board")),
+        fc.constantFrom(fiveBoards, twoSwitches, builtInBench("inbox-per-board")),
         groupOf,
         (bench, numbers) => {
           const groups = [0, 1, 2]

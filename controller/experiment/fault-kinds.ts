@@ -26,7 +26,7 @@ export type Needs = {
   /** What carries it out for own nodes on boards, without a network and with one. By default the bench's devices. */
   readonly onBoards?: readonly [plain: Means, withNetwork: Means];
   /** What an agent sets up before its node starts. */
-  readonly prepared?: "card" | "clock" | "relay";
+  readonly prepared?: "disk" | "clock" | "relay";
 };
 type Means = "devices" | "agent" | null;
 
@@ -65,7 +65,7 @@ const lossyLinks: Needs = {
 };
 const liars: Needs = { ...peers, notForRaft: "Raft does not tolerate liars", onBoards: [null, null] };
 // Whether the power cuts of a netns bench lose data shows only when it has started.
-const power: Needs = { inPartOn: { local: onlyKilled }, prepared: "card" };
+const power: Needs = { inPartOn: { local: onlyKilled }, prepared: "disk" };
 // After a full simulated disk, a node's messages wait for its next save, which may never come.
 const disk = controlOf("disk", ({ isRealTime }, isDrawn) => (isRealTime || isDrawn ? ownStorage : null));
 const diskTiming: Needs = { ...disk, onBoards: [null, null] };
@@ -107,7 +107,7 @@ export const faultKinds: { readonly [Kind in FaultKind | "partition"]: ReturnTyp
   pause: entry("paused:", "a board's processes stand still, then continue", {}, "awaits process"),
   "disk-stall": entry("disk stalls:", "no disk operation completes", diskTiming),
   "disk-slow": entry("slow disk:", "each flush takes long", diskTiming),
-  "disk-full": entry("disk full:", "files cannot grow", { ...disk, prepared: "card" }),
+  "disk-full": entry("disk full:", "files cannot grow", { ...disk, prepared: "disk" }),
   "bit-rot": entry("bit rot:", "one stored bit flips", files, "erases", "momentary"),
   "lost-flush": entry("lost flush:", "a crash loses 512 flushed bytes", files, "stops", "erases", "awaits process"),
   wipe: entry("wiped:", "a board restarts with an empty disk", newCard, "stops", "unlinks", "erases", "momentary"),

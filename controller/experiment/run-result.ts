@@ -173,8 +173,8 @@ export type RealRun = AnyRun & {
   readonly lateUsMax: number;
   /** Present if the clients ran on the boards of a rack. */
   readonly clientsOnBoards?: true;
-  /** See `ExperimentBench.hasCards`. Not stored: without it, the verdict has a caveat. */
-  readonly hasCards?: true;
+  /** See `ExperimentBench.hasLoopDisks`. Not stored: without it, the verdict has a caveat. */
+  readonly hasLoopDisks?: true;
   /** When this machine stood still or was overloaded. Not stored: the verdict has what they explain. */
   readonly stalls?: readonly MachineStall[];
 };

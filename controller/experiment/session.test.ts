@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
-import { readyBench } from "../base/built-in.ts";
+import { builtInBench } from "../base/built-in.ts";
 import type { Act } from "./acts.ts";
 import { parseExperiment } from "./experiment.ts";
 import { allParts } from "./parts.ts";
@@ -8,7 +8,7 @@ import type { RunEvent } from "./run-result.ts";
 import { Session } from "./session.ts";
 import { simulate } from "./simulate.ts";
 
-const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
+const bench = parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml");
 const experiment = parseExperiment(
   "duration: 6s\nfaults: [{ fault: cut, target: leader, at: 2s, for: 2s }]\nexpect: [linearizable]",
   "short.yaml",

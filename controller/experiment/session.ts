@@ -8,7 +8,7 @@ import type { RaftOptions } from "../../device/raft/index.ts";
 import { createRandom, type Random } from "../../device/random.ts";
 import type { ReplicaOptions } from "../../device/replica/options.ts";
 import type { Bench } from "../../hardware/model.ts";
-import { type BadCard, demandSurvivalOfBadCard } from "../../sim/checks/bad-disk/bad-disk.ts";
+import { type BadDisk, demandSurvivalOfBadDisk } from "../../sim/checks/bad-disk/bad-disk.ts";
 import { chooseSufficientPart, demandLiveness, healPart } from "../../sim/checks/liveness.ts";
 import { demandProgressUnderLoad, type SlowMember } from "../../sim/checks/slow-member.ts";
 import type { LivenessFailure } from "../../sim/checks/violation.ts";
@@ -55,7 +55,7 @@ export type Conditions = WorldConditions & {
   /** After the healed bench has met the demands of liveness, it must also meet them under load, with this slow member. */
   readonly slowMember?: SlowMember;
   /** The whole bench is healed, and must survive this before the demands of liveness. */
-  readonly badCard?: BadCard;
+  readonly badDisk?: BadDisk;
 };
 
 type Observers = Pick<WorldSettings, "checkDisk" | "checkDurable" | "watchLimits" | "watch" | "onTurn">;
@@ -340,12 +340,12 @@ export class Session {
     if (!sparesQuorum) for (const action of this.#injector.endAll()) carryOut(world, action, this.#options);
     const part = sparesQuorum ? chooseSufficientPart(world, this.#random.fork("part")) : world.boards;
     if (part === null) return null;
-    const { badCard, slowMember, demandMore, laws } = this.#settings;
-    const healed = badCard === undefined ? part : world.boards;
+    const { badDisk, slowMember, demandMore, laws } = this.#settings;
+    const healed = badDisk === undefined ? part : world.boards;
     healPart(world, healed);
-    const withBadCard = badCard && demandSurvivalOfBadCard(world, badCard);
+    const withBadDisk = badDisk && demandSurvivalOfBadDisk(world, badDisk);
     const underLoad = () => slowMember && demandProgressUnderLoad(world, slowMember);
-    return withBadCard ?? demandLiveness(world, healed) ?? underLoad() ?? demandMore?.(world, laws) ?? null;
+    return withBadDisk ?? demandLiveness(world, healed) ?? underLoad() ?? demandMore?.(world, laws) ?? null;
   }
 
   #result(liveness: LivenessFailure | null, interrupted: boolean): SimulatedRun {

@@ -74,11 +74,11 @@ export function carryOut(
       return;
     case "powerOff":
       world.powerCut(action.board);
-      damageBadCard(world, action.board);
+      damageBadDisk(world, action.board);
       return;
     case "kill":
       world.crash(action.board);
-      damageBadCard(world, action.board);
+      damageBadDisk(world, action.board);
       return;
     case "start":
       world.start(action.board);
@@ -151,7 +151,7 @@ export function setCondition(disk: SimDisk, condition: DiskCondition): void {
 }
 
 /** A card with input/output errors, which only campaigns have, often loses a file before the next start. */
-function damageBadCard(world: World, name: string): void {
+function damageBadDisk(world: World, name: string): void {
   if (world.board(name).disk.hasErrors && world.random.chance(1, 2) && world.mayLose(name)) world.damageFile(name);
 }
 

@@ -66,12 +66,12 @@ export class Targets {
     if ("target" in fault) {
       const { kind } = fault.target;
       if (this.#roles.lacksClient(kind)) return "client";
-      const boards = resolveBoards(fault.target, this.#trial(view, times));
+      const boards = resolveBoards(fault.target, this.#dryRun(view, times));
       if (boards.length === 0 && (kind === "leader" || kind === "follower" || this.#roles.has(kind))) return "role";
       const isDown = boards.length > 0 && boards.every((board) => this.#injector.stops(board));
       if (isDown && hasTrait(fault.kind, "awaits process")) return "process";
     }
-    return effectsOf(fault, this.#trial(view, times), this.#planner).effects.length === 0 ? "effect" : null;
+    return effectsOf(fault, this.#dryRun(view, times), this.#planner).effects.length === 0 ? "effect" : null;
   }
 
   /** Whether an active fault has stopped the board, or already does there what this fault would do. */
@@ -79,11 +79,11 @@ export class Targets {
     if (this.#injector.isWhole()) return false;
     if (this.#injector.stops(board)) return true;
     const there = { ...fault, target: { kind: "named", names: [board] } } as const;
-    return effectsOf(there, this.#trial(view, 0), this.#planner).effects.every(this.#injector.holds);
+    return effectsOf(there, this.#dryRun(view, 0), this.#planner).effects.every(this.#injector.holds);
   }
 
   /** Surroundings that leave the run's random numbers alone. */
-  #trial(view: ClusterView, times: number): Surroundings {
+  #dryRun(view: ClusterView, times: number): Surroundings {
     return { bench: this.#bench, view, random: createRandom(0), times };
   }
 }

@@ -4,10 +4,10 @@ import { readFileSync } from "node:fs";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { mutants } from "../../sim/mutants.ts";
 import {
-  readyBench,
-  readyBenchNames,
-  readyExperiment,
-  readyExperimentNames,
+  builtInBench,
+  builtInBenchNames,
+  builtInExperiment,
+  builtInExperimentNames,
   simulatedExperimentNames,
 } from "../base/built-in.ts";
 import { readCourse } from "../course/syllabus/read-course.ts";
@@ -74,8 +74,8 @@ function htmlFile(content: string): SiteFile {
 /** The texts of the ready experiments, for the editor. */
 function experimentFiles(): readonly (readonly [string, SiteFile])[] {
   const free = { name: "free.yaml", text: readFileSync(freeFile, "utf8") };
-  const ready = [...readyExperimentNames(), ...simulatedExperimentNames()].flatMap(
-    (name) => readyExperiment(name) ?? [],
+  const ready = [...builtInExperimentNames(), ...simulatedExperimentNames()].flatMap(
+    (name) => builtInExperiment(name) ?? [],
   );
   // A file needs at least one client, so the editor starts from `free` instead.
   return [free, { ...free, name: "quiet.yaml" }, ...ready].map(({ name, text }) => {
@@ -117,12 +117,12 @@ ${dataElement("course", readCourse())}
 
 /** The benches and experiments that the page offers. */
 export function readOffered(): { readonly benches: readonly Bench[]; readonly experiments: readonly Experiment[] } {
-  const benches = readyBenchNames().flatMap((name) => {
-    const file = readyBench(name);
+  const benches = builtInBenchNames().flatMap((name) => {
+    const file = builtInBench(name);
     return file === null ? [] : [parseBench(file.text, file.name)];
   });
-  const experiments = [...readyExperimentNames(), ...simulatedExperimentNames()].flatMap((name) => {
-    const file = readyExperiment(name);
+  const experiments = [...builtInExperimentNames(), ...simulatedExperimentNames()].flatMap((name) => {
+    const file = builtInExperiment(name);
     return file === null ? [] : [parseExperiment(file.text, file.name)];
   });
   return {

@@ -1,9 +1,9 @@
 import { describe, expect, inject, test } from "vitest";
 import {
   defaultBench,
-  readyBench,
-  readyExperiment,
-  readyExperimentNames,
+  builtInBench,
+  builtInExperiment,
+  builtInExperimentNames,
   simulatedExperimentNames,
 } from "../base/built-in.ts";
 import { simulateAndConclude } from "../experiment/analysis/whole-run.ts";
@@ -13,16 +13,16 @@ import { prepare } from "./prepare.ts";
 const few = ["zookeeper-follower-cut", "smaller-cluster"];
 const cases = inject("isThorough")
   ? (["push", "pull"] as const).map(
-      (kind) => [kind, [...readyExperimentNames(), ...simulatedExperimentNames()]] as const,
+      (kind) => [kind, [...builtInExperimentNames(), ...simulatedExperimentNames()]] as const,
     )
   : [["pull", few] as const];
 
 describe.each(cases)("given %s replication", (replication, names) => {
   test.each(names)("then %s is valid", (name) => {
     const { experiment, bench } = prepare(
-      readyExperiment(name) ?? expect.unreachable(),
+      builtInExperiment(name) ?? expect.unreachable(),
       "simulated",
-      ({ bench }) => readyBench(bench ?? defaultBench) ?? expect.unreachable(),
+      ({ bench }) => builtInBench(bench ?? defaultBench) ?? expect.unreachable(),
       { replication },
     );
     const { run, judgement } = simulateAndConclude(experiment, bench, { seed: 1 });

@@ -4,8 +4,8 @@ import { painter } from "../base/paint.ts";
 import type { ConcludedRun } from "../experiment/analysis/conclude.ts";
 import type { JunitCase, JunitSuite } from "../experiment/report/junit.ts";
 import { runText } from "../experiment/report/run-text.ts";
-import type { ReportedTrial } from "../tester/report/figures.ts";
-import { trialText } from "../tester/report/text.ts";
+import type { ReportedTestRun } from "../tester/report/figures.ts";
+import { testText } from "../tester/report/text.ts";
 
 type Suite = Omit<JunitSuite, "seconds">;
 
@@ -31,8 +31,8 @@ export function experimentSuite(concluded: ConcludedRun, leftovers: readonly str
 }
 
 /** One run of own nodes, or a whole stage. */
-export function trialSuite(trial: ReportedTrial, name: string, commandLine: string): Suite {
-  const { verdict, promises: cases } = trial.judged;
-  const run = trial.runs > 1 && trial.result.stage === undefined ? `, run ${trial.runs}` : "";
-  return { name: name + run, className: commandLine + run, verdict, cases, output: trialText(trial, layout) };
+export function testRunSuite(testRun: ReportedTestRun, name: string, commandLine: string): Suite {
+  const { verdict, promises: cases } = testRun.judged;
+  const run = testRun.runs > 1 && testRun.result.stage === undefined ? `, run ${testRun.runs}` : "";
+  return { name: name + run, className: commandLine + run, verdict, cases, output: testText(testRun, layout) };
 }

@@ -29,7 +29,7 @@ import type { LinkEvent, RealRun, StepEvent } from "../experiment/run-result.ts"
 import { PagePerson } from "../page/live/page-person.ts";
 import type { WatchedRun } from "../page/live/watched-run.ts";
 import { watchMachine } from "../tester/machine-watch.ts";
-import { type KeptRun, keepRun, openJournal, openRunFolder } from "./store.ts";
+import { type FinishedRun, storeRun, openJournal, openRunFolder } from "./store.ts";
 import type { Prepared } from "./prepare.ts";
 import type { RunFolder } from "./run-folder.ts";
 
@@ -40,18 +40,18 @@ export type RealTimeRun = Prepared & { readonly kind: RealKind; readonly seed: n
 export type ShownRun = { readonly place: ListeningPlace; readonly onServed: (port: number) => void };
 
 /** A stored run, and what could not be cleaned up on the bench. */
-export type KeptRealRun = KeptRun<RealRun> & { readonly leftovers: readonly string[] };
+export type FinishedRealRun = FinishedRun<RealRun> & { readonly leftovers: readonly string[] };
 
 /**
  * Runs an experiment, judges the run and stores it in a new folder under `runs/`.
  *
  * @throws {UserError} if a person has to pull cables and there is no terminal
  */
-export async function runAndKeep(
+export async function runAndStore(
   prepared: RealTimeRun,
   shell: Shell,
   shown: ShownRun | null = null,
-): Promise<KeptRealRun> {
+): Promise<FinishedRealRun> {
   const { experiment, bench, seed, kind } = prepared;
   if (shown === null) requirePerson(cablesToPull(experiment, bench, kind));
   for (const reservation of limitations(experiment, kind)) shell.err.write(`${reservation}\n`);
@@ -67,7 +67,7 @@ export async function runAndKeep(
   if (folder === null) return { concluded, folder, leftovers };
   for (const event of events) folder.addEvent(event);
   const source = { kind: "experiment" } as const;
-  const stored = keepRun({ folder, concluded, files: prepared, source, seed, startedAt, shell });
+  const stored = storeRun({ folder, concluded, files: prepared, source, seed, startedAt, shell });
   return { concluded, folder: stored, leftovers };
 }
 

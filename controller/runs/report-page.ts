@@ -10,7 +10,7 @@ import { readSingleFile } from "../page/single-file.ts";
 import { openedRunOf } from "./opened-run.ts";
 import { runFiles } from "./run-folder.ts";
 import { readRunFolder } from "./stored-run.ts";
-import { openedTrialOf } from "./test-run/opened-test-run.ts";
+import { openedTestRunOf } from "./test-run/opened-test-run.ts";
 
 /** Without the page, the report is still complete, so a failure is only reported. @param folder The path of the run's folder */
 export async function addPageToReport(folder: string, { err }: Pick<Shell, "err">): Promise<void> {
@@ -18,7 +18,7 @@ export async function addPageToReport(folder: string, { err }: Pick<Shell, "err"
   try {
     const stored = readRunFolder(folder, folder);
     if (stored.kind === "schedule") return;
-    const page = await readSingleFile(stored.kind === "program" ? openedTrialOf(stored) : openedRunOf(stored));
+    const page = await readSingleFile(stored.kind === "program" ? openedTestRunOf(stored) : openedRunOf(stored));
     replaceFile(file, frameInReport(readFileSync(file, "utf8"), page));
   } catch (error) {
     err.write(`${file} cannot show the run interactively: ${messageOf(error)}\n`);

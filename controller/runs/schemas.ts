@@ -4,7 +4,7 @@ import { z } from "zod";
 import { isObject, isText } from "../../device/json.ts";
 import type { Body } from "../../device/node/message.ts";
 import { defaultRaftOptions } from "../../device/raft/index.ts";
-import { trialNames } from "../../sim/hostile/steps.ts";
+import { endingNames } from "../../sim/hostile/steps.ts";
 import { consistencyModels } from "../check/isolation/levels.ts";
 import { broadcastPromiseNames } from "../check/workloads/orders.ts";
 import { recordedRequests } from "../experiment/file/schema.ts";
@@ -22,7 +22,7 @@ const anyRecord = z.object({
   versions: z.object({ adrift: z.string(), node: z.string() }),
 });
 
-const trialRecord = anyRecord.extend({
+const testRunRecord = anyRecord.extend({
   kind: z.literal("program"),
   workload: z.literal([...workloadNames, "model"]),
   /** The program's command or file, and the options of `adrift test` (no options for an experiment file). */
@@ -41,7 +41,7 @@ const trialRecord = anyRecord.extend({
 });
 
 /** The content of `run.json` for a trial. */
-export type TrialRecord = Readonly<z.infer<typeof trialRecord>>;
+export type TestRunRecord = Readonly<z.infer<typeof testRunRecord>>;
 
 const experimentRecord = anyRecord.loose().extend({
   experimentFile: z.string(),
@@ -51,7 +51,7 @@ const experimentRecord = anyRecord.loose().extend({
 
 /** The content of `run.json`. Of an experiment's record, it has only the fields that a repetition needs. */
 export const recordSchema = z.discriminatedUnion("kind", [
-  trialRecord,
+  testRunRecord,
   anyRecord.extend({ kind: z.literal("schedule"), mutant: z.string().nullable(), fingerprint: z.string() }),
   experimentRecord.extend({ kind: z.literal(["local", "netns", "qemu", "rack"]) }),
   experimentRecord.extend({
@@ -63,7 +63,7 @@ export const recordSchema = z.discriminatedUnion("kind", [
 ]);
 
 /** What commands need of a trial's `verdict.json`. */
-export const trialVerdictSchema = z.object({
+export const testVerdictSchema = z.object({
   verdict: z.literal(["valid", "invalid", "unknown"]),
   promises: z.array(z.object({ name: z.string(), verdict: z.string(), reason: z.string() })),
   interrupted: z.boolean(),
@@ -111,7 +111,7 @@ export const scheduleSchema = z.object({
       // A missing option was added after the schedule was stored.
       .transform((options) => ({ ...defaultRaftOptions, ...options })),
     snapshotParts: amount.min(1),
-    trial: z.literal(trialNames),
+    trial: z.literal(endingNames),
   }),
   steps: z.array(
     z.discriminatedUnion("kind", [

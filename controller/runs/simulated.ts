@@ -10,7 +10,7 @@ import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
 import { services } from "../experiment/services/services.ts";
 import type { SimulationSettings } from "../experiment/session.ts";
 import { simulateBySeconds } from "../experiment/simulate.ts";
-import { type KeptRun, keepRun, openRunFolder } from "./store.ts";
+import { type FinishedRun, storeRun, openRunFolder } from "./store.ts";
 import type { Prepared } from "./prepare.ts";
 
 /** An experiment to simulate. With a mutant, the run continues until a client observes a wrong answer. */
@@ -73,7 +73,7 @@ export async function withBrokenRule(
 }
 
 /** Runs a simulation, judges the run and stores it in a new folder under `runs/`. */
-export async function simulateAndKeep(simulation: Simulation, shell: Shell): Promise<KeptRun<SimulatedRun>> {
+export async function simulateAndStore(simulation: Simulation, shell: Shell): Promise<FinishedRun<SimulatedRun>> {
   const startedAt = new Date();
   const { experiment, bench, settings, mutant } = simulation;
   const folder = openRunFolder(simulation, startedAt, shell);
@@ -88,5 +88,5 @@ export async function simulateAndKeep(simulation: Simulation, shell: Shell): Pro
   if (folder === null) return { concluded, folder };
   const source = { kind: "experiment", ...(mutant === undefined ? {} : { mutant: mutant.name }) } as const;
   const ending = { folder, concluded, files: simulation, source, seed: settings.seed, startedAt, shell };
-  return { concluded, folder: keepRun(ending) };
+  return { concluded, folder: storeRun(ending) };
 }

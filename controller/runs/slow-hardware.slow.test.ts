@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, inject, it } from "vitest";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
 import { painter } from "../base/paint.ts";
-import { readyExperiment, readyExperimentNames } from "../base/built-in.ts";
+import { builtInExperiment, builtInExperimentNames } from "../base/built-in.ts";
 import { simulateAndConclude } from "../experiment/analysis/whole-run.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems, settingsProblem } from "../experiment/feasibility/problems.ts";
@@ -17,7 +17,7 @@ function rack(name: string, delays = "realistic"): Bench {
 }
 
 function ready(name: string): Experiment {
-  return parseExperiment(readyExperiment(name)?.text ?? "", `${name}.yaml`);
+  return parseExperiment(builtInExperiment(name)?.text ?? "", `${name}.yaml`);
 }
 
 function run(experiment: Experiment, bench: Bench, seed = 1) {
@@ -28,7 +28,7 @@ describe("a simulated bench with realistic delays", () => {
   const isThorough = inject("isThorough");
   const seeds = isThorough ? [1, 2, 3] : [1];
   const racks = ["rack-switch", "rack-trunks"].map((name) => rack(name));
-  const names = isThorough ? readyExperimentNames() : ["cut-leader", "flapping-cable", "power-cut-all"];
+  const names = isThorough ? builtInExperimentNames() : ["cut-leader", "flapping-cable", "power-cut-all"];
   const cases = names.flatMap((name) => {
     const experiment = ready(name);
     if (settingsProblem(experiment, "rack") !== null) return [];

@@ -6,7 +6,7 @@ import { runInRealTime } from "../bench/run.ts";
 import { createStandIn } from "../bench/stand-in-bench.fixture.ts";
 import { concludeFromEvents } from "../experiment/analysis/whole-run.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { keepRun, type RunInputs } from "./store.ts";
+import { storeRun, type RunInputs } from "./store.ts";
 import { RunFolder } from "./run-folder.ts";
 
 /** @param folder The folder that contains `runs/`. */
@@ -24,6 +24,6 @@ export async function storeStandInRun({ benchFile, experimentFile }: RunInputs, 
   const err = { write: () => undefined, isTerminal: false, isColoured: false, isClosed: false, columns: 100 };
   const shell = { commandLine: `adrift run ${experimentFile.name}`, err };
   const source = { kind: "experiment" } as const;
-  keepRun({ folder: runFolder, concluded, files: { benchFile, experimentFile }, source, seed: 1, startedAt, shell });
+  storeRun({ folder: runFolder, concluded, files: { benchFile, experimentFile }, source, seed: 1, startedAt, shell });
   return { path: runFolder.path, concluded };
 }

@@ -11,7 +11,7 @@ import { jsonText, runFiles } from "./run-folder.ts";
 type FoundSchedule = { readonly seed: number; readonly mutant: string | null; readonly schedule: Schedule };
 
 /** Stores a schedule. Returns its folder, or prints the reason and returns `null` if that fails. */
-export function keepSchedule(
+export function storeSchedule(
   { seed, mutant, schedule, startedAt }: FoundSchedule & { readonly startedAt: Date },
   transcript: Transcript,
   shell: Shell,

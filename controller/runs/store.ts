@@ -17,7 +17,7 @@ import { type RunBeginning, type RunContent, RunFolder, type RunJournal } from "
 import { noOutcome } from "./stored-run.ts";
 
 /** A run that has ended, and its folder; `null` if it could not be stored. */
-export type KeptRun<Run extends RunResult = RunResult> = {
+export type FinishedRun<Run extends RunResult = RunResult> = {
   readonly concluded: ConcludedRun<Run>;
   readonly folder: string | null;
 };
@@ -35,7 +35,7 @@ export function openRunFolder(
 }
 
 /** Stores a run of an experiment, as `finishFolder` does. */
-export function keepRun(ending: RunEnding): string | null {
+export function storeRun(ending: RunEnding): string | null {
   const { folder, concluded, shell } = ending;
   const record = recordOf(ending);
   const report = renderReport(concluded, record, basename(folder.path));
@@ -134,7 +134,7 @@ function recordOf({ concluded, files, source, seed, startedAt, shell }: RunEndin
     ...originOf(startedAt, shell),
   } as const;
   if (run.kind !== "simulated") {
-    const { history: _, stalls: _stalls, hasCards: _hasCards, ...outcome } = run;
+    const { history: _, stalls: _stalls, hasLoopDisks: _hasLoopDisks, ...outcome } = run;
     return { ...record, ...outcome, seed };
   }
   const { kind, fingerprint, durationUs: virtualUs, events } = run;

@@ -14,7 +14,7 @@ import type { TextFile } from "../base/built-in.ts";
 import { UserError } from "../base/shell.ts";
 import type { RealRecord, RunRecord } from "../experiment/run-result.ts";
 import { latestName, runFiles } from "./run-folder.ts";
-import { labels, recordSchema, scheduleSchema, type TrialRecord } from "./schemas.ts";
+import { labels, recordSchema, scheduleSchema, type TestRunRecord } from "./schemas.ts";
 
 type Recorded = Readonly<Record<"path" | "history" | "events" | "verdict", string>>;
 
@@ -27,9 +27,9 @@ export type StoredExperiment<Record extends RunRecord = RunRecord> = Recorded & 
 };
 
 /** A trial of a learner's nodes or of servers. */
-export type StoredTrial = Recorded & {
+export type StoredTestRun = Recorded & {
   readonly kind: "program";
-  readonly record: TrialRecord;
+  readonly record: TestRunRecord;
   readonly bench: TextFile | null;
   readonly experiment: TextFile | null;
 };
@@ -48,7 +48,7 @@ export type StoredSchedule = Extract<z.infer<typeof recordSchema>, { kind: "sche
  * @param base The base for relative paths. Its `runs/` contains `latest`.
  * @throws {UserError} if there is no run, or a file is missing or invalid.
  */
-export function readRunFolder(given: string, base: string): StoredExperiment | StoredTrial | StoredSchedule {
+export function readRunFolder(given: string, base: string): StoredExperiment | StoredTestRun | StoredSchedule {
   const path = findRunFolder(given, base);
   const record = readRecord(path);
   const read = (file: keyof typeof runFiles) => readFrom(path, runFiles[file]);

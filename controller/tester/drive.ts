@@ -8,8 +8,8 @@ import type { MachineStall } from "../experiment/run-result.ts";
 import type { NodeDirectories } from "./disk/node-directory.ts";
 import { type Guard, Interrupted } from "./guarded.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
-import { Trial } from "./test-run.ts";
-import { EndlessTurn, type HostListener, type TrialSettings } from "./settings.ts";
+import { TestRun } from "./test-run.ts";
+import { EndlessTurn, type HostListener, type TestSettings } from "./settings.ts";
 
 /** How the caller follows and stops a trial. */
 export type Watcher = {
@@ -36,8 +36,8 @@ const slowness = { factorMax: 50, usMin: 30_000_000 } as const;
 export class Abandoned extends Error {}
 
 /** Runs one trial. */
-export class TrialDriver {
-  readonly trial: Trial;
+export class TestDriver {
+  readonly testRun: TestRun;
   interrupted = false;
   /** In real time: the longest that an event was overdue since the clients began. */
   lagUs = 0;
@@ -61,7 +61,7 @@ export class TrialDriver {
 
   /** @param guard For a program in this process, which must be interrupted if it does not end. */
   constructor(
-    settings: TrialSettings,
+    settings: TestSettings,
     startHost: StartHost,
     watcher: Watcher,
     guard: Guard | null,
@@ -72,10 +72,10 @@ export class TrialDriver {
     this.#watcher = watcher;
     const listener: HostListener = {
       onHandshake: (message) => {
-        for (const step of ["send", "recv"] as const) settings.onMessage?.(step, message, this.trial.world.nowUs);
+        for (const step of ["send", "recv"] as const) settings.onMessage?.(step, message, this.testRun.world.nowUs);
       },
-      onReady: (node) => this.#act(() => this.trial.isReady(node)),
-      onMessage: (node, message) => this.#act(() => this.trial.printed(node, message)),
+      onReady: (node) => this.#act(() => this.testRun.isReady(node)),
+      onMessage: (node, message) => this.#act(() => this.testRun.printed(node, message)),
       onFailure: (error) => {
         this.#failure ??= error;
         this.#continue();
@@ -84,12 +84,12 @@ export class TrialDriver {
       onThreads: () => {
         this.hasThreads = true;
       },
-      onFileCall: (node, call) => this.trial.disks.onFileCall(node, call),
-      onBypass: (bypass) => this.trial.bypasses.push(bypass),
-      onAwait: (node, isAwaiting) => this.awaits.push({ node, atUs: this.trial.world.nowUs, isAwaiting }),
+      onFileCall: (node, call) => this.testRun.disks.onFileCall(node, call),
+      onBypass: (bypass) => this.testRun.bypasses.push(bypass),
+      onAwait: (node, isAwaiting) => this.awaits.push({ node, atUs: this.testRun.world.nowUs, isAwaiting }),
       onAnswer: () => this.#continue(),
     };
-    this.trial = new Trial(settings, (start) => startHost(start, listener), directories);
+    this.testRun = new TestRun(settings, (start) => startHost(start, listener), directories);
     ({ watch: this.#machine, stop: this.#stopWatching } = watchMachine());
   }
 
@@ -103,20 +103,20 @@ export class TrialDriver {
    * @throws {NodeFailure} if a program fails; {Abandoned}
    */
   async run(): Promise<void> {
-    const { trial } = this;
+    const { testRun } = this;
     try {
-      while (!trial.load.isOver && !this.interrupted) {
+      while (!testRun.load.isOver && !this.interrupted) {
         const isWaiting = !this.#runWorld();
         if (this.#failure !== null) throw this.#failure;
-        trial.examine();
-        if (trial.load.isOver) return;
+        testRun.examine();
+        if (testRun.load.isOver) return;
         if (this.#isRealTime || isWaiting) await this.#wait(isWaiting);
         await this.#watch();
       }
     } finally {
       this.#stopWatching();
-      for (const node of trial.nodes) trial.world.crash(node);
-      if (this.interrupted) trial.giveUp();
+      for (const node of testRun.nodes) testRun.world.crash(node);
+      if (this.interrupted) testRun.giveUp();
     }
   }
 
@@ -124,21 +124,21 @@ export class TrialDriver {
   #runWorld(): boolean {
     if (this.#guard === null) return this.#advance();
     let hasAdvanced = true;
-    this.interrupted = !runGuarded(this.#guard, this.trial, () => {
+    this.interrupted = !runGuarded(this.#guard, this.testRun, () => {
       hasAdvanced = this.#advance();
     });
     return hasAdvanced;
   }
 
   #advance(): boolean {
-    const { world, beganAtUs } = this.trial;
+    const { world, beganAtUs } = this.testRun;
     const untilUs = this.#untilUs();
     if (this.#isRealTime && beganAtUs !== null) this.lagUs = Math.max(this.lagUs, untilUs - world.queue.nextUs);
     return world.runUntil(untilUs);
   }
 
   #untilUs(): number {
-    const { nowUs, queue } = this.trial.world;
+    const { nowUs, queue } = this.testRun.world;
     if (this.#isRealTime) return this.#machine.clockUs();
     return Math.max(queue.nextUs, nowUs + (this.#guard === null ? sliceUs : guardedSliceUs));
   }
@@ -158,7 +158,7 @@ export class TrialDriver {
   async #wait(isForProgram: boolean): Promise<void> {
     await new Promise<void>((resolve) => {
       this.#continue = resolve;
-      const waitUs = isForProgram ? watchEveryMs * 1_000 : this.trial.world.queue.nextUs - this.#untilUs();
+      const waitUs = isForProgram ? watchEveryMs * 1_000 : this.testRun.world.queue.nextUs - this.#untilUs();
       if (waitUs <= shortWaitUs) setImmediate(resolve);
       else this.#timer = setTimeout(resolve, Math.min(Math.ceil(waitUs / 1_000), watchEveryMs));
     });
@@ -170,7 +170,7 @@ export class TrialDriver {
     if (nowMs - this.#watchedMs < watchEveryMs) return;
     this.#watchedMs = nowMs;
     this.#checkCosts();
-    this.#watcher.onProgress(this.trial.doneUs);
+    this.#watcher.onProgress(this.testRun.doneUs);
     // Ctrl-C within the guard does not reach the watcher.
     this.interrupted ||= this.#watcher.isInterrupted();
     // Signals are handled between turns of the event loop.
@@ -185,7 +185,7 @@ export class TrialDriver {
           "without end? Otherwise use a lower --rate or --time-limit.",
       );
     }
-    const { world, beganAtUs } = this.trial;
+    const { world, beganAtUs } = this.testRun;
     const clockUs = this.#machine.clockUs();
     if (beganAtUs === null) this.#startUs = clockUs;
     const takenUs = clockUs - this.#startUs;
@@ -199,16 +199,16 @@ export class TrialDriver {
 }
 
 /** Advances a trial whose program runs in this process. Returns `false` after Ctrl-C. @throws {Runaway} if that does not end */
-export function runGuarded(guard: Guard, trial: Trial, advance: () => void): boolean {
+export function runGuarded(guard: Guard, testRun: TestRun, advance: () => void): boolean {
   try {
     guard(advance);
     return true;
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;
     if (error.excess === null) return false;
-    if (trial.load.isGenerating && trial.load.script !== undefined) {
+    if (testRun.load.isGenerating && testRun.load.script !== undefined) {
       throw new Abandoned(`The run was stopped in the model file's generate, after it had ${error.excess}.`);
     }
-    throw new EndlessTurn(trial.turn, `the program has ${error.excess}`);
+    throw new EndlessTurn(testRun.turn, `the program has ${error.excess}`);
   }
 }

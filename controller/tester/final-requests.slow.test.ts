@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { createRandom } from "../../device/random.ts";
 import { EventQueue } from "../../sim/kernel/queue.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { judgeTrial } from "./analysis/judge.ts";
+import { judgeTestRun } from "./analysis/judge.ts";
 import { Clients } from "./clients.ts";
 import { FinalRequests } from "./final-requests.ts";
 import { meshBench } from "./node-bench.ts";
@@ -70,7 +70,7 @@ test("given a store that needs 50 s to recover, then it is valid, and the verdic
 test("given a store that never recovers, then it is unknown, or invalid if any availability is demanded", async () => {
   const { verdict, promises, result } = await tryProgram("lin-kv", store({ recoveryMs: 1e9 }), options);
   expect([verdict, promises.at(-1).reason]).toEqual(["unknown", expect.stringMatching(/^n0 did not answer .* 60 s/)]);
-  expect(judgeTrial(result, { ...noFaults, workload: linearizableStore, availability: 0.1 }).verdict).toBe("invalid");
+  expect(judgeTestRun(result, { ...noFaults, workload: linearizableStore, availability: 0.1 }).verdict).toBe("invalid");
 });
 
 /** The end of a trial of servers that answer after `delayUs` with `answerOf(node, nowUs)`, or not at all after `null`. */

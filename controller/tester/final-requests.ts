@@ -6,7 +6,7 @@ import type { NodeWorld } from "../../sim/nodes/nodes.ts";
 import type { Call } from "../check/workloads/calls.ts";
 import type { Clients } from "./clients.ts";
 import { drawnKinds } from "./faults/nemesis.ts";
-import { predates, type TrialSettings } from "./settings.ts";
+import { predates, type TestSettings } from "./settings.ts";
 import type { Recovery } from "./workload/test-result.ts";
 import { type Requests, settleUs } from "./workload/workload.ts";
 
@@ -59,7 +59,7 @@ const patiencesMax = 5;
 
 /** The final requests of one trial. */
 export class FinalRequests {
-  readonly #settings: TrialSettings;
+  readonly #settings: TestSettings;
   readonly #parts: FinalParts;
   readonly #nodes: readonly string[];
   readonly #fromUs: number;
@@ -69,7 +69,7 @@ export class FinalRequests {
   readonly #onEnd: (calls: readonly Call[], recovery?: Recovery) => void;
 
   constructor(
-    settings: TrialSettings,
+    settings: TestSettings,
     parts: FinalParts,
     onEnd: (calls: readonly Call[], recovery?: Recovery) => void,
   ) {

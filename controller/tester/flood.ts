@@ -5,7 +5,7 @@ import type { Message } from "../../device/node/message.ts";
 import type { BegunTurn } from "../../sim/nodes/node-host.ts";
 import { grouped } from "../base/words.ts";
 import { excerpt } from "./line-break.ts";
-import { predates, Runaway, type TrialSettings } from "./settings.ts";
+import { predates, Runaway, type TestSettings } from "./settings.ts";
 
 /** Between nodes: `messages` in each window, or `perRequest` for each request and pair of nodes if that is more. */
 const burst = { windowUs: 100_000, messages: 8_000, perRequest: 5 } as const;
@@ -39,7 +39,7 @@ export class FloodWatch {
   readonly #receivedHops = new Map<string, number>();
   readonly #ignoresDuplicates: boolean;
 
-  constructor(settings: TrialSettings) {
+  constructor(settings: TestSettings) {
     const { bench, requestsPerSecond } = settings;
     this.#ignoresDuplicates = predates(8, settings);
     const { length } = bench.boards;

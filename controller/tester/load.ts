@@ -8,7 +8,7 @@ import { findHang, type Records } from "./analysis/hangs.ts";
 import type { Clients } from "./clients.ts";
 import { type BoardConditions, FinalRequests } from "./final-requests.ts";
 import type { Liars } from "./liars.ts";
-import type { TrialSettings } from "./settings.ts";
+import type { TestSettings } from "./settings.ts";
 import type { Recovery } from "./workload/test-result.ts";
 import type { RequestScript, Requests, Slot } from "./workload/workload.ts";
 
@@ -59,7 +59,7 @@ export class Load {
   readonly successes = new Map<string, number>();
   /** Missing until the final requests have ended, and without any. */
   recovery: Recovery | undefined;
-  readonly #settings: TrialSettings;
+  readonly #settings: TestSettings;
   readonly #parts: LoadParts;
   readonly #nodes: readonly string[];
   readonly #clientStates: readonly ClientState[];
@@ -71,7 +71,7 @@ export class Load {
   #owed = 0;
   #phase: "working" | "finishing" | "stopped" = "working";
 
-  constructor(settings: TrialSettings, parts: LoadParts) {
+  constructor(settings: TestSettings, parts: LoadParts) {
     this.#settings = settings;
     this.#parts = parts;
     this.#nodes = settings.bench.boards.map(({ name }) => name);

@@ -30,7 +30,7 @@ const paceMin = 0.2;
 export class MachineWatch {
   readonly stalls: MachineStall[] = [];
   readonly #machine: Machine;
-  readonly #trialUs: () => number;
+  readonly #runUs: () => number;
   #clockUs = 0;
   /** The speed of the clock: below 1 after a period in which other processes took the processors. */
   #pace = 1;
@@ -40,13 +40,13 @@ export class MachineWatch {
   #ownUs: number;
   #period: { readonly sinceUs: number; readonly fromUs: number; stoppedUs: number };
 
-  /** @param trialUs The time in which stalls are recorded. Default: that of `clockUs`. */
-  constructor(machine: Machine, trialUs = () => this.#clockUs) {
+  /** @param runUs The time in which stalls are recorded. Default: that of `clockUs`. */
+  constructor(machine: Machine, runUs = () => this.#clockUs) {
     this.#machine = machine;
-    this.#trialUs = trialUs;
+    this.#runUs = runUs;
     this.#readUs = machine.nowUs();
     this.#ownUs = machine.ownUs();
-    this.#period = { sinceUs: this.#readUs, fromUs: Math.round(trialUs()), stoppedUs: 0 };
+    this.#period = { sinceUs: this.#readUs, fromUs: Math.round(runUs()), stoppedUs: 0 };
   }
 
   /** The time that the machine has given to the trial. It stands still during a stall, and is slow under overload. */
@@ -66,7 +66,7 @@ export class MachineWatch {
     const { sinceUs, fromUs, stoppedUs } = this.#period;
     const lengthUs = this.#readUs - sinceUs;
     if (lengthUs < periodUs) return;
-    const toUs = Math.round(this.#trialUs());
+    const toUs = Math.round(this.#runUs());
     const lostUs = Math.round(this.#lostUs(lengthUs, stoppedUs));
     const isStall = lostUs >= stallShare * lengthUs;
     if (isStall) this.stalls.push({ fromUs, toUs, lostUs });
@@ -93,8 +93,8 @@ export class MachineWatch {
 }
 
 /** Watches this machine until `stop` is called. */
-export function watchMachine(trialUs?: () => number): { readonly watch: MachineWatch; stop(): void } {
-  const watch = new MachineWatch(thisMachine(), trialUs);
+export function watchMachine(runUs?: () => number): { readonly watch: MachineWatch; stop(): void } {
+  const watch = new MachineWatch(thisMachine(), runUs);
   const ticker = setInterval(() => watch.tick(), watchTickMs);
   return { watch, stop: () => clearInterval(ticker) };
 }

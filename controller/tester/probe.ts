@@ -9,10 +9,10 @@ import { DataDirectories } from "./disk/data-directories.ts";
 import { parseMessage } from "./parse-message.ts";
 import { initiator } from "./process-host.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
-import { inVirtualTime, type TrialTools, withSimulatedNetwork } from "./run-test.ts";
+import { inVirtualTime, type TestTools, withSimulatedNetwork } from "./run-test.ts";
 import { namedAddresses } from "./sockets/addresses.ts";
 import { type Allowance, forStart, lateStart, lateTurn } from "./time-limit.ts";
-import { EndlessTurn, NodeFailure, OutsideWorld, Runaway, type TrialSettings } from "./settings.ts";
+import { EndlessTurn, NodeFailure, OutsideWorld, Runaway, type TestSettings } from "./settings.ts";
 
 /** For a second start, if the first has used up its own time. */
 const forSecondStart: Allowance = { computing: 5, working: 5, waiting: 5 };
@@ -20,7 +20,7 @@ const forSecondStart: Allowance = { computing: 5, working: 5, waiting: 5 };
 /** How long the probe follows a start that takes virtual time. */
 const startMsMax = 2_000;
 
-type ProbeSettings = Pick<TrialSettings, "bench" | "storedFormat">;
+type ProbeSettings = Pick<TestSettings, "bench" | "storedFormat">;
 
 /** The failure of a start; `isRefusal` if the offer of turns may be its cause. */
 type Failed = { readonly failure: NodeFailure; readonly isRefusal: boolean };
@@ -29,7 +29,7 @@ type Failed = { readonly failure: NodeFailure; readonly isRefusal: boolean };
 export async function findWhetherItKeepsTurns(
   command: ProgramCommand,
   settings: ProbeSettings,
-  tools: TrialTools,
+  tools: TestTools,
 ): Promise<boolean> {
   const first = await probe(command, settings, tools, { offersTurns: true, allowance: forStart });
   if (typeof first === "boolean") return first;
@@ -49,7 +49,7 @@ export async function findWhetherItKeepsTurns(
 async function probe(
   command: ProgramCommand,
   settings: ProbeSettings,
-  { cleanup, logFolder }: TrialTools,
+  { cleanup, logFolder }: TestTools,
   { offersTurns, allowance }: { readonly offersTurns: boolean; readonly allowance: Allowance },
 ): Promise<boolean | Failed> {
   const nodes = settings.bench.boards.map(({ name }) => name);
@@ -63,7 +63,7 @@ async function probe(
       }
     : command.environment;
   const probed = new DataDirectories(cleanup).commandFor(node, { ...command, environment });
-  const trial: { process: ProgramProcess | null } = { process: null };
+  const started: { process: ProgramProcess | null } = { process: null };
   try {
     return await new Promise<boolean | Failed>((resolve, reject) => {
       let hasTurns = false;
@@ -73,7 +73,7 @@ async function probe(
       const onTurn = (wakeMs: unknown) => {
         if (hasAnswered || typeof wakeMs !== "number" || wakeMs > startMsMax) resolve(true);
         else
-          trial.process?.send(
+          started.process?.send(
             JSON.stringify({ src: "bench", dest: node, body: { type: "wake" }, at: Math.ceil(wakeMs) }),
           );
       };
@@ -97,16 +97,16 @@ async function probe(
         if (body.type === "turn") onTurn(body["wake"]);
         else if (dest === initiator && !hasTurns && !hasAccepted) resolve(false);
       };
-      trial.process = new ProgramProcess(node, probed, log, cleanup, { onLine, onFailure });
-      trial.process.setLimit(allowance, (overrun) =>
+      started.process = new ProgramProcess(node, probed, log, cleanup, { onLine, onFailure });
+      started.process.setLimit(allowance, (overrun) =>
         hasAccepted ? lateTurn(start, overrun) : lateStart(node, overrun),
       );
       const body = { type: "init", msg_id: 1, node_id: node, node_ids: nodes };
       const init = { src: initiator, dest: node, body, id: 0 };
       const offer = { ...init, body: { ...body, turns: true, seed: "0", saved: null }, at: 0 };
-      trial.process.send(JSON.stringify(offersTurns ? offer : init));
+      started.process.send(JSON.stringify(offersTurns ? offer : init));
     });
   } finally {
-    trial.process?.kill();
+    started.process?.kill();
   }
 }

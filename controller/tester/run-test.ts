@@ -9,7 +9,7 @@ import { LogFile } from "../bench/local/log-file.ts";
 import { hasTrait } from "../experiment/fault-kinds.ts";
 import { DataDirectories } from "./disk/data-directories.ts";
 import { OutsideFiles } from "./disk/outside-files.ts";
-import { Abandoned, type StartHost, TrialDriver, type Watcher } from "./drive.ts";
+import { Abandoned, type StartHost, TestDriver, type Watcher } from "./drive.ts";
 import { plannedKinds } from "./faults/nemesis.ts";
 import { AmplifiedFlood } from "./flood.ts";
 import { type Guard, withGuard } from "./guarded.ts";
@@ -19,8 +19,8 @@ import { withoutCertificates } from "./program/launcher.ts";
 import type { ProgramCommand } from "./program-process.ts";
 import { addressVariables, type NodeAddress, namedAddresses, simulatedVariables } from "./sockets/addresses.ts";
 import type { Transcript } from "./transcript.ts";
-import { NodeFailure, predates, type TrialSettings } from "./settings.ts";
-import type { TrialResult } from "./workload/test-result.ts";
+import { NodeFailure, predates, type TestSettings } from "./settings.ts";
+import type { TestResult } from "./workload/test-result.ts";
 
 /** What runs on every node: a command, or a program that was loaded into this process. */
 export type NodeProgram =
@@ -36,7 +36,7 @@ export type NodeProgram =
   | { readonly kind: "module"; readonly program: Program };
 
 /** The dependencies of a trial. */
-export type TrialTools = {
+export type TestTools = {
   readonly cleanup: CleanupProcess;
   /** Where each node's standard error goes: `n0.log` and so on. */
   readonly logFolder: string;
@@ -44,24 +44,24 @@ export type TrialTools = {
   /** Called with each line of standard error. */
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
   readonly transcript?: Transcript | undefined;
-  readonly openJournal?: () => TrialJournal | undefined;
+  readonly openJournal?: () => TestJournal | undefined;
 };
 
 /** Takes all calls and faults so far, and the new events. The calls are complete up to `untilUs`, which is infinite at the end. */
-export type TrialJournal = (records: Pick<TrialResult, "calls" | "events" | "faults">, untilUs: number) => void;
+export type TestJournal = (records: Pick<TestResult, "calls" | "events" | "faults">, untilUs: number) => void;
 
 /** Loaded into Node.js programs, so that they keep virtual time. */
 export const preload = fileURLToPath(new URL("../../device/program/virtual-time/preload.cjs", import.meta.url));
 
 /** Runs a trial. @throws {OutsideWorld} if a program cannot keep virtual time */
-export function runTrial(settings: TrialSettings, program: NodeProgram, tools: TrialTools): Promise<TrialResult> {
+export function runTest(settings: TestSettings, program: NodeProgram, tools: TestTools): Promise<TestResult> {
   const data = new DataDirectories(
     tools.cleanup,
     plannedKinds(settings).some((kind) => hasTrait(kind, "stops")),
   );
   const record = (guard: Guard | null) =>
-    recordTrial(
-      new TrialDriver(
+    recordTestRun(
+      new TestDriver(
         { ...settings, lacksWallClock: program.kind === "command" && !program.command.hasWallClock },
         startHostOf(program, settings, data, tools),
         tools.watcher,
@@ -73,31 +73,31 @@ export function runTrial(settings: TrialSettings, program: NodeProgram, tools: T
 }
 
 /** Runs a trial to its end. An error of the program is part of the result. */
-export async function recordTrial(driver: TrialDriver): Promise<TrialResult> {
+export async function recordTestRun(driver: TestDriver): Promise<TestResult> {
   let failure: NodeFailure | null = null;
   try {
     await driver.run();
   } catch (error) {
     if (error instanceof AmplifiedFlood)
-      return { ...driver.trial.result(error), failure: null, benchFailure: error.message };
+      return { ...driver.testRun.result(error), failure: null, benchFailure: error.message };
     if (error instanceof Abandoned) {
       // The records may be too large to store.
-      driver.trial.world.log.length = 0;
-      return { ...driver.trial.result(null), calls: [], benchFailure: error.message };
+      driver.testRun.world.log.length = 0;
+      return { ...driver.testRun.result(null), calls: [], benchFailure: error.message };
     }
     if (!(error instanceof NodeFailure)) throw error;
     failure = error;
   }
-  const { trial, interrupted, lagUs, stalls, awaits, caveats, hasThreads } = driver;
+  const { testRun, interrupted, lagUs, stalls, awaits, caveats, hasThreads } = driver;
   const observed = { interrupted, lagUs, stalls, awaits, remarks: [...caveats], ...(hasThreads && { hasThreads }) };
-  return { ...trial.result(failure), ...observed };
+  return { ...testRun.result(failure), ...observed };
 }
 
 function startHostOf(
   program: NodeProgram,
-  settings: TrialSettings,
+  settings: TestSettings,
   data: DataDirectories,
-  { cleanup, logFolder, onErrorLine, transcript }: TrialTools,
+  { cleanup, logFolder, onErrorLine, transcript }: TestTools,
 ): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
   const { keepsTurns, bypass, addresses = namedAddresses(settings.bench.boards.map(({ name }) => name)) } = program;
@@ -139,7 +139,7 @@ export function startInProcess(program: Program): StartHost {
 }
 
 /** The command with an environment in which Node.js programs keep virtual time. */
-export function inVirtualTime(command: ProgramCommand, run: Pick<TrialSettings, "storedFormat">): ProgramCommand {
+export function inVirtualTime(command: ProgramCommand, run: Pick<TestSettings, "storedFormat">): ProgramCommand {
   const { NODE_OPTIONS: options = "" } = command.environment;
   const require = `--require ${JSON.stringify(command.preload ?? preload)}`;
   const former = predates(8, run) && { ADRIFT_FORMER_TIME: "1" };

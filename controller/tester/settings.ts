@@ -17,7 +17,7 @@ import type { Bypass, NodeFaultKind } from "./workload/test-result.ts";
 import type { Workload, WorkloadSettings } from "./workload/workload.ts";
 
 /** The workload, bench and faults of a trial. */
-export type TrialSettings = {
+export type TestSettings = {
   readonly workload: Workload;
   readonly workloadSettings: WorkloadSettings;
   readonly seed: number;
@@ -60,7 +60,7 @@ export type TrialSettings = {
 };
 
 /** Whether the trial replays a run that was stored before this format. */
-export function predates(format: number, { storedFormat = format }: Pick<TrialSettings, "storedFormat">): boolean {
+export function predates(format: number, { storedFormat = format }: Pick<TestSettings, "storedFormat">): boolean {
   return storedFormat < format;
 }
 

@@ -4,16 +4,16 @@ import type { Program } from "../../device/node/index.ts";
 import type { ConsistencyModel } from "../check/isolation/levels.ts";
 import type { BroadcastPromise } from "../check/workloads/orders.ts";
 import type { WorkloadName } from "../experiment/programs/workload-names.ts";
-import { judgeTrial } from "./analysis/judge.ts";
-import { type StartHost, TrialDriver } from "./drive.ts";
+import { judgeTestRun } from "./analysis/judge.ts";
+import { type StartHost, TestDriver } from "./drive.ts";
 import { withGuard } from "./guarded.ts";
 import { meshBench } from "./node-bench.ts";
-import { recordTrial, startInProcess } from "./run-test.ts";
-import type { TrialSettings } from "./settings.ts";
+import { recordTestRun, startInProcess } from "./run-test.ts";
+import type { TestSettings } from "./settings.ts";
 import { workloads } from "./workload/index.ts";
 
 /** What differs from the usual settings. */
-export type Options = Partial<Omit<TrialSettings, "workload">> & {
+export type Options = Partial<Omit<TestSettings, "workload">> & {
   readonly model?: ConsistencyModel;
   readonly promise?: BroadcastPromise;
 };
@@ -33,7 +33,7 @@ export async function tryHosts(
   { model, promise, ...options }: Options = {},
   isInterrupted = () => false,
 ) {
-  const settings: TrialSettings = {
+  const settings: TestSettings = {
     workload: workloads[name],
     workloadSettings: {
       promise: promise ?? null,
@@ -56,6 +56,6 @@ export async function tryHosts(
     ...options,
   };
   const watcher = { onProgress: () => undefined, isInterrupted };
-  const result = await withGuard((guard) => recordTrial(new TrialDriver(settings, start, watcher, guard)));
-  return { ...judgeTrial(result, { ...settings, availability: null }), result };
+  const result = await withGuard((guard) => recordTestRun(new TestDriver(settings, start, watcher, guard)));
+  return { ...judgeTestRun(result, { ...settings, availability: null }), result };
 }

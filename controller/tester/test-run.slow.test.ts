@@ -20,7 +20,7 @@ import {
   startStore,
   startText,
 } from "./programs.fixture.ts";
-import { trialCaveats } from "./report/figures.ts";
+import { testCaveats } from "./report/figures.ts";
 import { startInProcess } from "./run-test.ts";
 import { tryCase } from "./stages/in-process.ts";
 import { type Options, tryHosts, tryProgram } from "./test-run.fixture.ts";
@@ -195,7 +195,7 @@ test("a failure that does not end by itself is not shrunk", () => {
 
 test("a run without lost messages says that it shows nothing about cuts", async () => {
   const { result, ...judged } = await tryProgram("echo", answerWithRequest, { faults: ["partition"] });
-  const caveats = trialCaveats({ result, judged, realTime: null, difference: null });
+  const caveats = testCaveats({ result, judged, realTime: null, difference: null });
   expect(caveats.join()).toContain("this run shows nothing about cuts");
 });
 

@@ -21,7 +21,7 @@ import { Flood, FloodWatch } from "./flood.ts";
 import { travelUs } from "./latency.ts";
 import { Liars } from "./liars.ts";
 import { Load } from "./load.ts";
-import { hasServers, TrialSockets } from "./sockets/run-sockets.ts";
+import { hasServers, RunSockets } from "./sockets/run-sockets.ts";
 import { Director } from "./stages/director.ts";
 import { scheduledNoise, Traffic } from "./traffic.ts";
 import {
@@ -30,10 +30,10 @@ import {
   predates,
   Runaway,
   silence,
-  type TrialSettings,
+  type TestSettings,
   unknownReceiver,
 } from "./settings.ts";
-import type { Bypass, NodeFault, TrialResult } from "./workload/test-result.ts";
+import type { Bypass, NodeFault, TestResult } from "./workload/test-result.ts";
 
 /** How long a node may take to start. */
 const startUsMax = 30_000_000;
@@ -41,7 +41,7 @@ const startUsMax = 30_000_000;
 const cheapEventsMax = 50_000;
 
 /** One trial. The caller advances the time of its world. */
-export class Trial {
+export class TestRun {
   readonly nodes: readonly string[];
   readonly world: NodeWorld;
   readonly load: Load;
@@ -53,9 +53,9 @@ export class Trial {
   /** The latest turn that has begun. */
   turn: BegunTurn = { node: "", isFirst: true, message: null };
 
-  readonly #settings: TrialSettings;
+  readonly #settings: TestSettings;
   readonly #traffic: Traffic;
-  readonly #sockets: TrialSockets;
+  readonly #sockets: RunSockets;
   readonly #flood: FloodWatch;
   readonly #clients: Clients;
   readonly #faults: SimulatedFaults;
@@ -72,7 +72,7 @@ export class Trial {
   readonly #preparerOf = new Map<string, string>();
 
   /** @param start Starts the program of a node. Call `isReady` when it has answered `init`. */
-  constructor(settings: TrialSettings, start: StartNode, directories: NodeDirectories | null = null) {
+  constructor(settings: TestSettings, start: StartNode, directories: NodeDirectories | null = null) {
     const { workload, workloadSettings, seed, bench, latency, isRealTime } = settings;
     const random = createRandom(seed);
     this.#settings = settings;
@@ -102,7 +102,7 @@ export class Trial {
         this.#director?.onReport(event);
       },
       latencyUs: (drawn) => travelUs(latency, isRealTime, drawn),
-      onDeparture: (_by, flights) => {
+      onSent: (_by, flights) => {
         for (const flight of flights) this.#traffic.fromNode(flight);
       },
     });
@@ -113,13 +113,13 @@ export class Trial {
     const carry = (flight: Flight) => (this.#director === null ? world.travel(flight) : this.#director.carry(flight));
     const onDuplicate = () => this.#flood.noteDuplicate(world.nowUs);
     this.#traffic = new Traffic(settings, world, { random: shared, liars, noise, carry, onDuplicate });
-    this.#sockets = new TrialSockets(settings, {
+    this.#sockets = new RunSockets(settings, {
       world,
       traffic: this.#traffic,
       random: random.fork("sockets"),
       onReady: (node) => this.isReady(node),
       onSend: (node) => this.disks.onSend(node),
-      onDeparture: (message) => this.#flood.count(message.src, message, world.nowUs),
+      onSent: (message) => this.#flood.count(message.src, message, world.nowUs),
     });
     const onStop = (node: string, kind: StopKind) => this.#sockets.stop(node, kind);
     const giveUpCalls = (node: string) =>
@@ -209,7 +209,7 @@ export class Trial {
   }
 
   /** What was recorded, if the trial has not been interrupted and has not lagged. */
-  result(failure: NodeFailure | null): TrialResult {
+  result(failure: NodeFailure | null): TestResult {
     const { nodes, beganAtUs, load, faults, world, disks } = this;
     const { idle, drawn } = this.#faults.plan;
     return {

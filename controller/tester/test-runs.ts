@@ -8,8 +8,8 @@ import type { Program } from "../../device/node/index.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
-import { judgeTrial, type TrialDemands } from "./analysis/judge.ts";
-import { measureTrial } from "./analysis/costs.ts";
+import { judgeTestRun, type TestDemands } from "./analysis/judge.ts";
+import { measureTestRun } from "./analysis/costs.ts";
 import { withUndeliveredFailed } from "./analysis/undelivered.ts";
 import type { Watcher } from "./drive.ts";
 import { withAdapter } from "./http/adapter.ts";
@@ -20,18 +20,18 @@ import { type FunctionFile, tryInProcess, withCommand } from "./program/function
 import { loadProgram } from "./program/load-program.ts";
 import type { ProgramCommand } from "./program-process.ts";
 import { readLogs, restoreLogs } from "./report/node-logs.ts";
-import type { ReportedTrial } from "./report/figures.ts";
-import { type NodeProgram, runTrial, type TrialJournal, type TrialTools } from "./run-test.ts";
+import type { ReportedTestRun } from "./report/figures.ts";
+import { type NodeProgram, runTest, type TestJournal, type TestTools } from "./run-test.ts";
 import { type RunSize, sizeOf, type VariantRun } from "./shrink/variant.ts";
 import { smallestFailure } from "./shrink/variant-runs.ts";
 import { runStage, type StagePlan } from "./stages/stage-runs.ts";
-import { NodeFailure, OutsideWorld, predates, type TrialSettings } from "./settings.ts";
-import type { TrialResult } from "./workload/test-result.ts";
+import { NodeFailure, OutsideWorld, predates, type TestSettings } from "./settings.ts";
+import type { TestResult } from "./workload/test-result.ts";
 
 /** What to run. */
-export type TrialPlan = {
-  readonly settings: Omit<TrialSettings, "seed" | "isRealTime">;
-  readonly demands: TrialDemands;
+export type TestPlan = {
+  readonly settings: Omit<TestSettings, "seed" | "isRealTime">;
+  readonly demands: TestDemands;
   readonly program: NodeProgramGiven;
   readonly firstSeed: number;
   readonly runs: number;
@@ -44,7 +44,7 @@ export type TrialPlan = {
 };
 
 /** Runs one trial. */
-export type RunTrial = (settings: TrialSettings, tools: TrialTools) => Promise<TrialResult>;
+export type RunTest = (settings: TestSettings, tools: TestTools) => Promise<TestResult>;
 
 /** A program for the boards of a bench in real time. */
 export type ProgramOnBoards = {
@@ -52,7 +52,7 @@ export type ProgramOnBoards = {
   /** Why its runs are in real time, as part of a sentence. */
   readonly where: string;
   /** Starts the bench, does the work, and cleans up. */
-  use<Result>(watcher: TrialsWatcher, work: (run: RunTrial) => Promise<Result>): Promise<Result>;
+  use<Result>(watcher: TestWatcher, work: (run: RunTest) => Promise<Result>): Promise<Result>;
 };
 
 type CommandProgram = Extract<NodeProgram, { readonly kind: "command" }>;
@@ -64,17 +64,17 @@ export type NodeProgramGiven =
   | ProgramOnBoards;
 
 /** Follows the runs. */
-export type TrialsWatcher = Watcher & {
+export type TestWatcher = Watcher & {
   onRun(run: number, of: number): void;
   /** Called when the runs begin again in real time. `why` is part of a sentence. */
   onRealTime?(why: string): void;
   /** See `VariantParts.onShrinking`. */
   onShrinking?(share: number, smallest: RunSize): void;
   /** Called with each seed's run except the last. */
-  readonly onPassed?: ((trial: ReportedTrial) => void) | null;
-  onEnd?(finished: ReportedTrial, logFolder: string): void;
+  readonly onPassed?: ((testRun: ReportedTestRun) => void) | null;
+  onEnd?(finished: ReportedTestRun, logFolder: string): void;
   /** Called when a run on boards begins, with its outcome in case this process is killed. */
-  openJournal?(unfinished: ReportedTrial): TrialJournal | undefined;
+  openJournal?(unfinished: ReportedTestRun): TestJournal | undefined;
   /** Prints a text for the user while a run goes on. */
   readonly write?: (text: string) => void;
   readonly onMessage?: MessageLog | undefined;
@@ -82,11 +82,11 @@ export type TrialsWatcher = Watcher & {
 };
 
 /** Runs trials, and returns the last one. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
-export async function runTrials(plan: TrialPlan, watcher: TrialsWatcher, logFolder?: string): Promise<ReportedTrial> {
+export async function runTests(plan: TestPlan, watcher: TestWatcher, logFolder?: string): Promise<ReportedTestRun> {
   const cleanup = new CleanupProcess();
   const folder = logFolder ?? mkdtempSync(join(tmpdir(), "adrift-test-run-"));
   if (logFolder === undefined) cleanup.remove(folder);
-  const tools: TrialTools = { cleanup, logFolder: folder, watcher, onErrorLine: watcher.onErrorLine };
+  const tools: TestTools = { cleanup, logFolder: folder, watcher, onErrorLine: watcher.onErrorLine };
   try {
     const finished = await runInPossibleTime(plan, watcher, tools);
     watcher.onEnd?.(finished, folder);
@@ -104,7 +104,7 @@ const withoutTurns = {
 } as const;
 
 /** Uses virtual time if the program supports it. */
-async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools: TrialTools): Promise<ReportedTrial> {
+async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: TestTools): Promise<ReportedTestRun> {
   const { program } = plan;
   if (program.kind === "boards")
     return program.use(watcher, (run) => runSeeds(plan, run, program.where, watcher, tools));
@@ -131,12 +131,12 @@ async function runInPossibleTime(plan: TrialPlan, watcher: TrialsWatcher, tools:
 
 /** Runs a command with real sockets, on the ports of this machine. */
 async function runInRealTime(
-  plan: TrialPlan,
+  plan: TestPlan,
   command: ProgramCommand,
   why: string,
-  watcher: TrialsWatcher,
-  tools: TrialTools,
-): Promise<ReportedTrial> {
+  watcher: TestWatcher,
+  tools: TestTools,
+): Promise<ReportedTestRun> {
   const nodes = plan.settings.bench.boards.map(({ name }) => name);
   const run = (program: Pick<CommandProgram, "command" | "bypass" | "addresses">) =>
     runHere(plan, { ...program, kind: "command", keepsTurns: false }, why, watcher, tools);
@@ -148,11 +148,11 @@ async function runInRealTime(
 
 /** Runs a file with a function in this process, or as processes if it is asynchronous. */
 async function runFile(
-  plan: TrialPlan,
+  plan: TestPlan,
   file: FunctionFile,
-  watcher: TrialsWatcher,
-  tools: TrialTools,
-): Promise<ReportedTrial> {
+  watcher: TestWatcher,
+  tools: TestTools,
+): Promise<ReportedTestRun> {
   const inProcess = (program: Program) => runHere(plan, { kind: "module", program }, null, watcher, tools);
   if (predates(8, plan.settings)) return inProcess(await loadProgram(file.path, file.name));
   const asProcesses = (command: ProgramCommand) =>
@@ -162,31 +162,31 @@ async function runFile(
 
 /** Runs the seeds or the stage on this machine. */
 async function runHere(
-  plan: TrialPlan,
+  plan: TestPlan,
   program: NodeProgram,
   realTime: string | null,
-  watcher: TrialsWatcher,
-  tools: TrialTools,
-): Promise<ReportedTrial> {
+  watcher: TestWatcher,
+  tools: TestTools,
+): Promise<ReportedTestRun> {
   const { stage, demands } = plan;
   if (stage === undefined)
-    return runSeeds(plan, (settings, given) => runTrial(settings, program, given), realTime, watcher, tools);
+    return runSeeds(plan, (settings, given) => runTest(settings, program, given), realTime, watcher, tools);
   const { storedFormat } = plan.settings;
   const { run, runs, again } = await runStage({ ...stage, storedFormat }, program, tools, watcher);
   const { result, judged, stageCase } = run;
-  const costs = measureTrial(result, demands.workload);
+  const costs = measureTestRun(result, demands.workload);
   return { result, judged, costs, seed: stageCase.seed, runs, realTime, ...comparison(result, again) };
 }
 
 const killed = { interrupted: true, benchFailure: "The test was killed before its verdict, or is still running." };
 
 async function runSeeds(
-  { settings, demands, firstSeed, runs, mayShrink = false }: TrialPlan,
-  runOne: RunTrial,
+  { settings, demands, firstSeed, runs, mayShrink = false }: TestPlan,
+  runOne: RunTest,
   realTime: string | null,
-  watcher: TrialsWatcher,
-  tools: TrialTools,
-): Promise<ReportedTrial> {
+  watcher: TestWatcher,
+  tools: TestTools,
+): Promise<ReportedTestRun> {
   // A run in virtual time must follow from its seed alone.
   const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
   const run = async (seed: number, onMessage?: MessageLog) => {
@@ -216,7 +216,7 @@ async function runSeeds(
     const startedMs = performance.now();
     const whole = await run(seed, watcher.onMessage);
     const runMs = performance.now() - startedMs;
-    const original: VariantRun = { result: whole, judged: judgeTrial(whole, demands) };
+    const original: VariantRun = { result: whole, judged: judgeTestRun(whole, demands) };
     const isCutShort = !isComplete(whole) || (whole.failure !== null && whole.isCostly === true);
     const isRepeatable = realTime === null && !isCutShort;
     // With threads, each run may differ or not, and none is wrong for that.
@@ -227,25 +227,25 @@ async function runSeeds(
     const shrinks = mayShrink && isRepeatable && !isErratic && whole.beganAtUs !== null;
     const { result, judged, variant } = shrinks ? await shrink(original, seed, runMs) : original;
     const shrunk = variant && { variant, from: sizeOf(whole) };
-    const trial = { result, judged, seed, runs: number, realTime, ...compared, shrunk };
-    const measured = () => ({ ...trial, costs: measureTrial(result, demands.workload) });
+    const testRun = { result, judged, seed, runs: number, realTime, ...compared, shrunk };
+    const measured = () => ({ ...testRun, costs: measureTestRun(result, demands.workload) });
     if (number === runs || judged.verdict !== "valid" || isErratic) return measured();
     watcher.onPassed?.(measured());
   }
 }
 
-function isComplete({ interrupted, benchFailure }: TrialResult): boolean {
+function isComplete({ interrupted, benchFailure }: TestResult): boolean {
   return !interrupted && benchFailure === undefined;
 }
 
 /** @param again `null` if the run was not repeated. */
-function comparison(run: TrialResult, again: TrialResult | null): Pick<ReportedTrial, "difference" | "repeats"> {
+function comparison(run: TestResult, again: TestResult | null): Pick<ReportedTestRun, "difference" | "repeats"> {
   if (again === null || !isComplete(again)) return { difference: null };
   const repeats = run.fingerprint === again.fingerprint;
   return { difference: repeats ? null : firstDifference(run, again), repeats };
 }
 
-function firstDifference(one: TrialResult, other: TrialResult): ReportedTrial["difference"] {
+function firstDifference(one: TestResult, other: TestResult): ReportedTestRun["difference"] {
   for (let at = 0; ; at += 1) {
     const [first = null, second = null] = [one.events[at], other.events[at]].map((event) =>
       event === undefined ? null : stringifyExact(event),
@@ -255,8 +255,8 @@ function firstDifference(one: TrialResult, other: TrialResult): ReportedTrial["d
 }
 
 /** A trial that has recorded nothing. */
-function withoutRecords(demands: TrialDemands, seed: number, ending: Partial<TrialResult>): ReportedTrial {
-  const result: TrialResult = {
+function withoutRecords(demands: TestDemands, seed: number, ending: Partial<TestResult>): ReportedTestRun {
+  const result: TestResult = {
     nodes: [],
     beganAtUs: null,
     calls: [],
@@ -269,7 +269,7 @@ function withoutRecords(demands: TrialDemands, seed: number, ending: Partial<Tri
     fingerprint: "",
     ...ending,
   };
-  const costs = measureTrial(result, demands.workload);
-  const judged = judgeTrial(result, demands);
+  const costs = measureTestRun(result, demands.workload);
+  const judged = judgeTestRun(result, demands);
   return { result, judged, costs, seed, runs: 1, realTime: null, difference: null };
 }

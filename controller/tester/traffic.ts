@@ -4,7 +4,7 @@ import type { Random } from "../../device/random.ts";
 import type { Flight, NodeWorld } from "../../sim/nodes/nodes.ts";
 import type { NoiseSettings } from "../base/bench-action.ts";
 import type { Liars } from "./liars.ts";
-import type { TrialSettings } from "./settings.ts";
+import type { TestSettings } from "./settings.ts";
 
 /** A probability, as numerator and denominator. */
 type Chance = readonly [number, number];
@@ -39,7 +39,7 @@ export class Traffic {
   /** The senders and receivers between which all messages are lost, where no cut of cables could do that. */
   readonly #withheld = new Set<string>();
 
-  constructor({ bench }: TrialSettings, world: NodeWorld, conditions: TrafficConditions) {
+  constructor({ bench }: TestSettings, world: NodeWorld, conditions: TrafficConditions) {
     this.#world = world;
     this.#nodes = bench.boards.map(({ name }) => name);
     this.#conditions = conditions;

@@ -1,6 +1,6 @@
 /** The data of a cluster apart from its boards, and the cluster that is founded from it. See decision 0053. */
 
-import type { Founding, Lineage } from "../cluster-identity.ts";
+import type { ClusterIdentity, Lineage } from "../cluster-identity.ts";
 import type { MachineHost } from "../machine/host.ts";
 import type { LogIndex, Term } from "../raft/index.ts";
 import type { Disk, SegmentDisk } from "../storage/index.ts";
@@ -31,14 +31,14 @@ export type Origin = {
   readonly term: Term;
   readonly timeMs: number;
   /** The identity of the cluster. Missing or `null` if it had none, and in a file of format 7. */
-  readonly founding?: Founding | null;
+  readonly founding?: ClusterIdentity | null;
 };
 
 /** The next batches of a partition, possibly none, and its first offset when they were read. */
 export type Records = { readonly log: string; readonly startOffset: number; readonly batches: Uint8Array };
 
 /** The folders of a card: Raft's log, and the partitions if the board has a disk for them. */
-export type CardDisks = { readonly log: Disk; readonly records: SegmentDisk | null };
+export type DirectoryDisks = { readonly log: Disk; readonly records: SegmentDisk | null };
 
 /** The choices for a new cluster. All its founders must get the same. */
 export type NewCluster = {

@@ -6,7 +6,7 @@ import { batchesIn } from "../partitions/batch/index.ts";
 import type { DiskResult } from "../storage/index.ts";
 import { MemoryDisk } from "../storage/memory-disk.fixture.ts";
 import { run, type Task } from "../storage/task.ts";
-import { type Backup, backupOfCards, type CardDisks, chooseSurvivor, inspectCard, type NewCluster } from "./index.ts";
+import { type Backup, backupOfDirectories, type DirectoryDisks, chooseSurvivor, inspectDirectory, type NewCluster } from "./index.ts";
 
 /** A cluster of one board. */
 export const next: NewCluster = { cluster: "new", founding: "abc", index: 5e9, term: 9, founders: ["a"], absent: [] };
@@ -18,9 +18,9 @@ const disks: MemoryDisk[] = [];
 
 /** Creates a card whose operations `finish` completes. */
 export function emptyDisks() {
-  const card = { log: new MemoryDisk(), records: new MemoryDisk() };
-  disks.push(card.log, card.records);
-  return card;
+  const directory = { log: new MemoryDisk(), records: new MemoryDisk() };
+  disks.push(directory.log, directory.records);
+  return directory;
 }
 
 /** Runs a task to its end. */
@@ -33,10 +33,10 @@ export function finish<Value>(task: Task<Value>): Value {
 }
 
 /** The data of the best of these cards. */
-export function backupOf(cards: readonly CardDisks[]): Backup {
-  const survivors = chooseSurvivor(cards.map((card, place) => finish(inspectCard(String(place), card))));
+export function backupOf(directories: readonly DirectoryDisks[]): Backup {
+  const survivors = chooseSurvivor(directories.map((directory, place) => finish(inspectDirectory(String(place), directory))));
   if (survivors.kind !== "chosen") throw new Error(survivors.kind);
-  return finish(backupOfCards(survivors.best, survivors.cards, machines()));
+  return finish(backupOfDirectories(survivors.best, survivors.directories, machines()));
 }
 
 /** The header of each batch, with its log and that log's start. */

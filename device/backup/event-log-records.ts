@@ -3,7 +3,7 @@
 import { batchesIn, hasValidChecksum } from "../partitions/batch/index.ts";
 import { encodeCheckpoint, type SavedMark } from "../partitions/log/checkpoint.ts";
 import { type Logs, openLogs } from "../partitions/log/index.ts";
-import { withFounding } from "../partitions/log/log-disk.ts";
+import { withIdentity } from "../partitions/log/log-disk.ts";
 import { checkpointFile } from "../partitions/log/names.ts";
 import { type Done, type SegmentDisk, success } from "../storage/disk.ts";
 import { encodeOwner, ownerFile } from "../storage/owner-file.ts";
@@ -26,7 +26,7 @@ export function endOf({ log, startOffset, batches }: Records): number {
 export function* writeReplicas(disk: SegmentDisk, board: string, founding: string, state: Backup): Task<void> {
   const own = new Set(partitionsOf(state.machines).flatMap(({ log, boards }) => (boards.includes(board) ? [log] : [])));
   const flushing: Done<null>[] = [];
-  const tied = withFounding(disk, () => founding);
+  const tied = withIdentity(disk, () => founding);
   const logs = yield* wait<Logs>((done) =>
     openLogs(
       tied,

@@ -7,7 +7,7 @@ import { isTopic } from "../machine/groups/command.ts";
 import type { MachineHost } from "../machine/host.ts";
 import { readCheckpoint } from "../partitions/log/checkpoint.ts";
 import { FrameReader } from "../partitions/log/frames.ts";
-import { type LogDisk, withFounding } from "../partitions/log/log-disk.ts";
+import { type LogDisk, withIdentity } from "../partitions/log/log-disk.ts";
 import { listKnownFiles } from "../partitions/log/logs.ts";
 import { logOf } from "../partitions/log/names.ts";
 import { type Extent, surveyLog } from "../partitions/log/survey.ts";
@@ -55,7 +55,7 @@ export function* readReplicas(
 
 function* surveyDisk(holder: Holder, partitions: readonly PlacedPartition[]): Task<readonly Copy[]> {
   const { board, founding } = holder;
-  const disk = withFounding(holder.disk, () => founding);
+  const disk = withIdentity(holder.disk, () => founding);
   const files = yield* listKnownFiles(disk);
   const checkpoint = yield* readCheckpoint(disk, files);
   const owner = files.includes(ownerFile) ? yield* attempt(readOwner(disk)) : null;

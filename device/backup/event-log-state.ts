@@ -85,8 +85,8 @@ export function eventLogRenewals({ ends }: Backup, next: NewCluster, leap: numbe
 }
 
 /** The format that `eventLogRenewals` adds, or 0. A topic with too few founders stores its replication factor. */
-export function formatOfRenewals({ machines }: Backup, founderCount: number): number {
-  return partitionsOf(machines).some(({ replicationFactor }) => replicationFactor > founderCount) ? drainFormat : 0;
+export function formatOfRenewals({ machines }: Backup, memberCount: number): number {
+  return partitionsOf(machines).some(({ replicationFactor }) => replicationFactor > memberCount) ? drainFormat : 0;
 }
 
 /** The boards as after a power cut. One that registers with another disk than its new card's counts as empty. */

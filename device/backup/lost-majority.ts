@@ -4,18 +4,18 @@ import { settledIdOf } from "../cluster-identity.ts";
 import { type MemberId, simpleConfiguration } from "../raft/index.ts";
 import type { Task } from "../storage/task.ts";
 import { isOlderCopy, type Progress, readProgress } from "./older-copies.ts";
-import type { InspectedCard, UsedCard } from "./read-directory.ts";
+import type { InspectedDirectory, UsedDirectory } from "./read-directory.ts";
 import { type RestoreRules, restoreRules } from "./rules.ts";
 import { membersOn, type Refusal, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
 import { hasMajority } from "./survivors.ts";
 
 /** The data from which a recovery would continue. */
 export type Recovery = {
-  /** This and `cards` are the result of `chooseSurvivor`. */
-  readonly best: UsedCard;
-  readonly cards: readonly InspectedCard[];
+  /** This and `directories` are the result of `chooseSurvivor`. */
+  readonly best: UsedDirectory;
+  readonly directories: readonly InspectedDirectory[];
   /** The data directories that would be replaced, each named after its board. Copies have no vote. */
-  readonly own: readonly InspectedCard[];
+  readonly own: readonly InspectedDirectory[];
   /** Whether the operator has chosen the cluster with `--from`. */
   readonly isNamed: boolean;
 };
@@ -41,9 +41,9 @@ export function* checkRecovery(
   rules: RestoreRules = restoreRules,
 ): Task<RecoveryVerdict> {
   const stopped: Progress[] = [];
-  for (const card of recovery.own) {
-    const mayVote = card.kind === "used" && !card.isIncomplete && card.boot.board === card.name;
-    if (mayVote && recovery.cards.includes(card)) stopped.push(yield* readProgress(card));
+  for (const directory of recovery.own) {
+    const mayVote = directory.kind === "used" && !directory.isIncomplete && directory.boot.board === directory.name;
+    if (mayVote && recovery.directories.includes(directory)) stopped.push(yield* readProgress(directory));
   }
   const older = stopped.filter((each) => isOlderCopy(each, stopped)).map(({ member }) => member);
   const refusals = [...refusalsOf(survey, recovery, { stopped, older }, rules)];

@@ -8,8 +8,8 @@ const bench = { cluster: "rack", founders: ["d", "e"], absent: ["a", "b", "c"] }
 test.each([
   ["a status", new Map([["e", { member: "e", voters }]]), []],
   ["a stored log", new Map(), [{ kind: "used", configuration: simpleConfiguration(voters) }]],
-])("two silent boards of five are a possible second cluster, if %s names three voters", (_, statuses, cards) => {
-  const check = (...without: string[]) => checkNoSecondCluster({ ...bench, statuses, without }, cards);
+])("two silent boards of five are a possible second cluster, if %s names three voters", (_, statuses, directories) => {
+  const check = (...without: string[]) => checkNoSecondCluster({ ...bench, statuses, without }, directories);
   expect(check("b")).toEqual({ kind: "possibleSecondCluster", unknown: ["a", "c"] });
   expect(check("a")).toBeNull();
 });

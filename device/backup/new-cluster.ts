@@ -1,9 +1,9 @@
 /** Decides whether a new cluster may replace the present one, and where its log begins. */
 
-import { type Founding, lineageOf } from "../cluster-identity.ts";
+import { type ClusterIdentity, lineageOf } from "../cluster-identity.ts";
 import { type LogIndex, simpleConfiguration } from "../raft/index.ts";
 import type { NewCluster, Origin } from "./backup.ts";
-import type { InspectedCard, UsedCard } from "./read-directory.ts";
+import type { InspectedDirectory, UsedDirectory } from "./read-directory.ts";
 import { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
 import { membersOn, type Refusal, type RunningBoard, runningElsewhere, type Survey, unknownBoards } from "./survey.ts";
 import { hasMajority } from "./survivors.ts";
@@ -12,17 +12,17 @@ import { hasMajority } from "./survivors.ts";
 export type Past = {
   readonly origin: Origin;
   /** The data directories that are replaced. */
-  readonly cards: readonly InspectedCard[];
+  readonly directories: readonly InspectedDirectory[];
   /** The highest index that is known from elsewhere: from `--above`, or from earlier restores. */
   readonly usedIndex: LogIndex;
   /** On the wall clock. */
   readonly nowMs: number;
 };
 
-/** Refuses if the boards that keep their data could serve beside the new cluster. `cards` are those that it replaces. */
+/** Refuses if the boards that keep their data could serve beside the new cluster. `directories` are those that it replaces. */
 export function checkNoSecondCluster(
   survey: Survey,
-  cards: readonly InspectedCard[],
+  directories: readonly InspectedDirectory[],
   rules: RestoreRules = restoreRules,
 ): Refusal | null {
   const running = runningElsewhere(survey);
@@ -34,7 +34,7 @@ export function checkNoSecondCluster(
   if (unknown.length === 0) return null;
   const configurations = [
     ...[...survey.statuses.values()].flatMap(({ voters }) => (voters.length > 0 ? simpleConfiguration(voters) : [])),
-    ...cards.flatMap((card) => (card.kind === "used" ? (card.configuration ?? []) : [])),
+    ...directories.flatMap((directory) => (directory.kind === "used" ? (directory.configuration ?? []) : [])),
   ];
   // The known configurations may be outdated, so half of all boards count as a majority too.
   const isHalf = 2 * (unknown.length + running.length) >= survey.founders.length + survey.absent.length;
@@ -50,16 +50,16 @@ export function checkNoSecondCluster(
  */
 export function chooseCluster(
   { cluster, founders, absent, statuses }: Survey,
-  { origin, cards, usedIndex, nowMs }: Past,
+  { origin, directories, usedIndex, nowMs }: Past,
   founding: string,
   rules: RestoreRules = restoreRules,
 ): NewCluster | null {
   const running = [...statuses.values()];
-  const stopped = cards.filter((card) => card.kind === "used");
+  const stopped = directories.filter((directory) => directory.kind === "used");
   const lastIndex = Math.max(usedIndex, ...[...running, ...stopped].map((each) => each.lastIndex));
   const index = rules.firstIndex(origin.index, lastIndex, origin.timeMs === 0 ? 0 : nowMs - origin.timeMs);
   if (index > firstIndexMax) return null;
-  const lastTerm = Math.max(origin.term, ...running.map(({ term }) => term), ...stopped.map((card) => card.lastTerm));
+  const lastTerm = Math.max(origin.term, ...running.map(({ term }) => term), ...stopped.map((directory) => directory.lastTerm));
   const lineage = lineageOf(index, [origin.founding ?? null, ...presentIdentities(running, stopped, absent)]);
   return { cluster, founding, lineage, index, term: lastTerm + 1, founders, absent };
 }
@@ -67,9 +67,9 @@ export function chooseCluster(
 /** The identities that the boards have now, which may differ from the backup's. `null` stands for an unknown one. */
 function presentIdentities(
   running: readonly RunningBoard[],
-  stopped: readonly UsedCard[],
+  stopped: readonly UsedDirectory[],
   absent: readonly string[],
-): readonly (Founding | null)[] {
+): readonly (ClusterIdentity | null)[] {
   const reported = running.filter(({ lastIndex }) => lastIndex > 0).map(({ founding: id }) => (id ? { id } : null));
   const known = [...reported, ...stopped.map(({ founding }) => founding)];
   return known.length === 0 && absent.length > 0 ? [null] : known;

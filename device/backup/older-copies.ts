@@ -2,10 +2,10 @@
 
 import { settledIdOf } from "../cluster-identity.ts";
 import type { MemberId } from "../raft/index.ts";
-import { cardRules } from "../replica/data-directory/rules.ts";
+import { directoryRules } from "../replica/data-directory/rules.ts";
 import { type Sighting, Witness } from "../replica/data-directory/witness.ts";
 import { type Task, wait } from "../storage/task.ts";
-import type { UsedCard } from "./read-directory.ts";
+import type { UsedDirectory } from "./read-directory.ts";
 
 /** How much a member has saved, and how much it has seen the other members save. */
 export type Progress = {
@@ -15,7 +15,7 @@ export type Progress = {
 };
 
 /** Adds the stored sightings to a member's own progress. */
-export function* readProgress({ disks, boot: { member }, founding, progress }: UsedCard): Task<Progress> {
+export function* readProgress({ disks, boot: { member }, founding, progress }: UsedDirectory): Task<Progress> {
   const id = settledIdOf(founding);
   if (id === null) return { member, saved: 0, sightings: new Map() };
   const witness = new Witness(disks.log);
@@ -25,5 +25,5 @@ export function* readProgress({ disks, boot: { member }, founding, progress }: U
 
 /** Whether one of the `members` of the same cluster has seen a later state of this one. */
 export function isOlderCopy({ member, saved }: Progress, members: readonly Progress[]): boolean {
-  return members.some(({ sightings }) => cardRules.hasGoneBack(saved, sightings.get(member)?.saved ?? 0));
+  return members.some(({ sightings }) => directoryRules.hasGoneBack(saved, sightings.get(member)?.saved ?? 0));
 }

@@ -1,6 +1,6 @@
 /** Reads the cards of stopped boards, without changing them. */
 
-import { type Founding, settledIdOf } from "../cluster-identity.ts";
+import { type ClusterIdentity, settledIdOf } from "../cluster-identity.ts";
 import { isCount, objectOr, parseJson } from "../json.ts";
 import type { MachineHost } from "../machine/host.ts";
 import { type Configuration, type LogIndex, simpleConfiguration, type Term } from "../raft/index.ts";
@@ -8,19 +8,19 @@ import { bootFile, decodeBootRecord, encodeBootRecord } from "../storage/boot-re
 import type { BootRecord, Disk, OnRecoveredPart } from "../storage/index.ts";
 import { type RecoveryResult, recover } from "../storage/recovery.ts";
 import { attempt, DiskFailure, type Task, wait } from "../storage/task.ts";
-import type { Backup, CardDisks } from "./backup.ts";
+import type { Backup, DirectoryDisks } from "./backup.ts";
 import { type MergeRules, mergeRules } from "./event-log-merge.ts";
 import { readReplicas } from "./event-log-replicas.ts";
 import { readOnly } from "./read-only.ts";
 
 /** What a card holds. `name` is the caller's, for messages. */
-export type InspectedCard = UsedCard | (Place & ({ readonly kind: "blank" } | Unreadable));
+export type InspectedDirectory = UsedDirectory | (Place & ({ readonly kind: "blank" } | Unreadable));
 
 /** A card with an intact log. */
-export type UsedCard = Place & {
+export type UsedDirectory = Place & {
   readonly kind: "used";
   readonly boot: BootRecord;
-  readonly founding: Founding | null;
+  readonly founding: ClusterIdentity | null;
   /** The latest in its log; `null` if an earlier release has stored none. */
   readonly configuration: Configuration | null;
   /** Whether its board has declared that it lost entries. It then never votes again, but may be the best copy. */
@@ -31,19 +31,19 @@ export type UsedCard = Place & {
   readonly progress: number;
 };
 
-type Place = { readonly name: string; readonly disks: CardDisks };
+type Place = { readonly name: string; readonly disks: DirectoryDisks };
 
 /** `refused`: it may be intact, as with a newer format or a failed read. */
 type Unreadable = { readonly kind: "damaged" | "refused"; readonly reason: string; readonly boot: BootRecord | null };
 
 /** Verifies a card's log and snapshot, and describes them. */
-export function* inspectCard(name: string, disks: CardDisks): Task<InspectedCard> {
-  const card = yield* inspectFormatted(name, disks);
-  return card.kind === "used" && card.lastIndex === 0 ? { name, disks, kind: "blank" } : card;
+export function* inspectDirectory(name: string, disks: DirectoryDisks): Task<InspectedDirectory> {
+  const directory = yield* inspectFormatted(name, disks);
+  return directory.kind === "used" && directory.lastIndex === 0 ? { name, disks, kind: "blank" } : directory;
 }
 
 /** Likewise, but a formatted log without entries counts as used: it has no data, but may have a vote. */
-export function* inspectFormatted(name: string, disks: CardDisks): Task<InspectedCard> {
+export function* inspectFormatted(name: string, disks: DirectoryDisks): Task<InspectedDirectory> {
   const { found, isIncomplete } = yield* readLog(disks.log, () => {});
   switch (found.kind) {
     case "empty":
@@ -67,11 +67,11 @@ export function* inspectFormatted(name: string, disks: CardDisks): Task<Inspecte
 
 /**
  * Applies the whole log of `best` to empty `machines`: a card does not show which of its last entries were committed.
- * Merges each partition from its replicas on `cards`.
+ * Merges each partition from its replicas on `directories`.
  */
-export function* backupOfCards(
-  best: UsedCard,
-  cards: readonly InspectedCard[],
+export function* backupOfDirectories(
+  best: UsedDirectory,
+  directories: readonly InspectedDirectory[],
   machines: MachineHost,
   rules: MergeRules = mergeRules,
 ): Task<Backup> {
@@ -90,10 +90,10 @@ export function* backupOfCards(
   const { timeMs } = objectOr(parseJson(machines.snapshot(1).next().value?.data ?? ""));
   const { boot, lastIndex: index, lastTerm: term } = best;
   const origin = { cluster: boot.cluster, index, term, timeMs: isCount(timeMs) ? timeMs : 0, founding: best.founding };
-  const holders = cards.flatMap((card) => {
-    if (card.kind === "blank" || card.boot === null || card.disks.records === null) return [];
-    const founding = settledIdOf((card.kind === "used" ? card : best).founding);
-    return [{ board: card.boot.board, disk: card.disks.records, founding }];
+  const holders = directories.flatMap((directory) => {
+    if (directory.kind === "blank" || directory.boot === null || directory.disks.records === null) return [];
+    const founding = settledIdOf((directory.kind === "used" ? directory : best).founding);
+    return [{ board: directory.boot.board, disk: directory.disks.records, founding }];
   });
   return { origin, machines, ...(yield* readReplicas(machines, holders, rules)) };
 }

@@ -5,7 +5,7 @@ import { encodeCommand } from "../machine/log-command.ts";
 import { batchesIn, stampBatch, writeBatch } from "../partitions/batch/index.ts";
 import { prefixBytes } from "../partitions/log/frames.ts";
 import { defaultLogSettings, type Logs, openLogs } from "../partitions/log/index.ts";
-import { withFounding } from "../partitions/log/log-disk.ts";
+import { withIdentity } from "../partitions/log/log-disk.ts";
 import { findSegments } from "../partitions/log/names.ts";
 import { encodeOwner, ownerFile } from "../storage/owner-file.ts";
 import { wait } from "../storage/task.ts";
@@ -49,7 +49,7 @@ export const frameBytes = prefixBytes + batchAt(0, 0).length;
 /** A replica with a batch of ten records for each digit, which is its epoch. "-" is a gap. A segment holds four batches. */
 export function replicaOf(epochs: string, names = [log]) {
   const { records: memory } = emptyDisks();
-  const disk = withFounding(memory, () => "abc");
+  const disk = withIdentity(memory, () => "abc");
   memory.files.set(ownerFile, encodeOwner("member", "1"));
   const open = () => finish(wait<Logs>((done) => openLogs(disk, {}, done)));
   const logs = open();

@@ -11,11 +11,11 @@ import {
   type Backup,
   chooseSurvivor,
   firstIndexMax,
-  inspectCard,
+  inspectDirectory,
   partitionsOf,
   renew,
   restoreRules,
-  writeCard,
+  writeDirectory,
 } from "./index.ts";
 
 /** A topic with three replicas and batches of two records at these offsets, a group at offset 100, and a held lock. */
@@ -56,10 +56,10 @@ function sample(offsets: readonly number[] = [0, 2, 4], startOffset = 0): Backup
   };
 }
 
-function cardOf(backup: Backup, changes: Partial<typeof next> = {}) {
-  const [card, cluster] = [emptyDisks(), { ...next, ...changes }];
-  finish(writeCard(card, "a", cluster, renew(backup, cluster, machines())));
-  return card;
+function directoryOf(backup: Backup, changes: Partial<typeof next> = {}) {
+  const [directory, cluster] = [emptyDisks(), { ...next, ...changes }];
+  finish(writeDirectory(directory, "a", cluster, renew(backup, cluster, machines())));
+  return directory;
 }
 
 test("a lock ends despite its lock-delay, and zxids continue above the new index", () => {
@@ -88,40 +88,40 @@ test.each([
   ["only deleted records", [], 7],
 ])("a partition with %s keeps its offsets", (_, offsets, startOffset) => {
   const before = sample(offsets, startOffset);
-  const after = backupOf([cardOf(before)]);
+  const after = backupOf([directoryOf(before)]);
   expect([recordsOf(after), after.ends]).toEqual([recordsOf(before), before.ends]);
 });
 
 test("the state comes from the latest term, and a partition from all its replicas", () => {
-  const damaged = cardOf(sample([0, 2, 4, 6]), { index: next.index + 9 });
+  const damaged = directoryOf(sample([0, 2, 4, 6]), { index: next.index + 9 });
   for (const [name, bytes] of damaged.records.files) if (name.endsWith(".batches")) bytes.fill(1, 150, 160);
-  const backup = backupOf([damaged, cardOf(sample([0]), { term: 10 }), cardOf(sample([0, 2, 4])), emptyDisks()]);
+  const backup = backupOf([damaged, directoryOf(sample([0]), { term: 10 }), directoryOf(sample([0, 2, 4])), emptyDisks()]);
   expect([backup.origin.term, recordsOf(backup)]).toEqual([10, recordsOf(sample([0, 2, 4, 6]))]);
 });
 
 test("between two foundings, only the operator chooses", () => {
-  const cards = [cardOf(sample()), cardOf(sample(), { founding: "f", term: 99 })];
-  const found = cards.map((card, place) => finish(inspectCard(String(place), card)));
+  const directories = [directoryOf(sample()), directoryOf(sample(), { founding: "f", term: 99 })];
+  const found = directories.map((directory, place) => finish(inspectDirectory(String(place), directory)));
   expect(chooseSurvivor(found)).toEqual({ kind: "ambiguous" });
-  expect(chooseSurvivor(found, "0")).toMatchObject({ best: { name: "0" }, cards: [{ name: "0" }] });
+  expect(chooseSurvivor(found, "0")).toMatchObject({ best: { name: "0" }, directories: [{ name: "0" }] });
 });
 
 test("a card is empty until the last step of its writing", () => {
-  const card = emptyDisks();
+  const directory = emptyDisks();
   let isDone = false;
   const copies: ReturnType<typeof emptyDisks>[] = [];
-  run(writeCard(card, "a", next, renew(sample(), next, machines())), () => {
+  run(writeDirectory(directory, "a", next, renew(sample(), next, machines())), () => {
     isDone = true;
   });
   while (!isDone) {
     const copy = emptyDisks();
-    for (const [name, bytes] of card.log.files) copy.log.files.set(name, bytes);
+    for (const [name, bytes] of directory.log.files) copy.log.files.set(name, bytes);
     copies.push(copy);
-    card.log.step();
-    card.records.step();
+    directory.log.step();
+    directory.records.step();
   }
-  expect(new Set(copies.map((copy) => finish(inspectCard("a", copy)).kind))).toEqual(new Set(["blank"]));
-  expect(finish(inspectCard("a", card)).kind).toBe("used");
+  expect(new Set(copies.map((copy) => finish(inspectDirectory("a", copy)).kind))).toEqual(new Set(["blank"]));
+  expect(finish(inspectDirectory("a", directory)).kind).toBe("used");
 });
 
 test.each([-1e13, 0, 1e13])(

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { bootFile } from "../storage/boot-record.ts";
 import { emptyDisks, finish, machines, next } from "./directories.fixture.ts";
-import { type Backup, labelAfterRenewal, renew, writeCard } from "./index.ts";
+import { type Backup, labelAfterRenewal, renew, writeDirectory } from "./index.ts";
 import { boards, stateWithTopic } from "./replicas.fixture.ts";
 
 test.each([
@@ -12,7 +12,7 @@ test.each([
   const backup: Backup = { origin, machines: stateWithTopic(), ends: new Map(), losses: [], *readRecords() {} };
   const cluster = { ...next, founders: boards.slice(0, count) };
   const disks = emptyDisks();
-  finish(writeCard(disks, "x", cluster, renew(backup, cluster, machines())));
+  finish(writeDirectory(disks, "x", cluster, renew(backup, cluster, machines())));
   expect(String.fromCharCode(...(disks.log.files.get(bootFile) ?? []))).toContain(`adrift-boot ${label}\n`);
   expect(labelAfterRenewal(backup, count)).toBe(label);
 });

@@ -1,6 +1,6 @@
 /** Writes the card of a new cluster's founder. */
 
-import { formatOfFounding, foundingFormat } from "../cluster-identity.ts";
+import { formatOfIdentity, identityFormat } from "../cluster-identity.ts";
 import { contentLabels } from "../machine/labels.ts";
 import { simpleConfiguration } from "../raft/index.ts";
 import { bootFile, encodeBootRecord } from "../storage/boot-record.ts";
@@ -9,7 +9,7 @@ import type { Disk } from "../storage/index.ts";
 import { encodeNewSegment, segmentFile } from "../storage/segment.ts";
 import { SnapshotWriter } from "../storage/snapshot-writer.ts";
 import { type Task, wait } from "../storage/task.ts";
-import { type Backup, type CardDisks, type NewCluster, partsOf } from "./backup.ts";
+import { type Backup, type DirectoryDisks, type NewCluster, partsOf } from "./backup.ts";
 import { writeReplicas } from "./event-log-records.ts";
 import { formatOfRenewals } from "./event-log-state.ts";
 
@@ -17,7 +17,7 @@ import { formatOfRenewals } from "./event-log-state.ts";
  * Replaces all files of a card with `state`, the result of `renew`. After an interruption the card opens as empty.
  * The caller sets former data aside first, and never writes a card again for a founder that has run.
  */
-export function* writeCard({ log, records }: CardDisks, board: string, next: NewCluster, state: Backup): Task<void> {
+export function* writeDirectory({ log, records }: DirectoryDisks, board: string, next: NewCluster, state: Backup): Task<void> {
   const { cluster, founding, lineage, index, term, founders } = next;
   const owner = { cluster, board, member: board };
   yield* wait((done) => log.replace(bootFile, encodeBootRecord(owner, "formatting"), done));
@@ -35,19 +35,19 @@ export function* writeCard({ log, records }: CardDisks, board: string, next: New
     lastTerm: term,
     founding: { id: founding, ...(lineage && { lineage }) },
   };
-  const label = Math.max(labelOf(state), formatOfFounding(header.founding));
+  const label = Math.max(labelOf(state), formatOfIdentity(header.founding));
   yield* wait((done) => log.replace(segmentFile(1), encodeNewSegment(header, 1), done));
   yield* wait((done) => log.replace(bootFile, encodeBootRecord(owner, "formatted", label), done));
 }
 
 /** The format that this many founders must read to open what `renew` makes of a backup. */
-export function labelAfterRenewal(backup: Backup, founderCount: number): number {
-  return Math.max(labelOf(backup), formatOfRenewals(backup, founderCount));
+export function labelAfterRenewal(backup: Backup, memberCount: number): number {
+  return Math.max(labelOf(backup), formatOfRenewals(backup, memberCount));
 }
 
 /** The format that a board must read to open a card with this state. */
 function labelOf({ machines }: Backup): number {
-  return Math.max(foundingFormat, contentLabels.ofSnapshot(machines.snapshot(1).next().value?.data ?? ""));
+  return Math.max(identityFormat, contentLabels.ofSnapshot(machines.snapshot(1).next().value?.data ?? ""));
 }
 
 function* erase(disk: Disk): Task<void> {

@@ -121,7 +121,7 @@ export class Board {
       drops: this.drops,
       nowMs: () => performance.now(),
       status: () => this.status,
-      cards: () => this.#replica.cards,
+      guard: () => this.#replica.guard,
       formatInUse: () => this.#replica.formats?.inUse() ?? 1,
       handlers: {
         peer: (messages, stamp) => this.#turn.input(() => this.#receive(messages, stamp)),

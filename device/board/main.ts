@@ -98,7 +98,7 @@ function readConfiguration(path: string): ReturnType<typeof readBoardConfigurati
 /** Without this, a board with an empty data folder assumes that it lost its disk, and asks to join the cluster. */
 async function provisionData(configuration: BoardConfiguration): Promise<void> {
   const { board, cluster, data, founders } = configuration;
-  const unlisted = founders.find((founder) => !configuration.boards.some(({ name }) => name === founder));
+  const unlisted = founders.find((member) => !configuration.boards.some(({ name }) => name === member));
   if (unlisted !== undefined) {
     print("stderr", `The initial member ${unlisted} is not in \`boards\`. Add it there, or correct \`founders\`.\n`);
     process.exitCode = exitStatus.usage;

@@ -51,8 +51,8 @@ export class StatusPublisher {
     const { options, keysExpireAtMs, replica, links, gateways, clock, carrier } = this.#settings;
     const configuration = replica.raft?.configuration;
     const pinned = configuration?.pinned ?? [];
-    const { founding, cards } = replica;
-    const strangers = [...(cards?.strangers ?? [])];
+    const { founding, guard } = replica;
+    const strangers = [...(guard?.strangers ?? [])];
     const { copies } = links.twins;
     const tooOld = links.olderBoards.tooOld(strangers);
     return {

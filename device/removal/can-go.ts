@@ -2,7 +2,7 @@
 
 import { groupBy } from "../lists.ts";
 import { type Copies, copiesAfterMoves, copiesOn, type Metadata } from "./event-log-copies.ts";
-import { type DepartureRules, departureRules } from "./rules.ts";
+import { type RemovalRules, removalRules } from "./rules.ts";
 
 /** What is known of a cluster, in the names of its boards. */
 export type ClusterState = {
@@ -20,7 +20,7 @@ export type Margins = {
 };
 
 /** What is left without some boards. */
-export type Departure = Margins & {
+export type Removal = Margins & {
   readonly hasMajority: boolean;
   /** The partitions whose records these boards have, and no other that is up. */
   readonly onlyCopies: readonly Copies[];
@@ -41,8 +41,8 @@ export type WeakTopic = Pick<Copies, "topic" | "copies" | "missing">;
 export function canGo(
   cluster: ClusterState,
   boards: readonly string[],
-  rules: DepartureRules = departureRules,
-): Departure {
+  rules: RemovalRules = removalRules,
+): Removal {
   const up = cluster.up.filter((board) => !boards.includes(board));
   const spareVoters = spareVotersOf(cluster.voters, up);
   const partitions = copiesOn(cluster.topics, up, rules);

@@ -13,7 +13,7 @@ import {
   TopicsMachine,
   type TopicsView,
 } from "../machine/topics/index.ts";
-import { type DepartureRules, departureRules } from "./rules.ts";
+import { type RemovalRules, removalRules } from "./rules.ts";
 
 /** The event log's metadata. */
 export type Metadata = TopicsView;
@@ -51,7 +51,7 @@ export function metadataIn({ machines }: Pick<MachineHost, "machines">): Metadat
 }
 
 /** The copies that these boards have now. */
-export function copiesOn(view: Metadata, up: readonly string[], rules: DepartureRules): readonly Copies[] {
+export function copiesOn(view: Metadata, up: readonly string[], rules: RemovalRules): readonly Copies[] {
   return allPartitions(view).map((place) => copiesOf(view, place, up, rules));
 }
 
@@ -66,7 +66,7 @@ export function copiesAfterMoves(
   const running = staying.filter(({ name, epoch }) => epoch > 0 && up.includes(name)).map(({ name }) => name);
   const serving = new Set([...running, ...added]);
   return allPartitions(view).map((place) => {
-    const now = copiesOf(view, place, [...up, ...added], departureRules);
+    const now = copiesOf(view, place, [...up, ...added], removalRules);
     const original = originalReplicas(place.partition);
     const down = staying.filter(({ name, number }) => original.includes(number) && !serving.has(name));
     return { ...now, copies: now.copies === 0 ? 0 : Math.min(now.replicationFactor - down.length, serving.size) };
@@ -97,7 +97,7 @@ function copiesOf(
   view: Metadata,
   { topic, number, partition }: PartitionPlace,
   up: readonly string[],
-  rules: DepartureRules,
+  rules: RemovalRules,
 ): Copies {
   const replicas = namesOf(view, partition.replicas);
   const complete = rules.countedCopies(namesOf(view, completeReplicas(partition)), replicas);

@@ -3,7 +3,7 @@
 export {
   type ClusterState,
   canGo,
-  type Departure,
+  type Removal,
   failuresSurvived,
   forecast,
   type Margins,
@@ -21,10 +21,10 @@ export {
 } from "./event-log-moves.ts";
 export {
   nextRemovalStep,
-  planDeparture,
+  planRemoval,
   type RemovalObstacle,
   type RemovalPlan,
   type RemovalState,
   type RemovalStep,
 } from "./removal.ts";
-export { type DepartureRules, departureRules } from "./rules.ts";
+export { type RemovalRules, removalRules } from "./rules.ts";

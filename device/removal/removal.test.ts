@@ -7,7 +7,7 @@ import {
   metadataFrom,
   metadataQuestion,
   nextRemovalStep,
-  planDeparture,
+  planRemoval,
 } from "./index.ts";
 import { five, metadataWith } from "./metadata.fixture.ts";
 
@@ -44,7 +44,7 @@ test("a replica that is down, or still copies to a new disk, lowers the failures
 
 test("a running board is drained first, and leaves Raft only without replicas", () => {
   const { topics, apply, fence } = metadataWith({ t: [1] });
-  const plan = planDeparture(stateOf(topics), ["a"]);
+  const plan = planRemoval(stateOf(topics), ["a"]);
   const next = (...left: string[]) => nextRemovalStep(stateOf(topics, [], left), plan);
   apply(next().call.command);
   const { id, partitions } = topics.topicNamed("t");
@@ -66,7 +66,7 @@ test("of a dead and a running board, the dead one leaves first, and the plan nam
   const { topics, apply, fence } = metadataWith({ lost: [1], shared: [1, 2] });
   fence("a");
   const state = stateOf(topics, ["a"]);
-  const plan = planDeparture(state, ["a", "b"]);
+  const plan = planRemoval(state, ["a", "b"]);
   expect([topicsIn(plan.losses), topicsIn(plan.moves), plan.obstacle]).toEqual([["lost"], ["shared"], null]);
   apply(nextRemovalStep(state, plan).call.command);
   expect(nextRemovalStep(state, plan)).toEqual({ kind: "leave", boards: ["a"] });
@@ -74,7 +74,7 @@ test("of a dead and a running board, the dead one leaves first, and the plan nam
 
 test("a board of an earlier release that returns during its removal must be updated first", () => {
   const { topics } = metadataWith({ t: [1, 2, 3] });
-  const plan = planDeparture({ ...stateOf(topics, ["a"]), outdated: ["a"] }, ["a"]);
+  const plan = planRemoval({ ...stateOf(topics, ["a"]), outdated: ["a"] }, ["a"]);
   expect(plan.obstacle).toBeNull();
   expect(nextRemovalStep({ ...stateOf(topics), outdated: ["a"] }, plan)).toEqual({
     kind: "refuse",
@@ -84,7 +84,7 @@ test("a board of an earlier release that returns during its removal must be upda
 
 test("a removal is refused if the only possible successor is down", () => {
   const { topics } = metadataWith({ t: [1, 2, 3, 4] });
-  expect(planDeparture(stateOf(topics, ["e"]), ["a"]).obstacle).toMatchObject({ moves: [{ blockedBy: ["e"] }] });
+  expect(planRemoval(stateOf(topics, ["e"]), ["a"]).obstacle).toMatchObject({ moves: [{ blockedBy: ["e"] }] });
 });
 
 test("a rejoining board trusts an only copy, verifies other records, and sets unknown ones aside", () => {

@@ -3,7 +3,7 @@
 import { type ClusterState, canGo } from "./can-go.ts";
 import type { Copies } from "./event-log-copies.ts";
 import { type DrainCall, type Move, movesFrom, movesUnderWay, startDrain } from "./event-log-moves.ts";
-import { type DepartureRules, departureRules } from "./rules.ts";
+import { type RemovalRules, removalRules } from "./rules.ts";
 
 /** A cluster, as its leader reports it. */
 export type RemovalState = ClusterState & {
@@ -45,10 +45,10 @@ export type RemovalStep =
 type Confirmed = Pick<RemovalPlan, "boards" | "dead" | "losses">;
 
 /** Plans the removal of these boards. */
-export function planDeparture(
+export function planRemoval(
   state: RemovalState,
   boards: readonly string[],
-  rules: DepartureRules = departureRules,
+  rules: RemovalRules = removalRules,
 ): RemovalPlan {
   const dead = boards.filter((board) => !state.up.includes(board));
   const plan = { boards, dead, losses: canGo(state, dead, rules).onlyCopies };
@@ -60,7 +60,7 @@ export function planDeparture(
 export function nextRemovalStep(
   state: RemovalState,
   plan: Confirmed,
-  rules: DepartureRules = departureRules,
+  rules: RemovalRules = removalRules,
 ): RemovalStep {
   const { topics, up } = state;
   const leaving = plan.boards.filter((board) => state.members.includes(board));
@@ -97,7 +97,7 @@ function obstacleOf(
   state: RemovalState,
   { boards, dead, losses }: Confirmed,
   moves: readonly Move[],
-  rules: DepartureRules,
+  rules: RemovalRules,
 ): RemovalObstacle | null {
   const isDown = (board: string): boolean => !state.up.includes(board);
   const lack = lackOfMajority(state, boards, rules);
@@ -113,7 +113,7 @@ function obstacleOf(
 }
 
 /** A joint configuration needs a majority of the old voters, and one of the new (§4.3). */
-function lackOfMajority(state: RemovalState, boards: readonly string[], rules: DepartureRules): RemovalObstacle | null {
+function lackOfMajority(state: RemovalState, boards: readonly string[], rules: RemovalRules): RemovalObstacle | null {
   const after = [...state.voters, ...state.joining].filter((board) => !boards.includes(board));
   const voters = [state.voters, after].find((each) => !canGo({ ...state, voters: each }, [], rules).hasMajority);
   return voters ? { kind: "noMajority", voters, down: voters.filter((board) => !state.up.includes(board)) } : null;

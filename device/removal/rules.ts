@@ -1,7 +1,7 @@
 /** The rules by which boards go, each a pure function, so that a mutant can replace one. */
 
 /** The correct rules. */
-export const departureRules = {
+export const removalRules = {
   /** A replica that is still catching up is no copy. */
   countedCopies(complete: readonly string[], _replicas: readonly string[]): readonly string[] {
     return complete;
@@ -19,4 +19,4 @@ export const departureRules = {
 };
 
 /** The set of rules that an operator's commands use. */
-export type DepartureRules = typeof departureRules;
+export type RemovalRules = typeof removalRules;

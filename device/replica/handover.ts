@@ -17,7 +17,7 @@ export class Handover {
   readonly #raft: Raft;
   readonly #machines: MachineHost;
   readonly #settings: ReplicaSettings;
-  #trial: FlushProbe | null = null;
+  #probe: FlushProbe | null = null;
   /** Up to this term, an operator or a predecessor has chosen the leader. Only grows. */
   #chosenTerm: Term = 0;
   /** The token for which this board last began a transfer. Only grows. */
@@ -49,18 +49,18 @@ export class Handover {
     if (!boardsOf(configuration).every((member) => member === board || reached.includes(member))) return;
     // Writes pause for about three such rounds, which together must be shorter than a failover.
     const untilUs = clock.monotonicUs() + options.raft.electionTimeoutMinUs / 3;
-    this.#trial ??= { to, token, index: lastIndex + 1, untilUs };
+    this.#probe ??= { to, token, index: lastIndex + 1, untilUs };
   }
 
   /** Call after each input, before the core is drained. */
   review(): void {
     const raft = this.#raft;
     this.#isRunning &&= raft.pending.leadershipTransfers > 0;
-    if (this.#trial === null) return;
-    const { to, token, index, untilUs } = this.#trial;
+    if (this.#probe === null) return;
+    const { to, token, index, untilUs } = this.#probe;
     const isOpen = raft.role === "leader" && this.#settings.clock.monotonicUs() <= untilUs;
     if (isOpen && Math.min(raft.durableIndex, ...raft.followers().map(({ matchIndex }) => matchIndex)) < index) return;
-    this.#trial = null;
+    this.#probe = null;
     if (!isOpen || this.#mustStay()) return;
     this.#triedToken = token;
     this.#isRunning = raft.transfer(to, "that board leads the cache") === null;

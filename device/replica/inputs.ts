@@ -10,10 +10,10 @@ import { answerJoin } from "./members.ts";
 import type { Running } from "./running.ts";
 
 /** Handles expired deadlines. */
-export function onWake({ settings, raft, joining, upkeep, cards }: Running): void {
+export function onWake({ settings, raft, joining, upkeep, guard }: Running): void {
   const nowUs = settings.clock.monotonicUs();
-  cards.doubts.wake(nowUs);
-  cards.successors.wake(nowUs);
+  guard.doubts.wake(nowUs);
+  guard.successors.wake(nowUs);
   raft.tick(nowUs);
   joining.wake(nowUs);
   upkeep.wake(nowUs);
@@ -24,23 +24,23 @@ type Stamped = { readonly message: PeerMessage; readonly stamp: Stamp | null };
 
 /** Checks the card of a message's sender, and then handles the message. */
 export function onStampedMessage(running: Running, { message, stamp }: Stamped): void {
-  const { raft, cards } = running;
+  const { raft, guard } = running;
   // Two restored boards would otherwise answer each other's notices for ever.
   if (message.type === "wentBack") {
-    if (stamp !== null) cards.wentBack(message, stamp);
+    if (stamp !== null) guard.wentBack(message, stamp);
     return;
   }
-  if (!cards.admits(message, stamp)) return;
+  if (!guard.admits(message, stamp)) return;
   const isFromOwnLeader = "term" in message && isFromLeader(message) && message.term >= raft.term;
-  if (isFromOwnLeader && message.to === raft.id && !cards.doubts.exist) cards.identity.follow(stamp?.founding ?? null);
+  if (isFromOwnLeader && message.to === raft.id && !guard.doubts.exist) guard.identity.follow(stamp?.founding ?? null);
   onMessage(running, message, stamp?.life);
 }
 
 /** Passes a message from another board to the part that handles it. `life`: that of the sender's stamp. */
 export function onMessage(running: Running, message: PeerMessage, life = 0): void {
-  const { settings, raft, cards, joining, requests, commitNotices, forwarding } = running;
-  if (cards.doubts.exist) {
-    cards.doubts.receive(message);
+  const { settings, raft, guard, joining, requests, commitNotices, forwarding } = running;
+  if (guard.doubts.exist) {
+    guard.doubts.receive(message);
     return;
   }
   switch (message.type) {
@@ -69,7 +69,7 @@ export function onMessage(running: Running, message: PeerMessage, life = 0): voi
         raft.step(message);
       } catch (error) {
         if (!(error instanceof LostEntries)) throw error;
-        cards.doubts.add(raft.id, boardOf(message.from), { life, detail: error.detail, isContested: false });
+        guard.doubts.add(raft.id, boardOf(message.from), { life, detail: error.detail, isContested: false });
       }
   }
 }
@@ -87,7 +87,7 @@ export function onForward({ forwarding, requests }: Running, request: Request): 
 }
 
 /** Forgets the leader if its board is gone. */
-export function onBoardGone({ raft, cards }: Running, board: BoardId): void {
-  cards.gone(board);
+export function onBoardGone({ raft, guard }: Running, board: BoardId): void {
+  guard.gone(board);
   if (raft.leader !== null && boardOf(raft.leader) === board) raft.forgetLeader(raft.leader);
 }

@@ -1,6 +1,6 @@
 /** Which formats a cluster may use while its members run different releases: see `docs/reference/formats.md`. */
 
-import { foundingFormat } from "../cluster-identity.ts";
+import { identityFormat } from "../cluster-identity.ts";
 import type { MachineHost } from "../machine/host.ts";
 import { Tree } from "../machine/tree/tree.ts";
 import type { Raft } from "../raft/index.ts";
@@ -25,7 +25,7 @@ export function memberFormatsOf(
 ): MemberFormats {
   const inUse = (): number => {
     // The first leader founds the cluster with its own release, even on a card that an earlier one has prepared.
-    if (raft.role === "leader" && raft.lastIndex === 1) return Math.max(storage.label, foundingFormat);
+    if (raft.role === "leader" && raft.lastIndex === 1) return Math.max(storage.label, identityFormat);
     // Format 2, which added the tree, has no label of its own.
     const tree = machines.machines.get("tree");
     return Math.max(storage.label, tree instanceof Tree && tree.lastZxid > 0 ? 2 : 1);

@@ -16,7 +16,7 @@ import {
 } from "../raft/index.ts";
 import { boardOf, boardsOf } from "../transport/message-codec.ts";
 import type { JoinOffer, JoinRequest, Offer } from "../transport/protocol.ts";
-import { cardRules } from "./data-directory/rules.ts";
+import { directoryRules } from "./data-directory/rules.ts";
 import type { BoardId } from "./identity.ts";
 
 /** The boards that an operator has removed. */
@@ -48,7 +48,7 @@ function isOfferValid(offer: Offer, now: Offer, configurationIndex: LogIndex, va
 }
 
 /** The rules of membership. A mutant is a copy with one rule replaced. */
-export const memberRules = { isRemoved, mayJoin, mayPromote, isOfferValid, ...cardRules } as const;
+export const memberRules = { isRemoved, mayJoin, mayPromote, isOfferValid, ...directoryRules } as const;
 
 /** The set of membership rules that a board uses. */
 export type MemberRules = typeof memberRules;

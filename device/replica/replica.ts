@@ -14,7 +14,7 @@ import type { BoardStatus } from "../transport/envelope.ts";
 import { boardOf } from "../transport/message-codec.ts";
 import type { Administration, PeerMessage, Request } from "../transport/protocol.ts";
 import type { Stamp } from "../transport/stamp.ts";
-import { DamagedCard } from "./data-directory/damaged-directory.ts";
+import { DamagedDirectory } from "./data-directory/damaged-directory.ts";
 import { Doubts } from "./data-directory/doubts.ts";
 import { Witness } from "./data-directory/witness.ts";
 import type { Handover } from "./handover.ts";
@@ -53,7 +53,7 @@ export class Replica {
   readonly #earlyStamps = new Map<BoardId, Stamp>();
   #running: Running | null = null;
   /** Exists from the discovery of damage until the erasure begins. */
-  #damaged: DamagedCard | null = null;
+  #damaged: DamagedDirectory | null = null;
   #stopped: string | null = null;
   #acceptsRequests = false;
   #isBatching = false;
@@ -79,7 +79,7 @@ export class Replica {
       cluster,
       board,
       storage: options.storage,
-      onPart: (number: number, part: StatePart) => this.#guard(() => this.#incomingSnapshot.restore(number, part)),
+      onPart: (number: number, part: StatePart) => this.#attempt(() => this.#incomingSnapshot.restore(number, part)),
       createMember: () => createIncarnation(board, random.between(1, 0x1_0000_0000)),
       rejoinAfterDamage: options.rejoinAfterDamage,
     };
@@ -99,14 +99,14 @@ export class Replica {
       damaged: (damage) => this.#emit({ type: "damaged", damage }),
       erasable: (place, erase) =>
         afterWitness(() => {
-          this.#damaged = new DamagedCard(this.#settings, witness.founding, place, () => {
+          this.#damaged = new DamagedDirectory(this.#settings, witness.founding, place, () => {
             this.#damaged = null;
             erase();
           });
         }),
       reborn: (member) => this.#emit({ type: "reborn", member }),
       ready: (storage, boot, recovered) =>
-        afterWitness(() => this.#guard(() => this.#run({ storage, witness, doubts: this.#doubts, boot, recovered }))),
+        afterWitness(() => this.#attempt(() => this.#run({ storage, witness, doubts: this.#doubts, boot, recovered }))),
       failed: (reason) => this.#stop(reason),
     });
   }
@@ -122,15 +122,15 @@ export class Replica {
   }
 
   /** This board's stamp, and the boards of other foundings; `null` until the disk is open. */
-  get cards(): { readonly stamp: Stamp; readonly strangers: ReadonlySet<BoardId> } | null {
-    return this.#running?.cards ?? this.#damaged;
+  get guard(): { readonly stamp: Stamp; readonly strangers: ReadonlySet<BoardId> } | null {
+    return this.#running?.guard ?? this.#damaged;
   }
 
   /** The fields of a status that show why this board waits with its card. */
   get waiting(): Pick<BoardStatus, "doubtedBy" | "damage" | "replacedBy" | "isRemoved"> {
     if (this.#damaged !== null) return { damage: this.#damaged.damage };
     if (this.#running === null) return {};
-    const { doubts, replacedBy, removal } = this.#running.cards;
+    const { doubts, replacedBy, removal } = this.#running.guard;
     return {
       ...(doubts.exist && { doubtedBy: doubts.boards }),
       ...(replacedBy !== null && { replacedBy }),
@@ -140,7 +140,7 @@ export class Replica {
 
   /** Why this board must serve no client of any service; `null` if it may, and until the disk is open. */
   get whyNotServing(): string | null {
-    return this.#running?.cards.whyNotServing ?? null;
+    return this.#running?.guard.whyNotServing ?? null;
   }
 
   /** The formats that the cluster may use; `null` until the disk is open. */
@@ -205,8 +205,8 @@ export class Replica {
   nextWakeUs(): number {
     if (this.#damaged !== null) return this.#damaged.probe.nextAtUs;
     if (this.#running === null || this.#stopped !== null) return Number.POSITIVE_INFINITY;
-    const { raft, joining, upkeep, cards } = this.#running;
-    const claimsAtUs = Math.min(cards.doubts.nextAtUs, cards.successors.nextAtUs);
+    const { raft, joining, upkeep, guard } = this.#running;
+    const claimsAtUs = Math.min(guard.doubts.nextAtUs, guard.successors.nextAtUs);
     return Math.min(raft.nextDeadline(), joining.nextAtUs, upkeep.nextAtUs, claimsAtUs);
   }
 
@@ -243,13 +243,13 @@ export class Replica {
 
   /** Handles the stamp in a board's status, which also the boards get that exchange no messages with it. */
   stampReported(board: BoardId, stamp: Stamp | null): void {
-    if (this.#running !== null) this.#input(({ cards }) => cards.check(board, stamp), null);
+    if (this.#running !== null) this.#input(({ guard }) => guard.check(board, stamp), null);
     else if (stamp !== null) this.stampOverheard(board, stamp);
   }
 
   /** Handles the stamp in a retained status, or in that of an unlisted board. It counts only for successors and removals. */
   stampOverheard(board: BoardId, stamp: Stamp): void {
-    if (this.#running !== null) this.#input(({ cards }) => cards.noteReports(board, stamp), null);
+    if (this.#running !== null) this.#input(({ guard }) => guard.noteReports(board, stamp), null);
     else if (this.#damaged === null) this.#earlyStamps.set(board, stamp);
   }
 
@@ -285,7 +285,7 @@ export class Replica {
   #input<Input>(handle: (running: Running, input: Input) => void, input: Input): void {
     const running = this.#running;
     if (running === null) return;
-    this.#guard(() => {
+    this.#attempt(() => {
       running.raft.setTime(this.#settings.clock.monotonicUs());
       handle(running, input);
       if (!this.#isBatching) this.#settle(running);
@@ -293,7 +293,7 @@ export class Replica {
   }
 
   /** Runs a step unless this replica has stopped. A violated invariant or an unknown machine stops it; other errors are thrown. */
-  #guard(step: () => void): void {
+  #attempt(step: () => void): void {
     if (this.#stopped !== null) return;
     try {
       step();
@@ -329,8 +329,8 @@ export class Replica {
     const { boot, recovered } = stored;
     const opened = { machines: this.#machines, reportedQuotas: this.#reportedQuotas, ...stored };
     this.#running = assemble(this.#settings, opened);
-    const { raft, cards } = this.#running;
-    for (const [board, stamp] of this.#earlyStamps) cards.noteReports(board, stamp);
+    const { raft, guard } = this.#running;
+    for (const [board, stamp] of this.#earlyStamps) guard.noteReports(board, stamp);
     this.#earlyStamps.clear();
     if (recovered.snapshot !== null) this.#settings.observer.restored(recovered.snapshot);
     this.#emit({ type: "opened", member: boot.member, lastIndex: raft.lastIndex, tornTail: recovered.tornTail });
@@ -341,8 +341,8 @@ export class Replica {
   #settle(running: Running): void {
     const { raft, requests, commitNotices } = running;
     this.#promote(raft);
-    running.cards.identity.lead();
-    if (running.cards.lacksVoters) raft.recordMembers();
+    running.guard.identity.lead();
+    if (running.guard.lacksVoters) raft.recordMembers();
     running.handover.review();
     const effects = raft.drain();
     if (effects !== null) this.#execute(running, effects);
@@ -352,7 +352,7 @@ export class Replica {
     if (!raft.isReceivingSnapshot) this.#incomingSnapshot.abandon();
     const leads = raft.role === "leader";
     // The only voter of a replaced cluster stays its leader, and shares the topic of requests with the successor's.
-    const acceptsRequests = leads && running.cards.replacedBy === null;
+    const acceptsRequests = leads && running.guard.replacedBy === null;
     if (acceptsRequests !== this.#acceptsRequests) {
       this.#acceptsRequests = acceptsRequests;
       this.#settings.wire.takeRequests(acceptsRequests);
@@ -392,7 +392,7 @@ export class Replica {
   #save(running: Running, save: Save): void {
     this.#settings.observer.saving(save);
     for (const part of save.parts) this.#incomingSnapshot.restore(part.part, part);
-    const founding = running.cards.identity.takeUnsaved();
+    const founding = running.guard.identity.takeUnsaved();
     running.storage.save(founding === null ? save : { ...save, founding }, (result) => {
       if (result.ok) this.#input(this.#onSaved, save.id);
       else this.#stop(result.error.message);
@@ -400,8 +400,8 @@ export class Replica {
   }
 
   /** Saves a new identity for which the core had no save. */
-  #saveIdentity({ cards, storage }: Running): void {
-    const founding = cards.identity.takeUnsaved();
+  #saveIdentity({ guard, storage }: Running): void {
+    const founding = guard.identity.takeUnsaved();
     if (founding === null) return;
     storage.save({ ...emptyBatch, founding }, (result) => {
       if (!result.ok) this.#stop(result.error.message);
@@ -428,12 +428,12 @@ export class Replica {
     promoteLearners(raft, clock.monotonicUs(), options.raft.electionTimeoutMinUs, rules);
   }
 
-  #publishIfChanged({ raft, cards }: Running): void {
+  #publishIfChanged({ raft, guard }: Running): void {
     const role = this.#role;
     const { term, leader } = raft;
     const last = this.#published;
-    const { whyNotServing } = cards;
-    const removals = cards.removal.committed?.boards.length ?? 0;
+    const { whyNotServing } = guard;
+    const removals = guard.removal.committed?.boards.length ?? 0;
     const hasSameRole = role === last.role && term === last.term && leader === last.leader;
     if (hasSameRole && whyNotServing === last.whyNotServing && removals === last.removals) return;
     if (role === "joining" && last.role !== role)

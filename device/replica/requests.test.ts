@@ -22,7 +22,7 @@ test.each([
       handover: { isRunning: false, chosen: () => undefined },
       raft,
       machines,
-      cards: { whyNotServing: null },
+      guard: { whyNotServing: null },
       quota: new Quota(raft, machines, defaultReplicaOptions, new Map()),
       wire: {},
       recordActivity: () => true,

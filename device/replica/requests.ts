@@ -4,7 +4,7 @@ import type { Applied, MachineHost } from "../machine/host.ts";
 import { encodeCommand, hasValidNumbers, type LogCommand, type SessionCommand } from "../machine/log-command.ts";
 import type { Entry, LogIndex, Raft, ReadResult } from "../raft/index.ts";
 import type { Administration, Outcome, Reply, Request } from "../transport/protocol.ts";
-import type { Cards } from "./data-directory/directory-guard.ts";
+import type { DirectoryGuard } from "./data-directory/directory-guard.ts";
 import type { Handover } from "./handover.ts";
 import type { Via, Wire } from "./host.ts";
 import { setMembers } from "./members.ts";
@@ -19,7 +19,7 @@ export type RequestsSettings = {
   readonly machines: MachineHost;
   readonly quota: Quota;
   readonly handover: Pick<Handover, "isRunning" | "chosen">;
-  readonly cards: Pick<Cards, "whyNotServing">;
+  readonly guard: Pick<DirectoryGuard, "whyNotServing">;
   readonly wire: Pick<Wire, "whyNotApplicable">;
   readonly reply: (via: Via, reply: Reply) => void;
   readonly onProposed: (request: Request, via: Via, index: LogIndex) => void;
@@ -52,8 +52,8 @@ export class Requests {
 
   /** Handles a request. Every board replies, but a board that cannot answer replies with `retry`. */
   handle(request: Request | Administration, via: Via): void {
-    const { machines, raft, cards, handover } = this.#settings;
-    const { whyNotServing } = cards;
+    const { machines, raft, guard, handover } = this.#settings;
+    const { whyNotServing } = guard;
     if (whyNotServing !== null) {
       this.#retry(request, via, whyNotServing);
       return;

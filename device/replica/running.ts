@@ -5,7 +5,7 @@ import { sessionsIn } from "../machine/interest.ts";
 import { type MemberId, Raft, simpleConfiguration } from "../raft/index.ts";
 import type { BootRecord, Recovered, Storage } from "../storage/index.ts";
 import { boardOf } from "../transport/message-codec.ts";
-import { Cards } from "./data-directory/directory-guard.ts";
+import { DirectoryGuard } from "./data-directory/directory-guard.ts";
 import type { Doubts } from "./data-directory/doubts.ts";
 import type { Witness } from "./data-directory/witness.ts";
 import { CommitNotices } from "./commit-notices.ts";
@@ -27,7 +27,7 @@ export type Running = {
   readonly raft: Raft;
   readonly storage: Storage;
   readonly boot: BootRecord;
-  readonly cards: Cards;
+  readonly guard: DirectoryGuard;
   readonly formats: MemberFormats;
   readonly requests: Requests;
   readonly quota: Quota;
@@ -59,7 +59,7 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
   const { board, boards, options, random, clock, rules, wire } = settings;
   const raft = new Raft({
     id: boot.member,
-    initial: simpleConfiguration(foundersOf(settings, opened)),
+    initial: simpleConfiguration(initialMembersOf(settings, opened)),
     hardState: recovered.hardState,
     log: { snapshot: recovered.snapshot, entries: recovered.entries },
     options: options.raft,
@@ -76,7 +76,7 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
     rules: settings.upkeepRules,
     onActive: (session, silentUs) => settings.observer.sessionActive?.(session, silentUs),
   });
-  const cards = new Cards(raft, opened, formats, settings);
+  const guard = new DirectoryGuard(raft, opened, formats, settings);
   const quota = new Quota(raft, machines, options, reportedQuotas);
   const forwarding = new Forwarding(raft, settings);
   const handover = new Handover(raft, machines, settings);
@@ -86,7 +86,7 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
     handover,
     machines,
     quota,
-    cards,
+    guard,
     wire,
     reply: (via, reply) => {
       if (isForwarded(via)) commitNotices.replied(via);
@@ -117,7 +117,7 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
     raft,
     storage,
     boot,
-    cards,
+    guard,
     formats,
     requests,
     quota,
@@ -133,12 +133,12 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
 }
 
 /** A card of an earlier release lacks the founders. But only they have no incarnation, so it can complete a shortened list. */
-function foundersOf(
+function initialMembersOf(
   { founders, memberRules }: ReplicaSettings,
   { boot, storage, witness }: Opened,
 ): readonly MemberId[] {
   const witnessed = storage.founding === null ? [] : [...witness.sightingsIn(storage.founding.id).keys()];
-  return memberRules.foundersOf(boot.founders, [
+  return memberRules.initialMembersOf(boot.founders, [
     ...founders,
     ...witnessed.filter((member) => boardOf(member) === member),
   ]);

@@ -18,7 +18,7 @@ export type BootRecord = {
 };
 
 /** The first format with `founders`. */
-const foundersFormat = 7;
+const initialMembersFormat = 7;
 
 /**
  * `formatting`: not completely formatted, so the member cannot have voted or acknowledged anything. `incomplete`: the
@@ -39,7 +39,7 @@ export const bootFile = "boot";
 export function encodeBootRecord(boot: BootRecord, state: BootState, label = firstLabel): Uint8Array {
   const { cluster, board, member, founders } = boot;
   const text = toAsciiJson({ cluster, board, member, ...(founders && { founders }), state });
-  return sealText(bootKind, `${text}\n`, founders ? Math.max(label, foundersFormat) : label);
+  return sealText(bootKind, `${text}\n`, founders ? Math.max(label, initialMembersFormat) : label);
 }
 
 /** Decodes the file. */

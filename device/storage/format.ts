@@ -1,6 +1,6 @@
 /** Formats a disk for a new member. */
 
-import type { Founding } from "../cluster-identity.ts";
+import type { ClusterIdentity } from "../cluster-identity.ts";
 import { type BootRecord, bootFile, encodeBootRecord } from "./boot-record.ts";
 import { type Disk, type Done, orElse } from "./disk.ts";
 import { marksFile, removeFiles, sortFiles } from "./files.ts";
@@ -19,7 +19,7 @@ export function declareIncomplete(disk: Disk, boot: BootRecord, done: Done<null>
  * Formats the disk for `boot.member` with an empty log. Erases an existing log and snapshots, but not foreign files.
  * After an interruption the disk opens as empty and can be formatted again. Without `founding`, the first leader draws one.
  */
-export function formatStorage(disk: Disk, boot: BootRecord, done: Done<null>, founding?: Founding): void {
+export function formatStorage(disk: Disk, boot: BootRecord, done: Done<null>, founding?: ClusterIdentity): void {
   const list = (): void => disk.list(orElse(done, erase));
   const erase = (names: readonly string[]): void => {
     const { segments, marks, snapshots, snapshotParts } = sortFiles(names);

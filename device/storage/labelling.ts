@@ -1,6 +1,6 @@
 /** Raises the label of the boot record before a disk holds content that older versions would misread. They then refuse the disk. */
 
-import { formatOfFounding } from "../cluster-identity.ts";
+import { formatOfIdentity } from "../cluster-identity.ts";
 import type { Entry } from "../raft/types.ts";
 import { type BootRecord, bootFile, encodeBootRecord } from "./boot-record.ts";
 import type { Disk, DiskResult, Done } from "./disk.ts";
@@ -54,7 +54,7 @@ export class LabellingWriter implements Writer {
 
   #saveWithLabel(batch: SaveBatch, done: Done<null>): void {
     let label = labelFor(batch.entries, this.#labels, Math.max(this.#label, batch.labelMin ?? 0));
-    if (batch.founding !== undefined) label = Math.max(label, formatOfFounding(batch.founding));
+    if (batch.founding !== undefined) label = Math.max(label, formatOfIdentity(batch.founding));
     for (const { part, data } of batch.parts) if (part === 0) label = Math.max(label, this.#labels.ofSnapshot(data));
     if (label === this.#label) {
       this.#writer.save(batch, done);

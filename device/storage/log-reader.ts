@@ -104,6 +104,6 @@ function wrongOwner(file: string, found: BootRecord, own: BootRecord): LogProble
 }
 
 function isSameOwner(one: BootRecord, other: BootRecord): boolean {
-  const hasSameFounders = one.founders?.join() === other.founders?.join();
-  return hasSameFounders && one.cluster === other.cluster && one.board === other.board && one.member === other.member;
+  const hasSameMembers = one.founders?.join() === other.founders?.join();
+  return hasSameMembers && one.cluster === other.cluster && one.board === other.board && one.member === other.member;
 }

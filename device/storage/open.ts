@@ -1,7 +1,7 @@
 /** Opens a disk: recovers its contents, repairs the end of the log, and creates the storage. */
 
 import { joinBytes } from "../bytes.ts";
-import { formatOfFounding } from "../cluster-identity.ts";
+import { formatOfIdentity } from "../cluster-identity.ts";
 import { type Disk, type Done, orElse } from "./disk.ts";
 import { removeFiles } from "./files.ts";
 import { labelFor, raiseLabel } from "./labelling.ts";
@@ -31,7 +31,7 @@ export function openStorage(
     if (found.kind !== "valid") return done(found);
     // An older version may have stored content without its label.
     const { entries, founding } = found.log.replay;
-    const labelMin = Math.max(found.label, snapshotLabel, founding === null ? 0 : formatOfFounding(founding));
+    const labelMin = Math.max(found.label, snapshotLabel, founding === null ? 0 : formatOfIdentity(founding));
     const label = labels ? labelFor(entries, labels, labelMin) : found.label;
     const finish: Done<null> = (result) => {
       done(result.ok ? ready(disk, { ...found, label }, options) : { kind: "failed", error: result.error });

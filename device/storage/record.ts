@@ -17,7 +17,7 @@
 
 import { viewOf } from "../bytes.ts";
 import { crc32c } from "../crc32c.ts";
-import { type Founding, parseFounding } from "../cluster-identity.ts";
+import { type ClusterIdentity, parseIdentity } from "../cluster-identity.ts";
 import { parseJson, toAsciiJson } from "../json.ts";
 import type { Entry, HardState, LogIndex, Term } from "../raft/types.ts";
 import { readAscii, writeAscii } from "./ascii.ts";
@@ -29,7 +29,7 @@ export type LogRecord =
   /** The first record of a segment. */
   | { readonly type: "segment"; readonly header: SegmentHeader }
   | { readonly type: "hardState"; readonly hardState: HardState }
-  | { readonly type: "founding"; readonly founding: Founding }
+  | { readonly type: "founding"; readonly founding: ClusterIdentity }
   /** An entry. It replaces existing entries from its index on. */
   | { readonly type: "entry"; readonly entry: Entry }
   /** A snapshot replaced the whole log, which continues after this index. */
@@ -235,7 +235,7 @@ function readBody(type: number, bytes: Uint8Array, start: number, end: number): 
       return hardState && { type: "hardState", hardState };
     }
     case types.founding: {
-      const founding = parseFounding(parseJson(readAscii(bytes, start, end)));
+      const founding = parseIdentity(parseJson(readAscii(bytes, start, end)));
       return founding && { type: "founding", founding };
     }
     case types.mark:

@@ -1,6 +1,6 @@
 /** Rebuilds the state of the log from the records of all segments, in order. */
 
-import type { Founding } from "../cluster-identity.ts";
+import type { ClusterIdentity } from "../cluster-identity.ts";
 import type { Entry, HardState, LogIndex, Term } from "../raft/types.ts";
 import type { LogRecord } from "./record.ts";
 
@@ -16,7 +16,7 @@ export function isProgress(record: LogRecord, { term, votedFor }: HardState): bo
 /** The state of a log, updated record by record. */
 export class Replay {
   hardState = initialHardState;
-  founding: Founding | null = null;
+  founding: ClusterIdentity | null = null;
   /** The entries after `baseIndex`, without a gap. */
   entries: Entry[] = [];
   baseIndex: LogIndex = 0;

@@ -3,7 +3,7 @@
  * segments can be removed once a snapshot covers their entries.
  */
 
-import { type Founding, parseFounding } from "../cluster-identity.ts";
+import { type ClusterIdentity, parseIdentity } from "../cluster-identity.ts";
 import { isCount, isObject } from "../json.ts";
 import type { HardState, LogIndex, Term } from "../raft/types.ts";
 import { type BootRecord, parseBootRecord } from "./boot-record.ts";
@@ -16,7 +16,7 @@ export type SegmentHeader = {
   /** The end of the log before this segment. */
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
-  readonly founding?: Founding;
+  readonly founding?: ClusterIdentity;
 };
 
 /** Parses a header; `null` if `value` is not one. */
@@ -26,7 +26,7 @@ export function parseSegmentHeader(value: unknown): SegmentHeader | null {
   const owner = parseBootRecord(value["owner"]);
   const hardState = parseHardState(value["hardState"]);
   if (owner === null || hardState === null || !isCount(lastIndex) || !isCount(lastTerm)) return null;
-  const founding = parseFounding(value["founding"]);
+  const founding = parseIdentity(value["founding"]);
   if (founding === null && value["founding"] !== undefined) return null;
   return { owner, hardState, lastIndex, lastTerm, ...(founding && { founding }) };
 }

@@ -3,7 +3,7 @@
  * §5.1) as a write-ahead log on a `Disk`. No method blocks. An operation completes by a later call of `done`.
  */
 
-import type { Founding } from "../cluster-identity.ts";
+import type { ClusterIdentity } from "../cluster-identity.ts";
 import type { Entry, HardState, Snapshot, SnapshotPart, StatePart } from "../raft/types.ts";
 import type { BootRecord } from "./boot-record.ts";
 import type { DiskError, Done } from "./disk.ts";
@@ -76,7 +76,7 @@ export type SaveBatch = {
   /** The new hard state, or `null` if it is unchanged. */
   readonly hardState: HardState | null;
   /** The cluster's new identity. It is durable no earlier than the hard state, and no later than snapshot and entries. */
-  readonly founding?: Founding;
+  readonly founding?: ClusterIdentity;
   /** Raises the label to this format, for content that the caller then writes to a file of its own. */
   readonly labelMin?: number;
   /** Entries without a gap. Existing entries from the first one's index on are replaced (§3.5). */
@@ -107,7 +107,7 @@ export type StorageStatistics = {
 /** The durable state of a running member. */
 export interface Storage {
   /** The durable identity of the cluster; `null` before the first. */
-  readonly founding: Founding | null;
+  readonly founding: ClusterIdentity | null;
   /** The durable label: the newest format that the disk may hold. */
   readonly label: number;
   /** The number of the last durable record that changed anything. It is lower only in an older copy of this disk. */

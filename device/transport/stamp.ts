@@ -1,6 +1,6 @@
 /** What a board states about its card with each status, and with each payload to another board: see decision 0048. */
 
-import { type Founding, parseFounding } from "../cluster-identity.ts";
+import { type ClusterIdentity, parseIdentity } from "../cluster-identity.ts";
 import type { LogIndex, MemberId, Term } from "../raft/types.ts";
 import type { Fields } from "./fields.ts";
 
@@ -9,7 +9,7 @@ export type Stamp = {
   readonly member: MemberId;
   /** A random number of this process. Unlike the boot number, it differs between copies of a card. */
   readonly life: number;
-  readonly founding: Founding | null;
+  readonly founding: ClusterIdentity | null;
   /** The card's progress at the start of this process, and now. Each is 0 without a settled identity on the card. */
   readonly started: number;
   readonly saved: number;
@@ -29,7 +29,7 @@ export type Stamp = {
 export type EntryId = { readonly index: LogIndex; readonly term: Term };
 
 /** A running board of a restored cluster. */
-export type Successor = { readonly board: string; readonly founding: Founding };
+export type Successor = { readonly board: string; readonly founding: ClusterIdentity };
 
 /** How long a stamp counts as current. Boards publish one each second, so this outlasts the restart of a process. */
 export const stampValidUs = 10_000_000;
@@ -38,7 +38,7 @@ export const stampValidUs = 10_000_000;
 export function readStamp(parent: Fields): { readonly stamp?: Stamp } {
   if (!parent.has("stamp")) return {};
   const fields = parent.object("stamp");
-  const founding = parseFounding(fields.value("founding"));
+  const founding = parseIdentity(fields.value("founding"));
   if (founding === null && !fields.isNull("founding")) fields.fail("founding", "the identity of a cluster, or null");
   const stamp: Stamp = {
     member: fields.member("member"),
@@ -60,7 +60,7 @@ function readRemoved(fields: Fields): Required<Stamp>["removed"] {
 }
 
 function readSuccessor(fields: Fields): Successor {
-  const founding = parseFounding(fields.value("founding"));
+  const founding = parseIdentity(fields.value("founding"));
   if (founding === null) fields.fail("founding", "the identity of a cluster");
   return { board: fields.name("board"), founding: founding ?? { id: "" } };
 }

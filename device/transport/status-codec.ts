@@ -1,6 +1,6 @@
 /** The encoding of a board's status, which is retained by the broker, and of its will. */
 
-import { foundingIdPattern } from "../cluster-identity.ts";
+import { identityPattern } from "../cluster-identity.ts";
 import { type JsonObject, toAsciiJson } from "../json.ts";
 import { replicationKinds } from "../raft/options.ts";
 import type { Decoded } from "./decoded.ts";
@@ -107,7 +107,7 @@ export function readStatus(fields: Fields): BoardStatus {
     voters: fields.members("voters"),
     learners: fields.members("learners"),
     ...(fields.has("pinned") ? { pinned: fields.members("pinned") } : {}),
-    ...(fields.has("founding") ? { founding: fields.matching("founding", foundingIdPattern, "an id") } : {}),
+    ...(fields.has("founding") ? { founding: fields.matching("founding", identityPattern, "an id") } : {}),
     ...(fields.has("strangers") ? { strangers: fields.members("strangers") } : {}),
     ...(fields.has("boards") ? { boards: fields.members("boards") } : {}),
     ...(fields.has("doubtedBy") ? { doubtedBy: fields.members("doubtedBy") } : {}),

@@ -41,8 +41,8 @@ export function demandProgressUnderLoad(world: World, settings: SlowMember): Liv
   if (spare.length === 0) return null;
   const slow = world.random.fork("slow member").pick(spare);
   slow.disk.setWriteDelay(settings.delayUs);
-  const trial = new SlowMemberCheck(world, slow, settings);
-  const unmet = trial.fallBehind() ?? trial.completeMajority() ?? trial.replaceCard() ?? trial.takeOver();
+  const check = new SlowMemberCheck(world, slow, settings);
+  const unmet = check.fallBehind() ?? check.completeMajority() ?? check.replaceDisk() ?? check.takeOver();
   if (unmet !== null) {
     return { ...unmet, withinUs: settings.withinUs, detail: `${slow.name} is the slow one; ${describe(world)}` };
   }
@@ -101,7 +101,7 @@ class SlowMemberCheck {
   }
 
   /** The board gets an empty card. The others commit without it, and compact their logs meanwhile. */
-  replaceCard(): Unmet {
+  replaceDisk(): Unmet {
     const world = this.#world;
     const slow = this.#slow;
     // Boards may still use a configuration of the last stage, which has no voter to spare.

@@ -71,7 +71,7 @@ export class BoardLinks {
         this.#payloads += 1;
         return { from, boot, seq: this.#payloads, connection: 1 };
       },
-      stamp: () => replica?.cards?.stamp,
+      stamp: () => replica?.guard?.stamp,
       isPaced: () => true,
       publish: (topic, to, { text, body }) => {
         if (board.replica !== replica) return;

@@ -1,6 +1,6 @@
 /** Builds a board of a world, and connects it with the network, the invariants, the services and a supervisor. */
 
-import { foundingFormat } from "../../device/cluster-identity.ts";
+import { identityFormat } from "../../device/cluster-identity.ts";
 import type { Random } from "../../device/random.ts";
 import type { Observer, ReplicaEvent, Status, Wire } from "../../device/replica/host.ts";
 import { type Done, formatStorage } from "../../device/storage/index.ts";
@@ -17,7 +17,7 @@ import type { BoardLinks } from "./board-links.ts";
 import type { Operator } from "./operator.ts";
 import type { RunningServices } from "./running-services.ts";
 import { SimBoard } from "./sim-board.ts";
-import { type AllDisks, foreignFounding, hasForeignCard, type WorldSettings } from "./world-settings.ts";
+import { type AllDisks, foreignIdentity, hasForeignData, type WorldSettings } from "./world-settings.ts";
 
 /** What travels over the network of a world. */
 export type WorldPayloads = {
@@ -50,7 +50,7 @@ export const besideVia = viaBase - 1;
 const epochUs = 1_780_000_000_000_000;
 const supervisorRestartUs = 1_000_000;
 /** A new cluster stores its identity before any command, and no command needs a higher label. */
-const labels = { max: foundingFormat, ofCommand: (): number => 1, ofSnapshot: (): number => 1 };
+const labels = { max: identityFormat, ofCommand: (): number => 1, ofSnapshot: (): number => 1 };
 
 /** One board and its connections. */
 export class BoardWiring {
@@ -117,7 +117,7 @@ export class BoardWiring {
   /** `null` while the board runs with the card of another world. It may then restore and send anything, but save nothing. */
   get #invariants(): Invariants | null {
     const { founding, predatesIdentities } = this.#settings;
-    const isForeign = hasForeignCard(this.board) && founding !== foreignFounding && !predatesIdentities;
+    const isForeign = hasForeignData(this.board) && founding !== foreignIdentity && !predatesIdentities;
     return isForeign ? null : this.#world.invariants;
   }
 
@@ -148,7 +148,7 @@ export class BoardWiring {
         this.#invariants?.sent(this.board, message);
         watch?.sent?.(message);
         if (world.links) world.links.outboxOf(this.board).send(to, message);
-        else world.network.sendRaft(index, world.board(to).index, message, this.board.replica?.cards?.stamp);
+        else world.network.sendRaft(index, world.board(to).index, message, this.board.replica?.guard?.stamp);
       },
       reply: (via, reply) => {
         world.invariants.replied(this.board, reply);
@@ -163,7 +163,7 @@ export class BoardWiring {
       },
       forwardReply: (reply) => this.board.ports?.driver.reply(reply),
       whyNotApplicable: () => (differences?.outdated.some(isNow) ? "a member is outdated" : null),
-      ...(this.#settings.predatesIdentities && { formatOf: () => foundingFormat - 1 }),
+      ...(this.#settings.predatesIdentities && { formatOf: () => identityFormat - 1 }),
     };
   }
 

@@ -79,13 +79,13 @@ export type AllDisks = { readonly bench: Bench; readonly boards: readonly SimBoa
 export type DiskCheck = (board: SimBoard, world: AllDisks) => BrokenInvariant | null;
 
 /** The founding of cards that a fault brings in from another world. The invariants ignore a board with such a card. */
-export const foreignFounding = "f";
+export const foreignIdentity = "f";
 
 /** Whether a board runs with such a card, or with a used one that has no identity. */
-export function hasForeignCard({ replica }: SimBoard): boolean {
-  if (replica?.founding !== null) return replica?.founding === foreignFounding;
-  const stamp = replica.cards?.stamp;
-  if (replica.raft === null) return stamp?.founding?.id === foreignFounding;
+export function hasForeignData({ replica }: SimBoard): boolean {
+  if (replica?.founding !== null) return replica?.founding === foreignIdentity;
+  const stamp = replica.guard?.stamp;
+  if (replica.raft === null) return stamp?.founding?.id === foreignIdentity;
   return stamp?.founding === null && stamp.isBlank !== true;
 }
 

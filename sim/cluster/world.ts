@@ -25,7 +25,7 @@ import { RunningServices } from "./running-services.ts";
 import type { SimBoard } from "./sim-board.ts";
 import { SimClient, type SimClientSettings } from "./sim-client.ts";
 import { Turns } from "./turns.ts";
-import { foreignFounding, type WorldSettings } from "./world-settings.ts";
+import { foreignIdentity, type WorldSettings } from "./world-settings.ts";
 
 /** The name of the client for manual operations in a history, and how many of them may be pending. */
 const spareClientName = "you";
@@ -145,7 +145,7 @@ export class World {
   /** Another founding on a bench of its own, with the same names and workload. Its power is off. */
   createForeignWorld(predatesIdentities = false): World {
     const { bench, seed, replica, workload, services = [] } = this.#settings;
-    const founding = predatesIdentities ? null : foreignFounding;
+    const founding = predatesIdentities ? null : foreignIdentity;
     return new World({ bench, seed: `${seed} foreign`, replica, workload, services, founding, predatesIdentities });
   }
 

@@ -9,7 +9,7 @@ import type { Board } from "./board.ts";
 import { report } from "./broken.ts";
 import type { HostileCluster } from "./cluster.ts";
 import { FairRun } from "./fair-run.ts";
-import type { HostileTrialName } from "./steps.ts";
+import type { HostileEndingName } from "./steps.ts";
 
 /** Checks that the cluster recovers. @throws {Broken} if it does not. */
 export function demandRecovery(cluster: HostileCluster): void {
@@ -29,12 +29,12 @@ export function demandRecovery(cluster: HostileCluster): void {
   }
   demandStability(run, leader);
   awaitRest(run);
-  trials[cluster.setup.trial](cluster, run, leader);
+  endings[cluster.setup.trial](cluster, run, leader);
 }
 
 const heartbeatsAndEntries: readonly Message["type"][] = ["heartbeat", "append", "announce", "fetchReply"];
 
-const trials: Record<HostileTrialName, (cluster: HostileCluster, run: FairRun, leader: Board) => void> = {
+const endings: Record<HostileEndingName, (cluster: HostileCluster, run: FairRun, leader: Board) => void> = {
   transfer(_cluster, run, leader) {
     const to = leader.raft.configuration.voters.find((id) => id !== leader.id);
     if (to === undefined) return;

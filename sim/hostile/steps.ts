@@ -15,14 +15,14 @@ export type Setup = {
   readonly options: RaftOptions;
   /** The number of parts of each snapshot. */
   readonly snapshotParts: number;
-  readonly trial: HostileTrialName;
+  readonly trial: HostileEndingName;
 };
 
 /** What a cluster must achieve after it has recovered from a schedule (`recovery.ts`). */
-export const trialNames = ["transfer", "changeMembers", "isolate", "cutIncoming", "cutFollowers", "stall"] as const;
+export const endingNames = ["transfer", "changeMembers", "isolate", "cutIncoming", "cutFollowers", "stall"] as const;
 
 /** The name of a trial. */
-export type HostileTrialName = (typeof trialNames)[number];
+export type HostileEndingName = (typeof endingNames)[number];
 
 /** An input for one board. With `isBatched`, its effects are drained only with those of the board's next input. */
 export type Step = Input & { readonly board: MemberId; readonly isBatched: boolean };

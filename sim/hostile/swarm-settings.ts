@@ -6,7 +6,7 @@
 import { defaultRaftOptions, type RaftOptions } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
 import type { Replication } from "../../hardware/model.ts";
-import { type Setup, trialNames } from "./steps.ts";
+import { type Setup, endingNames } from "./steps.ts";
 
 /** What the scheduler can do besides delivering, flushing and letting time pass. */
 export const moves = [
@@ -98,7 +98,7 @@ export function drawSetup(random: Random, seed: string, replication: Replication
   const voters = random.chance(2, 3) ? boards : boards.slice(0, random.between(1, boards.length));
   const snapshotParts = random.pick([1, 1, 2, 3, 6]);
   const options = { ...drawOptions(random), replication };
-  return { seed, boards, voters, options, snapshotParts, trial: random.pick(trialNames) };
+  return { seed, boards, voters, options, snapshotParts, trial: random.pick(endingNames) };
 }
 
 /** Each limit is often so small that a few entries reach it. */

@@ -47,7 +47,7 @@ export class SimDisk {
   readonly #changes = new Set<Change>();
   readonly #folders = new Map<string, SimDisk>();
   /** The disk whose faults apply: this one, or the one of which this is a folder. */
-  #card: SimDisk = this;
+  #device: SimDisk = this;
   /** The number of boots. Operations of an earlier boot are ignored and never complete. */
   #epoch = 0;
   #stalled = false;
@@ -95,7 +95,7 @@ export class SimDisk {
     const folder =
       this.#folders.get(name) ??
       new SimDisk({ schedule: this.#schedule, random: this.#random.fork(name), timing: this.#timing });
-    folder.#card = this;
+    folder.#device = this;
     this.#folders.set(name, folder);
     return folder;
   }
@@ -112,7 +112,7 @@ export class SimDisk {
     this.#epoch += 1;
     this.#held = [];
     for (const change of this.#changes) {
-      const roomForIt = change.bytes === null || !this.#card.#full;
+      const roomForIt = change.bytes === null || !this.#device.#full;
       if (roomForIt && this.#random.chance(1, 2)) this.#carryOut(change);
     }
     this.#changes.clear();
@@ -172,7 +172,7 @@ export class SimDisk {
   }
 
   get hasErrors(): boolean {
-    return this.#card.#errorPpm > 0;
+    return this.#device.#errorPpm > 0;
   }
 
   /** Loses, shortens or overwrites a whole file, and returns what happened. `null` if there is no suitable file. */
@@ -233,7 +233,7 @@ export class SimDisk {
       file = SimFile.appended();
       this.#files.set(name, file);
     }
-    if (this.#card.#full || file.overflowed) {
+    if (this.#device.#full || file.overflowed) {
       // A random part fits: from nothing to all but the last byte.
       if (!file.overflowed) file.append(bytes.subarray(0, this.#random.between(0, Math.max(bytes.length, 1))));
       file.overflowed = true;
@@ -268,7 +268,7 @@ export class SimDisk {
     this.#changes.add(change);
     this.#writeLater(epoch, this.#timing.changeUs, () => {
       this.#changes.delete(change);
-      if (this.#card.#full && change.bytes !== null) {
+      if (this.#device.#full && change.bytes !== null) {
         done(full(change.file));
       } else if (this.#fails()) {
         // The error may be that of the last step, the flush of the folder.
@@ -298,7 +298,7 @@ export class SimDisk {
   /** Decides whether an operation fails with an input/output error. */
   #fails(): boolean {
     if (!this.hasErrors) return false;
-    this.#isInSpell ||= this.#random.chance(this.#card.#errorPpm, 1_000_000);
+    this.#isInSpell ||= this.#random.chance(this.#device.#errorPpm, 1_000_000);
     if (!this.#isInSpell || !this.#random.chance(1, 8)) return false;
     this.#isInSpell = this.#random.chance(1, 2);
     return true;
@@ -322,7 +322,7 @@ export class SimDisk {
   }
 
   #writeLater(epoch: number, rangeUs: RangeUs, completion: () => void): void {
-    this.#later(epoch, rangeUs, completion, this.#card.#writeDelayUs);
+    this.#later(epoch, rangeUs, completion, this.#device.#writeDelayUs);
   }
 
   /** Completes an operation after its duration, unless its boot has ended; later if the disk is stalled. */
@@ -333,7 +333,7 @@ export class SimDisk {
 
   #arrive(epoch: number, completion: () => void): void {
     if (epoch !== this.#epoch) return;
-    if (this.#card.#stalled) this.#card.#held.push(() => this.#arrive(epoch, completion));
+    if (this.#device.#stalled) this.#device.#held.push(() => this.#arrive(epoch, completion));
     else completion();
   }
 }

@@ -33,13 +33,13 @@ export type NodeWorldSettings = {
    * Called after each turn with the messages that a node sends to others, which have not moved yet. For searches, which
    * decide about each message. Default: all travel at once.
    */
-  readonly onDeparture?: (by: string, flights: readonly Flight[]) => void;
+  readonly onSent?: (by: string, flights: readonly Flight[]) => void;
   readonly onMessage?: MessageLog | undefined;
   readonly onTurn?: (turn: BegunTurn) => void;
   /** Called with each message and report of a turn, before it leaves. */
   readonly onOutput?: (node: string, message: Message) => void;
   readonly onReport?: (event: ReportEvent) => void;
-  /** Whether `onDeparture` also gets the messages that a node sends to itself. Default: no. */
+  /** Whether `onSent` also gets the messages that a node sends to itself. Default: no. */
   readonly holdsOwnMessages?: boolean;
   readonly witness?: Witness | undefined;
   /** Takes a turn's calls on sockets, when its messages leave. */
@@ -385,9 +385,9 @@ export class NodeWorld {
     });
   }
 
-  /** Sends the messages of a node's turn. Those to other nodes wait for `onDeparture`, if there is one. */
+  /** Sends the messages of a node's turn. Those to other nodes wait for `onSent`, if there is one. */
   #sendFrom(id: string, output: readonly Message[]): void {
-    const { onOutput, onDeparture, onSocketCalls, holdsOwnMessages = false } = this.#settings;
+    const { onOutput, onSent, onSocketCalls, holdsOwnMessages = false } = this.#settings;
     const calls = onSocketCalls === undefined ? [] : output.filter(isSocketCall).map(({ body }) => body);
     const messages = calls.length === 0 ? output : output.filter((message) => !isSocketCall(message));
     if (calls.length > 0) onSocketCalls?.(id, calls);
@@ -396,9 +396,9 @@ export class NodeWorld {
     const flights = messages.filter((message) => !isReport(message)).map((message) => this.depart(message, id));
     this.#settings.witness?.onSaved(this, id);
     const isHeld = ({ message: { dest } }: Flight) =>
-      onDeparture !== undefined && this.#nodes.has(dest) && (dest !== id || holdsOwnMessages);
+      onSent !== undefined && this.#nodes.has(dest) && (dest !== id || holdsOwnMessages);
     for (const flight of flights) if (!isHeld(flight)) this.travel(flight);
-    onDeparture?.(id, flights.filter(isHeld));
+    onSent?.(id, flights.filter(isHeld));
   }
 
   /** The board on which a node, client or service is; `null` if it is beside every node. */

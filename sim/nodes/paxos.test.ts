@@ -88,7 +88,7 @@ describe("Multi-Paxos", () => {
       seed,
       start: hostOf(program),
       latencyUs: () => (isStormy && random.chance(1, 4) ? random.between(0, 2_000_000) : 1_000),
-      onDeparture(_, flights) {
+      onSent(_, flights) {
         for (const flight of flights) {
           for (let copies = isStormy ? random.pick([0, 0, 1, 1, 2]) : 1; copies > 0; copies -= 1) world.travel(flight);
         }

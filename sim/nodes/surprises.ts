@@ -238,7 +238,7 @@ class SurprisingRun {
       witness,
       start: hostOf(program),
       holdsOwnMessages: small.holdsOwnMessages === true,
-      onDeparture: (by, flights) => this.#depart(by, flights),
+      onSent: (by, flights) => this.#depart(by, flights),
     });
     for (const [place, id] of small.ids.entries()) this.#world.clockOf(id).jumpWall(place * clockStepUs);
   }

@@ -5,20 +5,20 @@ import type { RemovalState } from "../../device/removal/index.ts";
 import { isMember } from "../../device/raft/index.ts";
 import { boardOf, boardsOf } from "../../device/transport/message-codec.ts";
 import { metadataOf } from "./event-log-boards.ts";
-import type { Owner } from "./rack-operator.ts";
-import { clusterName, places, type Rack, type RackCard } from "./rack.ts";
+import type { RackOperator } from "./rack-operator.ts";
+import { clusterName, places, type Rack, type RackDirectory } from "./rack.ts";
 
 /** The cluster from the leader's side of any cut. `null` during a membership change, or if no leader could answer a query. */
-export function clusterStateOf({ rack, leader, configuration }: Owner): RemovalState | null {
+export function clusterStateOf({ rack, leader, configuration }: RackOperator): RemovalState | null {
   const raft = leader?.board.replica?.raft;
   if (!leader || !raft || configuration === null || raft.termAt(raft.appliedIndex) !== raft.term) return null;
-  const isUp = ({ board }: RackCard): boolean =>
+  const isUp = ({ board }: RackDirectory): boolean =>
     rack.reaches(leader.board.name, board.name) && isMember(configuration, board.replica?.raft?.id ?? "");
   return {
     voters: configuration.voters.map(boardOf),
     members: boardsOf(configuration),
     joining: configuration.learners.map(boardOf).filter((board) => !configuration.pinned.includes(board)),
-    up: rack.cards.filter(isUp).map(({ board }) => board.name),
+    up: rack.directories.filter(isUp).map(({ board }) => board.name),
     outdated: [],
     topics: metadataOf(leader),
   };
@@ -28,13 +28,13 @@ export function clusterStateOf({ rack, leader, configuration }: Owner): RemovalS
 export function surveyOf(rack: Rack, founders: readonly string[]): Survey {
   const absent = places.filter((place) => !founders.includes(place));
   const statuses = new Map<string, RunningBoard>();
-  for (const { board } of rack.cards) {
+  for (const { board } of rack.directories) {
     const { name, replica } = board;
-    if (!replica?.raft || !founders.some((founder) => rack.reaches(founder, name))) continue;
+    if (!replica?.raft || !founders.some((member) => rack.reaches(member, name))) continue;
     const { status, raft, founding } = replica;
     const lastTerm = raft.termAt(raft.lastIndex) ?? 0;
     statuses.set(name, { ...status, lastTerm, voters: raft.configuration.voters, ...(founding && { founding }) });
   }
-  const without = absent.filter((place) => rack.cardAt(place) === undefined);
+  const without = absent.filter((place) => rack.directoryAt(place) === undefined);
   return { cluster: clusterName, founders, absent, without, statuses };
 }

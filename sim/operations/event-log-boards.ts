@@ -1,7 +1,7 @@
 /** The event log on the rack's boards: the production gateway, with one folder on each disk as on a real board. */
 
 import { recordsFolder } from "../../device/backup/event-log-records.ts";
-import { type DepartureRules, departureRules, metadataIn } from "../../device/removal/index.ts";
+import { type RemovalRules, removalRules, metadataIn } from "../../device/removal/index.ts";
 import type { StoringHost } from "../../device/gateway/gateway.ts";
 import { KafkaGateway } from "../../device/gateway/kafka/gateway.ts";
 import { kafka } from "../../device/gateway/kafka/protocol.ts";
@@ -17,19 +17,19 @@ import type { ServiceGateway } from "../cluster/board-ports.ts";
 import type { Laws } from "../laws.ts";
 import { type EventLogRules, eventLogRules } from "../services/event-log/rules.ts";
 import { setAsideFolder } from "./event-log-records.ts";
-import type { RackCard, RackService } from "./rack.ts";
+import type { RackDirectory, RackService } from "./rack.ts";
 
 const claimPauseUs = 100_000;
 
 /** Creates the machines and gateways of one rack. */
 export class EventLogBoards implements RackService {
   readonly #rules: EventLogRules;
-  readonly #departureRules: DepartureRules;
+  readonly #removalRules: RemovalRules;
   /** The gateway of each card's latest process. */
-  readonly #gateways = new Map<RackCard, KafkaGateway>();
+  readonly #gateways = new Map<RackDirectory, KafkaGateway>();
 
   constructor(laws: Laws) {
-    this.#departureRules = laws.departureRules ?? departureRules;
+    this.#removalRules = laws.departureRules ?? removalRules;
     this.#rules = Object.assign({ ...eventLogRules }, laws.services?.["event-log"]);
   }
 
@@ -37,33 +37,33 @@ export class EventLogBoards implements RackService {
     return [new TopicsMachine(this.#rules), new GroupsMachine()];
   }
 
-  gatewayOf(card: RackCard): ServiceGateway {
+  gatewayOf(directory: RackDirectory): ServiceGateway {
     const rules = this.#rules;
     const create = (host: StoringHost): KafkaGateway => {
-      const gateway = new KafkaGateway({ ...host, ...folderOf(card, host) }, kafkaDefaults, {
-        departureRules: this.#departureRules,
+      const gateway = new KafkaGateway({ ...host, ...folderOf(directory, host) }, kafkaDefaults, {
+        removalRules: this.#removalRules,
         logs: { rules },
         createPartitions: (board) => new BoardPartitions(board, { ...defaultReplicationSettings, rules }),
       });
-      this.#gateways.set(card, gateway);
+      this.#gateways.set(directory, gateway);
       return gateway;
     };
     return { protocol: kafka.name, create };
   }
 
   /** The replicas of a running board; `null` until it has opened them. */
-  replicasOf(card: RackCard): KafkaGateway["replicas"] {
-    return this.#gateways.get(card)?.replicas ?? null;
+  replicasOf(directory: RackDirectory): KafkaGateway["replicas"] {
+    return this.#gateways.get(directory)?.replicas ?? null;
   }
 }
 
 /** The metadata that a board has applied. It is empty if the board is off or starting. */
-export function metadataOf(card: RackCard | undefined): TopicsView {
-  return metadataIn(card?.board.replica?.machines ?? { machines: new Map() });
+export function metadataOf(directory: RackDirectory | undefined): TopicsView {
+  return metadataIn(directory?.board.replica?.machines ?? { machines: new Map() });
 }
 
 /** Claims the folder when the gateway asks for its id, and again after a pause while that is undecided. */
-function folderOf({ board }: RackCard, host: StoringHost): Pick<StoringHost, "disk" | "diskId" | "setAside"> {
+function folderOf({ board }: RackDirectory, host: StoringHost): Pick<StoringHost, "disk" | "diskId" | "setAside"> {
   const folder = board.disk.folder(recordsFolder);
   const disk = folder.mount();
   const setAside: SetAside = (isChosen, done) => {

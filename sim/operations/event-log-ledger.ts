@@ -3,7 +3,7 @@
 import { Producer, type ProducerHost, type Response } from "./event-log-producer.ts";
 import { type LoggedRecord, recordValue, setAsideFolder, valuesOn } from "./event-log-records.ts";
 import type { Ledger } from "./ledger.ts";
-import { places, type Rack, type RackCard, second } from "./rack.ts";
+import { places, type Rack, type RackDirectory, second } from "./rack.ts";
 
 /** A record that must not be lost. */
 export type GuaranteedRecord = LoggedRecord & Pick<Response, "acks">;
@@ -63,9 +63,9 @@ export class RecordLedger implements ProducerHost {
     return recordValue(this.#values);
   }
 
-  responded({ card, acks, records }: Response): void {
-    this.#ledger.serving.add(card);
-    if (card.era !== this.#ledger.era || (acks === 1 && !this.#isFaultless)) return;
+  responded({ directory, acks, records }: Response): void {
+    this.#ledger.serving.add(directory);
+    if (directory.era !== this.#ledger.era || (acks === 1 && !this.#isFaultless)) return;
     for (const record of records) this.guaranteed.push({ ...record, acks });
   }
 
@@ -77,31 +77,31 @@ export class RecordLedger implements ProducerHost {
   }
 
   /** Accepts that the records which only this disk has leave the rack with it. */
-  takeAway(card: RackCard): void {
-    const taken = valuesOn([card]);
-    const left = valuesOn(this.#rack.cards);
+  takeAway(directory: RackDirectory): void {
+    const taken = valuesOn([directory]);
+    const left = valuesOn(this.#rack.directories);
     this.guaranteed = this.guaranteed.filter(({ value }) => left.has(value) || !taken.has(value));
   }
 
   /** Checks that the records of which a board had the only copy are set aside there, or in a log on any board. */
-  checkNotDeleted(card: RackCard, records: readonly GuaranteedRecord[]): void {
-    const kept = new Set([...valuesOn([card], setAsideFolder), ...valuesOn(this.#rack.cards)]);
+  checkNotDeleted(directory: RackDirectory, records: readonly GuaranteedRecord[]): void {
+    const kept = new Set([...valuesOn([directory], setAsideFolder), ...valuesOn(this.#rack.directories)]);
     const deleted = records.find(({ value }) => !kept.has(value));
     if (deleted === undefined) return;
     this.#ledger.report(
       "an only copy is never deleted",
-      card,
+      directory,
       `offset ${deleted.offset} of ${deleted.partition} is gone`,
     );
   }
 
   /** Checks that a replica, whose values are given by offset, has these records. */
-  checkReplica(card: RackCard, values: ReadonlyMap<number, string>, records: readonly GuaranteedRecord[]): void {
+  checkReplica(directory: RackDirectory, values: ReadonlyMap<number, string>, records: readonly GuaranteedRecord[]): void {
     const lost = records.filter(({ offset, value }) => values.get(offset) !== value);
     const [first] = lost;
     if (first === undefined) return;
     const detail = `it lacks ${lost.length} of ${records.length} records of ${first.partition}, from offset ${first.offset}`;
-    if (lost.every(({ acks }) => acks === 1)) this.#ledger.report("a drain without faults loses nothing", card, detail);
-    else this.#ledger.report("records are lost only as a plan has named", card, detail);
+    if (lost.every(({ acks }) => acks === 1)) this.#ledger.report("a drain without faults loses nothing", directory, detail);
+    else this.#ledger.report("records are lost only as a plan has named", directory, detail);
   }
 }

@@ -1,7 +1,7 @@
 /** Mutants by which an operator's command loses records of the event log. */
 
 import { type RestoreRules, restoreRules } from "../../device/backup/rules.ts";
-import { type DepartureRules, departureRules } from "../../device/removal/rules.ts";
+import { type RemovalRules, removalRules } from "../../device/removal/rules.ts";
 import { originalReplicas } from "../../device/machine/topics/state.ts";
 import { type Laws, lawful, type Mutant } from "../laws.ts";
 import { type EventLogRules, eventLogRules } from "../services/event-log/rules.ts";
@@ -15,7 +15,7 @@ export const recordMutants: readonly Mutant[] = [
     section,
     consequence: "A removed board takes the only copy of a partition with it.",
     decision: "left the cluster although {0} of its partitions had not moved",
-    laws: withDepartureRules({ mayLeaveRaft: () => true }),
+    laws: withRemovalRules({ mayLeaveRaft: () => true }),
   },
   {
     name: "drops-a-replica-too-early",
@@ -43,14 +43,14 @@ export const recordMutants: readonly Mutant[] = [
     section,
     consequence: "A board with the only complete copy of a partition is reported as safe to lose.",
     decision: "counted copies on {broken}, although only {correct} had all records",
-    laws: withDepartureRules({ countedCopies: (_complete, replicas) => replicas }),
+    laws: withRemovalRules({ countedCopies: (_complete, replicas) => replicas }),
   },
   {
     name: "distrusts-its-only-copy",
     section,
     consequence: "Damage in Raft's log takes a partition offline whose records are intact.",
     decision: "reported its records as lost when it rejoined, although no other board had them",
-    laws: withDepartureRules({ trustsInheritedRecords: () => false }),
+    laws: withRemovalRules({ trustsInheritedRecords: () => false }),
   },
   {
     name: "deletes-its-only-copy",
@@ -90,6 +90,6 @@ function withRestoreRules(broken: Partial<RestoreRules>): Laws {
   return { ...lawful, restoreRules: { ...restoreRules, ...broken } };
 }
 
-function withDepartureRules(broken: Partial<DepartureRules>): Laws {
-  return { ...lawful, departureRules: { ...departureRules, ...broken } };
+function withRemovalRules(broken: Partial<RemovalRules>): Laws {
+  return { ...lawful, departureRules: { ...removalRules, ...broken } };
 }

@@ -4,11 +4,11 @@ import { apis, errors } from "../../device/gateway/kafka/codec/index.ts";
 import { Connection } from "../services/event-log/clients/connection.ts";
 import { metadataOf } from "./event-log-boards.ts";
 import { batchOf, type LoggedRecord } from "./event-log-records.ts";
-import { type Rack, type RackCard, second } from "./rack.ts";
+import { type Rack, type RackDirectory, second } from "./rack.ts";
 
 /** A request, and the records that its response has acknowledged. */
 export type Response = {
-  readonly card: RackCard;
+  readonly directory: RackDirectory;
   readonly acks: 1 | "all";
   readonly records: readonly LoggedRecord[];
 };
@@ -41,9 +41,9 @@ export class Producer {
   /** Sends a record to each partition that the board leads according to its own metadata, which may be stale. */
   send(): void {
     const { place, acks } = this;
-    const card = this.#rack.cardAt(place);
-    if (card === undefined || this.#connection.openRequests > 0) return;
-    const sends = partitionsLedBy(card).map((led) => ({ ...led, value: this.#host.nextValue() }));
+    const directory = this.#rack.directoryAt(place);
+    if (directory === undefined || this.#connection.openRequests > 0) return;
+    const sends = partitionsLedBy(directory).map((led) => ({ ...led, value: this.#host.nextValue() }));
     const topics = sends.map(({ name, partition, value }) => ({
       name,
       partitions: [{ partition, records: batchOf(value) }],
@@ -56,14 +56,14 @@ export class Producer {
         if (result?.error !== errors.none) return [];
         return [{ partition: `${name}/${partition}`, offset: result.baseOffset, value }];
       });
-      this.#host.responded({ card, acks, records });
+      this.#host.responded({ directory, acks, records });
     });
   }
 }
 
-function partitionsLedBy(card: RackCard): readonly { readonly name: string; readonly partition: number }[] {
-  const metadata = metadataOf(card);
-  const own = metadata.boardNamed(card.board.name)?.number;
+function partitionsLedBy(directory: RackDirectory): readonly { readonly name: string; readonly partition: number }[] {
+  const metadata = metadataOf(directory);
+  const own = metadata.boardNamed(directory.board.name)?.number;
   return [...metadata.topics()].flatMap(({ name, partitions }) =>
     partitions.flatMap(({ leader }, partition) => (leader === own ? [{ name, partition }] : [])),
   );

@@ -7,7 +7,7 @@ import type { Random } from "../../device/random.ts";
 import type { Task } from "../../device/storage/task.ts";
 import { asciiOf, encodeUtf8 } from "../../device/utf8.ts";
 import { flipBit } from "../kernel/disk-file.ts";
-import type { RackCard } from "./rack.ts";
+import type { RackDirectory } from "./rack.ts";
 
 /** An acknowledged record. `partition` is a name such as `orders/0`. */
 export type LoggedRecord = { readonly partition: string; readonly offset: number; readonly value: string };
@@ -33,8 +33,8 @@ export function recordsOf(batches: Uint8Array): readonly (readonly [offset: numb
 }
 
 /** The values of the intact records on these disks. */
-export function valuesOn(cards: readonly RackCard[], folder = recordsFolder): ReadonlySet<string> {
-  const files = cards.flatMap(({ board }) => [...board.disk.folder(folder).content().values()]);
+export function valuesOn(directories: readonly RackDirectory[], folder = recordsFolder): ReadonlySet<string> {
+  const files = directories.flatMap(({ board }) => [...board.disk.folder(folder).content().values()]);
   return new Set(files.flatMap(valuesIn));
 }
 
@@ -49,7 +49,7 @@ export function* valuesInBackup(backup: Backup): Task<ReadonlySet<string>> {
 }
 
 /** Flips a bit in a record's value, if the disk has it. In half of the calls, flips another in the headers before it. */
-export function damageRecord({ board }: RackCard, { value }: LoggedRecord, random: Random): void {
+export function damageRecord({ board }: RackDirectory, { value }: LoggedRecord, random: Random): void {
   const folder = board.disk.folder(recordsFolder);
   const headerBytes = prefixBytes + asciiOf(batchOf(value)).indexOf(value);
   for (const [file, bytes] of folder.content()) {

@@ -1,11 +1,11 @@
 /** A client that writes through all that the owner does, and the checks of what it was promised. */
 
-import { foundingFormat } from "../../device/cluster-identity.ts";
+import { identityFormat } from "../../device/cluster-identity.ts";
 import { hasSameItems } from "../../device/lists.ts";
 import type { MachineHost } from "../../device/machine/host.ts";
 import type { Reply } from "../../device/transport/protocol.ts";
 import type { BrokenInvariant } from "../checks/violation.ts";
-import type { Era, RackCard, RackListener } from "./rack.ts";
+import type { Era, RackDirectory, RackListener } from "./rack.ts";
 
 /** Each write opens a session, and stores a key of its own. */
 export class Ledger implements RackListener {
@@ -16,7 +16,7 @@ export class Ledger implements RackListener {
   /** The cluster that the owner has founded last; `null` while two restores compete, when no write is guaranteed. */
   era: Era | null = null;
   /** The cards that have answered a client of any service since the last `probe`. */
-  readonly serving = new Set<RackCard>();
+  readonly serving = new Set<RackDirectory>();
   #requests = 0;
   /** Open sessions that have not written yet. */
   #sessions: number[] = [];
@@ -24,7 +24,7 @@ export class Ledger implements RackListener {
   #highestToken = 0;
   #formerToken = 0;
   /** The doubted or damaged cards since whose wait no board has committed anything. */
-  readonly #needed = new Set<RackCard>();
+  readonly #needed = new Set<RackDirectory>();
 
   /** Notes a founding, and the keys that it starts with. */
   begin(era: Era, promised: readonly string[]): void {
@@ -34,9 +34,9 @@ export class Ledger implements RackListener {
   }
 
   /** Sends the next requests to every leader: a client cannot know which is the right one. */
-  work(cards: readonly RackCard[]): void {
+  work(directories: readonly RackDirectory[]): void {
     const sessions = this.#sessions.splice(0);
-    for (const { board } of cards.filter((card) => card.board.status?.role === "leader")) {
+    for (const { board } of directories.filter((directory) => directory.board.status?.role === "leader")) {
       board.request({ type: "register", client, request: this.#nextRequest() }, 0);
       for (const session of sessions) {
         const request = this.#nextRequest();
@@ -47,74 +47,74 @@ export class Ledger implements RackListener {
   }
 
   /** Sends each board a read that it could answer alone. */
-  probe(cards: readonly RackCard[]): void {
+  probe(directories: readonly RackDirectory[]): void {
     this.serving.clear();
     const read = { machine: "kv", query: { op: "read", key: "any" }, mode: "stale" } as const;
-    for (const { board } of cards)
+    for (const { board } of directories)
       board.request({ type: "query", client: "probe", request: this.#nextRequest(), ...read }, 0);
   }
 
-  replied(card: RackCard, { client: receiver, request, outcome }: Reply): void {
+  replied(directory: RackDirectory, { client: receiver, request, outcome }: Reply): void {
     if (outcome.kind !== "ok") return;
-    this.serving.add(card);
+    this.serving.add(directory);
     if (receiver !== client || this.era === null) return;
-    if (card.era !== this.era) this.report("only the owner's cluster answers", card, "it leads another one");
+    if (directory.era !== this.era) this.report("only the owner's cluster answers", directory, "it leads another one");
     const { value } = outcome;
     if (typeof value !== "number") {
       this.promised.push(String(request));
       return;
     }
     if (value <= this.#formerToken)
-      this.report("tokens rise over a restore", card, `it gives out ${value} after ${this.#formerToken}`);
+      this.report("tokens rise over a restore", directory, `it gives out ${value} after ${this.#formerToken}`);
     this.#highestToken = Math.max(this.#highestToken, value);
     this.#sessions.push(value);
   }
 
-  received(card: RackCard, sender: RackCard): void {
-    const leader = card.board.replica?.raft?.leader;
+  received(directory: RackDirectory, sender: RackDirectory): void {
+    const leader = directory.board.replica?.raft?.leader;
     if (!leader || leader !== sender.board.replica?.raft?.id || sender.board.replica.raft.role !== "leader") return;
-    card.era ??= sender.era;
+    directory.era ??= sender.era;
     // A card without entries has nothing to mix with the leader's.
-    if (card.board.replica?.raft?.lastIndex === 0) card.era = sender.era;
-    if (card.era !== sender.era) this.report("cards from before a restore stay out", card, `it follows ${leader}`);
+    if (directory.board.replica?.raft?.lastIndex === 0) directory.era = sender.era;
+    if (directory.era !== sender.era) this.report("cards from before a restore stay out", directory, `it follows ${leader}`);
   }
 
-  readonly event: RackListener["event"] = (card, event) => {
-    if (event.type === "doubted" || event.type === "damaged") this.#needed.add(card);
+  readonly event: RackListener["event"] = (directory, event) => {
+    if (event.type === "doubted" || event.type === "damaged") this.#needed.add(directory);
     if (event.type === "committed") this.#needed.clear();
-    if ((event.type === "stopped" || event.type === "reborn") && this.#needed.has(card))
-      this.report("data is given up only to a working majority", card, "no entry was committed without it");
-    if (event.type === "reborn") card.era = null;
-    if (event.type === "opened") this.#opened(card);
+    if ((event.type === "stopped" || event.type === "reborn") && this.#needed.has(directory))
+      this.report("data is given up only to a working majority", directory, "no entry was committed without it");
+    if (event.type === "reborn") directory.era = null;
+    if (event.type === "opened") this.#opened(directory);
   };
 
   /** Checks a board that has applied all acknowledged writes. */
-  checkKeys(card: RackCard, keys: readonly string[]): void {
-    const lost = keys.filter((key) => !hasKey(card.board.replica?.machines, key));
+  checkKeys(directory: RackDirectory, keys: readonly string[]): void {
+    const lost = keys.filter((key) => !hasKey(directory.board.replica?.machines, key));
     if (lost.length > 0)
-      this.report("acknowledged writes outlast the owner", card, `it lacks ${lost.length} of ${keys.length}`);
+      this.report("acknowledged writes outlast the owner", directory, `it lacks ${lost.length} of ${keys.length}`);
   }
 
   /** Checks a running board while `older` is a member. */
-  checkFormat(card: RackCard, older: RackCard): void {
-    if ((card.board.replica?.formats?.inUse() ?? 0) < foundingFormat) return;
-    this.report("a format waits for all members", card, `${older.board.name} cannot read its format`);
+  checkFormat(directory: RackDirectory, older: RackDirectory): void {
+    if ((directory.board.replica?.formats?.inUse() ?? 0) < identityFormat) return;
+    this.report("a format waits for all members", directory, `${older.board.name} cannot read its format`);
   }
 
-  report(invariant: string, { board }: RackCard, detail: string): void {
+  report(invariant: string, { board }: RackDirectory, detail: string): void {
     this.broken ??= { invariant, board: board.name, detail };
   }
 
-  #opened(card: RackCard): void {
-    this.#needed.delete(card);
-    const raft = card.board.replica?.raft;
-    const founders = card.era?.founders;
+  #opened(directory: RackDirectory): void {
+    this.#needed.delete(directory);
+    const raft = directory.board.replica?.raft;
+    const founders = directory.era?.founders;
     if (raft?.configurationIndex !== 0 || !founders?.includes(raft.id)) return;
     // A card that was provisioned by mistake has its own list until it stores an entry, even if it has met the leader.
     if (raft.lastIndex === 0) return;
     const { voters } = raft.configuration;
     if (!hasSameItems(voters, founders))
-      this.report("only the log changes who votes", card, `it starts with ${voters.join(", ")}`);
+      this.report("only the log changes who votes", directory, `it starts with ${voters.join(", ")}`);
   }
 
   #nextRequest(): number {

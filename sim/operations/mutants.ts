@@ -6,7 +6,7 @@ import { lawful, type Mutant } from "../laws.ts";
 import { recordMutants } from "./event-log-mutants.ts";
 
 /** Only campaigns offer them, since no experiment has such actions. */
-export const ownerMutants: readonly Mutant[] = [
+export const operatorMutants: readonly Mutant[] = [
   {
     name: "takes-its-voters-from-a-file",
     section: "§4.4",

@@ -8,10 +8,10 @@ import type { Laws } from "../laws.ts";
 import { EventLogBoards } from "./event-log-boards.ts";
 import { type GuaranteedRecord, RecordLedger } from "./event-log-ledger.ts";
 import { Ledger } from "./ledger.ts";
-import { places, Rack, type RackCard, second } from "./rack.ts";
+import { places, Rack, type RackDirectory, second } from "./rack.ts";
 
 /** Ends a trial at its first broken invariant, which the ledger has. */
-export class TrialEnded extends Error {}
+export class ScenarioEnded extends Error {}
 
 /** The keys and records that a cluster must have. */
 export type Acknowledged = { readonly promised: readonly string[]; readonly guaranteed: readonly GuaranteedRecord[] };
@@ -19,7 +19,7 @@ export type Acknowledged = { readonly promised: readonly string[]; readonly guar
 const settleWithinUs = 20 * second;
 
 /** One rack over one trial. */
-export class Owner {
+export class RackOperator {
   readonly random: Random;
   readonly laws: Laws;
   readonly ledger = new Ledger();
@@ -27,7 +27,7 @@ export class Owner {
   readonly boards: EventLogBoards;
   readonly rack: Rack;
   /** The former cards. Any of them may return. */
-  readonly drawer: RackCard[] = [];
+  readonly drawer: RackDirectory[] = [];
   /** The places that have had a card since the last founding. */
   readonly used = new Set<string>();
   /** What the owner has done, for the message of a failure. */
@@ -42,18 +42,18 @@ export class Owner {
     const service = hasEventLog ? this.boards : null;
     this.rack = new Rack(random.fork("rack"), { laws, options, service }, this.ledger);
     this.records = new RecordLedger(this.rack, this.ledger);
-    this.rack.every(second / 5, () => this.ledger.work(this.rack.cards));
+    this.rack.every(second / 5, () => this.ledger.work(this.rack.directories));
   }
 
   /** The places with a card. Between two actions, these are the voters. */
   get members(): readonly string[] {
-    return places.filter((place) => this.rack.cardAt(place) !== undefined);
+    return places.filter((place) => this.rack.directoryAt(place) !== undefined);
   }
 
   /** The leader of the latest term. */
-  get leader(): RackCard | undefined {
-    const termOf = ({ board }: RackCard): number => board.status?.term ?? 0;
-    const leaders = this.rack.cards.filter(({ board }) => board.status?.role === "leader");
+  get leader(): RackDirectory | undefined {
+    const termOf = ({ board }: RackDirectory): number => board.status?.term ?? 0;
+    const leaders = this.rack.directories.filter(({ board }) => board.status?.role === "leader");
     return leaders.toSorted((one, other) => termOf(other) - termOf(one))[0];
   }
 
@@ -71,9 +71,9 @@ export class Owner {
   }
 
   /** Makes the cluster of these founders the one whose answers count. */
-  begin(cards: readonly RackCard[], { promised, guaranteed }: Acknowledged): void {
-    const era = { founders: cards.map(({ board }) => board.name) };
-    for (const card of cards) card.era = era;
+  begin(directories: readonly RackDirectory[], { promised, guaranteed }: Acknowledged): void {
+    const era = { founders: directories.map(({ board }) => board.name) };
+    for (const directory of directories) directory.era = era;
     this.ledger.begin(era, promised);
     this.records.guaranteed = [...guaranteed];
     this.used.clear();
@@ -81,10 +81,10 @@ export class Owner {
   }
 
   /** Starts cards in a random order, with pauses. */
-  start(cards: readonly RackCard[]): void {
-    for (const card of shuffled(cards, this.random)) {
-      this.used.add(card.board.name);
-      this.rack.insert(card);
+  start(directories: readonly RackDirectory[]): void {
+    for (const directory of shuffled(directories, this.random)) {
+      this.used.add(directory.board.name);
+      this.rack.insert(directory);
       this.pause();
     }
   }
@@ -115,13 +115,13 @@ export class Owner {
     const { rack, ledger } = this;
     this.until(() => !rack.isCut);
     const before = ledger.promised.length;
-    const votes = ({ board }: RackCard) => this.configuration?.voters.includes(board.replica?.raft?.id ?? "") === true;
-    this.until(() => ledger.promised.length > before && rack.cards.every(votes));
+    const votes = ({ board }: RackDirectory) => this.configuration?.voters.includes(board.replica?.raft?.id ?? "") === true;
+    this.until(() => ledger.promised.length > before && rack.directories.every(votes));
   }
 
   /** The boards that answer a read or a producer now. */
-  findServing(): readonly RackCard[] {
-    this.ledger.probe(this.rack.cards);
+  findServing(): readonly RackDirectory[] {
+    this.ledger.probe(this.rack.directories);
     this.records.sendTo(places);
     this.rack.runFor(second / 10);
     return [...this.ledger.serving];
@@ -136,10 +136,10 @@ export class Owner {
   /** Ends the trial with an invariant that concerns the whole cluster. */
   fail(broken: BrokenInvariant): never {
     this.ledger.broken ??= { ...broken, board: this.members[0] ?? "pi-1" };
-    throw new TrialEnded();
+    throw new ScenarioEnded();
   }
 
-  /** Throws `TrialEnded` if an invariant is broken, or with `failure` if the condition does not come true. */
+  /** Throws `ScenarioEnded` if an invariant is broken, or with `failure` if the condition does not come true. */
   until(condition: () => boolean, failure = (): BrokenInvariant => this.#standstill()): void {
     const { rack, ledger } = this;
     const untilUs = rack.queue.nowUs + settleWithinUs;
@@ -148,14 +148,14 @@ export class Owner {
       rack.runFor(second / 10);
       if (rack.queue.nowUs > untilUs) this.fail(failure());
     }
-    throw new TrialEnded();
+    throw new ScenarioEnded();
   }
 
   #standstill(): BrokenInvariant {
-    return { invariant: "a cluster outlasts its owner's actions", detail: this.rack.cards.map(describe).join(", ") };
+    return { invariant: "a cluster outlasts its owner's actions", detail: this.rack.directories.map(describe).join(", ") };
   }
 }
 
-function describe({ board: { status, replica } }: RackCard): string {
+function describe({ board: { status, replica } }: RackDirectory): string {
   return `${status?.member} is ${replica?.waiting.doubtedBy ? "doubted" : status?.role} at ${status?.appliedIndex}`;
 }

@@ -4,7 +4,7 @@
  */
 
 import { recordsFolder } from "../../device/backup/index.ts";
-import { foundingFormat } from "../../device/cluster-identity.ts";
+import { identityFormat } from "../../device/cluster-identity.ts";
 import type { Json } from "../../device/json.ts";
 import { contentLabels, formatMax } from "../../device/machine/labels.ts";
 import type { Machine } from "../../device/machine/machine.ts";
@@ -36,7 +36,7 @@ export const statusesUs = 1.2 * second;
 export type Era = { readonly founders: readonly string[] };
 
 /** A card with its program and its `board.yaml`. */
-export type RackCard = {
+export type RackDirectory = {
   readonly board: SimBoard;
   /** The lists in `board.yaml`. They change only while it is off. */
   readonly founders: string[];
@@ -51,13 +51,13 @@ export type RackCard = {
 
 /** Observes the cards. */
 export type RackListener = {
-  event(card: RackCard, event: ReplicaEvent | { readonly type: "doubted" }): void;
-  received(card: RackCard, sender: RackCard): void;
-  replied(card: RackCard, reply: Reply): void;
+  event(directory: RackDirectory, event: ReplicaEvent | { readonly type: "doubted" }): void;
+  received(directory: RackDirectory, sender: RackDirectory): void;
+  replied(directory: RackDirectory, reply: Reply): void;
 };
 
 /** The service whose port the boards open. */
-export type RackService = { createMachines(): readonly Machine[]; gatewayOf(card: RackCard): ServiceGateway };
+export type RackService = { createMachines(): readonly Machine[]; gatewayOf(directory: RackDirectory): ServiceGateway };
 
 /** What the boards run. `service` is `null` for the key-value store alone. */
 export type RackSettings = {
@@ -66,17 +66,17 @@ export type RackSettings = {
   readonly service: RackService | null;
 };
 
-const olderFormat = foundingFormat - 1;
+const olderFormat = identityFormat - 1;
 const hopUs = second / 1_000;
 const portName = "service";
 /** The client that sends the commands of `submit`. */
-const operator = "operator";
+const operatorName = "operator";
 const ignore = (): void => undefined;
 
 /** The cards in their places, and the network between them. */
 export class Rack {
   readonly queue = new EventQueue();
-  readonly #inserted = new Map<string, RackCard>();
+  readonly #inserted = new Map<string, RackDirectory>();
   readonly #random: Random;
   readonly #laws: Laws;
   readonly #options: ReplicaOptions;
@@ -101,11 +101,11 @@ export class Rack {
     this.#options = { ...options, storage: { labels: contentLabels } };
     this.#listener = listener;
     this.every(second, () => {
-      for (const card of this.cards) this.#publishStatus(card);
+      for (const directory of this.directories) this.#publishStatus(directory);
     });
   }
 
-  get cards(): readonly RackCard[] {
+  get directories(): readonly RackDirectory[] {
     return [...this.#inserted.values()];
   }
 
@@ -113,12 +113,12 @@ export class Rack {
     return this.queue.nowUs < this.#cut.untilUs;
   }
 
-  cardAt(place: string): RackCard | undefined {
+  directoryAt(place: string): RackDirectory | undefined {
     return this.#inserted.get(place);
   }
 
   /** An empty card, which is in no place yet. */
-  createCard(name: string, founders: readonly string[]): RackCard {
+  createDirectory(name: string, founders: readonly string[]): RackDirectory {
     const { queue } = this;
     this.#created += 1;
     const random = this.#random.fork(`card ${this.#created}`);
@@ -136,12 +136,12 @@ export class Rack {
       queue,
       clock: new BoardClock(0, random.between(0, second), 0),
       disk: new SimDisk({ schedule, random: random.fork("disk"), timing: goodDiskTiming }),
-      wire: this.#createWire(() => card),
+      wire: this.#createWire(() => directory),
       random,
       options: this.#options,
       observer: {
-        event: (event) => this.#onEvent(card, event),
-        doubted: () => this.#listener.event(card, { type: "doubted" }),
+        event: (event) => this.#onEvent(directory, event),
+        doubted: () => this.#listener.event(directory, { type: "doubted" }),
         saving: ignore,
         saved: ignore,
         restored: () => board.ports?.driver.restored(),
@@ -149,26 +149,26 @@ export class Rack {
         compacted: ignore,
       },
       laws: this.#laws,
-      openPorts: () => this.#openPorts(card, random),
+      openPorts: () => this.#openPorts(directory, random),
       createServiceMachines: () => this.#service?.createMachines() ?? [],
     });
-    const card: RackCard = { board, ...lists, formats: new Map(), isOlder: false, era: null };
-    return card;
+    const directory: RackDirectory = { board, ...lists, formats: new Map(), isOlder: false, era: null };
+    return directory;
   }
 
   /** A founder's card, as `--provision` of this or the older release prepares it. */
-  provision(name: string, founders: readonly string[], isOlder = false): RackCard {
-    const card = this.createCard(name, founders);
-    card.isOlder = isOlder;
+  provision(name: string, founders: readonly string[], isOlder = false): RackDirectory {
+    const directory = this.createDirectory(name, founders);
+    directory.isOlder = isOlder;
     const boot = { cluster: clusterName, board: name, member: name, ...(!isOlder && { founders }) };
-    formatStorage(card.board.disk.mount(), boot, () => undefined);
+    formatStorage(directory.board.disk.mount(), boot, () => undefined);
     this.runFor(second / 20);
-    return card;
+    return directory;
   }
 
   /** A card with the files that another one has now. */
-  copy({ board, founders, era }: RackCard): RackCard {
-    const copy = this.createCard(board.name, founders);
+  copy({ board, founders, era }: RackDirectory): RackDirectory {
+    const copy = this.createDirectory(board.name, founders);
     copy.era = era;
     copyFiles(board.disk, copy.board.disk);
     for (const name of ["peers", recordsFolder]) copyFiles(board.disk.folder(name), copy.board.disk.folder(name));
@@ -176,27 +176,27 @@ export class Rack {
   }
 
   /** Starts a card in its place. Returns the card that was there. */
-  insert(card: RackCard): RackCard | undefined {
-    const former = this.takeOut(card.board.name);
-    this.#inserted.set(card.board.name, card);
-    card.formats.clear();
-    card.board.start();
-    this.#passRetainedStatuses(card);
+  insert(directory: RackDirectory): RackDirectory | undefined {
+    const former = this.takeOut(directory.board.name);
+    this.#inserted.set(directory.board.name, directory);
+    directory.formats.clear();
+    directory.board.start();
+    this.#passRetainedStatuses(directory);
     return former;
   }
 
   /** Cuts the power of a place, and takes its card out. */
-  takeOut(place: string): RackCard | undefined {
-    const card = this.#inserted.get(place);
-    if (card === undefined) return undefined;
+  takeOut(place: string): RackDirectory | undefined {
+    const directory = this.#inserted.get(place);
+    if (directory === undefined) return undefined;
     this.#inserted.delete(place);
-    card.board.end("off");
-    card.board.disk.cutPower();
-    for (const other of places) this.#deliver(card, other, ({ board }) => board.boardGone(place));
-    return card;
+    directory.board.end("off");
+    directory.board.disk.cutPower();
+    for (const other of places) this.#deliver(directory, other, ({ board }) => board.boardGone(place));
+    return directory;
   }
 
-  takeOutAll(): readonly RackCard[] {
+  takeOutAll(): readonly RackDirectory[] {
     return places.flatMap((place) => this.takeOut(place) ?? []);
   }
 
@@ -216,7 +216,7 @@ export class Rack {
 
   /** Connects a client to the service's port in a place, which must have a card. */
   connect(place: string, client: ClientEnd): Stream {
-    const board = this.cardAt(place)?.board;
+    const board = this.directoryAt(place)?.board;
     if (board === undefined) throw new Error(`A client connects to ${place}, which has no disk.`);
     const timing = { queue: this.queue, random: this.#random, hopUsMin: 100, hopUsMax: hopUs };
     const network = { ...timing, reaches: () => true, arrived: ignore };
@@ -226,10 +226,10 @@ export class Rack {
   }
 
   /** Sends a command once, in a session of its own. */
-  submit({ board }: RackCard, machine: string, command: Json): void {
+  submit({ board }: RackDirectory, machine: string, command: Json): void {
     this.#requests += 1;
     this.#submitted.set(this.#requests, { machine, command });
-    board.request({ type: "register", client: operator, request: this.#requests }, 0);
+    board.request({ type: "register", client: operatorName, request: this.#requests }, 0);
   }
 
   /** Lets time pass until a task on the disks has ended. Throws if it fails. */
@@ -256,39 +256,39 @@ export class Rack {
     });
   }
 
-  #createWire(card: () => RackCard): Wire {
+  #createWire(directory: () => RackDirectory): Wire {
     return {
-      send: (to, message) => this.#send(card(), to, message),
-      reply: (_via, reply) => this.#onReply(card(), reply),
-      forwardReply: (reply) => card().board.ports?.driver.reply(reply),
+      send: (to, message) => this.#send(directory(), to, message),
+      reply: (_via, reply) => this.#onReply(directory(), reply),
+      forwardReply: (reply) => directory().board.ports?.driver.reply(reply),
       takeRequests: () => undefined,
       publishStatus: () => {
-        this.#publishStatus(card());
-        card().board.ports?.driver.leaderChanged();
+        this.#publishStatus(directory());
+        directory().board.ports?.driver.leaderChanged();
       },
-      formatOf: (other) => (card().isOlder ? olderFormat : card().formats.get(other)),
+      formatOf: (other) => (directory().isOlder ? olderFormat : directory().formats.get(other)),
     };
   }
 
-  #onReply(card: RackCard, reply: Reply): void {
-    this.#listener.replied(card, reply);
+  #onReply(directory: RackDirectory, reply: Reply): void {
+    this.#listener.replied(directory, reply);
     const { client, outcome } = reply;
-    const submitted = client === operator ? this.#submitted.get(reply.request) : undefined;
+    const submitted = client === operatorName ? this.#submitted.get(reply.request) : undefined;
     if (submitted === undefined || outcome.kind !== "ok") return;
     this.#submitted.delete(reply.request);
     this.#requests += 1;
     const numbers = { session: Number(outcome.value), request: this.#requests, firstPending: this.#requests };
-    this.after(hopUs, () => card.board.request({ type: "command", client, ...numbers, ...submitted }, 0));
+    this.after(hopUs, () => directory.board.request({ type: "command", client, ...numbers, ...submitted }, 0));
   }
 
-  #openPorts(sender: RackCard, random: Random): BoardPorts | null {
+  #openPorts(sender: RackDirectory, random: Random): BoardPorts | null {
     if (this.#service === null) return null;
     const { name } = sender.board;
     this.#boots += 1;
     const port = { service: portName, gateway: this.#service.gatewayOf(sender), random, boot: this.#boots };
     const world = { queue: this.queue, boards: places.map((place) => ({ name: place })) };
     return new BoardPorts(sender.board, [port], world, (protocol, message) => {
-      const receive = ({ board, boards }: RackCard): void => {
+      const receive = ({ board, boards }: RackDirectory): void => {
         if (!boards.includes(name)) return;
         board.ports?.driver.message(protocol, name, message);
         board.arm();
@@ -297,53 +297,53 @@ export class Rack {
     });
   }
 
-  #send(sender: RackCard, to: string, message: PeerMessage): void {
+  #send(sender: RackDirectory, to: string, message: PeerMessage): void {
     const stamp = stampOf(sender);
-    this.#deliver(sender, to, (card) => {
-      if (!card.boards.includes(sender.board.name)) return;
-      card.board.receive(message, card.isOlder ? undefined : stamp);
-      this.#listener.received(card, sender);
+    this.#deliver(sender, to, (directory) => {
+      if (!directory.boards.includes(sender.board.name)) return;
+      directory.board.receive(message, directory.isOlder ? undefined : stamp);
+      this.#listener.received(directory, sender);
     });
   }
 
-  #publishStatus(sender: RackCard): void {
+  #publishStatus(sender: RackDirectory): void {
     const { board, isOlder } = sender;
     const stamp = stampOf(sender);
     for (const other of places.filter((place) => place !== board.name)) {
-      this.#deliver(sender, other, (card) => {
-        card.formats.set(board.name, isOlder ? olderFormat : formatMax);
-        if (!card.isOlder && stamp !== undefined) card.board.replica?.stampReported(board.name, stamp);
-        card.board.arm();
+      this.#deliver(sender, other, (directory) => {
+        directory.formats.set(board.name, isOlder ? olderFormat : formatMax);
+        if (!directory.isOlder && stamp !== undefined) directory.board.replica?.stampReported(board.name, stamp);
+        directory.board.arm();
       });
     }
   }
 
-  #passRetainedStatuses(card: RackCard): void {
-    const { name, replica } = card.board;
-    if (card.isOlder) return;
-    for (const other of this.cards) {
+  #passRetainedStatuses(directory: RackDirectory): void {
+    const { name, replica } = directory.board;
+    if (directory.isOlder) return;
+    for (const other of this.directories) {
       const stamp = stampOf(other);
       if (stamp && this.reaches(other.board.name, name)) replica?.stampOverheard(other.board.name, stamp);
     }
   }
 
   /** Only the process that runs now gets a payload. */
-  #deliver(sender: RackCard, place: string, receive: (card: RackCard) => void, delayUs = hopUs): void {
+  #deliver(sender: RackDirectory, place: string, receive: (directory: RackDirectory) => void, delayUs = hopUs): void {
     if (!this.reaches(sender.board.name, place)) return;
-    const card = this.#inserted.get(place);
-    const replica = card?.board.replica;
+    const directory = this.#inserted.get(place);
+    const replica = directory?.board.replica;
     this.after(delayUs, () => {
-      if (card !== undefined && card.board.replica === replica) receive(card);
+      if (directory !== undefined && directory.board.replica === replica) receive(directory);
     });
   }
 
   /** A supervisor restarts a board that has stopped. */
-  #onEvent(card: RackCard, event: ReplicaEvent): void {
-    this.#listener.event(card, event);
+  #onEvent(directory: RackDirectory, event: ReplicaEvent): void {
+    this.#listener.event(directory, event);
     if (event.type !== "stopped") return;
-    const { replica } = card.board;
+    const { replica } = directory.board;
     this.after(second / 2, () => {
-      if (card.board.replica === replica) this.insert(card);
+      if (directory.board.replica === replica) this.insert(directory);
     });
   }
 }
@@ -352,6 +352,6 @@ function copyFiles(from: SimDisk, to: SimDisk): void {
   for (const [file, bytes] of from.content()) to.overwrite(file, bytes);
 }
 
-function stampOf({ board, isOlder }: RackCard): Stamp | null | undefined {
-  return isOlder ? null : board.replica?.cards?.stamp;
+function stampOf({ board, isOlder }: RackDirectory): Stamp | null | undefined {
+  return isOlder ? null : board.replica?.directories?.stamp;
 }

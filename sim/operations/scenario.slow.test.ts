@@ -1,25 +1,25 @@
 import { expect, test } from "vitest";
-import { ownerMutants } from "./mutants.ts";
-import { runOwnerTrial } from "./scenario.ts";
+import { operatorMutants } from "./mutants.ts";
+import { runOperatorScenario } from "./scenario.ts";
 
 test.each(["push", "pull"] as const)(
   "given %s replication, then a cluster survives its owner",
   { timeout: 120_000 },
   (replication) => {
-    expect([1, 2, 3, 4].map((seed) => runOwnerTrial(seed, replication))).toEqual([null, null, null, null]);
+    expect([1, 2, 3, 4].map((seed) => runOperatorScenario(seed, replication))).toEqual([null, null, null, null]);
   },
 );
 
 test("given a card that was provisioned by mistake and restarts before its first entry, then no check blames its voters", () => {
-  expect(runOwnerTrial(189, "pull")).toBeNull();
+  expect(runOperatorScenario(189, "pull")).toBeNull();
 });
 
 test("given an empty card that has joined while it was tried, then the owner removes it before going on", () => {
-  expect(runOwnerTrial(429, "pull")).toBeNull();
+  expect(runOperatorScenario(429, "pull")).toBeNull();
 });
 
 test("given a disk that dies just as an unreplicated partition has moved to it, then no check blames the move", () => {
-  expect(runOwnerTrial(540_146_850, "push")).toBeNull();
+  expect(runOperatorScenario(540_146_850, "push")).toBeNull();
 });
 
 // Each seed has caught its mutant. It is tried first, which only saves time.
@@ -49,7 +49,7 @@ test.each([
   ["stops-at-a-damaged-batch", "a restore keeps every intact record", 14],
   ["hides-its-losses", "records are lost only as a plan has named", 14],
 ])("given the mutant %s, then a trial breaks: %s", { timeout: 120_000 }, (name, invariant, knownSeed) => {
-  const { laws } = ownerMutants.find((mutant) => mutant.name === name);
+  const { laws } = operatorMutants.find((mutant) => mutant.name === name);
   const seeds = [knownSeed, ...Array.from({ length: 60 }, (_, seed) => seed)];
-  expect(seeds.some((seed) => runOwnerTrial(seed, "push", laws)?.invariant === invariant)).toBe(true);
+  expect(seeds.some((seed) => runOperatorScenario(seed, "push", laws)?.invariant === invariant)).toBe(true);
 });

@@ -4,19 +4,19 @@ import type { ReplicationKind } from "../../device/raft/index.ts";
 import { createRandom } from "../../device/random.ts";
 import { defaultReplicaOptions } from "../../device/replica/options.ts";
 import { type Laws, lawful } from "../laws.ts";
-import { copyBack, editList, tryFormerCard, update } from "./actions.ts";
+import { copyBack, editList, tryFormerDirectory, update } from "./actions.ts";
 import { type Saved, takeBackup } from "./backups.ts";
 import { harmAnyDisk } from "./disk-faults.ts";
 import { createTopics } from "./event-log-topics.ts";
 import type { Ledger } from "./ledger.ts";
 import { changeMembers, removeDeadBoard } from "./membership.ts";
-import { Owner, TrialEnded } from "./rack-operator.ts";
+import { RackOperator, ScenarioEnded } from "./rack-operator.ts";
 import { recover, recoverByMistake } from "./recoveries.ts";
 import { interruptRestore, restore, restoreTwice } from "./restores.ts";
 import { settle } from "./settle.ts";
 
 /** Starts with a settled cluster. `anyBackup` returns a new backup or an earlier one. */
-type Action = (owner: Owner, anyBackup: () => Saved) => void;
+type Action = (operator: RackOperator, anyBackup: () => Saved) => void;
 
 /** The weights of each action in trials without the event log, and with it. */
 const actions: readonly { readonly plain: number; readonly eventLog: number; readonly action: Action }[] = [
@@ -27,20 +27,20 @@ const actions: readonly { readonly plain: number; readonly eventLog: number; rea
   { plain: 2, eventLog: 1, action: copyBack },
   { plain: 3, eventLog: 2, action: recover },
   { plain: 1, eventLog: 1, action: recoverByMistake },
-  { plain: 2, eventLog: 2, action: (owner, anyBackup) => restore(owner, anyBackup()) },
-  { plain: 1, eventLog: 1, action: (owner, anyBackup) => restoreTwice(owner, anyBackup()) },
-  { plain: 1, eventLog: 1, action: (owner, anyBackup) => interruptRestore(owner, anyBackup()) },
+  { plain: 2, eventLog: 2, action: (operator, anyBackup) => restore(operator, anyBackup()) },
+  { plain: 1, eventLog: 1, action: (operator, anyBackup) => restoreTwice(operator, anyBackup()) },
+  { plain: 1, eventLog: 1, action: (operator, anyBackup) => interruptRestore(operator, anyBackup()) },
 ];
 
 /** Trials with the event log are shorter, since each of their seconds costs more. */
-const actionsPerTrial = { plain: 5, eventLog: 4 };
+const actionsPerScenario = { plain: 5, eventLog: 4 };
 
 /** Returns the first broken invariant, or `null`. Of `laws`, the rules of consensus, sessions and machines do not apply. */
-export function runOwnerTrial(seed: number, replication: ReplicationKind, laws: Laws = lawful): Ledger["broken"] {
+export function runOperatorScenario(seed: number, replication: ReplicationKind, laws: Laws = lawful): Ledger["broken"] {
   const random = createRandom(`owner ${seed}`);
   const { rules, sessionRules, upkeepRules, machines } = lawful;
   const hasEventLog = random.chance(3, 5);
-  const owner = new Owner(
+  const operator = new RackOperator(
     random,
     { ...laws, rules, sessionRules, upkeepRules, machines },
     {
@@ -53,45 +53,45 @@ export function runOwnerTrial(seed: number, replication: ReplicationKind, laws: 
     hasEventLog,
   );
   try {
-    bootstrap(owner);
-    if (hasEventLog) createTopics(owner);
-    act(owner, hasEventLog ? "eventLog" : "plain");
+    bootstrap(operator);
+    if (hasEventLog) createTopics(operator);
+    act(operator, hasEventLog ? "eventLog" : "plain");
   } catch (error) {
-    if (!(error instanceof TrialEnded)) throw error;
+    if (!(error instanceof ScenarioEnded)) throw error;
   }
-  const { broken } = owner.ledger;
-  return broken && { ...broken, detail: `${broken.detail}, on a second rack whose operator ${owner.story.join(", ")}` };
+  const { broken } = operator.ledger;
+  return broken && { ...broken, detail: `${broken.detail}, on a second rack whose operator ${operator.story.join(", ")}` };
 }
 
-function bootstrap(owner: Owner): void {
-  const { rack, random } = owner;
-  const founders = owner.drawPlaces();
+function bootstrap(operator: RackOperator): void {
+  const { rack, random } = operator;
+  const founders = operator.drawPlaces();
   const isOlder = random.chance(1, 3);
-  owner.story.push(`bootstraps a cluster of ${founders.join(" ")}`);
-  const cards = founders.map((place) => rack.provision(place, founders, isOlder));
-  owner.begin(cards, { promised: [], guaranteed: [] });
-  owner.start(cards);
-  owner.mayInterrupt();
-  settle(owner);
-  if (isOlder) update(owner);
+  operator.story.push(`bootstraps a cluster of ${founders.join(" ")}`);
+  const directories = founders.map((place) => rack.provision(place, founders, isOlder));
+  operator.begin(directories, { promised: [], guaranteed: [] });
+  operator.start(directories);
+  operator.mayInterrupt();
+  settle(operator);
+  if (isOlder) update(operator);
   // The list matters most before the first snapshot or change of members.
-  else if (random.chance(1, 2)) editList(owner);
-  owner.untilAllVote();
+  else if (random.chance(1, 2)) editList(operator);
+  operator.untilAllVote();
 }
 
-function act(owner: Owner, kind: keyof typeof actionsPerTrial): void {
-  const { random } = owner;
+function act(operator: RackOperator, kind: keyof typeof actionsPerScenario): void {
+  const { random } = operator;
   const weighted = actions.flatMap((row) => Array.from({ length: row[kind] }, () => row.action));
   const backups: Saved[] = [];
   const anyBackup = (): Saved => {
-    backups.push(takeBackup(owner));
+    backups.push(takeBackup(operator));
     return random.pick(backups);
   };
-  settle(owner);
-  for (let done = 0; done < actionsPerTrial[kind]; done += 1) {
-    if (random.chance(1, 4)) backups.push(takeBackup(owner));
-    random.pick(weighted)(owner, anyBackup);
-    settle(owner);
-    if (random.chance(1, 3)) tryFormerCard(owner);
+  settle(operator);
+  for (let done = 0; done < actionsPerScenario[kind]; done += 1) {
+    if (random.chance(1, 4)) backups.push(takeBackup(operator));
+    random.pick(weighted)(operator, anyBackup);
+    settle(operator);
+    if (random.chance(1, 3)) tryFormerDirectory(operator);
   }
 }

@@ -42,7 +42,7 @@ class Scenario {
 
   play(operations: number): void {
     const { bench } = this;
-    if (this.#hasErrors) bench.card.setErrorRate(100_000);
+    if (this.#hasErrors) bench.device.setErrorRate(100_000);
     for (let count = 0; count < operations && this.stepsLeft > 0; count += 1) {
       const choice = this.#random.between(0, 20);
       if (choice < 11) this.#append();
@@ -60,8 +60,8 @@ class Scenario {
         this.#observe();
       }
     }
-    bench.card.setErrorRate(0);
-    bench.card.setFull(false);
+    bench.device.setErrorRate(0);
+    bench.device.setFull(false);
   }
 
   /** Lets the log finish its retries. It must then have exactly the model's batches. */
@@ -78,8 +78,8 @@ class Scenario {
   /** Cuts the power, and once more during the recovery. */
   cutPower(): void {
     const { bench } = this;
-    bench.card.cutPower();
-    openLogs(bench.card.mount(), {}, () => {});
+    bench.device.cutPower();
+    openLogs(bench.device.mount(), {}, () => {});
     for (let steps = this.#random.between(0, 20); steps > 0; steps -= 1) bench.queue.step();
     bench.cutPower();
     const { startOffset, recordedStartOffset, endOffset, damage } = bench.log;
@@ -100,7 +100,7 @@ class Scenario {
   }
 
   #setFull(isFull: boolean): void {
-    this.bench.card.setFull(isFull);
+    this.bench.device.setFull(isFull);
     this.#wasFull ||= isFull;
   }
 

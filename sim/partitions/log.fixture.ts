@@ -24,7 +24,7 @@ export function batchOf(texts: readonly string[], timestamp = 0, producer?: Prod
 /** One board with the log `7-0`. */
 export class LogBench {
   readonly queue = new EventQueue();
-  readonly card: SimDisk;
+  readonly device: SimDisk;
   readonly settings: LogSettings;
   readonly options: LogsOptions;
   disk: SegmentDisk;
@@ -35,12 +35,12 @@ export class LogBench {
   constructor(settings: Partial<LogSettings> = {}, options: LogsOptions = {}, seed: number | string = 0) {
     this.settings = { ...defaultLogSettings, ...settings };
     this.options = options;
-    this.card = new SimDisk({
+    this.device = new SimDisk({
       schedule: (delayUs, completion) => this.queue.at(this.queue.nowUs + delayUs, completion),
       random: createRandom(seed),
       timing: goodDiskTiming,
     });
-    this.disk = this.card.mount();
+    this.disk = this.device.mount();
     this.logs = this.start();
   }
 
@@ -57,8 +57,8 @@ export class LogBench {
 
   /** Starts a process, and opens its logs. */
   start(): Logs {
-    this.card.crashProcess();
-    const disk = this.card.mount();
+    this.device.crashProcess();
+    const disk = this.device.mount();
     this.readBytes = 0;
     this.disk = {
       ...disk,
@@ -73,7 +73,7 @@ export class LogBench {
   }
 
   cutPower(): void {
-    this.card.cutPower();
+    this.device.cutPower();
     this.start();
   }
 

@@ -46,7 +46,7 @@ describe("appends and reads", () => {
     bench.logs.flush();
     expect([bench.log.endOffset, bench.log.durableOffset]).toEqual([3, 0]);
     bench.settle();
-    expect([bench.card.flushes, changes]).toEqual([1, [3]]);
+    expect([bench.device.flushes, changes]).toEqual([1, [3]]);
   });
 
   test("given a log that does not flush, then its batches survive a crash, and are durable after 30 s", () => {
@@ -112,24 +112,24 @@ describe("appends and reads", () => {
 
   test("given a stalled disk, then all logs refuse appends before memory is full", () => {
     const bench = new LogBench({}, { memoryBytesMax: 10_000 });
-    bench.card.stall();
+    bench.device.stall();
     while (bench.log.append(batchOf(["a=1"]), 0) === null) bench.write([]);
     expect(bench.logs.log("8-0").refusal).toBe("busy");
     expect(bench.logs.memoryBytes).toBeLessThan(10_000);
-    bench.card.resume();
+    bench.device.resume();
     bench.settle();
     expect(bench.log.refusal).toBeNull();
   });
 
   test("given a full disk, then appends are refused, reads and deletions work, and room ends the refusal", () => {
     const bench = sixBatches({ segmentBytes: 200 });
-    bench.card.setFull(true);
+    bench.device.setFull(true);
     bench.write([batchOf(["k=6"])]);
     bench.maintain(0);
     expect([bench.log.append(batchOf(["k=7"]), 0), bench.log.durableOffset]).toEqual(["full", 6]);
     expect(bench.texts()).toHaveLength(7);
     bench.value((done) => bench.log.deleteBefore(3, done));
-    bench.card.setFull(false);
+    bench.device.setFull(false);
     bench.maintain(0);
     bench.write([batchOf(["k=7"])]);
     bench.cutPower();
@@ -180,7 +180,7 @@ describe("recovery", () => {
   test("given the stored format, then the files have these names and bytes", () => {
     const bench = sixBatches();
     bench.value((done) => bench.log.deleteBefore(3, done));
-    const files = [...bench.card.durableContent()].sort();
+    const files = [...bench.device.durableContent()].sort();
     const texts = files.map(([name, bytes]) => [
       name,
       Buffer.from(bytes).toString(/batches/.test(name) ? "hex" : "ascii"),
@@ -229,13 +229,13 @@ describe("recovery", () => {
 
   test("given a damaged index, or a bit that flips in a read, then nothing is lost", () => {
     const bench = sixBatches();
-    const before = bench.card.durableContent();
+    const before = bench.device.durableContent();
     bench.edit(index(2), flipped(60));
-    bench.card.corruptNextRead();
+    bench.device.corruptNextRead();
     bench.cutPower();
-    bench.card.corruptNextRead();
+    bench.device.corruptNextRead();
     expect([bench.log.damage, bench.texts().length]).toEqual([null, 6]);
-    expect(bench.card.durableContent()).toEqual(before);
+    expect(bench.device.durableContent()).toEqual(before);
   });
 
   test("given damage in a closed segment, then a read reports it, and a truncation removes it", () => {
@@ -251,10 +251,10 @@ describe("recovery", () => {
   test("given a file of a later format, then the logs are not opened, and no file changes", () => {
     const bench = sixBatches();
     bench.value((done) => bench.disk.replace("partition2.7-0.start", new Uint8Array(1), done));
-    const before = bench.card.durableContent();
+    const before = bench.device.durableContent();
     const opened = bench.result<DiskResult<Logs>>((done) => openLogs(bench.disk, {}, done));
     expect(opened).toMatchObject({ ok: false, error: { message: expect.stringContaining("partition2.7-0.start") } });
-    expect(bench.card.durableContent()).toEqual(before);
+    expect(bench.device.durableContent()).toEqual(before);
   });
 });
 

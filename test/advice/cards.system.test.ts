@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { chmodSync, existsSync, mkdirSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { cardProblems } from "../../controller/bench/cluster/misplaced-data.ts";
+import { dataProblems } from "../../controller/bench/cluster/misplaced-data.ts";
 import { rackHosts } from "../../controller/bench/cutters/hosts/command-host.ts";
 import {
   bootStartBytes,
@@ -128,7 +128,7 @@ describe.skipIf(lacks("mcopy"))("given a card that was written as init advises",
   ])("when it %s, then the advised flash lets it join without its data", async (_, report, board) => {
     boot();
     user.write(data, "foreign");
-    await flash(cardProblems([report, reportOf("pi-2")])[0]?.cure ?? "", board);
+    await flash(dataProblems([report, reportOf("pi-2")])[0]?.cure ?? "", board);
     expect(existsSync(user.path(`${files}/founds`))).toBe(false);
     expect(boot()).toBe("");
     expect(user.read("root/etc/adrift/name")).toBe(`${board}\n`);

@@ -32,7 +32,7 @@ beforeEach(() => {
 afterEach(() => user.leave());
 
 const run = () => user.type("run short.yaml --seed 1", 0);
-const trial = (program: string) => () => user.type(`test -w echo --node-count 1 --time-limit 1 ${program}`, 0);
+const testRun = (program: string) => () => user.type(`test -w echo --node-count 1 --time-limit 1 ${program}`, 0);
 const storedWith = (fields: object) => async () => {
   await run();
   user.write("runs/latest/run.json", JSON.stringify({ ...JSON.parse(user.read("runs/latest/run.json")), ...fields }));
@@ -46,9 +46,9 @@ test.each([
   ["run own.yaml --open", "[cli/test-run/run-file.ts]", () => user.type("run own.yaml", 0)],
   ["replay latest", "of a real run [cli/replay.ts]", storedWith({ kind: "local" })],
   ["replay latest", "of a changed run [cli/replay.ts]", storedWith({ fingerprint: "0123456789abcdef" })],
-  ["replay latest", "of real nodes [runs/test-run/repeat.ts]", trial("--real -- python3 echo.py")],
-  ["replay latest --node n0", "[runs/test-run/repeat.ts]", trial("echo.mjs")],
-  ["test --leave-db-running", "[cli/test-run/jepsen-options.ts]", trial("-- python3 echo.py")],
+  ["replay latest", "of real nodes [runs/test-run/repeat.ts]", testRun("--real -- python3 echo.py")],
+  ["replay latest --node n0", "[runs/test-run/repeat.ts]", testRun("echo.mjs")],
+  ["test --leave-db-running", "[cli/test-run/jepsen-options.ts]", testRun("-- python3 echo.py")],
   ["test", "[tester/program/find-program.ts]", nothing],
   ["serve --host 0.0.0.0", "[cli/options.ts]", run],
   ["plan", "[cli/plan/plan.ts]", nothing],

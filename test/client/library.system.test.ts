@@ -1,5 +1,5 @@
 import { describe } from "vitest";
-import { readyBench } from "../../controller/base/built-in.ts";
+import { builtInBench } from "../../controller/base/built-in.ts";
 import { type LocalBench, startLocalBench } from "../../controller/bench/local/local-bench.ts";
 import { connect } from "../../device/mqtt/client.ts";
 import { parseBench } from "../../hardware/bench.ts";
@@ -16,7 +16,7 @@ describe.skipIf(lacks("mosquitto"))("with Debian's broker", () => {
 });
 
 async function createLocalLibraryBench(name: string): Promise<LibraryBench> {
-  const bench = parseBench(readyBench(name)?.text ?? "", `${name}.yaml`);
+  const bench = parseBench(builtInBench(name)?.text ?? "", `${name}.yaml`);
   const boards = bench.boards.map((board) => board.name);
   const local = await startLocalBench({ bench, folder: null, forwarders: true });
   const brokers = local.brokers.map(({ url }) => url);

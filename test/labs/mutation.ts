@@ -97,8 +97,8 @@ function gradeOf(lab: Lab, { text }: Source): Outcome {
   const checks = lab.checks.map(({ check }) => check).filter((check) => !needsRealRun(check));
   const result = grade(allChecks, code, checks, null);
   if ("problem" in result || result.failure !== null) return "caught";
-  const trials = trySeeds(allChecks, code, checks, 1, (tried) => tried < seeds);
-  return "problem" in trials || trials.failure !== null ? "caught only by a seed" : "survived";
+  const searched = trySeeds(allChecks, code, checks, 1, (tried) => tried < seeds);
+  return "problem" in searched || searched.failure !== null ? "caught only by a seed" : "survived";
 }
 
 function experimentOf(file: string, text: string): Bundle | Mistake {

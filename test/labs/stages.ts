@@ -7,9 +7,9 @@ import { CleanupProcess } from "../../controller/base/child/cleanup-process.ts";
 import { allChecks } from "../../controller/course/labs/checks.ts";
 import { loadLearner } from "../../controller/course/script/learner.ts";
 import { translate } from "../../controller/page/labs/translate.ts";
-import { judgeTrial } from "../../controller/tester/analysis/judge.ts";
+import { judgeTestRun } from "../../controller/tester/analysis/judge.ts";
 import { findCommand } from "../../controller/tester/program/find-program.ts";
-import { runTrial } from "../../controller/tester/run-test.ts";
+import { runTest } from "../../controller/tester/run-test.ts";
 import { stageSettings } from "../../controller/tester/stages/in-process.ts";
 import type { StageCase } from "../../controller/tester/workload/stages/schedule.ts";
 import { root, type Source } from "../fuzz/source.ts";
@@ -34,8 +34,8 @@ async function failedInPython(text: string, cases: readonly StageCase[]): Promis
     const tools = { cleanup, logFolder: folder, watcher: { onProgress: () => undefined, isInterrupted: () => false } };
     for (const each of cases) {
       const settings = stageSettings(each, false);
-      const result = await runTrial(settings, { kind: "command", command, keepsTurns: true }, tools);
-      if (judgeTrial(result, { ...settings, availability: null }).verdict === "invalid") return each;
+      const result = await runTest(settings, { kind: "command", command, keepsTurns: true }, tools);
+      if (judgeTestRun(result, { ...settings, availability: null }).verdict === "invalid") return each;
     }
     return undefined;
   } finally {

@@ -3,7 +3,7 @@ import { EventEmitter, once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, test } from "vitest";
-import { readyBench, readyExperiment } from "../../controller/base/built-in.ts";
+import { builtInBench, builtInExperiment } from "../../controller/base/built-in.ts";
 import { parseExperiment } from "../../controller/experiment/experiment.ts";
 import { allParts } from "../../controller/experiment/parts.ts";
 import { Session } from "../../controller/experiment/session.ts";
@@ -26,8 +26,8 @@ const browsers = {
 const untilUs = 12_000_000;
 
 const run: RunDescription = {
-  bench: parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml"),
-  experiment: parseExperiment(readyExperiment("cut-leader")?.text ?? "", "cut-leader.yaml"),
+  bench: parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml"),
+  experiment: parseExperiment(builtInExperiment("cut-leader")?.text ?? "", "cut-leader.yaml"),
   seed: 6,
   mutant: null,
   acts: [],

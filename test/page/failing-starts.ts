@@ -26,7 +26,7 @@ const named = process.argv.slice(2);
 
 for (const mutant of mutants.filter(({ name }) => named.length === 0 || named.includes(name))) {
   const known = named.length === 0 ? readStarts().find((start) => start.mutant === mutant.name) : undefined;
-  const found = (known && firstFailing(known, seedsMax.known)) ?? inReadyExperiments(mutant) ?? inCampaign(mutant);
+  const found = (known && firstFailing(known, seedsMax.known)) ?? inBuiltInExperiments(mutant) ?? inCampaign(mutant);
   // If a wrong answer follows the broken invariant, the page opens there.
   const start = found && (firstFailing({ ...found, shows: "wrong answer" }, 1) ?? found);
   process.stdout.write(`${mutant.name}: ${start === null ? "no failing run" : `${start.shows}, seed ${start.seed}`}\n`);
@@ -53,7 +53,7 @@ function firstFailing(start: FailingStart, count: number): FailingStart | null {
   return Array.from({ length: count }, (_, more) => ({ ...start, seed: start.seed + more })).find(fails) ?? null;
 }
 
-function inReadyExperiments({ name: mutant, service, replication }: Mutant): FailingStart | null {
+function inBuiltInExperiments({ name: mutant, service, replication }: Mutant): FailingStart | null {
   // The ready experiments run with push.
   if (replication === "pull") return null;
   const damage = damageOf(mutant);

@@ -1,7 +1,7 @@
 /** Measures the page after a simulated hour: its memory, how soon it responds, and its frames while a user moves through the run. */
 
 import type { Browser, Page } from "playwright-core";
-import { readyBench } from "../../controller/base/built-in.ts";
+import { builtInBench } from "../../controller/base/built-in.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readFreeExperiment, readSite } from "../../controller/page/site.ts";
 import { parseBench } from "../../hardware/bench.ts";
@@ -21,7 +21,7 @@ const droppedMs = 34;
 export async function measureLongRun(browser: Browser, minutes: number): Promise<readonly Measured[]> {
   const free = readFreeExperiment();
   const experiment = { ...free, workload: { ...free.workload, operationsPerSecond } };
-  const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
+  const bench = parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml");
   const run = { bench, experiment, seed: 6, mutant: null, acts: [] };
   const server = await servePage(await readSite({ kind: "simulated", run, fingerprint: null }), 0);
   // `waitForFunction` evaluates text, which the page forbids.

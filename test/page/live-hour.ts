@@ -4,7 +4,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import type { Browser, Page } from "playwright-core";
 import type { BenchWatcher, ExperimentBench } from "../../controller/base/bench.ts";
-import { readyBench } from "../../controller/base/built-in.ts";
+import { builtInBench } from "../../controller/base/built-in.ts";
 import { serveLivePage } from "../../controller/page/live/live-page.ts";
 import { LiveRecorder } from "../../controller/page/live/live-recorder.ts";
 import { readFreeExperiment } from "../../controller/page/site.ts";
@@ -12,7 +12,7 @@ import { parseBench } from "../../hardware/bench.ts";
 import { Heaps } from "./heaps.ts";
 import type { Measured } from "./hour.ts";
 
-const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
+const bench = parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml");
 const [leader = "", ...followers] = bench.boards.map(({ name }) => name);
 const fault = { kind: "cut", target: { kind: "named", names: ["pi-2"] } } as const;
 const heartbeatUs = 50_000;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { missOfTrial, repeatAfterStall, validRun } from "../../controller/bench/stalls.fixture.ts";
+import { missOfTestRun, repeatAfterStall, validRun } from "../../controller/bench/stalls.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
 import { boardNames, Classroom, classroomParts } from "./classroom.fixture.ts";
 import { checkout } from "./machine.fixture.ts";
@@ -138,7 +138,7 @@ describe.skipIf(lacks(...classroomParts))(
       const line = "npx adrift test -w lin-kv --bench rack:bench.yaml --time-limit 5 -- python3 raft.py";
       const ended = await repeatAfterStall(
         () => room.type(line),
-        ({ screen }) => missOfTrial(screen),
+        ({ screen }) => missOfTestRun(screen),
       );
       expect(ended).toMatchObject({ status: 0, screen: expect.stringMatching(/^VALID .* [1-9]\d* ok/m) });
       expect(ended.screen.match(/\S+ had under-voltage/g)).toEqual(["pi-2 had under-voltage"]);

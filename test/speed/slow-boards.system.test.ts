@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { readyExperiment } from "../../controller/base/built-in.ts";
+import { builtInExperiment } from "../../controller/base/built-in.ts";
 import { expectValidRun } from "../../controller/bench/local/run.fixture.ts";
 import { useTemporaryFolder } from "../folders.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
@@ -17,7 +17,7 @@ test.skipIf(lacks("root", "chrt")).each(["cut-leader", "lock-holder-cut", "cache
   "given boards with an eighth of a core each, then %s is valid",
   async (name) => {
     writeFileSync(join(folder, "slow.yaml"), bench);
-    writeFileSync(join(folder, `${name}.yaml`), withLaterDeadlines(readyExperiment(name)?.text ?? ""));
+    writeFileSync(join(folder, `${name}.yaml`), withLaterDeadlines(builtInExperiment(name)?.text ?? ""));
     const slowed = await withSlowBoards(() => expectValidRun(folder, `${name}.yaml`, "local:./slow.yaml"));
     expect(slowed).toBeGreaterThanOrEqual(5);
   },

@@ -30,7 +30,7 @@ const servicesContent: readonly (readonly [since: ReleaseName, texts: readonly s
 type Opened = { readonly storage: Storage; readonly recovered: Recovered; readonly machines: MachineHost };
 
 /** A board's card with the log that a release left on it. */
-class ReleasedCard {
+class ReleasedDirectory {
   readonly queue = new EventQueue();
   readonly disk: SimDisk;
   readonly #board: string;
@@ -120,9 +120,9 @@ describe.each(releases)("given the data folders of %s", (release) => {
   const servicesTexts = servicesContent.flatMap(([since, texts]) => (isSince(release, since) ? texts : []));
 
   test.each(boards)("then %s has its snapshot, its changes of members and all values", (board) => {
-    const card = new ReleasedCard(release, board);
-    const opened = card.open();
-    expect(card.label(), "the release's label is kept").toBe(hasFormat7 ? 7 : hasFormat6 ? 6 : 1);
+    const directory = new ReleasedDirectory(release, board);
+    const opened = directory.open();
+    expect(directory.label(), "the release's label is kept").toBe(hasFormat7 ? 7 : hasFormat6 ? 6 : 1);
     const read = (key: string) => opened.machines.query("kv", { op: "read", key });
     expect(opened.recovered).toMatchObject({
       snapshot: { configuration: { pinned: [] } },
@@ -138,7 +138,7 @@ describe.each(releases)("given the data folders of %s", (release) => {
   });
 
   test.runIf(isSince(release, "d469036")).each(["pi-1", "pi-3"])("then %s has the data of all services", (board) => {
-    const opened = new ReleasedCard(release, board, 0, "services").open();
+    const opened = new ReleasedDirectory(release, board, 0, "services").open();
     expect(opened.recovered.snapshot === null ? "log" : "snapshot").toBe(board === "pi-1" ? "log" : "snapshot");
     const state = stateOf(opened);
     for (const text of servicesTexts) expect(state).toContain(text);
@@ -146,9 +146,9 @@ describe.each(releases)("given the data folders of %s", (release) => {
 
   describe.runIf(hasFormat8)("given a restore and the removal of pi-3", () => {
     test.each(["pi-1", "pi-2"])("then %s has the data of all services, and a partition without pi-3", (board) => {
-      const card = new ReleasedCard(release, board, 0, "restored");
-      const opened = card.open();
-      expect(card.label()).toBe(8);
+      const directory = new ReleasedDirectory(release, board, 0, "restored");
+      const opened = directory.open();
+      expect(directory.label()).toBe(8);
       const isRemovalInSnapshot = !opened.recovered.snapshot?.configuration.voters.includes("pi-3");
       expect(isRemovalInSnapshot).toBe(board === "pi-2");
       for (const text of servicesTexts) expect(stateOf(opened)).toContain(text);
@@ -158,22 +158,22 @@ describe.each(releases)("given the data folders of %s", (release) => {
     });
 
     test("then pi-3 still has its removal", () => {
-      const card = new ReleasedCard(release, "pi-3", 0, "restored");
-      card.open();
-      expect(card.label()).toBe(8);
-      expect(card.witness().removal).toEqual({ index: expect.any(Number), term: expect.any(Number) });
+      const directory = new ReleasedDirectory(release, "pi-3", 0, "restored");
+      directory.open();
+      expect(directory.label()).toBe(8);
+      expect(directory.witness().removal).toEqual({ index: expect.any(Number), term: expect.any(Number) });
     });
   });
 
   test.runIf(hasFormat6)("then pi-1 still has the progress of the other cards", () => {
-    const witness = new ReleasedCard(release, "pi-1").witness();
+    const witness = new ReleasedDirectory(release, "pi-1").witness();
     const [, founding = ""] =
       /"founding":"(\w+)"/.exec(String(readStored(release, "data/pi-1/log").get("peers"))) ?? [];
     expect([...witness.sightingsIn(founding).keys()].sort()).toEqual(["pi-2", "pi-3"]);
   });
 
   test("when a client repeats a command from before the snapshot, then its session has the first answer", () => {
-    const opened = new ReleasedCard(release, "pi-1").open();
+    const opened = new ReleasedDirectory(release, "pi-1").open();
     const [, session, request] =
       /"number":(\d+),"client":"ben".*\n\["sessions",\{"request":(\d+)/.exec(stateOf(opened)) ?? [];
     const numbers = { session: Number(session), request: Number(request), firstPending: 0, timeMs: 0 };
@@ -186,17 +186,17 @@ describe.each(releases)("given the data folders of %s", (release) => {
   });
 
   test("when the power is cut at any moment of the first start and of the first snapshot, then nothing is lost", () => {
-    const whole = new ReleasedCard(release, "pi-3").open();
+    const whole = new ReleasedDirectory(release, "pi-3").open();
     const snapshotsSeen = new Set<number | undefined>();
     for (let seed = 0; seed < (inject("isThorough") ? 10 : 1); seed += 1) {
       for (let steps = 0, isComplete = false; !isComplete; steps += 1) {
-        const card = new ReleasedCard(release, "pi-3", 1_000 * seed + steps);
-        card.startOpening((opened) =>
+        const directory = new ReleasedDirectory(release, "pi-3", 1_000 * seed + steps);
+        directory.startOpening((opened) =>
           opened.storage.compact(snapshotOf(opened), opened.machines.snapshot(100_000), 0, () => {}),
         );
-        for (let step = 0; step < steps; step += 1) isComplete = !card.queue.step();
-        card.disk.cutPower();
-        const after = card.open();
+        for (let step = 0; step < steps; step += 1) isComplete = !directory.queue.step();
+        directory.disk.cutPower();
+        const after = directory.open();
         expect(stateOf(after) === stateOf(whole), `the state after ${steps} steps`).toBe(true);
         expect([after.recovered.hardState, snapshotOf(after).index]).toEqual([
           whole.recovered.hardState,
@@ -212,16 +212,16 @@ describe.each(releases)("given the data folders of %s", (release) => {
 test.each(["pi-1", "pi-3"])(
   "given the folder of %s from d469036 with all services, then its label is raised, and a power cut at any moment loses nothing",
   (board) => {
-    const whole = stateOf(new ReleasedCard("d469036", board, 0, "services").open());
+    const whole = stateOf(new ReleasedDirectory("d469036", board, 0, "services").open());
     const labelsSeen = new Set();
     for (let steps = 0, isComplete = false; !isComplete; steps += 1) {
-      const card = new ReleasedCard("d469036", board, steps, "services");
-      card.startOpening(() => {});
-      for (let step = 0; step < steps; step += 1) isComplete = !card.queue.step();
-      card.disk.cutPower();
-      labelsSeen.add(card.label());
-      expect(stateOf(card.open()) === whole, `the state after ${steps} steps`).toBe(true);
-      expect(card.label()).toBe(3);
+      const directory = new ReleasedDirectory("d469036", board, steps, "services");
+      directory.startOpening(() => {});
+      for (let step = 0; step < steps; step += 1) isComplete = !directory.queue.step();
+      directory.disk.cutPower();
+      labelsSeen.add(directory.label());
+      expect(stateOf(directory.open()) === whole, `the state after ${steps} steps`).toBe(true);
+      expect(directory.label()).toBe(3);
     }
     expect([...labelsSeen]).toEqual([1, 3]);
   },

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { readBackupFile } from "../../controller/bench/setup/backup/backup-file.ts";
 import { backupOf, emptyDisks, finish, machines, next, recordsOf } from "../../device/backup/directories.fixture.ts";
-import { inspectCard, partitionsOf, renew, writeCard } from "../../device/backup/index.ts";
+import { inspectDirectory, partitionsOf, renew, writeDirectory } from "../../device/backup/index.ts";
 import { ballast, isSince, type ReleaseName, readStored, releases, unpack } from "./stored.fixture.ts";
 
 function restored(release: ReleaseName, folder: string) {
@@ -17,16 +17,16 @@ function restored(release: ReleaseName, folder: string) {
       old[part === "log" ? "log" : "records"].files.set(file, new Uint8Array(bytes));
   }
   const before = backupOf([old]);
-  const card = emptyDisks();
-  finish(writeCard(card, "a", next, renew(before, next, machines())));
+  const directory = emptyDisks();
+  finish(writeDirectory(directory, "a", next, renew(before, next, machines())));
   expect([...old.log.journal, ...old.records.journal]).toEqual([]);
-  return { old, before, card, after: backupOf([card]) };
+  return { old, before, directory, after: backupOf([directory]) };
 }
 
 describe.each(releases)("given a data folder of %s", (release) => {
   test("then a founder's card has its values, a new identity and the new voters", () => {
-    const { card, after } = restored(release, "data/pi-1");
-    expect(finish(inspectCard("a", card))).toMatchObject({
+    const { directory, after } = restored(release, "data/pi-1");
+    expect(finish(inspectDirectory("a", directory))).toMatchObject({
       founding: { id: next.founding },
       configuration: { voters: ["a"] },
     });
@@ -48,7 +48,7 @@ describe.each(releases)("given a data folder of %s", (release) => {
     "given that %s was restored before, then it names the cluster that it replaced, and is restored again",
     (board) => {
       const { old, before, after } = restored(release, `restored/${board}`);
-      expect(finish(inspectCard(board, old))).toMatchObject({ founding: { lineage: { roots: [expect.any(String)] } } });
+      expect(finish(inspectDirectory(board, old))).toMatchObject({ founding: { lineage: { roots: [expect.any(String)] } } });
       expect(recordsOf(before)).toHaveLength(1);
       expect(recordsOf(after)).toEqual(recordsOf(before));
     },
@@ -61,9 +61,9 @@ test.each(releases.filter((release) => isSince(release, "979afcb1")))(
     const folder = mkdtempSync(join(tmpdir(), "adrift-backup-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     unpack(readStored(release, "backups"), folder);
-    const card = emptyDisks();
-    finish(writeCard(card, "a", next, renew(readBackupFile(join(folder, "services.backup")), next, machines())));
-    const after = backupOf([card]);
+    const directory = emptyDisks();
+    finish(writeDirectory(directory, "a", next, renew(readBackupFile(join(folder, "services.backup")), next, machines())));
+    const after = backupOf([directory]);
     const state = after.machines.snapshot(Number.POSITIVE_INFINITY).next().value?.data;
     for (const text of ["/node", '"greeting","hello"', '"return 42"', '"shop"']) expect(state).toContain(text);
     expect(recordsOf(after)).toEqual(recordsOf(restored(release, "services/pi-1").before));

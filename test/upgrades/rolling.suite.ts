@@ -173,9 +173,9 @@ function declareSteps(name: ReleaseName): void {
   });
 
   it("then the cluster has an identity", async () => {
-    const foundings = async () => [...(await running.cluster.statuses()).values()].map(({ founding }) => founding);
-    await expect.poll(foundings).toEqual(boards.map(() => expect.any(String)));
-    expect(new Set(await foundings()).size).toBe(1);
+    const identities = async () => [...(await running.cluster.statuses()).values()].map(({ founding }) => founding);
+    await expect.poll(identities).toEqual(boards.map(() => expect.any(String)));
+    expect(new Set(await identities()).size).toBe(1);
   });
 
   it.runIf(readsTodaysFormat)("then a board can still go back to the release, and be updated again", async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from "vitest";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { type BenchClient, BenchFailure, type ExperimentBench } from "../../base/bench.ts";
-import { readyExperiment, readyExperimentNames } from "../../base/built-in.ts";
+import { builtInExperiment, builtInExperimentNames } from "../../base/built-in.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { realTime } from "../time.ts";
 import { connectClients } from "./run-clients.ts";
@@ -50,7 +50,7 @@ describe("given a rack on whose boards nothing can be started", () => {
   });
 });
 
-test.each(readyExperimentNames())("the workload of %s reaches an agent unchanged", (name) => {
-  const { workload } = parseExperiment(readyExperiment(name)?.text ?? "", name);
+test.each(builtInExperimentNames())("the workload of %s reaches an agent unchanged", (name) => {
+  const { workload } = parseExperiment(builtInExperiment(name)?.text ?? "", name);
   expect(JSON.parse(stringifyExact(workload))).toEqual(workload);
 });

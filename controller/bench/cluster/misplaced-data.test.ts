@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { cardProblems } from "./misplaced-data.ts";
+import { dataProblems } from "./misplaced-data.ts";
 
 const row = (board: string, status = {}, presence = "online") => ({ board, presence, status });
-const blamed = (...rows) => cardProblems(rows).map(({ board }) => board);
+const blamed = (...rows) => dataProblems(rows).map(({ board }) => board);
 
 test("given one board of another founding, then only that one is named, whichever side has noticed it", () => {
   expect(blamed(row("pi-1", { strangers: ["pi-2", "pi-3"] }), row("pi-2"), row("pi-3"))).toEqual(["pi-1"]);
@@ -19,13 +19,13 @@ test("given as many running boards of each founding, then both sides are named",
 });
 
 test("given a board that reports a copy of itself, then both places are named", () => {
-  expect(cardProblems([row("pi-1", { copies: ["process 7", "process 9"] }), row("pi-2")])).toMatchObject([
+  expect(dataProblems([row("pi-1", { copies: ["process 7", "process 9"] }), row("pi-2")])).toMatchObject([
     { board: "pi-1", what: expect.stringMatching(/process 7 takes part, and process 9 has stopped/) },
   ]);
 });
 
 test("given a survivor beside a new cluster, then the cure begins with a warning", () => {
   const survivor = row("pi-1", { strangers: ["pi-2", "pi-3"], lastIndex: 9 });
-  const [problem] = cardProblems([survivor, row("pi-2", { lastIndex: 2 }), row("pi-3", { lastIndex: 2 })]);
+  const [problem] = dataProblems([survivor, row("pi-2", { lastIndex: 2 }), row("pi-3", { lastIndex: 2 })]);
   expect(problem.cure).toMatch(/^This board has the longer log, and may hold the only copy/);
 });

@@ -7,7 +7,7 @@ import type { BoardStatuses } from "./agreement.ts";
 import type { BoardRow } from "./board-table.ts";
 
 /** What is wrong with a board's card, and the remedy. */
-export type CardProblem = Omit<Obstacle, "kind"> & { readonly kind: "foreign" | "copied" };
+export type DataProblem = Omit<Obstacle, "kind"> & { readonly kind: "foreign" | "copied" };
 
 type Rows = readonly Pick<BoardRow, "board" | "presence" | "status">[];
 
@@ -19,16 +19,16 @@ export function onlineStatuses(rows: Rows): BoardStatuses {
 }
 
 /** Finds the boards of another founding, and those that run twice. */
-export function cardProblems(rows: Rows): readonly CardProblem[] {
+export function dataProblems(rows: Rows): readonly DataProblem[] {
   const statuses = onlineStatuses(rows);
   return [...statuses].flatMap(([board, { copies }]) => [
-    ...foreignCard(board, statuses),
-    ...(copies === undefined ? [] : [copiedCard(board, copies)]),
+    ...foreignData(board, statuses),
+    ...(copies === undefined ? [] : [copiedData(board, copies)]),
   ]);
 }
 
 /** Of two foundings, the one with fewer boards is reported, or both. It may still be the one with the wanted data. */
-function foreignCard(board: string, statuses: BoardStatuses): readonly CardProblem[] {
+function foreignData(board: string, statuses: BoardStatuses): readonly DataProblem[] {
   // A replaced board has an obstacle of its own, and does not count against its successor.
   const isReplaced = (name: string): boolean => statuses.get(name)?.replacedBy !== undefined;
   const others = strangersOf(board, statuses).filter((other) => !isReplaced(other));
@@ -44,7 +44,7 @@ function foreignCard(board: string, statuses: BoardStatuses): readonly CardProbl
   return [{ board, kind: "foreign", what, cure }];
 }
 
-function copiedCard(board: string, [kept, stopped]: readonly string[]): CardProblem {
+function copiedData(board: string, [kept, stopped]: readonly string[]): DataProblem {
   const what = `two copies of this board have run within the last minute: ${kept} takes part, and ${stopped} has stopped itself`;
   const cure = `Switch off the second one, and keep its disk until you have checked the cluster's data. Then you can reuse it under another name, with "${benchCommand("flash", "BOARD")} --image FILE --node ARCHIVE --drive DRIVE --join".`;
   return { board, kind: "copied", what, cure };

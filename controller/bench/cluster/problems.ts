@@ -6,13 +6,13 @@ import { type Obstacle, obstaclesOf } from "../../../device/replica/data-directo
 import { benchCommand, clientCommand } from "../../base/advice.ts";
 import { listed } from "../../base/words.ts";
 import type { BoardRow } from "./board-table.ts";
-import { type CardProblem, cardProblems, onlineStatuses } from "./misplaced-data.ts";
+import { type DataProblem, dataProblems, onlineStatuses } from "./misplaced-data.ts";
 
 /** Why a board does not take part, has lost records or has closed a connection, and the cure. */
 export type Problem = Omit<Obstacle, "kind"> & {
   readonly kind:
     | Obstacle["kind"]
-    | CardProblem["kind"]
+    | DataProblem["kind"]
     | "stopped"
     | "unseen"
     | "closed"
@@ -53,7 +53,7 @@ export function problemsOf(
     if (presence === "online" || failure === undefined) return [];
     return [{ board, kind: "stopped", what: "it has stopped itself", cure: printable(failure) }];
   });
-  return [...stopped, ...cardProblems(current), ...obstacles, ...unseen, ...damaged, ...closings];
+  return [...stopped, ...dataProblems(current), ...obstacles, ...unseen, ...damaged, ...closings];
 }
 
 /** The problem of a board whose removal is under way, or was interrupted. */

@@ -2,7 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type InspectedCard, inspectCard, recordsFolder } from "../../../device/backup/index.ts";
+import { type InspectedDirectory, inspectDirectory, recordsFolder } from "../../../device/backup/index.ts";
 import { readOnly } from "../../../device/backup/read-only.ts";
 import { diskFailure } from "../../../device/board/disk/disk-failure.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
@@ -16,13 +16,13 @@ type Layout = { readonly log: string; readonly records: string };
 const inPlace: Layout = { log: "log", records: recordsFolder };
 
 /** Reads the card in a data folder, which may be missing or on a read-only medium. */
-export function readCard(name: string, folder: string, layout: Layout = inPlace): Promise<InspectedCard> {
+export function readDirectory(name: string, folder: string, layout: Layout = inPlace): Promise<InspectedDirectory> {
   const records = join(folder, layout.records);
   const disks = {
     log: viewOf(join(folder, layout.log)),
     records: namesIn(records).length > 0 ? viewOf(records) : null,
   };
-  return finishTask(inspectCard(name, disks));
+  return finishTask(inspectDirectory(name, disks));
 }
 
 /** A folder as a disk that discards all changes. */

@@ -5,22 +5,22 @@ import { join } from "node:path";
 import { messageOf } from "../../../device/errors.ts";
 import { createRandom } from "../../../device/random.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { LoopCard } from "./loop-disk.ts";
+import { LoopDisk } from "./loop-disk.ts";
 import { MountSpace } from "./mount-space.ts";
 
 const sizeMib = 4_096;
 
 /** The cards of one bench. */
-export class BoardCards {
+export class BoardDisks {
   readonly #space = new MountSpace();
-  readonly #cards = new Map<string, LoopCard>();
+  readonly #disks = new Map<string, LoopDisk>();
   readonly #random = createRandom(Date.now());
 
   /** Creates an empty card for each board in a temporary folder. Returns `null` if this machine or user cannot have them. */
-  static create(folder: string, boards: readonly string[]): BoardCards | null {
-    const created = new BoardCards();
+  static create(folder: string, boards: readonly string[]): BoardDisks | null {
+    const created = new BoardDisks();
     try {
-      for (const board of boards) created.#cards.set(board, new LoopCard(created.#space, join(folder, board), sizeMib));
+      for (const board of boards) created.#disks.set(board, new LoopDisk(created.#space, join(folder, board), sizeMib));
       return created;
     } catch {
       // The run then reports that its power cuts only kill.
@@ -31,17 +31,17 @@ export class BoardCards {
 
   /** Moves each board's data folder within `folder` onto its card, and leaves a link in its place. */
   async insert(folder: string): Promise<void> {
-    for (const [board, card] of this.#cards) {
-      const [plain, moved] = [join(folder, board), join(card.path, "data")];
+    for (const [board, disk] of this.#disks) {
+      const [plain, moved] = [join(folder, board), join(disk.path, "data")];
       await this.#space.run('mkdir -p "$1"; mv "$1" "$2"', plain, moved);
       symlinkSync(this.#space.outside(moved), plain);
-      await card.flush();
+      await disk.flush();
     }
   }
 
   /** Call when the board's process has ended. @throws {BenchFailure} */
   async cutPower(board: string): Promise<void> {
-    await this.#cards
+    await this.#disks
       .get(board)
       ?.cutPower(() => Promise.resolve(), this.#random)
       .catch((error: unknown) => {

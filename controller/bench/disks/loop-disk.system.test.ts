@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { createRandom } from "../../../device/random.ts";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { LoopCard } from "./loop-disk.ts";
+import { LoopDisk } from "./loop-disk.ts";
 import { MountSpace } from "./mount-space.ts";
 
 test.skipIf(lacks("root", "/dev/loop-control", "mkfs.ext4", "perl"))(
@@ -17,13 +17,13 @@ test.skipIf(lacks("root", "/dev/loop-control", "mkfs.ext4", "perl"))(
     const space = new MountSpace();
     onTestFinished(() => space.close());
     space.runSync("mount -n -t tmpfs none /dev; mknod /dev/null c 1 3; mknod /dev/loop-control c 10 237");
-    const card = new LoopCard(space, join(folder, "node"), 64);
-    const file = join(space.outside(card.path), "vote");
+    const disk = new LoopDisk(space, join(folder, "node"), 64);
+    const file = join(space.outside(disk.path), "vote");
     writeFileSync(file, "pi-2");
-    await card.flush();
-    await card.cutPower(() => Promise.resolve(), createRandom(1));
+    await disk.flush();
+    await disk.cutPower(() => Promise.resolve(), createRandom(1));
     expect(readFileSync(file, "utf8")).toBe("pi-2");
-    await card.close();
+    await disk.close();
   },
 );
 
@@ -53,15 +53,15 @@ test.skipIf(lacks("root", "/dev/loop-control", "mkfs.ext4", "perl", "python3"))(
   async () => {
     const space = new MountSpace();
     onTestFinished(() => space.close());
-    const card = new LoopCard(space, join(temporaryFolder(), "node"), 1_024);
-    const files = space.outside(card.path);
+    const disk = new LoopDisk(space, join(temporaryFolder(), "node"), 1_024);
+    const files = space.outside(disk.path);
     const ways = ["allocated", "appended", "overwritten", "mapped", "direct", "dsync", "replaced"];
     const torn = new Set<string>();
     for (let seed = 0; seed < 8 || (torn.size < 3 && seed < 100); seed += 1) {
       const child = spawn("python3", ["-c", writer, files, ...ways]);
       const output = text(child.stdout);
       expect(String(await once(child.stderr, "data"))).toBe("begun");
-      await card.cutPower(
+      await disk.cutPower(
         async () => void child.kill("SIGKILL"),
         createRandom(seed),
         async () => void (await output),

@@ -42,10 +42,10 @@ mkfs.ext4 -q -m 0 -b 1024 -I 256 -N 32768 -O ^resize_inode -J size=8 -E nodiscar
 const mountDevice = 'cd "$1"; mount_loop nobarrier,noinit_itable device.img device';
 
 /** By default, ext4 flushes a file that replaces another, which other file systems do not promise. */
-const mountCard = 'cd "$1"; mount_loop noatime,noinit_itable,noauto_da_alloc device/card.img card';
+const mountDisk = 'cd "$1"; mount_loop noatime,noinit_itable,noauto_da_alloc device/card.img card';
 
 /** The namespace of a killed process outlasts it for a moment. A new mount would meanwhile get the old file system. */
-const unmountCard = `
+const unmountDisk = `
 cd "$1"; umount -n -l card
 for try in $(seq 3000); do [ -n "$(losetup -j device/card.img)" ] || exit 0; sleep 0.02; done
 echo "a process still uses the disk" >&2; exit 1`;
@@ -86,7 +86,7 @@ const switchToCopy = 'cd "$1"; umount -n -l card device; rm device.img; mv flush
 const fileTimeLagMs = 100;
 
 /** One card. Its methods must not overlap. */
-export class LoopCard {
+export class LoopDisk {
   /** Where it is mounted in its `MountSpace`. */
   readonly path: string;
   readonly #space: MountSpace;
@@ -103,7 +103,7 @@ export class LoopCard {
     this.#space = space;
     this.#folder = folder;
     space.runSync(
-      `${defineMountLoop}\n${sizeMib === null ? mountDevice : create}\n${mountCard}`,
+      `${defineMountLoop}\n${sizeMib === null ? mountDevice : create}\n${mountDisk}`,
       folder,
       String(sizeMib),
     );
@@ -119,20 +119,20 @@ export class LoopCard {
     await this.#copyFlushed(kill);
     await ended?.();
     const flushed = this.#space.outside(this.path);
-    const oldCard = await open(flushed);
+    const oldDisk = await open(flushed);
     try {
-      await this.#space.run([defineMountLoop, switchToCopy, mountDevice, mountCard].join("\n"), this.#folder);
+      await this.#space.run([defineMountLoop, switchToCopy, mountDevice, mountDisk].join("\n"), this.#folder);
       const mayDiffer = ({ path, stats }: FolderEntry): boolean =>
         stats.ctimeMs > this.#flushedAtMs - fileTimeLagMs && !basename(path).startsWith("filler-");
       const losses = await tearWrites(
-        { flushed, written: `/proc/${process.pid}/fd/${oldCard.fd}/` },
+        { flushed, written: `/proc/${process.pid}/fd/${oldDisk.fd}/` },
         mayDiffer,
         random,
       );
       await this.flush();
       return losses;
     } finally {
-      await oldCard.close();
+      await oldDisk.close();
     }
   }
 
@@ -161,7 +161,7 @@ export class LoopCard {
 
   /** Leaves the card in its folder, so that it survives a real power cut. */
   async close(): Promise<void> {
-    await this.#space.run(unmountCard, this.#folder);
+    await this.#space.run(unmountDisk, this.#folder);
     await this.#space.run('cd "$1"; sync -f device; umount -n -l device; sync -f .', this.#folder);
   }
 }

@@ -5,7 +5,7 @@ import { Tree } from "../../../device/machine/tree/index.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import type { CutDirection } from "../../../sim/network/network-types.ts";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import { type Controllable, carryOutRequest } from "./control.ts";
 import { askBench, NoBenchError } from "./control-client.ts";
 import type { ControlRequest } from "./control-protocol.ts";
@@ -47,7 +47,7 @@ beforeEach(async () => {
   folder = temporaryFolder();
   path = controlAddress(folder);
   cuts = new Map();
-  const bench = parseBench(readyBench("two-switches")?.text ?? "", "two-switches.yaml");
+  const bench = parseBench(builtInBench("two-switches")?.text ?? "", "two-switches.yaml");
   const boards = bench.boards.map(({ name }) => name);
   topics = topicsWith({ orders: [1, 2], payments: [2, 3] });
   on = {

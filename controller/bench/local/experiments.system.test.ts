@@ -1,12 +1,12 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { readyExperimentNames } from "../../base/built-in.ts";
+import { builtInExperimentNames } from "../../base/built-in.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
 import { useRunFolder } from "../run-folder.fixture.ts";
 import { actionsOf, expectValidRun, experimentsOfPromises, processesLeft, startRun } from "./run.fixture.ts";
 
-const condensed = readyExperimentNames().filter((name) => !["cut-leader", ...experimentsOfPromises].includes(name));
+const condensed = builtInExperimentNames().filter((name) => !["cut-leader", ...experimentsOfPromises].includes(name));
 
 const folder = useRunFolder({
   // This bench has no single broker, so one of the five inboxes fails.

@@ -5,7 +5,7 @@ import type { BoardStatus, StatusEnvelope } from "../../../device/transport/enve
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import { ClusterObserver } from "../cluster/observer.ts";
 import { type LocalBench, type LocalBenchEvent, startLocalBench } from "./local-bench.ts";
 
@@ -34,7 +34,7 @@ afterEach(async () => {
 async function start(name: string): Promise<Watched> {
   const events: LocalBenchEvent[] = [];
   const local = await startLocalBench({
-    bench: parseBench(readyBench(name)?.text ?? "", `${name}.yaml`),
+    bench: parseBench(builtInBench(name)?.text ?? "", `${name}.yaml`),
     folder: null,
     forwarders: true,
     onEvent: (event) => events.push(event),

@@ -88,7 +88,7 @@ export class ProcessMachines implements Machines {
   async powerOff(board: string): Promise<void> {
     await this.#layout.setPower(board, false);
     await this.kill(board);
-    await this.#layout.cards?.cutPower(board);
+    await this.#layout.disks?.cutPower(board);
   }
 
   async start(board: string): Promise<void> {

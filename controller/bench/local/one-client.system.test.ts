@@ -8,7 +8,7 @@ import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { builtProgram } from "../../base/command.fixture.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import { fillKeyFolder } from "../keys/key-folder.ts";
 import { rosterOf } from "../keys/roster.ts";
 import { expectInTime, type MissedDeadline } from "../stalls.fixture.ts";
@@ -23,7 +23,7 @@ const writeMsMax = 2_000;
 const attackerProgram = await builtProgram(new URL("./attacker.fixture.ts", import.meta.url));
 const folder = useTemporaryFolder();
 const keys = join(folder, "keys");
-const bench = parseBench(readyBench(process.env["ATTACK_BENCH"] ?? "five-boards")?.text ?? "", "bench.yaml");
+const bench = parseBench(builtInBench(process.env["ATTACK_BENCH"] ?? "five-boards")?.text ?? "", "bench.yaml");
 const boards = bench.boards.map(({ name }) => name);
 const terms = new Map<string, number>();
 

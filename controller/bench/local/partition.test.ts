@@ -1,11 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import { UserError } from "../../base/shell.ts";
 import { completeGroups, planPartition } from "./partition.ts";
 
 function bench(name: string) {
-  return parseBench(readyBench(name)?.text ?? "", `${name}.yaml`);
+  return parseBench(builtInBench(name)?.text ?? "", `${name}.yaml`);
 }
 
 const two = ["pi-1", "pi-2"];

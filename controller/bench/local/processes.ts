@@ -16,7 +16,7 @@ import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import type { Bench, Board, Broker, NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
-import type { BoardCards } from "../disks/board-disks.ts";
+import type { BoardDisks } from "../disks/board-disks.ts";
 import { configurePorts, type ServedProtocol } from "../protocol-ports.ts";
 import { writeConfiguration } from "./board-files.ts";
 import { BoardProcess } from "./board-process.ts";
@@ -49,7 +49,7 @@ export type MachineEvent =
       readonly kind: "joins";
       readonly board: string;
       /** Whether it was an initial member, which has therefore lost its data. */
-      readonly isFounder: boolean;
+      readonly isInitialMember: boolean;
       /** The partitions that no other board has, if there are any. */
       readonly kept?: readonly Copies[];
     }
@@ -65,7 +65,7 @@ export type HostLayout = {
   readonly runFolder: string;
   readonly cleanup: CleanupProcess;
   /** Without them, a power cut only kills. */
-  readonly cards?: BoardCards | null;
+  readonly disks?: BoardDisks | null;
   /** The address and ports of a broker. */
   endpointOf(broker: Broker): Endpoint;
   /** The brokers' addresses for a board. */
@@ -124,10 +124,10 @@ export async function createProcesses(settings: MachineSettings, layout: HostLay
   const { founders, newcomers, onlyCopies } = await withFolderErrors(folder, () =>
     initCluster(folder, bench, settings.rejoin, (board, movedTo) => onEvent({ kind: "removed", board, movedTo })),
   );
-  await layout.cards?.insert(folder);
+  await layout.disks?.insert(folder);
   for (const board of newcomers) {
     const kept = onlyCopies.filter(({ missing }) => missing.includes(board));
-    onEvent({ kind: "joins", board, isFounder: founders.includes(board), ...(kept.length > 0 && { kept }) });
+    onEvent({ kind: "joins", board, isInitialMember: founders.includes(board), ...(kept.length > 0 && { kept }) });
   }
   for (const board of bench.boards) {
     const configuration = writeConfiguration(

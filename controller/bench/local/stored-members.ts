@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import {
-  backupOfCards,
+  backupOfDirectories,
   hasMajority,
   inspectFormatted,
   isOlderCopy,
@@ -10,7 +10,7 @@ import {
   restoreRules,
 } from "../../../device/backup/index.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
-import { canGo, type Departure, metadataIn } from "../../../device/removal/index.ts";
+import { canGo, type Removal, metadataIn } from "../../../device/removal/index.ts";
 import { settledIdOf } from "../../../device/cluster-identity.ts";
 import { createMachineHost } from "../../../device/machine/host.ts";
 import { createMachines } from "../../../device/machine/machines.ts";
@@ -24,7 +24,7 @@ export type StoredMembers = {
   /** The boards that an operator has removed. */
   readonly removed: readonly string[];
   /** What the other boards' folders have without these. Damaged logs, older copies and other foundings have no vote. */
-  without(boards: readonly string[]): Promise<Pick<Departure, "hasMajority" | "onlyCopies">>;
+  without(boards: readonly string[]): Promise<Pick<Removal, "hasMajority" | "onlyCopies">>;
 };
 
 type Cluster = { readonly cluster: string; readonly founders: readonly string[] };
@@ -35,7 +35,7 @@ export async function readMembers(folder: string, known: Cluster, boards: readon
   const intact = (await Promise.all(boards.map((board) => readLog(folder, known, board))))
     .filter((log) => log !== null)
     .toSorted((one, other) => restoreRules.compareLogs(other, one));
-  const logs = ofCommonestFounding(intact);
+  const logs = ofCommonestCluster(intact);
   const latest = logs[0]?.configuration ?? simpleConfiguration(known.founders);
   const agreeing = logs.filter(({ configuration }) => `${boardsOf(configuration)}` === `${boardsOf(latest)}`);
   // The next leader may undo a change that no majority has stored.
@@ -48,14 +48,14 @@ export async function readMembers(folder: string, known: Cluster, boards: readon
       const left = logs.filter(({ name }) => !absent.includes(name));
       const voting = left.filter((log) => !isOlderCopy(log, left));
       const machines = createMachineHost({ machines: createMachines, isComplete: true });
-      if (voting[0] !== undefined) await finishTask(backupOfCards(voting[0].card, [], machines));
-      const departures = possible
+      if (voting[0] !== undefined) await finishTask(backupOfDirectories(voting[0].directory, [], machines));
+      const removals = possible
         .flatMap(({ voters, votersOutgoing }) => (votersOutgoing.length === 0 ? [voters] : [voters, votersOutgoing]))
         .map((voters) => {
           const up = voting.filter(({ member }) => voters.includes(member)).map(({ name }) => name);
           return canGo({ voters: voters.map(boardOf), up, topics: metadataIn(machines) }, absent);
         });
-      return { hasMajority: departures.every((each) => each.hasMajority), onlyCopies: departures[0]?.onlyCopies ?? [] };
+      return { hasMajority: removals.every((each) => each.hasMajority), onlyCopies: removals[0]?.onlyCopies ?? [] };
     },
   };
 }
@@ -66,22 +66,22 @@ function isMajority(logs: readonly StoredLog[], configuration: Configuration): b
 }
 
 /** A log without a settled identity may belong to any founding. */
-function ofCommonestFounding(logs: readonly StoredLog[]): readonly StoredLog[] {
+function ofCommonestCluster(logs: readonly StoredLog[]): readonly StoredLog[] {
   const groups = logs.map((log) => logs.filter(({ founding }) => founding === null || founding === log.founding));
   return groups.toSorted((one, other) => other.length - one.length)[0] ?? [];
 }
 
 /** Returns `null` for a log that its board cannot use. The board reports why when it starts. */
 async function readLog(folder: string, { cluster, founders }: Cluster, board: string) {
-  const card = await finishTask(inspectFormatted(board, { log: viewOf(join(folder, board, "log")), records: null }));
-  if (card.kind !== "used" || card.isIncomplete) return null;
-  if (card.boot.cluster !== cluster || card.boot.board !== board) return null;
-  const configuration = card.configuration ?? simpleConfiguration(founders);
+  const directory = await finishTask(inspectFormatted(board, { log: viewOf(join(folder, board, "log")), records: null }));
+  if (directory.kind !== "used" || directory.isIncomplete) return null;
+  if (directory.boot.cluster !== cluster || directory.boot.board !== board) return null;
+  const configuration = directory.configuration ?? simpleConfiguration(founders);
   return {
-    ...card,
-    card,
-    ...(await finishTask(readProgress(card))),
-    founding: settledIdOf(card.founding),
+    ...directory,
+    directory,
+    ...(await finishTask(readProgress(directory))),
+    founding: settledIdOf(directory.founding),
     configuration,
   };
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure, type Death } from "../../base/bench.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
-import { BoardCards } from "../disks/board-disks.ts";
+import { BoardDisks } from "../disks/board-disks.ts";
 import { defaultSecurePort, type RackAccess, urlOf } from "../cluster/access.ts";
 import { createRunKeys } from "../keys/key-folder.ts";
 import type { Endpoint } from "../local/broker-process.ts";
@@ -44,7 +44,7 @@ export type Hardware = {
   /** The management of each switch. */
   readonly agents: ReadonlyMap<NodeName, SnmpAgent>;
   readonly power: Power;
-  readonly cards: BoardCards | null;
+  readonly disks: BoardDisks | null;
   readonly processes: ProcessMachines;
   /** The same processes, with the bench's delays for their power and their boot. */
   readonly machines: Machines;
@@ -75,10 +75,10 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
   const brokers = bench.brokers.map(({ name, node }) => ({ name, url: urlOf(endpointAt(node, plan).host, true) }));
   const advertised = await planAdvertised(bench, plan);
   const boards = bench.boards.map(({ name }) => name);
-  const cards = settings.cutsPower === true ? BoardCards.create(join(realpathSync(folder), ".cards"), boards) : null;
-  atEnd(async () => cards?.close());
+  const disks = settings.cutsPower === true ? BoardDisks.create(join(realpathSync(folder), ".cards"), boards) : null;
+  atEnd(async () => disks?.close());
   const layout: HostLayout = {
-    cards,
+    disks,
     folder,
     runFolder: folder,
     cleanup,
@@ -93,7 +93,7 @@ export async function startHardware(settings: HardwareSettings, atEnd: AtEnd): P
   const processes = await startMachines({ bench, raft, rejoinAfterDamage: true, keys, onEvent }, layout, atEnd);
   const slow = delays === undefined ? null : new SlowMachines(processes, delays);
   if (slow !== null) atEnd(() => slow.close());
-  return { ...parts, agents, power, cards, processes, machines: slow ?? processes, brokers, advertised, deaths };
+  return { ...parts, agents, power, disks, processes, machines: slow ?? processes, brokers, advertised, deaths };
 }
 
 /** Starts the management of each switch. */

@@ -7,7 +7,7 @@ import { keyFiles } from "../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import { controllerNode, parseBench } from "../../../hardware/bench.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { readyBench, readyExperiment, readyExperimentNames } from "../../base/built-in.ts";
+import { builtInBench, builtInExperiment, builtInExperimentNames } from "../../base/built-in.ts";
 import { useRunFolder } from "../run-folder.fixture.ts";
 import { netnsLeftovers, sweepNetnsLeftovers } from "./leftovers.ts";
 import { addressOf, planNetwork } from "./plan-network.ts";
@@ -23,8 +23,8 @@ const covered = ["cut-leader", "cut-follower", "clock-drift-lease", "double-faul
  * The ready experiments that cut cables. The others affect machines, which netns benches share with local ones, where all ready
  * experiments run: here `machine-faults.yaml` has one fault of each kind.
  */
-const condensed = readyExperimentNames().filter((name) => {
-  return !covered.includes(name) && /fault: (cut|flap|isolate)/.test(readyExperiment(name)?.text ?? "");
+const condensed = builtInExperimentNames().filter((name) => {
+  return !covered.includes(name) && /fault: (cut|flap|isolate)/.test(builtInExperiment(name)?.text ?? "");
 });
 
 const folder = useRunFolder({
@@ -128,7 +128,7 @@ describe.skipIf(isSkipped)("a bench of network namespaces", () => {
 
   test.skipIf(lacks("kcat"))("given that a partition's leader is cut off, then kcat finds the next one", async () => {
     const run = watch(["board-cut.yaml", "--bench", "netns:three-boards", "--json"]);
-    const plan = planNetwork(parseBench(readyBench("three-boards")?.text ?? "", "three-boards"));
+    const plan = planNetwork(parseBench(builtInBench("three-boards")?.text ?? "", "three-boards"));
     const address = (board: string): string => `${addressOf(plan, board, controllerNode)}:9092`;
     const runFolder = await vi.waitUntil(() => run.namespaces.has("switch") && run.folders()[0], patience);
     const keys = keyFiles(join(tmpdir(), runFolder, "keys"), controllerName);

@@ -64,7 +64,7 @@ export function openBench(settings: BenchSettings): Promise<ExperimentBench> {
     };
     const observed = { cluster, detector, stateOf: detector.stateOf };
     const real = createRealBench({ kind: "netns", bench, machines, cables, ...observed, ...forClients, deaths });
-    return { ...real, placeOf: hardware.processes.placeOf, hasCards: hardware.cards !== null };
+    return { ...real, placeOf: hardware.processes.placeOf, hasLoopDisks: hardware.disks !== null };
   });
 }
 

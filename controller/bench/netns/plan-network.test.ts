@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import { managedBench } from "./managed-bench.ts";
 import { addressOf, type NetworkPlan, planNetwork } from "./plan-network.ts";
 
@@ -9,7 +9,7 @@ function benchOf(text: string): Bench {
 }
 
 function ready(name: string): Bench {
-  return benchOf(readyBench(name)?.text ?? "");
+  return benchOf(builtInBench(name)?.text ?? "");
 }
 
 /** The interfaces of a machine's routes to a broker, the best first. */

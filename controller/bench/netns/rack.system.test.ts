@@ -3,7 +3,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
-import { readyExperiment, readyExperimentNames } from "../../base/built-in.ts";
+import { builtInExperiment, builtInExperimentNames } from "../../base/built-in.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { problems, settingsProblem } from "../../experiment/feasibility/problems.ts";
 import { condensedExperiment } from "../condensed.fixture.ts";
@@ -71,10 +71,10 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
 
   it("accepts these ready experiments", () => {
     const isAccepted = (name: string): boolean => {
-      const experiment = parseExperiment(readyExperiment(name)?.text ?? "", name);
+      const experiment = parseExperiment(builtInExperiment(name)?.text ?? "", name);
       return settingsProblem(experiment, "rack") === null && problems(experiment, rack.bench, "rack").length === 0;
     };
-    expect(readyExperimentNames().filter(isAccepted).toSorted()).toEqual([...accepted, withOtherSettings].toSorted());
+    expect(builtInExperimentNames().filter(isAccepted).toSorted()).toEqual([...accepted, withOtherSettings].toSorted());
   });
 
   it.each(isAll ? accepted : accepted.slice(0, 3))(

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import { formatPromise } from "../../experiment/file/expectations.ts";
 import { prepare } from "../../runs/prepare.ts";
 
 function prepared(text: string, kind: "qemu" | "local" = "qemu", bench = "three-boards") {
   const file = { name: "test.yaml", text: `name: test\nduration: 10s\n${text}\n` };
-  return prepare(file, kind, () => readyBench(bench) ?? { name: bench, text: "" });
+  return prepare(file, kind, () => builtInBench(bench) ?? { name: bench, text: "" });
 }
 
 describe("an experiment for emulated boards", () => {

@@ -44,7 +44,7 @@ export type EmulatedCard = {
   /** Its ports for other systems, which clients reach through forwarders. */
   readonly ports: PortsConfiguration;
   /** Whether the board is one of the first members of the cluster; otherwise it asks to join. */
-  readonly founds: boolean;
+  readonly bootstraps: boolean;
   readonly image: string;
   /** The board's program. */
   readonly program: string;
@@ -139,7 +139,7 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
     mkdirSync(folderOf(name), { recursive: true });
     return { name, cleanup, onChange: (change: ProcessChange) => noteDeath(deaths, name, change) };
   }
-  const writeCard = (board: NodeName, founds: boolean): Promise<void> =>
+  const writeCard = (board: NodeName, bootstraps: boolean): Promise<void> =>
     settings.writeCard({
       bench: asSeenBy(board, bench, addressesFor(board), ports),
       board,
@@ -149,7 +149,7 @@ async function createParts(settings: QemuSettings, atEnd: AtEnd) {
         (protocol) => onAllInterfaces({ ...protocol, port: ports.portOf(protocol, board) }),
         (protocol) => ports.advertisedBy(protocol, board),
       ),
-      founds,
+      bootstraps,
       image,
       program: programs.board,
       lua: programs.lua,

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import type { BoardRow } from "../cluster/board-table.ts";
 import { type ObservedCluster, Readiness } from "./readiness.ts";
 
@@ -32,7 +32,7 @@ function rack(
   };
   const logged: string[] = [];
   const settings = {
-    bench: parseBench(readyBench(name)?.text ?? "", name),
+    bench: parseBench(builtInBench(name)?.text ?? "", name),
     bootWithinUs: 300 * second,
     log: (line: string) => void logged.push(line),
     isInterrupted: () => nowUs >= interruptedAt * second,

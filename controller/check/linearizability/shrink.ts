@@ -8,7 +8,7 @@ import { outcomeOf } from "./search.ts";
 import { believing, endOf, farthestFirst, type Relaxed, searchRelaxed, windowMax, windowOf } from "./window.ts";
 
 /** The work limits of a single trial and of all trials, in configurations, so that the result is reproducible. */
-const trialLimits: CheckLimits = { ...checkLimits, configurationsMax: 100_000, frontierMax: 2_000 };
+const candidateLimits: CheckLimits = { ...checkLimits, configurationsMax: 100_000, frontierMax: 2_000 };
 const configurationsMax = 1_500_000;
 /** The limit of a trial once the contradiction is small. */
 const finishConfigurationsMax = 5_000;
@@ -23,13 +23,13 @@ export function shrink(operations: readonly Operation[], at: Operation): Operati
   const place = at.completeLine ?? Number.POSITIVE_INFINITY;
   const prefix = known.filter(({ invokeLine }) => invokeLine <= place);
   let left = configurationsMax;
-  let trialMax = trialLimits.configurationsMax;
+  let candidateMax = candidateLimits.configurationsMax;
   const hasBudget = (): boolean => left > 0;
 
-  function isContradictory(trial: Relaxed): boolean {
-    const budget = new Budget({ ...trialLimits, configurationsMax: Math.min(trialMax, left) }, null);
-    const { verdict } = outcomeOf(searchRelaxed(trial, budget));
-    left -= budget.explored + trial.operations.length;
+  function isContradictory(candidate: Relaxed): boolean {
+    const budget = new Budget({ ...candidateLimits, configurationsMax: Math.min(candidateMax, left) }, null);
+    const { verdict } = outcomeOf(searchRelaxed(candidate, budget));
+    left -= budget.explored + candidate.operations.length;
     return verdict === "invalid";
   }
   const isContradictionAnywhere = (believed: readonly Operation[]): boolean =>
@@ -38,7 +38,7 @@ export function shrink(operations: readonly Operation[], at: Operation): Operati
   const believable = farthestFirst(known, place);
   const window = nearContradiction(believable, windowMax, isContradictionAnywhere);
   const around = window === null ? null : minimal(window, isContradictionAnywhere, hasBudget);
-  if (around !== null) trialMax = finishConfigurationsMax;
+  if (around !== null) candidateMax = finishConfigurationsMax;
 
   const before = around ?? believable.filter((each) => endOf(each) <= place);
   // Thanks to its lookahead, the search may find the contradiction before the answer that completes it.

@@ -7,7 +7,7 @@ import { drivesOf, type FlashOptions, type FlashPlan } from "../../bench/setup/c
 
 /** Whether the user accepts the plan. @throws {UserError} without an answer, or if `--yes` is not enough */
 export async function confirmsPlan({ err, input }: Shell, plan: FlashPlan, options: FlashOptions): Promise<boolean> {
-  const { image, cards, founding } = plan;
+  const { image, cards, decision } = plan;
   const erased = image === null || options.eraseDisk === true ? [] : drivesOf(plan);
   const disk = erased.find((drive) => signsOfDisk(drive).length > 0);
   if (options.yes === true) {
@@ -21,7 +21,7 @@ export async function confirmsPlan({ err, input }: Shell, plan: FlashPlan, optio
     destination.kind === "file" && destination.replaces ? [destination.name] : [],
   );
   const names = [...drives, ...files].join(" ");
-  if (names === "" && founding.outdated.length === 0) return true;
+  if (names === "" && decision.outdated.length === 0) return true;
   if (drives.length > 0) {
     err.write(image === null ? `The boot files on ${names} will be changed. ` : `All data on ${names} will be lost. `);
   }

@@ -36,7 +36,7 @@ export async function flash(
 
 function report(
   { out, err }: Shell,
-  { cards, image, founding }: FlashPlan,
+  { cards, image, decision }: FlashPlan,
   results: readonly CardResult[],
 ): ExitStatus {
   for (const [at, { target, failure }] of results.entries()) {
@@ -47,7 +47,7 @@ function report(
     else err.write(`${board}: ${failure.message}\n${whatIsLeft(card.destination, image !== null)}`);
   }
   if (results.some(({ failure }) => failure !== null)) return exitStatus.failed;
-  const missing = founding.missing();
+  const missing = decision.missing();
   if (missing.length > 0) out.write(`These initial members of the cluster still need a card: ${missing.join(", ")}.\n`);
   out.write(
     cards.some(({ destination }) => destination.kind === "drive")

@@ -3,7 +3,7 @@
 import { printable } from "../../../device/printable.ts";
 import type { Shell } from "../../base/shell.ts";
 import { copiesFolder } from "../../bench/setup/cards/board-files.ts";
-import type { Founding } from "../../bench/setup/cards/card-record.ts";
+import type { BootstrapDecision } from "../../bench/setup/cards/card-record.ts";
 import { signsOfDisk } from "../../bench/setup/cards/drive-checks.ts";
 import { describeDrive } from "../../bench/setup/cards/drives.ts";
 import { changeSystem } from "../../bench/setup/cards/first-boot.ts";
@@ -19,7 +19,7 @@ const firstBoot = `At the first boot:
 `;
 
 /** Prints the plan, before any question. */
-export function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, founding }: FlashPlan): void {
+export function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, decision }: FlashPlan): void {
   const from = image === null ? "the system that is on the card" : `${image.name} (${titles[image.system.kind]})`;
   out.write(`Cards of ${bench.name}, from ${from}:\n`);
   for (const card of cards) {
@@ -27,7 +27,7 @@ export function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, 
     const place = destination.kind === "drive" ? describeDrive(destination.drive) : destination.name;
     out.write(`  ${board.board} → ${place}\n`);
     for (const line of [
-      ...warningsOf(card, founding),
+      ...warningsOf(card, decision),
       summaryOf(card, image !== null),
       ...changesOf(card, image !== null),
     ]) {
@@ -40,45 +40,45 @@ export function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, 
   const user = image === null ? "" : `user ${userOf(image.system)}, `;
   out.write(`  SSH: ${user}with keys/ssh/controller.key${ssh === null ? "" : ` and ${ssh.name}`}\n`);
   if (cards.some(({ system }) => system?.kind !== "adrift image")) out.write(firstBoot);
-  if (founding.isAssumed) {
+  if (decision.isAssumed) {
     out.write(
       "This folder has no record of earlier cards, so this bootstraps a new, empty cluster. To join an existing one, add --join.\n",
     );
   }
-  if (founding.outdated.length === 0) return;
+  if (decision.outdated.length === 0) return;
   err.write(
-    `A new cluster needs new cards on all boards: those of ${founding.outdated.join(", ")} become invalid. Switch the boards on only ` +
+    `A new cluster needs new cards on all boards: those of ${decision.outdated.join(", ")} become invalid. Switch the boards on only ` +
       "when all cards are written: a board with an old card would mix the old cluster with the new one.\n",
   );
 }
 
-function warningsOf(card: PlannedCard, founding: Founding): readonly string[] {
+function warningsOf(card: PlannedCard, decision: BootstrapDecision): readonly string[] {
   if (card.destination.kind !== "drive") return [];
   const { drive } = card.destination;
   const signs = signsOfDisk(drive).join("; ");
   const mounts = drive.mountPoints.join(", ");
   return [
     ...(signs === "" ? [] : [`This does not look like a card: ${signs}.`]),
-    ...describeFormer(card, founding),
+    ...describeFormer(card, decision),
     ...(mounts === "" ? [] : [`It is mounted at ${mounts}, and will be unmounted.`]),
   ];
 }
 
-function describeFormer({ former, board }: PlannedCard, founding: Founding): readonly string[] {
+function describeFormer({ former, board }: PlannedCard, decision: BootstrapDecision): readonly string[] {
   if (former === null) return [];
   const whose = `This is the card of ${former.name}`;
   if (former.name === board.board) return [`${whose}.`];
-  const question = founding.isUnused(former) ? " It has not run yet: did you forget to swap the cards?" : "";
+  const question = decision.isUnused(former) ? " It has not run yet: did you forget to swap the cards?" : "";
   return [`${whose}, which will then need another one.${question}`];
 }
 
-function summaryOf({ board, founds }: PlannedCard, hasImage: boolean): string {
+function summaryOf({ board, bootstraps }: PlannedCard, hasImage: boolean): string {
   const joining = hasImage ? "joins the cluster, with an empty log" : "keeps its log, or joins the cluster without one";
-  const role = founds ? "bootstraps the cluster" : joining;
+  const role = bootstraps ? "bootstraps the cluster" : joining;
   return [board.address ?? "address by DHCP", role, ...(board.isSlow ? ["100 Mb/s"] : [])].join(", ");
 }
 
-function changesOf({ board, founds, system }: PlannedCard, hasImage: boolean): readonly string[] {
+function changesOf({ board, bootstraps, system }: PlannedCard, hasImage: boolean): readonly string[] {
   if (system === null) return ["The card cannot be read, so its system is not checked. Run the command with sudo."];
   const { texts, notices } = changeSystem(system, board, "");
   const changed = settingFiles.filter((name) => name in texts && name in system.files);
@@ -86,6 +86,6 @@ function changesOf({ board, founds, system }: PlannedCard, hasImage: boolean): r
   return [
     `Changes ${changed.join(", ")}; keeps copies in ${copiesFolder}/.`,
     ...notices,
-    ...(founds && !hasImage ? [data] : []),
+    ...(bootstraps && !hasImage ? [data] : []),
   ];
 }

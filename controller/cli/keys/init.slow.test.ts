@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 import { recordSshLogin } from "../../bench/keys/ssh-logins.ts";
-import { decideFounding } from "../../bench/setup/cards/card-record.ts";
+import { decideBootstrap } from "../../bench/setup/cards/card-record.ts";
 
 let shell: TestShell;
 beforeEach(() => {
@@ -88,7 +88,7 @@ describe("adrift init", () => {
   it("given a rack whose boards were flashed or adopted, then it advises cards only for the others", async () => {
     await shell.adrift(["init", "--bench", "three-pis"]);
     const bench = parseBench(textOf("bench.yaml"), "bench.yaml");
-    decideFounding(shell.folder, bench, ["pi-1"], null).note("pi-1", new Date());
+    decideBootstrap(shell.folder, bench, ["pi-1"], null).note("pi-1", new Date());
     recordSshLogin(shell.folder, "pi-2", "pi");
     expect((await shell.adrift(["init"])).out.match(/flash \S+/g)).toEqual(["flash pi-3"]);
     recordSshLogin(shell.folder, "pi-3", "pi");

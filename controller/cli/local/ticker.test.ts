@@ -19,7 +19,7 @@ test("events are written from begin to end, a line each, and each leader once", 
   const ticker = new Ticker(out, parseBench("boards: 3", "bench.yaml"), () => nowMs);
   ticker.addEvent({ kind: "process", name: "pi-1", change: { kind: "started" } });
   ticker.addLeader(leads("pi-1", 1));
-  ticker.addEvent({ kind: "joins", board: "pi-3", isFounder: true });
+  ticker.addEvent({ kind: "joins", board: "pi-3", isInitialMember: true });
   ticker.begin();
   nowMs += 1_500;
   for (const status of [leads("pi-1", 1), leads("pi-2", 2), leads("pi-1", 1)]) ticker.addLeader(status);

@@ -114,9 +114,9 @@ export class Ticker {
         return { colour: "green", text: `the cable ${event.cable} is whole again${why}` };
       }
       case "joins": {
-        const { board, isFounder, kept } = event;
+        const { board, isInitialMember, kept } = event;
         const keeping = kept && `rejoins, but keeps its records: no other board has all of ${partitionsText(kept)}`;
-        return { colour: "yellow", text: `${board} ${keeping ?? (isFounder ? lostCard : newOnBench)}` };
+        return { colour: "yellow", text: `${board} ${keeping ?? (isInitialMember ? lostData : newOnBench)}` };
       }
       case "removed": {
         const { board, movedTo } = event;
@@ -162,7 +162,7 @@ const aftermathMs = 5_000;
 /** The fault of a process after each change; `null` if it runs. */
 const troubles = { started: null, resumed: null, stopped: "was stopped", paused: "is paused", died: "died" } as const;
 
-const lostCard = "has an empty disk: its data is gone, so it rejoins with a new identity";
+const lostData = "has an empty disk: its data is gone, so it rejoins with a new identity";
 const newOnBench = "was not an initial member of the cluster: it asks to join";
 
 function leaseText(leaseMs: number | null): string {

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench, readyBenchNames, readyExperiment, readyExperimentNames } from "../../base/built-in.ts";
+import { builtInBench, builtInBenchNames, builtInExperiment, builtInExperimentNames } from "../../base/built-in.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { problems, settingsProblem } from "../../experiment/feasibility/problems.ts";
@@ -51,7 +51,7 @@ describe("adrift plan", () => {
   });
 
   it("given a terminal of 80 columns, then no line is longer", async () => {
-    for (const bench of readyBenchNames()) {
+    for (const bench of builtInBenchNames()) {
       for (const wish of [["pi-1,pi-2"], ["--from", "pi-1", "--to", "pi-2"]]) {
         const { out } = await adrift(["plan", ...wish, "--bench", bench], { columns: 80 });
         expect(out.split("\n").filter((line) => line.length > 80)).toEqual([]);
@@ -164,12 +164,12 @@ describe("adrift run --dry-run", () => {
   });
 
   it("every ready experiment that a ready rack supports is possible there for all its possible targets", () => {
-    const done = readyExperimentNames().flatMap((name) => {
-      const experiment = parseExperiment(readyExperiment(name)?.text ?? "", name);
-      return readyBenchNames()
+    const done = builtInExperimentNames().flatMap((name) => {
+      const experiment = parseExperiment(builtInExperiment(name)?.text ?? "", name);
+      return builtInBenchNames()
         .filter((rack) => rack.startsWith("rack-"))
         .flatMap((rack) => {
-          const bench = parseBench(readyBench(rack)?.text ?? "", rack);
+          const bench = parseBench(builtInBench(rack)?.text ?? "", rack);
           const found = problems(experiment, bench, "rack");
           if (settingsProblem(experiment, "rack") !== null || found.some(({ isWiring }) => !isWiring)) return [];
           return [`${name} on ${rack}: ${found.length > 0 ? "impossible" : "possible"}`];

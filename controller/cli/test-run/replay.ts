@@ -7,37 +7,37 @@ import { version } from "../../base/version.ts";
 import { count } from "../../base/words.ts";
 import type { Difference } from "../../runs/comparison.ts";
 import { labels } from "../../runs/schemas.ts";
-import type { StoredTrial } from "../../runs/stored-run.ts";
-import { repeatNode, repeatTrial } from "../../runs/test-run/repeat.ts";
+import type { StoredTestRun } from "../../runs/stored-run.ts";
+import { repeatNode, repeatTestRun } from "../../runs/test-run/repeat.ts";
 import { NodeFailure } from "../../tester/settings.ts";
-import type { TrialResult } from "../../tester/workload/test-result.ts";
+import type { TestResult } from "../../tester/workload/test-result.ts";
 import { comparisonWord, differenceText } from "../replay-text.ts";
 
 /** The options of `adrift replay`. */
 export type ReplayOptions = { readonly json?: true; readonly node?: string };
 
 /** Prints whether the repetition is identical, or else the first difference. */
-export async function replayTrial(
+export async function replayTestRun(
   shell: Shell,
-  trial: StoredTrial,
+  testRun: StoredTestRun,
   options: ReplayOptions,
   program: readonly string[],
 ): Promise<ExitStatus> {
-  if (options.node !== undefined) return replayOne(shell, trial, options.node, program);
-  const { seed, fingerprint } = trial.record;
-  const { result, differences, isSame } = await repeatTrial(shell, trial);
+  if (options.node !== undefined) return replayOne(shell, testRun, options.node, program);
+  const { seed, fingerprint } = testRun.record;
+  const { result, differences, isSame } = await repeatTestRun(shell, testRun);
   if (options.json === true) {
     const fingerprints = { kept: fingerprint, now: result.fingerprint };
-    const document = { same: isSame, seed, fingerprints, differences, run: trial.path };
+    const document = { same: isSame, seed, fingerprints, differences, run: testRun.path };
     shell.out.write(`${JSON.stringify(document, null, 2)}\n`);
   } else if (isSame === null) shell.out.write("Stopped before the end: the runs were not compared.\n");
-  else shell.out.write(textOf(trial, result, differences, isSame, shell));
+  else shell.out.write(textOf(testRun, result, differences, isSame, shell));
   return isSame === null ? exitStatus.unknown : isSame ? exitStatus.done : exitStatus.failed;
 }
 
 function textOf(
-  { record }: StoredTrial,
-  { events, fingerprint, hasThreads }: TrialResult,
+  { record }: StoredTestRun,
+  { events, fingerprint, hasThreads }: TestResult,
   differences: readonly Difference[],
   isSame: boolean,
   shell: Shell,
@@ -55,12 +55,12 @@ function textOf(
 /** Repeats one node, and prints what it writes to standard error. */
 async function replayOne(
   shell: Shell,
-  trial: StoredTrial,
+  testRun: StoredTestRun,
   node: string,
   program: readonly string[],
 ): Promise<ExitStatus> {
   try {
-    const { same, difference } = await repeatNode(shell, trial, node, program);
+    const { same, difference } = await repeatNode(shell, testRun, node, program);
     shell.out.write(
       `${comparisonWord(difference === null, shell.out)}  ${node} printed the same ${count(same, "message")} as in the run`,
     );

@@ -8,22 +8,22 @@ import { painter } from "../../base/paint.ts";
 import { createProgressBar } from "../../base/progress.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
 import type { JunitFile } from "../../runs/junit-file.ts";
-import { trialSuite } from "../../runs/junit-suites.ts";
+import { testRunSuite } from "../../runs/junit-suites.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
-import { keepFaults } from "../../runs/test-run/faults-file.ts";
-import { keepTrial, openTrialFolder, openTrialJournal, type TrialInputs } from "../../runs/test-run/store.ts";
+import { storeFaults } from "../../runs/test-run/faults-file.ts";
+import { storeTestRun, openTestFolder, openTestJournal, type TestInputs } from "../../runs/test-run/store.ts";
 import { repetitionOf } from "../../runs/test-run/stage.ts";
 import { meshBench } from "../../tester/node-bench.ts";
 import { reportedText } from "../../tester/report/reported-text.ts";
-import { trialDocument } from "../../tester/report/document.ts";
-import type { ReportedTrial } from "../../tester/report/figures.ts";
-import { trialText } from "../../tester/report/text.ts";
+import { testDocument } from "../../tester/report/document.ts";
+import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import { testText } from "../../tester/report/text.ts";
 import { sizeText } from "../../tester/shrink/variant.ts";
-import { runTrials, type TrialPlan, type TrialsWatcher } from "../../tester/test-runs.ts";
+import { runTests, type TestPlan, type TestWatcher } from "../../tester/test-runs.ts";
 import { statusOf } from "../status.ts";
 
 /** How a plan is shown and stored. */
-export type PlanOutput = Omit<TrialInputs, "startedAt"> & {
+export type PlanOutput = Omit<TestInputs, "startedAt"> & {
   readonly json: boolean;
   readonly junit: JunitFile | null;
   /** Whether to print what nodes write to standard error. */
@@ -38,7 +38,7 @@ const storyLinesMax = 12;
 /** Returns the exit status for the verdict. */
 export async function runPlan(
   shell: Shell,
-  plan: TrialPlan,
+  plan: TestPlan,
   { json, junit, showsErrors, showsMessages, ...inputs }: PlanOutput,
 ): Promise<ExitStatus> {
   const startedAt = new Date();
@@ -52,10 +52,10 @@ export async function runPlan(
       `${(atUs / 1_000_000).toFixed(4).padStart(9)} s  ${step}  ${stringifyExact({ src, dest, body })}\n`,
     );
   };
-  const addSuite = junit && ((trial: ReportedTrial) => junit.add(trialSuite(trial, inputs.name, shell.commandLine)));
-  const watcher: TrialsWatcher = {
+  const addSuite = junit && ((testRun: ReportedTestRun) => junit.add(testRunSuite(testRun, inputs.name, shell.commandLine)));
+  const watcher: TestWatcher = {
     onPassed: addSuite,
-    openJournal: (trial) => openTrialJournal(folder, trial, { ...inputs, startedAt }, shell),
+    openJournal: (testRun) => openTestJournal(folder, testRun, { ...inputs, startedAt }, shell),
     onMessage,
     write: (text: string) => {
       bar.clear();
@@ -75,17 +75,17 @@ export async function runPlan(
     isInterrupted: () => interruption.isRequested,
     onErrorLine: showsErrors ? (node: string, line: string) => shell.err.write(`${node} | ${line}\n`) : undefined,
   };
-  const folder = openTrialFolder({ ...inputs, startedAt }, shell);
-  const finished = await runTrials(plan, watcher, folder?.path).catch((error: unknown) => {
+  const folder = openTestFolder({ ...inputs, startedAt }, shell);
+  const finished = await runTests(plan, watcher, folder?.path).catch((error: unknown) => {
     folder?.abandon();
     throw error;
   });
   bar.clear();
   const { options = inputs.options, command } = repetitionOf(finished.result, inputs.words, inputs.options) ?? {};
-  const path = folder && keepTrial(folder, finished, { ...inputs, options, startedAt }, shell);
-  const repeat = command ?? (path && keepFaults(shell, path, finished, { ...inputs, settings: plan.settings }));
+  const path = folder && storeTestRun(folder, finished, { ...inputs, options, startedAt }, shell);
+  const repeat = command ?? (path && storeFaults(shell, path, finished, { ...inputs, settings: plan.settings }));
   if (json) {
-    shell.out.write(`${stringifyExact({ ...trialDocument(finished), repeat, run: path }, 2)}\n`);
+    shell.out.write(`${stringifyExact({ ...testDocument(finished), repeat, run: path }, 2)}\n`);
   } else {
     const layout = { columns: Math.min(shell.out.columns, 120), paint: painter(shell.out.isColoured) };
     const { result, judged } = finished;
@@ -94,7 +94,7 @@ export async function runPlan(
     shell.out.write(
       reportedText({ result, violation: judged.violation, bench }, { ...layout, linesMax: storyLinesMax }),
     );
-    shell.out.write(trialText(finished, layout));
+    shell.out.write(testText(finished, layout));
     if (repeat !== null && finished.judged.verdict === "invalid") shell.out.write(`\nRepeat this run:\n  ${repeat}\n`);
     if (path !== null) {
       const [node = "n0"] = finished.result.nodes;

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
-import { missOfTrial, repeatAfterStall } from "../../bench/stalls.fixture.ts";
+import { missOfTestRun, repeatAfterStall } from "../../bench/stalls.fixture.ts";
 
 /** Speaks the protocol. `handle` returns the fields of the answer. */
 const skeleton = (handle: string, atStart = "") => `
@@ -157,7 +157,7 @@ describe("adrift test with processes", () => {
   test("in real time, a stale final read is not repeated", async () => {
     const { status, out } = await repeatAfterStall(
       () => run("-w g-counter --node-count 1 --time-limit 1 --real -- node stale.js"),
-      (ended) => missOfTrial(ended.out),
+      (ended) => missOfTestRun(ended.out),
     );
     expect(out).toContain("n0 reports 0 in the end");
     expect(status).toBe(1);

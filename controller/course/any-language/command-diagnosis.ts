@@ -5,7 +5,7 @@ import { pathToFileURL } from "node:url";
 import { shortened } from "../../base/words.ts";
 import type { Transcript } from "../../tester/transcript.ts";
 import type { StageCase } from "../../tester/workload/stages/schedule.ts";
-import type { ProgramFailure, TrialResult } from "../../tester/workload/test-result.ts";
+import type { ProgramFailure, TestResult } from "../../tester/workload/test-result.ts";
 import type { Failure } from "../check.ts";
 import { chainTo, type Link, roundOf, sentenceOf } from "../diagnosis/causes.ts";
 import { causesMax, type Diagnosis, withoutAdvice } from "../diagnosis/diagnose.ts";
@@ -25,7 +25,7 @@ const callersMax = 2;
 const lineLengthMax = 1_000;
 
 /** Explains the failure of a run. Never changes the verdict. */
-export function diagnoseRun(failure: Failure, result: TrialResult, transcript: Transcript, paths: LabPaths): Diagnosis {
+export function diagnoseRun(failure: Failure, result: TestResult, transcript: Transcript, paths: LabPaths): Diagnosis {
   const { steps, stop } = historyOf(transcript, result);
   if (stop === null || result.failure === null) {
     const explained = failure.isStorm === true ? withRound(failure, steps) : withWarning(failure, steps);

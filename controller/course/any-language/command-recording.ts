@@ -5,10 +5,10 @@ import { parseExact } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
-import { TrialDriver } from "../../tester/drive.ts";
+import { TestDriver } from "../../tester/drive.ts";
 import { startRecorded } from "../../tester/program/recorded-program.ts";
-import type { ReportedTrial } from "../../tester/report/figures.ts";
-import { recordTrial } from "../../tester/run-test.ts";
+import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import { recordTestRun } from "../../tester/run-test.ts";
 import { stageSettings } from "../../tester/stages/in-process.ts";
 import type { Transcript } from "../../tester/transcript.ts";
 import type { StageCase } from "../../tester/workload/stages/schedule.ts";
@@ -82,7 +82,7 @@ export class CommandRecording extends WorldRecording {
 export async function traceOfRecorded(
   failure: LabFailure,
   stageCase: StageCase,
-  { result, judged }: Pick<ReportedTrial, "result" | "judged">,
+  { result, judged }: Pick<ReportedTestRun, "result" | "judged">,
   transcript: Transcript,
 ): Promise<Trace> {
   const history = historyOf(transcript, result);
@@ -96,7 +96,7 @@ export async function traceOfRecorded(
   witness.violation = violationIn({ ...judged, result });
   const settings = { ...stageSettings(stageCase, false), lacksWallClock: true, witness };
   const watcher = { onProgress: () => undefined, isInterrupted: () => false };
-  await recordTrial(new TrialDriver(settings, startRecorded(transcript.turns), watcher, null));
+  await recordTestRun(new TestDriver(settings, startRecorded(transcript.turns), watcher, null));
   return { ...witness.endWith(failure, history), processes: "virtual time" };
 }
 

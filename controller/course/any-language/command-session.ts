@@ -5,11 +5,11 @@ import { type Shell, UserError } from "../../base/shell.ts";
 import { findCommand } from "../../tester/program/find-program.ts";
 import { BuildFailure } from "../../tester/program/go-build.ts";
 import type { ProgramCommand } from "../../tester/program-process.ts";
-import type { ReportedTrial } from "../../tester/report/figures.ts";
+import type { ReportedTestRun } from "../../tester/report/figures.ts";
 import { failureOf, stageSettings } from "../../tester/stages/in-process.ts";
 import type { StagePlan } from "../../tester/stages/stage-runs.ts";
 import { Transcript } from "../../tester/transcript.ts";
-import { runTrials } from "../../tester/test-runs.ts";
+import { runTests } from "../../tester/test-runs.ts";
 import { stageNames } from "../../tester/workload/stages/names.ts";
 import type { LabFailure } from "../grade.ts";
 import { type Hint, hintsFor } from "../hint.ts";
@@ -40,7 +40,7 @@ const caseSchema = z.object({
 });
 
 /** The runs behind the failures of programs with threads, which may never fail in this way again. */
-const recordedRuns = new WeakMap<LabFailure, { readonly trial: ReportedTrial; readonly transcript: Transcript }>();
+const recordedRuns = new WeakMap<LabFailure, { readonly testRun: ReportedTestRun; readonly transcript: Transcript }>();
 
 /** The session of a learner whose program is a command. */
 export class CommandSession implements Session {
@@ -105,7 +105,7 @@ export async function gradeCommand(
   check: CheckName,
   cases: Cases,
   follower: Follower,
-): Promise<{ readonly result: Result; readonly trial: ReportedTrial; readonly transcript: Transcript }> {
+): Promise<{ readonly result: Result; readonly testRun: ReportedTestRun; readonly transcript: Transcript }> {
   const { firstSeed, runs, earlier } = cases;
   const stage = stageOf(check);
   const calmCase = { stage, seed: firstSeed, nodeCount: 3, schedule: "none" };
@@ -124,7 +124,7 @@ export async function gradeCommand(
     stage: { name: stage, nodes: undefined, schedule: undefined, ...cases, onTranscript },
   } as const;
   let inRealTime = "";
-  const trial = await runTrials(plan, {
+  const testRun = await runTests(plan, {
     onRealTime: (why) => {
       inRealTime = `, in real time because ${why}`;
     },
@@ -132,17 +132,17 @@ export async function gradeCommand(
     onProgress: () => undefined,
     isInterrupted: () => follower.isCancelled(),
   });
-  const { failure, stage: record } = trial.result;
+  const { failure, stage: record } = testRun.result;
   if (failure === null || record !== undefined) {
-    const result = resultOf(check, trial, transcript, paths);
+    const result = resultOf(check, testRun, transcript, paths);
     const found = failureIn(result);
-    if (found !== null && trial.result.hasThreads === true) recordedRuns.set(found, { trial, transcript });
-    return { trial, transcript, result };
+    if (found !== null && testRun.result.hasThreads === true) recordedRuns.set(found, { testRun, transcript });
+    return { testRun, transcript, result };
   }
   const start = diagnoseStart(failure, earlier ?? calmCase, paths);
-  if (!("again" in start)) return { trial, transcript, result: start };
+  if (!("again" in start)) return { testRun, transcript, result: start };
   const results = [{ check, isPassed: false, summary: start.found }];
-  return { trial, transcript, result: { results, failure: { ...start, check } } };
+  return { testRun, transcript, result: { results, failure: { ...start, check } } };
 }
 
 /**
@@ -157,7 +157,7 @@ export async function recordCommand(
   const stageCase = caseSchema.parse(shown.again);
   const recorded = recordedRuns.get(shown);
   if (recorded !== undefined)
-    return { failure: shown, trace: await traceOfRecorded(shown, stageCase, recorded.trial, recorded.transcript) };
+    return { failure: shown, trace: await traceOfRecorded(shown, stageCase, recorded.testRun, recorded.transcript) };
   const { seed, nodeCount, schedule } = stageCase;
   const nodes = Array.from({ length: nodeCount }, (_, at) => `n${at}`);
   let recording: CommandRecording | undefined;
@@ -167,17 +167,17 @@ export async function recordCommand(
     return recording;
   };
   const cases = { firstSeed: seed, runs: 1, nodes, schedule, createWitness };
-  const { result, trial, transcript } = await gradeCommand(findLabCommand(), shown.check, cases, follower);
+  const { result, testRun, transcript } = await gradeCommand(findLabCommand(), shown.check, cases, follower);
   const failure = failureIn(result);
-  if (failure === null || trial.difference !== null) return { failure: shown, trace: null };
+  if (failure === null || testRun.difference !== null) return { failure: shown, trace: null };
   if (recording === undefined) return { failure, trace: traceOfStart(failure) };
-  recording.violation ??= violationIn({ ...trial.judged, result: trial.result });
-  const trace = recording.endWith(failure, historyOf(transcript, trial.result));
-  return { failure, trace: { ...trace, processes: trial.realTime === null ? "virtual time" : "real time" } };
+  recording.violation ??= violationIn({ ...testRun.judged, result: testRun.result });
+  const trace = recording.endWith(failure, historyOf(transcript, testRun.result));
+  return { failure, trace: { ...trace, processes: testRun.realTime === null ? "virtual time" : "real time" } };
 }
 
-function resultOf(check: CheckName, trial: ReportedTrial, transcript: Transcript, paths: LabPaths): Result {
-  const { result, judged, runs, difference } = trial;
+function resultOf(check: CheckName, testRun: ReportedTestRun, transcript: Transcript, paths: LabPaths): Result {
+  const { result, judged, runs, difference } = testRun;
   if (difference !== null && result.failure === null && result.hasThreads !== true) return unrepeatable(difference);
   const stageCase = result.stage?.stageCase;
   const found = stageCase === undefined ? null : failureOf({ stageCase, result, judged });
@@ -186,12 +186,12 @@ function resultOf(check: CheckName, trial: ReportedTrial, transcript: Transcript
     return { problem: `The stage has no verdict. ${reason}`, place: null };
   }
   const { summary, failure } = stageOutcome(runs, found);
-  const results = [{ check, isPassed: failure === null, summary: [summary, ...remarksOn(trial)].join(", ") }];
+  const results = [{ check, isPassed: failure === null, summary: [summary, ...remarksOn(testRun)].join(", ") }];
   return { results, failure: failure && { ...diagnoseRun(failure, result, transcript, paths), check } };
 }
 
 /** What limits a stage's result. Other programs with turns must repeat, so that goes without saying. */
-function remarksOn({ result, realTime, repeats }: ReportedTrial): readonly string[] {
+function remarksOn({ result, realTime, repeats }: ReportedTestRun): readonly string[] {
   // The reason of the libraries that keep turns names the line to change.
   if (realTime !== null) return [/\.go:\d/.test(realTime) ? `in real time, because ${realTime}` : "in real time"];
   if (result.hasThreads !== true) return [];
@@ -201,7 +201,7 @@ function remarksOn({ result, realTime, repeats }: ReportedTrial): readonly strin
   ];
 }
 
-function unrepeatable({ first, second }: NonNullable<ReportedTrial["difference"]>): Mistake {
+function unrepeatable({ first, second }: NonNullable<ReportedTestRun["difference"]>): Mistake {
   return {
     problem:
       "Two runs with the same seed differ, so a failure could not be repeated. Does the program use a clock, randomness " +

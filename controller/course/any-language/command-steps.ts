@@ -5,7 +5,7 @@ import type { Message } from "../../../device/node/index.ts";
 import { isReport, MalformedReport, ReportReader } from "../../../device/node/raft-reports.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import type { Transcript } from "../../tester/transcript.ts";
-import type { TrialResult } from "../../tester/workload/test-result.ts";
+import type { TestResult } from "../../tester/workload/test-result.ts";
 import type { NodeStep } from "../diagnosis/journal.ts";
 import { receivingText } from "../diagnosis/message-text.ts";
 
@@ -18,7 +18,7 @@ export type CommandHistory = { readonly steps: readonly CommandStep[]; readonly 
 /** The steps up to the failure: the bench notices that only after other nodes have had further turns. */
 export function historyOf(
   { entries }: Transcript,
-  { nodes, failure, isFlooded, isVirtualTime }: TrialResult,
+  { nodes, failure, isFlooded, isVirtualTime }: TestResult,
 ): CommandHistory {
   const steps: CommandStep[] = [];
   const latest = new Map<string, CommandStep>();

@@ -175,12 +175,12 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
     test("then a failure stays one, and the debugger shows that run, without its idle turns", async () => {
       writeFileSync(join(path, "raft.go"), erratic(answer).replace("len(r.node.IDs)/2 + 1", "1"));
       const command = { command: findCommand(undefined, ["raft.go"], path), folder: path, path };
-      const { result, trial } = await gradeCommand(command, "raft-elect", { firstSeed: 1, runs: 1 }, follower);
+      const { result, testRun } = await gradeCommand(command, "raft-elect", { firstSeed: 1, runs: 1 }, follower);
       const failure = failureIn(result);
       if (failure === null) throw new Error(JSON.stringify(result));
       const { trace } = await recordCommand(() => expect.unreachable("The program runs again."), failure, follower);
       const steps = trace?.steps ?? [];
-      expect(steps.at(-1)?.atUs).toBe(trial.judged.violation?.atUs);
+      expect(steps.at(-1)?.atUs).toBe(testRun.judged.violation?.atUs);
       expect(steps.at(-1)?.turn?.sent[0]?.fields).toContainEqual({ name: "Term", text: "1" });
       expect(steps.filter(({ turn }) => turn?.input === "timer" && turn.sent.length === 0)).toEqual([]);
     });

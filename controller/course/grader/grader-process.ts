@@ -14,7 +14,7 @@ import { BuildFailure, MissingGo } from "../../tester/program/go-build.ts";
 import { sitecustomize, withPythonSettings } from "../../tester/program/python.ts";
 import { preload } from "../../tester/run-test.ts";
 import { compileMistake, gradeCommand, type LabCommand } from "../any-language/command-session.ts";
-import type { Trials } from "../grade.ts";
+import type { SeedsResult } from "../grade.ts";
 import { confine, inside } from "../judge/confinement.ts";
 import { Judge } from "../judge/judge.ts";
 import { startRestricted } from "../judge/processes.ts";
@@ -58,7 +58,7 @@ function resultAfter(error: unknown, { path }: GraderTask): LabResult {
   return cause === null ? { problem: error.message, place: null } : { cause };
 }
 
-async function gradeLab(task: GraderTask): Promise<Result | Trials> {
+async function gradeLab(task: GraderTask): Promise<Result | SeedsResult> {
   const { lab, path, seed } = task;
   send({ step: "compiling", checksPassed: 0 });
   const workspace = new Workspace(lab, path);
@@ -109,11 +109,11 @@ function startJudge({ judgeFile, scratch, view }: GraderTask, nodeOptions: reado
 async function gradeProgram(words: readonly string[], task: GraderTask): Promise<Result> {
   const command = await prepareCommand(words, task);
   return gradeChecks(task.lab, "stage", async (check) => {
-    const { result, trial } = await gradeCommand(command, check, { firstSeed: task.seed, runs: commandRuns }, follower);
-    const { failure } = trial.result;
+    const { result, testRun } = await gradeCommand(command, check, { firstSeed: task.seed, runs: commandRuns }, follower);
+    const { failure } = testRun.result;
     const cause = failure && machineFaultIn(failure, words[0] ?? "", task.path);
     if (cause !== null) throw new MachineFault(cause);
-    if (trial.judged.verdict === "unknown" && "problem" in result) throw new MachineFault(result.problem);
+    if (testRun.judged.verdict === "unknown" && "problem" in result) throw new MachineFault(result.problem);
     return result;
   });
 }

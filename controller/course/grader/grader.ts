@@ -8,7 +8,7 @@ import { entriesIn, orElse, removePath } from "../../base/file-system.ts";
 import { ProgramProcess } from "../../tester/program-process.ts";
 import { checkEveryMs } from "../../tester/time-limit.ts";
 import { NodeFailure } from "../../tester/settings.ts";
-import type { Trials } from "../grade.ts";
+import type { SeedsResult } from "../grade.ts";
 import { limits, type View } from "../judge/confinement.ts";
 import type { Lab } from "../lab.ts";
 import type { Result } from "../session.ts";
@@ -29,7 +29,7 @@ export type GraderSetup = {
 export type GraderTask = GraderSetup & { readonly lab: Lab; readonly path: string; readonly scratch: string };
 
 /** How the grading of a lab ends. */
-export type LabResult = Result | Trials | NotGraded;
+export type LabResult = Result | SeedsResult | NotGraded;
 
 /** A line from the process: a step begins, or the lab is graded. */
 export type GraderMessage =

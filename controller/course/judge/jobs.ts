@@ -1,6 +1,6 @@
 /** The messages between the command and its judge. */
 
-import type { EarlierFailure, Grade, LabFailure, Trials } from "../grade.ts";
+import type { EarlierFailure, Grade, LabFailure, SeedsResult } from "../grade.ts";
 import type { CheckName } from "../labs/checks.ts";
 import type { Bundle, Mistake } from "../script/learner.ts";
 import type { Findings } from "../steps/finding.ts";
@@ -42,7 +42,7 @@ type StepsJob = { readonly kind: "steps"; readonly bundle: Bundle; readonly name
 export type Job = GradeJob | SeedsJob | TraceJob | PlayJob | StepsJob;
 
 type Traced = { readonly trace: Trace | null };
-type Answers = { grade: Grade; seeds: Trials; trace: Traced; play: Traced; steps: { readonly findings: Findings } };
+type Answers = { grade: Grade; seeds: SeedsResult; trace: Traced; play: Traced; steps: { readonly findings: Findings } };
 
 /** The answer to a job: its result, or the mistake that stopped the code early. */
 export type AnswerTo<Given extends Job> = Answers[Given["kind"]] | Mistake;

@@ -60,7 +60,7 @@ export class Playground implements PlayedRun {
       holdsOwnMessages: true,
       start: (start) => this.#clockOf(start.id).drive(rules.start(start), () => this.#move?.clocks),
       onOutput: (_node, message) => this.#noteAnswer(message),
-      onDeparture: (_node, flights) => this.#hold(flights),
+      onSent: (_node, flights) => this.#hold(flights),
     });
     this.#finishTurns();
     this.#judge();

@@ -56,7 +56,7 @@ export class ScriptedRun {
       witness: this.#recording,
       start: hostOf(program),
       holdsOwnMessages: true,
-      onDeparture: (_by, flights) => {
+      onSent: (_by, flights) => {
         this.#sent += flights.length;
         for (const flight of flights) {
           if (this.isLost(flight.message)) flight.lost = "noise";

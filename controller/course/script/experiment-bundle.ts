@@ -6,7 +6,7 @@ import { FileTooLargeError, readTextFile } from "../../../device/board/text-file
 import { parseBench, YamlFileError } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
-import { defaultBench, readyBench, readyBenchNames } from "../../base/built-in.ts";
+import { defaultBench, builtInBench, builtInBenchNames } from "../../base/built-in.ts";
 import { capitalized } from "../../base/words.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { problems } from "../../experiment/feasibility/problems.ts";
@@ -38,9 +38,9 @@ export function bundleExperiment(folder: string, file: string): Bundle | Mistake
     if (hasProgram(text)) return bundleServerExperiment(text, file, join(folder, dirname(file)));
     const experiment = parseExperiment(text, file);
     const name = experiment.bench ?? defaultBench;
-    const benchFile = readyBench(name);
+    const benchFile = builtInBench(name);
     if (benchFile === null) {
-      return { problem: capitalized(unknownName("built-in bench", name, readyBenchNames())), place: null };
+      return { problem: capitalized(unknownName("built-in bench", name, builtInBenchNames())), place: null };
     }
     if (experiment.durationUs > durationUsMax) return tooLong;
     const bench = parseBench(benchFile.text, benchFile.name);

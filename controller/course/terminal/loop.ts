@@ -14,7 +14,7 @@ import { DebuggedRun } from "../judge/debugged-run.ts";
 import type { Lab, LabCheck } from "../lab.ts";
 import { haveLargerCases } from "../labs/checks.ts";
 import { isExperiment } from "../script/experiment-bundle.ts";
-import { failureIn, gradeAfterTrials, type Result, type Session } from "../session.ts";
+import { failureIn, gradeAfterSeeds, type Result, type Session } from "../session.ts";
 import type { Instruction } from "../steps/instruction.ts";
 import { readInstructions } from "../steps/read-instructions.ts";
 import { ticksOf } from "../steps/ticks.ts";
@@ -99,7 +99,7 @@ class Loop {
   /** The text on the screen below the result, such as hints. Reset with each new result. */
   #textBelow = "";
   /** How many larger cases the current code has passed, and how long they took; `null` if none are running. */
-  #trials: { readonly seeds: number; readonly ms: number } | null = null;
+  #searched: { readonly seeds: number; readonly ms: number } | null = null;
 
   constructor(setting: LoopSetting) {
     this.#setting = setting;
@@ -132,7 +132,7 @@ class Loop {
       this.#setting.noteRuns();
       const { version } = this.#setting.workspace;
       if (version !== this.#version) await this.#answerSave(version);
-      else if (this.#trials !== null) await this.#tryMore(this.#trials);
+      else if (this.#searched !== null) await this.#tryMore(this.#searched);
       await this.#answerKey();
       await pause(pollEveryMs);
     }
@@ -214,7 +214,7 @@ class Loop {
     this.#steps = this.#stage === null ? open.filter(({ check }) => check === failure?.check) : [];
     this.#isPassed = "results" in result && failure === null;
     const hasLargerCases = session.trySeeds !== undefined && haveLargerCases(lab.checks.map(({ check }) => check));
-    this.#trials = this.#isPassed && hasLargerCases ? { seeds: 0, ms: 0 } : null;
+    this.#searched = this.#isPassed && hasLargerCases ? { seeds: 0, ms: 0 } : null;
     this.#draw(result, "");
     screen.write(note);
     if (workspace.earlyNote !== undefined) this.#write(`\n${paragraphs(workspace.earlyNote, page.columns)}`);
@@ -242,13 +242,13 @@ class Loop {
     if ("problem" in result) return this.#show(result);
     const { failure } = result;
     if (failure !== null) {
-      return this.#show(gradeAfterTrials(lab, failure));
+      return this.#show(gradeAfterSeeds(lab, failure));
     }
     const tried = { seeds: seeds + result.seeds, ms: ms + performance.now() - began };
     this.#write(
       `${terminal.toLineStart}${page.paint("green", "✓")} It also holds in ${count(tried.seeds, "larger random case")}. `,
     );
-    this.#trials = tried.ms < seedsForMs ? tried : null;
+    this.#searched = tried.ms < seedsForMs ? tried : null;
   }
 
   async #press(key: string): Promise<void> {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { ReplicaEvent } from "../../../device/replica/host.ts";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import type { Fault } from "../model.ts";
 import type { RunEvent } from "../run-result.ts";
 import { services } from "../services/services.ts";
@@ -11,7 +11,7 @@ const threeBoards = benchOf("three-boards");
 const twoSwitches = benchOf("two-switches");
 
 function benchOf(name: string): Bench {
-  const file = readyBench(name);
+  const file = builtInBench(name);
   if (file === null) throw new Error(`There is no bench ${name}.`);
   return parseBench(file.text, file.name);
 }

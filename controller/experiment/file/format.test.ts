@@ -1,5 +1,5 @@
 import { describe, expect, inject, it } from "vitest";
-import { readyExperiment, readyExperimentNames } from "../../base/built-in.ts";
+import { builtInExperiment, builtInExperimentNames } from "../../base/built-in.ts";
 import { parseExperiment } from "../experiment.ts";
 import { drawScenario } from "../fuzz/scenario.ts";
 import type { Experiment } from "../model.ts";
@@ -13,10 +13,10 @@ function comparable({ faults, raft, ...rest }: Experiment) {
 }
 
 describe("formatting an experiment", () => {
-  it.each(readyExperimentNames())(
+  it.each(builtInExperimentNames())(
     "given the ready experiment %s, then parsing it again gives the same experiment",
     (name) => {
-      const experiment = parseExperiment(readyExperiment(name)?.text ?? "", `${name}.yaml`);
+      const experiment = parseExperiment(builtInExperiment(name)?.text ?? "", `${name}.yaml`);
       expect(comparable(parseExperiment(formatExperiment(experiment), "again.yaml"))).toEqual(comparable(experiment));
     },
   );

@@ -2,7 +2,7 @@
 
 import { type Random, shuffled } from "../../../device/random.ts";
 import type { Bench } from "../../../hardware/model.ts";
-import { type BadCard, groups } from "../../../sim/checks/bad-disk/bad-disk.ts";
+import { type BadDisk, groups } from "../../../sim/checks/bad-disk/bad-disk.ts";
 import { harms, raftFiles } from "../../../sim/checks/bad-disk/harms.ts";
 import { defaultNetworkOptions, type NetworkOptions } from "../../../sim/network/network-types.ts";
 import type { Drawn } from "../../../sim/services/service.ts";
@@ -11,7 +11,7 @@ import type { Drawn } from "../../../sim/services/service.ts";
 const worstOrder = ["bad", "behind", "intact"] as const;
 
 /** `null` for most seeds. Most harms fail a checksum, so two draws in three take one that does not. */
-export function drawBadCard(random: Random, service: Drawn<unknown> | null): BadCard | null {
+export function drawBadDisk(random: Random, service: Drawn<unknown> | null): BadDisk | null {
   const { files: own, leader = "leader", follower = "follower" } = service ?? {};
   if (own === undefined && (service?.follower !== undefined || !random.chance(1, service === null ? 4 : 12)))
     return null;

@@ -2,7 +2,7 @@
 
 import type { Replication } from "../../../hardware/model.ts";
 import { lawful, type Mutant } from "../../../sim/laws.ts";
-import { ownerMutants } from "../../../sim/operations/mutants.ts";
+import { operatorMutants } from "../../../sim/operations/mutants.ts";
 import { drawScenario } from "./scenario.ts";
 import { failureOfSeed, isHostileSeed } from "./seed.ts";
 import type { Failure } from "./seed-run.ts";
@@ -59,7 +59,7 @@ export function firstFailure(
 function usesRuleOf(mutant: Mutant, seed: number): boolean {
   const { laws, service } = mutant;
   if (isHostileSeed(seed)) return laws.rules !== lawful.rules;
-  if (ownerMutants.includes(mutant)) return drawScenario(seed).hasOwner;
+  if (operatorMutants.includes(mutant)) return drawScenario(seed).hasOperator;
   return service === undefined || drawScenario(seed).service?.name === service;
 }
 

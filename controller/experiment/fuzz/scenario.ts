@@ -8,13 +8,13 @@ import { hangTimeoutUs } from "../../../device/raft/options.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import type { Replication } from "../../../hardware/model.ts";
-import type { BadCard } from "../../../sim/checks/bad-disk/bad-disk.ts";
+import type { BadDisk } from "../../../sim/checks/bad-disk/bad-disk.ts";
 import type { Differences } from "../../../sim/cluster/differences.ts";
 import type { Workload } from "../../../sim/cluster/workload.ts";
 import { type ListedService, simServices } from "../../../sim/services/services.ts";
 import type { Experiment, ScheduledFault } from "../model.ts";
 import { isRoleName } from "../services/services.ts";
-import { drawBadCard, drawSlowLinks } from "./bad-hardware.ts";
+import { drawBadDisk, drawSlowLinks } from "./bad-hardware.ts";
 import { campaignBench } from "./benches.ts";
 import { drawWrongClocks } from "./clocks.ts";
 import { drawDifferences } from "./differences.ts";
@@ -31,7 +31,7 @@ import {
 } from "./sequences/sequence.ts";
 import { drawSettings, type Focus, type Settings } from "./settings.ts";
 import { withSlowMember } from "./slow-member.ts";
-import { drawFoundingFaults, drawTriggeredFault } from "./triggered-fault.ts";
+import { drawBootstrapFaults, drawTriggeredFault } from "./triggered-fault.ts";
 
 /** Everything that a seed determines. */
 export type Scenario = Omit<Settings, "workload" | "written"> & {
@@ -43,11 +43,11 @@ export type Scenario = Omit<Settings, "workload" | "written"> & {
   readonly service: DrawnService | null;
   /** Whether the first leader draws the cluster's identity, among the faults. */
   readonly drawsIdentity: boolean;
-  readonly badCard: BadCard | null;
+  readonly badDisk: BadDisk | null;
   /** The machines with a slow link. */
   readonly slowLinks: readonly string[] | null;
   /** Whether a trial of `sim/operations` follows. Never with slow links, which have their own ending. */
-  readonly hasOwner: boolean;
+  readonly hasOperator: boolean;
 };
 
 type DrawnService = Pick<ListedService, "name"> & ReturnType<ListedService["draw"]>;
@@ -69,7 +69,7 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
   const isCalm = service?.leader !== undefined && random.fork("calm").chance(1, 2);
   const drawsIdentity = random.fork("identity").chance(1, 4);
   const common = [
-    ...(drawsIdentity ? drawFoundingFaults(random.fork("founding"), draw) : []),
+    ...(drawsIdentity ? drawBootstrapFaults(random.fork("founding"), draw) : []),
     ...drawFaults(random.fork("faults"), draw, durationUs, focus),
     ...drawTriggeredFaults(random.fork("triggers"), draw, durationUs),
     ...drawRejoining(random.fork("rejoining"), draw, durationUs),
@@ -98,11 +98,11 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
   const isPlain = !endsUnderLoad && !isPaper;
   const hardware = {
     drawsIdentity,
-    badCard: isPlain ? drawBadCard(random.fork("card"), service) : null,
+    badDisk: isPlain ? drawBadDisk(random.fork("card"), service) : null,
     slowLinks: isPlain ? drawSlowLinks(random.fork("links"), bench, conditions.network) : null,
   };
-  const hasOwner = hardware.slowLinks === null && service === null && random.fork("owner").chance(1, 2);
-  return { seed, bench, experiment, ...conditions, replica, differences, service, ...hardware, hasOwner };
+  const hasOperator = hardware.slowLinks === null && service === null && random.fork("owner").chance(1, 2);
+  return { seed, bench, experiment, ...conditions, replica, differences, service, ...hardware, hasOperator };
 }
 
 /** Later services take only seeds without a subject, so a new service changes no seed that has one. */

@@ -19,7 +19,7 @@ test("given a SET that is repeated after its key has expired, then the earlier n
 
 test("given recipes that write without a pause, then boards that keep up count as recovered from a bad card", () => {
   const { scenario, failure } = runSeed(151_281_075);
-  expect([scenario.service?.name, scenario.badCard?.harm, failure]).toEqual([
+  expect([scenario.service?.name, scenario.badDisk?.harm, failure]).toEqual([
     "coordination",
     "from an older copy",
     null,
@@ -28,7 +28,7 @@ test("given recipes that write without a pause, then boards that keep up count a
 
 test("given a card with damage that no start has found yet, then it is replaced before another one goes bad", () => {
   const { scenario, run, failure } = runSeed(598_896_521);
-  expect([run.faults["bit-rot"], scenario.badCard?.harm, failure]).toEqual([expect.any(Number), "deleted", null]);
+  expect([run.faults["bit-rot"], scenario.badDisk?.harm, failure]).toEqual([expect.any(Number), "deleted", null]);
 });
 
 test("given gateways whose reports overlap on a slow network, then these do not count as stuck reads", () => {
@@ -67,7 +67,7 @@ test("given cards that are damaged before the first election, then the empty one
 
 test("given slow heartbeats, then an older copy returns only after the others have stored its later state", () => {
   const { scenario, failure } = runSeed(89_998_870, { replication: "pull" });
-  expect([scenario.raft.heartbeatUs, scenario.badCard?.harm, failure]).toEqual([484_458, "from an older copy", null]);
+  expect([scenario.raft.heartbeatUs, scenario.badDisk?.harm, failure]).toEqual([484_458, "from an older copy", null]);
 });
 
 test("given boards that are removed before the topic exists, then the last one need not serve the event log", () => {

@@ -2,13 +2,13 @@
 
 import { defaultRaftOptions } from "../../../device/raft/index.ts";
 import type { Replication } from "../../../hardware/model.ts";
-import { createDiskTrials } from "../../../sim/checks/disks/disk-tests.ts";
+import { createDiskTests } from "../../../sim/checks/disks/disk-tests.ts";
 import { checkOpens, createDurableChecks } from "../../../sim/checks/disks/durable-checks.ts";
 import { watchLimits } from "../../../sim/checks/limit-watch.ts";
 import { demandLargeEntry, slowLinksOf } from "../../../sim/checks/slow-links.ts";
 import { demandRepairOfLoss } from "../../../sim/cluster/unnoticed-loss.ts";
 import type { DiskCheck } from "../../../sim/cluster/world-settings.ts";
-import { runOwnerTrial } from "../../../sim/operations/scenario.ts";
+import { runOperatorScenario } from "../../../sim/operations/scenario.ts";
 import { type History, historyOf } from "../../check/history/operations.ts";
 import type { SimulatedRun } from "../run-result.ts";
 import { checkerOf } from "../services/check-history.ts";
@@ -52,11 +52,11 @@ export function runSeed(seed: number, { onlyFaults, replication, ...settings }: 
 
 /** The settings of one run of a seed. They have state, so each run needs its own. */
 export function settingsOfSeed(seed: number, scenario: Scenario): SimulationSettings {
-  const tryChanges = createDiskTrials(seed, scenario.bench.cluster);
+  const tryChanges = createDiskTests(seed, scenario.bench.cluster);
   const checkDisk: DiskCheck = (board, world) => checkOpens(board, world) ?? tryChanges(board);
   const checks = { checkDisk, checkDurable: createDurableChecks(seed, scenario.drawsIdentity), watchLimits };
   const demandMore: SimulationSettings["demandMore"] = (world, laws) => {
-    const broken = scenario.hasOwner ? runOwnerTrial(seed, scenario.experiment.raft.replication ?? "push", laws) : null;
+    const broken = scenario.hasOperator ? runOperatorScenario(seed, scenario.experiment.raft.replication ?? "push", laws) : null;
     if (broken === null) return demandRepairOfLoss(world);
     world.invariants.report(broken.invariant, broken.board, broken.detail);
     return null;
@@ -73,8 +73,8 @@ export function conditionsOf(scenario: Scenario): Conditions {
   const { network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax, service, slowMember } = scenario;
   const conditions = { adversarial: true, network, disk, diskErrorPpm, turnUs, replica, raft, pendingPerClientMax };
   const settings = service === null ? {} : { serviceSettings: { [service.name]: service.settings } };
-  const { differences, drawsIdentity, badCard } = scenario;
-  const endings = { ...(slowMember && { slowMember }), ...(badCard && { badCard }) };
+  const { differences, drawsIdentity, badDisk } = scenario;
+  const endings = { ...(slowMember && { slowMember }), ...(badDisk && { badDisk }) };
   return { ...conditions, differences, ...settings, ...(drawsIdentity && { founding: null }), ...endings };
 }
 

@@ -26,7 +26,7 @@ export function drawTriggeredFault(
 }
 
 /** Draws faults for the first election and the first entry, while the cluster's identity can still change. */
-export function drawFoundingFaults(random: Random, draw: FaultDraw): readonly ScheduledFault[] {
+export function drawBootstrapFaults(random: Random, draw: FaultDraw): readonly ScheduledFault[] {
   const steps: readonly Trigger[] = ["wins an election", "wins an election", "acknowledges entries", "commits"];
   return Array.from({ length: random.between(0, 4) }, () => drawTriggeredFault(random, draw, 0, steps)).flat();
 }

@@ -1,18 +1,18 @@
 import fc from "fast-check";
 import { describe, expect, inject, it } from "vitest";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
-import { readyBench as readyBenchFile, readyBenchNames } from "../../base/built-in.ts";
+import { builtInBench as builtInBenchFile, builtInBenchNames } from "../../base/built-in.ts";
 import { checkPlan, compareWithBruteForce } from "./plan.checks.fixture.ts";
 import { arbitraryCase, stepsOf } from "./plan.fixture.ts";
 import { type PossiblePlan, plan, planFault, type Wish } from "./plan.ts";
 
-function readyBench(name: string): Bench {
-  const { name: file, text } = readyBenchFile(name) ?? { name, text: "" };
+function builtInBench(name: string): Bench {
+  const { name: file, text } = builtInBenchFile(name) ?? { name, text: "" };
   return parseBench(text, file);
 }
 
-const fiveBoards = readyBench("five-boards");
-const twoSwitches = readyBench("two-switches");
+const fiveBoards = builtInBench("five-boards");
+const twoSwitches = builtInBench("two-switches");
 const twoAndThree: Wish = {
   kind: "split",
   groups: [
@@ -238,22 +238,22 @@ describe("faults of experiments", () => {
 });
 
 describe("the ready racks", () => {
-  const racks = readyBenchNames().filter((name) => name.startsWith("rack-"));
+  const racks = builtInBenchNames().filter((name) => name.startsWith("rack-"));
 
   it("are five, and all their boards and brokers have addresses", () => {
     expect(racks).toEqual(["rack-gpio", "rack-hands", "rack-relays", "rack-switch", "rack-trunks"]);
-    for (const { boards, brokers } of racks.map(readyBench)) {
+    for (const { boards, brokers } of racks.map(builtInBench)) {
       expect([...boards, ...brokers].map(({ address }) => address)).not.toContain(null);
     }
   });
 
   it("separate boards by hardware alone, with two cuts for a doubled trunk", () => {
-    expect(possible(twoAndThree, readyBench("rack-trunks")).steps).toMatchObject([
+    expect(possible(twoAndThree, builtInBench("rack-trunks")).steps).toMatchObject([
       { cutter: { driver: "relay" }, channel: "1", action: { cable: "trunk" } },
       { cutter: { driver: "relay" }, channel: "2", action: { cable: "trunk-2" } },
     ]);
     for (const rack of racks) {
-      expect(stepsOf(possible({ kind: "isolate", boards: ["pi-2"] }, readyBench(rack)).steps)).toEqual({
+      expect(stepsOf(possible({ kind: "isolate", boards: ["pi-2"] }, builtInBench(rack)).steps)).toEqual({
         cables: ["pi-2"],
         pairs: [],
       });

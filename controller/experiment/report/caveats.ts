@@ -27,7 +27,7 @@ export function caveats({ experiment, bench, run, unnoticed, chronicle, machine 
 
   function gentlePowerCuts(): readonly string[] {
     const isAsked = experiment.faults.some(({ fault }) => fault.kind === "power-cut");
-    if (!isAsked || run.kind !== "netns" || run.hasCards === true) return [];
+    if (!isAsked || run.kind !== "netns" || run.hasLoopDisks === true) return [];
     return [
       '"power-cut" only killed the processes, and what they had not flushed stayed. To lose it, a netns bench needs root and loop devices.',
     ];

@@ -3,7 +3,7 @@ import { parseBench } from "../../../hardware/bench.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
 import { painter } from "../../base/paint.ts";
-import { readyBench, readyExperiment } from "../../base/built-in.ts";
+import { builtInBench, builtInExperiment } from "../../base/built-in.ts";
 import { noOutcome } from "../../runs/stored-run.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { simulateAndConclude } from "../analysis/whole-run.ts";
@@ -127,8 +127,8 @@ describe("the story", () => {
 });
 
 describe("given a run in which a client observed a wrong answer", () => {
-  const { name, text } = readyExperiment("trunk-split") ?? { name: "", text: "" };
-  const wrong = concluded(text, readyBench("two-switches")?.text, {
+  const { name, text } = builtInExperiment("trunk-split") ?? { name: "", text: "" };
+  const wrong = concluded(text, builtInBench("two-switches")?.text, {
     laws: mutantNamed("takes-half-for-a-majority")?.laws ?? lawful,
     showsDamage: true,
   });

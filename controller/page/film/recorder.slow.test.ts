@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { isObject } from "../../../device/json.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench, readyExperiment } from "../../base/built-in.ts";
+import { builtInBench, builtInExperiment } from "../../base/built-in.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { allParts } from "../../experiment/parts.ts";
 import { Session } from "../../experiment/session.ts";
@@ -10,10 +10,10 @@ import { entryWords, shortText } from "./entry-words.ts";
 import { Film } from "./film.ts";
 import { Recorder } from "./recorder.ts";
 
-const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
+const bench = parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml");
 
 function record(name: string, stopsUs: readonly number[]): { readonly film: Film; readonly recorder: Recorder } {
-  const experiment = parseExperiment(readyExperiment(name)?.text ?? "", `${name}.yaml`);
+  const experiment = parseExperiment(builtInExperiment(name)?.text ?? "", `${name}.yaml`);
   const recorder = new Recorder(experiment, bench, { seed: 6 }, allParts);
   const film = new Film(bench);
   for (const atUs of stopsUs) {
@@ -39,7 +39,7 @@ test("given clients with a lock, then their film in several parts is the same, a
   expect(new Set(parts.serviceEvents["coordination"]?.map(({ kind }) => kind))).toEqual(
     new Set(["tree", "session", "lock"]),
   );
-  const experiment = parseExperiment(readyExperiment("lock-holder-cut")?.text ?? "", "lock-holder-cut.yaml");
+  const experiment = parseExperiment(builtInExperiment("lock-holder-cut")?.text ?? "", "lock-holder-cut.yaml");
   const unobserved = new Session(experiment, bench, { seed: 6 }, allParts);
   unobserved.to(5_000_000);
   expect(whole.recorder.session.fingerprint).toBe(unobserved.fingerprint);

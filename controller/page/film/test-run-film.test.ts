@@ -9,7 +9,7 @@ import { boardLogAt } from "../tab/log-view/state.ts";
 import { logAt } from "../tab/logs.ts";
 import { Film } from "./film.ts";
 import { messageAt } from "./film-message.ts";
-import { filmOfTrial } from "./test-run-film.ts";
+import { filmOfTestRun } from "./test-run-film.ts";
 
 const reports = (atMs: number, node: string, ...all: readonly RaftReport[]): readonly NodeEvent[] =>
   all.map((report) => ({ kind: "report", atUs: atMs * 1_000, node, report }));
@@ -50,7 +50,7 @@ const events: readonly NodeEvent[] = [
 function filmed(violation: RaftViolation | null, more: readonly NodeEvent[] = []): Film {
   const film = new Film(meshBench(3));
   const verdict = { promises: [], failure: null, story: [], faults: [], violation };
-  film.append(filmOfTrial({ bench: film.bench, events: [...events, ...more], operations: [], verdict }));
+  film.append(filmOfTestRun({ bench: film.bench, events: [...events, ...more], operations: [], verdict }));
   return film;
 }
 
@@ -127,7 +127,7 @@ describe("the film of a learner's Raft", () => {
 test("given the verdict unknown, then the film is undecided, and has the reason", () => {
   const promises = [{ name: "bench", verdict: "unknown", reason: "It was killed.", calls: [] } as const];
   const verdict = { verdict: "unknown", promises, failure: null, story: [], faults: [] } as const;
-  expect(filmOfTrial({ bench: meshBench(3), events, operations: [], verdict }).summary.undecided).toBe(
+  expect(filmOfTestRun({ bench: meshBench(3), events, operations: [], verdict }).summary.undecided).toBe(
     "It was killed.",
   );
   expect(filmed(null).summary.undecided).toBeUndefined();

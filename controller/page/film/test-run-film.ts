@@ -15,7 +15,7 @@ import { hasReports, nodeLanesOf, termOf } from "../../tester/analysis/node-lane
 import { lossReasons } from "../../tester/analysis/judge.ts";
 import { bodyText, flightRemark } from "../../tester/report/body-text.ts";
 import { faultLines, reportedStoryOf } from "../../tester/report/reported-story.ts";
-import type { trialDocument } from "../../tester/report/document.ts";
+import type { testDocument } from "../../tester/report/document.ts";
 import { Columns } from "./columns.ts";
 import {
   type FilmContradiction,
@@ -31,13 +31,13 @@ import { Outages } from "./outages.ts";
 import { reportedLogs, voteMessages } from "./reported.ts";
 
 /** What was stored of a trial. All times are microseconds since its start. */
-export type TrialRecording = {
+export type TestRecording = {
   /** The names of its boards are those of the nodes. */
   readonly bench: Bench;
   readonly events: readonly NodeEvent[];
   /** Ordered by start time. */
   readonly operations: readonly FilmOperation[];
-  readonly verdict: Pick<ReturnType<typeof trialDocument>, "promises" | "failure" | "story" | "faults"> & {
+  readonly verdict: Pick<ReturnType<typeof testDocument>, "promises" | "failure" | "story" | "faults"> & {
     readonly verdict?: Judged["verdict"];
     /** Missing in runs of earlier versions. */
     readonly violation?: RaftViolation | null;
@@ -51,7 +51,7 @@ const textLengthMax = 60;
 const headlineLengthMax = 140;
 
 /** Returns the whole film. */
-export function filmOfTrial(recording: TrialRecording): FilmPart {
+export function filmOfTestRun(recording: TestRecording): FilmPart {
   const { bench, events, operations, verdict } = recording;
   const { failure, violation = null } = verdict;
   const nodes = bench.boards.map(({ name }) => name);
@@ -127,7 +127,7 @@ export function filmOfTrial(recording: TrialRecording): FilmPart {
   };
 }
 
-function failureOf({ failure, violation = null }: TrialRecording["verdict"], lastUs: number): FilmFailure | null {
+function failureOf({ failure, violation = null }: TestRecording["verdict"], lastUs: number): FilmFailure | null {
   if (violation !== null)
     return { atUs: violation.atUs, text: `Broken: “${violation.property}”. ${violation.problem}` };
   return failure && { atUs: lastUs, text: [failure.message, failure.lastErrors.at(-1)].join(" ").trim() };
@@ -186,7 +186,7 @@ function contradictionOf(
 }
 
 function storyOf(
-  { bench, events, verdict }: TrialRecording,
+  { bench, events, verdict }: TestRecording,
   contradiction: FilmContradiction | null,
   leftOut: number,
   endUs: number,

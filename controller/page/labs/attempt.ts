@@ -5,7 +5,7 @@ import { messageOf } from "../../../device/errors.ts";
 import type { Grade, LabFailure } from "../../course/grade.ts";
 import type { CheckName } from "../../course/labs/checks.ts";
 import type { Bundle, Mistake } from "../../course/script/learner.ts";
-import { gradeAfterTrials, LabSession, type Result } from "../../course/session.ts";
+import { gradeAfterSeeds, LabSession, type Result } from "../../course/session.ts";
 import type { Trace } from "../../course/trace/trace.ts";
 import type { Reason } from "../../course/work/versions.ts";
 import { revision, stateOfStep } from "../tab/progress.ts";
@@ -198,11 +198,11 @@ export class Attempt {
   async #tryMore(version: number): Promise<void> {
     const endMs = performance.now() + seedsForMs;
     while (version === this.#version && this.isCoding.value && performance.now() < endMs) {
-      const trials = await this.#session.trySeeds(this.seeds.value + 1, Number.MAX_SAFE_INTEGER, seedsStepMs);
+      const searched = await this.#session.trySeeds(this.seeds.value + 1, Number.MAX_SAFE_INTEGER, seedsStepMs);
       if (version !== this.#version) return;
-      if ("problem" in trials) return this.#show(trials);
-      const { seeds, failure } = trials;
-      if (failure !== null) return this.#show(gradeAfterTrials(this.lab, failure));
+      if ("problem" in searched) return this.#show(searched);
+      const { seeds, failure } = searched;
+      if (failure !== null) return this.#show(gradeAfterSeeds(this.lab, failure));
       this.seeds.value += seeds;
     }
   }

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
 import { BenchFailure, type ExperimentBench } from "../../base/bench.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import { createStandIn } from "../../bench/stand-in-bench.fixture.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { logAt } from "../tab/logs.ts";
 import { LiveRun } from "./live-run.ts";
 import { PagePerson } from "./page-person.ts";
 
-const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
+const bench = parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml");
 const experiment = parseExperiment("duration: 10s\nworkload: { clients: 3, operationsPerSecond: 8 }", "free.yaml");
 
 /** Starts a live run in virtual time. @param change Replaces parts of the bench. */

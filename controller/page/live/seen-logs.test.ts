@@ -4,14 +4,14 @@ import { expect, test } from "vitest";
 import { encodeCommand } from "../../../device/machine/log-command.ts";
 import type { Entry } from "../../../device/raft/types.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import { Film } from "../film/film.ts";
 import { LogRecorder } from "../film/log-recorder.ts";
 import { Texts } from "../film/texts.ts";
 import { boardLogAt } from "../tab/log-view/state.ts";
 import { SeenLogs } from "./seen-logs.ts";
 
-const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
+const bench = parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml");
 const [a, b, c] = ["pi-1", "pi-2", "pi-3"];
 
 function watch() {

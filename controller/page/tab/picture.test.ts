@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import type { FilmOutage } from "../film/film.ts";
 import { formatAddress, parseAddress, viewOf } from "./address.ts";
@@ -11,7 +11,7 @@ import { slitsOf } from "./strip/disconnections.ts";
 import { layOut } from "./strip/layout.ts";
 import { formatMoment, formatSpeed, ticksOf } from "./time.ts";
 
-const ready = (name: string) => parseBench(readyBench(name)?.text ?? "", `${name}.yaml`);
+const ready = (name: string) => parseBench(builtInBench(name)?.text ?? "", `${name}.yaml`);
 
 describe("the layout", () => {
   test("given two switches, then the boards of each are neighbours", () => {

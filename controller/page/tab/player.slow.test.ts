@@ -1,6 +1,6 @@
 import { expect, inject, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { messageAt } from "../film/film-message.ts";
 import type { FromWorker, RunDescription, ToWorker } from "../worker/protocol.ts";
@@ -40,7 +40,7 @@ function startPlayer() {
 }
 
 const run: RunDescription = {
-  bench: parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml"),
+  bench: parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml"),
   experiment: parseExperiment("duration: 10s\nworkload: { clients: 2, operationsPerSecond: 8 }", "free.yaml"),
   seed: 6,
   mutant: null,

@@ -1,6 +1,6 @@
 import { expect, inject, test } from "vitest";
 import { parseBench } from "../../../hardware/bench.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import type { Act } from "../../experiment/acts.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import type { Columns, ColumnTypes } from "../film/columns.ts";
@@ -10,7 +10,7 @@ import { Runs } from "./runs.ts";
 import { wholeParts } from "./whole-parts.ts";
 
 const run: RunDescription = {
-  bench: parseBench(readyBench("three-boards")?.text ?? "", "three-boards.yaml"),
+  bench: parseBench(builtInBench("three-boards")?.text ?? "", "three-boards.yaml"),
   experiment: parseExperiment("duration: 10s\nworkload: { clients: 2, operationsPerSecond: 8 }", "free.yaml"),
   seed: 6,
   mutant: null,

@@ -11,7 +11,7 @@ import { wholeParts } from "../../page/worker/whole-parts.ts";
 import { openedRunOf } from "../opened-run.ts";
 import { readRunFolder } from "../stored-run.ts";
 import { runCampaign } from "./campaign.ts";
-import { keepSeed } from "./keep.ts";
+import { storeSeed } from "./keep.ts";
 import { codeHash, mergeShards, partOf, shardField } from "./shards.ts";
 
 const test = createTestShell();
@@ -133,7 +133,7 @@ describe("a campaign that finds something", () => {
 
   it("given a run that a trial of disks has changed, then the page shows its records, and repeats the others", async () => {
     for (let seed = 1; ; seed += 2) {
-      const run = (await keepSeed(shell, seed, { mutant: null, onlyFaults: [] }, "push")) ?? "nowhere";
+      const run = (await storeSeed(shell, seed, { mutant: null, onlyFaults: [] }, "push")) ?? "nowhere";
       if (openedRunOf(readRunFolder(run, test.folder)).kind === "recorded") break;
       expect(repeatOnPage(run).isSame).toBe(true);
     }

@@ -12,7 +12,7 @@ import { cheapSeedsFirst, replicationOfMutant, replicationOfSeed } from "../../e
 import type { Failure } from "../../experiment/fuzz/seed-run.ts";
 import { isWorthMeasuring, measureStrength } from "../../experiment/fuzz/strength.ts";
 import { Tally } from "../../experiment/fuzz/totals.ts";
-import { keepSeed } from "./keep.ts";
+import { storeSeed } from "./keep.ts";
 import type { Campaign, FailedSeed, FailureReport, SeedResults } from "./results.ts";
 
 /** The seeds of a campaign. It ends after `seedsMax` seeds or after `durationMs`, whichever comes first. */
@@ -160,7 +160,7 @@ async function explainFailures(
   const folder =
     first === undefined || shrunk === null
       ? null
-      : await keepSeed(shell, first.seed, source, replicationOf(first.seed));
+      : await storeSeed(shell, first.seed, source, replicationOf(first.seed));
   return failed.map(({ seed, failure }): FailureReport => {
     const report = reportOf(seed, failure, replicationOf(seed), mutant);
     if (seed !== first?.seed || shrunk === null) return report;

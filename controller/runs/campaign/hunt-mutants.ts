@@ -11,7 +11,7 @@ import type { HuntResult } from "../../experiment/fuzz/jobs.ts";
 import { WorkerPool } from "../../experiment/fuzz/pool.ts";
 import { replicationOfMutant } from "../../experiment/fuzz/seed.ts";
 import { commandFor } from "./campaign.ts";
-import { keepSeed } from "./keep.ts";
+import { storeSeed } from "./keep.ts";
 
 /** The result for a mutant, and how to reproduce it. */
 export type MutantResult = MutantReport & {
@@ -98,7 +98,7 @@ async function explain(
   const { name, seed, faultNumbers, replication } = report;
   if (seed === null) return { command: null, run: null };
   const folder = shouldKeep
-    ? await keepSeed(shell, seed, { mutant: name, onlyFaults: faultNumbers }, replication)
+    ? await storeSeed(shell, seed, { mutant: name, onlyFaults: faultNumbers }, replication)
     : null;
   const run = folder === null ? null : relative(shell.folder, folder);
   return { command: commandFor(seed, replication, name), run };

@@ -4,7 +4,7 @@ import type { Replication } from "../../../hardware/model.ts";
 import { transcribe } from "../../../sim/hostile/transcript.ts";
 import { lawful } from "../../../sim/laws.ts";
 import { mutantNamed } from "../../../sim/mutants.ts";
-import { readyBench } from "../../base/built-in.ts";
+import { builtInBench } from "../../base/built-in.ts";
 import type { Shell } from "../../base/shell.ts";
 import { Chronicler } from "../../experiment/analysis/chronicler.ts";
 import { concludeRun } from "../../experiment/analysis/conclude.ts";
@@ -16,13 +16,13 @@ import { runSeed, settingsOfSeed } from "../../experiment/fuzz/seed-run.ts";
 import type { RunSource } from "../../experiment/run-result.ts";
 import { services } from "../../experiment/services/services.ts";
 import { writtenExperiment } from "../drawn-run.ts";
-import { keepRun, openRunFolder } from "../store.ts";
-import { keepSchedule } from "../store-schedule.ts";
+import { storeRun, openRunFolder } from "../store.ts";
+import { storeSchedule } from "../store-schedule.ts";
 import { addPageToReport } from "../report-page.ts";
 import { withBrokenRule } from "../simulated.ts";
 
 /** Repeats the run of a seed and stores it. Returns the folder, or `null` if it cannot be stored. */
-export async function keepSeed(
+export async function storeSeed(
   shell: Shell,
   seed: number,
   { mutant, onlyFaults }: Omit<Extract<RunSource, { readonly kind: "fuzz" }>, "kind">,
@@ -33,13 +33,13 @@ export async function keepSeed(
   const laws = broken?.laws ?? lawful;
   if (isHostileSeed(seed)) {
     const schedule = failingSchedule(seed, laws, replication, onlyFaults);
-    return keepSchedule({ seed, mutant, schedule, startedAt }, transcribe(schedule, laws.rules), shell);
+    return storeSchedule({ seed, mutant, schedule, startedAt }, transcribe(schedule, laws.rules), shell);
   }
   const scenario = keptScenario(seed, { mutant, onlyFaults }, replication);
   const { bench, experiment } = scenario;
   const files = {
     experimentFile: { name: "experiment.yaml", text: `${preface}${formatExperiment(writtenExperiment(scenario))}` },
-    benchFile: readyBench(bench.name) ?? { name: "bench.yaml", text: "" },
+    benchFile: builtInBench(bench.name) ?? { name: "bench.yaml", text: "" },
   };
   const folder = openRunFolder({ experiment, ...files }, startedAt, shell);
   if (folder === null) return null;
@@ -57,7 +57,7 @@ export async function keepSeed(
   const repeat = broken && { mutant: broken, createSettings: () => settingsOfSeed(seed, scenario) };
   const concluded = repeat === undefined ? judged : await withBrokenRule(judged, repeat, shell);
   const source = { kind: "fuzz", mutant, onlyFaults } as const;
-  const stored = keepRun({ folder, concluded, files, source, seed, startedAt, shell });
+  const stored = storeRun({ folder, concluded, files, source, seed, startedAt, shell });
   if (stored !== null) await addPageToReport(stored, shell);
   return stored;
 }

@@ -21,13 +21,13 @@ import { bodyText } from "../../tester/report/body-text.ts";
 import { workloads } from "../../tester/workload/index.ts";
 import { answerProblem } from "../../tester/workload/workload.ts";
 import { runFiles } from "../run-folder.ts";
-import { trialVerdictSchema } from "../schemas.ts";
+import { testVerdictSchema } from "../schemas.ts";
 import { readFrom, readJson, readRecord } from "../stored-run.ts";
 import { workloadSettingsOf } from "../test-run/settings.ts";
 import type { Job } from "./checker.ts";
 import type { JudgeEvents } from "./model-file.ts";
 
-type ReadTrial = ReturnType<typeof readTrial>;
+type ReadTestRun = ReturnType<typeof readTestRun>;
 
 const stored = { isStored: true } as const;
 
@@ -37,18 +37,18 @@ export function judgeStored(read: AnyHistory | CallHistory, job: Job, judgeEvent
   // Events can be judged alone, and the run.json beside them may be another tool's.
   const ofRun = <Part>(get: (path: string) => Part) =>
     run === undefined ? undefined : read.format === "calls" ? get(run) : orElse(() => get(run), undefined);
-  const trial = ofRun(readTrial);
-  const judged = read.format === "calls" ? judgeCalls(read.calls, job, trial, judgeEvents) : judgeEvents(read);
-  const verdict = trial?.mayLackCalls && judged.verdict === "invalid" ? { ...doubted(judged), checks: [] } : judged;
-  const own = ofRun((path) => readJson(path, runFiles.verdict, trialVerdictSchema.pick({ verdict: true })).verdict);
+  const testRun = ofRun(readTestRun);
+  const judged = read.format === "calls" ? judgeCalls(read.calls, job, testRun, judgeEvents) : judgeEvents(read);
+  const verdict = testRun?.mayLackCalls && judged.verdict === "invalid" ? { ...doubted(judged), checks: [] } : judged;
+  const own = ofRun((path) => readJson(path, runFiles.verdict, testVerdictSchema.pick({ verdict: true })).verdict);
   if (own === undefined || own === verdict.verdict) return verdict;
   return { ...verdict, notes: [...verdict.notes, `The run itself is ${own}: its ${runFiles.verdict} has the reason.`] };
 }
 
-function readTrial(path: string) {
+function readTestRun(path: string) {
   const record = readRecord(path);
   if (record.kind !== "program") throw new UserError(`${path} is not the run of this history. Move the history out.`);
-  const { promises, interrupted, lostWrites } = readJson(path, runFiles.verdict, trialVerdictSchema);
+  const { promises, interrupted, lostWrites } = readJson(path, runFiles.verdict, testVerdictSchema);
   const has = (file: string) => existsSync(join(path, file));
   const experiment = has(runFiles.experiment)
     ? parseProgramExperiment(readFrom(path, runFiles.experiment), join(path, runFiles.experiment), stored)
@@ -81,10 +81,10 @@ function doubted<Part extends Pick<Judged, "verdict" | "reason">>(part: Part): P
 function judgeCalls(
   calls: readonly CallLine[],
   job: Job,
-  trial: ReadTrial | undefined,
+  testRun: ReadTestRun | undefined,
   judgeEvents: JudgeEvents,
 ): AnyVerdict {
-  const name = trial?.workload ?? (job.modelPath === undefined ? likeliestWorkload(calls) : "model");
+  const name = testRun?.workload ?? (job.modelPath === undefined ? likeliestWorkload(calls) : "model");
   // The run may be a stranger's, so the model file that it names is never loaded: the user must name one.
   if (name === "model") {
     const operations = calls.map(modelCallOf);
@@ -100,15 +100,15 @@ function judgeCalls(
     );
   }
   const settings = {
-    ...(trial?.settings ?? workloadSettingsOf()),
+    ...(testRun?.settings ?? workloadSettingsOf()),
     ...(asked && { consistencyModels: asked.filter(isConsistencyModel) }),
   };
   const judge = (some: readonly Call[]) => workloads[name].judge(some, settings);
-  const losses = trial?.hasLost ? workloads[name].losses?.(calls) : undefined;
-  const promises = losses?.count ? judgeWithLosses(calls, judge, losses, trial?.allowsLosses === true) : [judge(calls)];
-  const fair = promises.map((each) => (each.isOverdue && trial?.isExcused(each.name) ? doubted(each) : each));
+  const losses = testRun?.hasLost ? workloads[name].losses?.(calls) : undefined;
+  const promises = losses?.count ? judgeWithLosses(calls, judge, losses, testRun?.allowsLosses === true) : [judge(calls)];
+  const fair = promises.map((each) => (each.isOverdue && testRun?.isExcused(each.name) ? doubted(each) : each));
   const guess = `Without its ${runFiles.record}, the history was judged as one of the workload ${name}, not with the run's options.`;
-  return verdictOf(fair, calls, trial === undefined ? [guess] : []);
+  return verdictOf(fair, calls, testRun === undefined ? [guess] : []);
 }
 
 /** The first of those that fit most calls. */

@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { orElse } from "../../base/file-system.ts";
 import type { RealRun } from "../../course/labs/20-the-real-thing/real-servers.ts";
 import { runFiles } from "../run-folder.ts";
-import { trialVerdictSchema } from "../schemas.ts";
+import { testVerdictSchema } from "../schemas.ts";
 import { readJson, readRecord } from "../stored-run.ts";
 
 /** The finished runs of the lab's adapters, the oldest first. @param folder The folder that contains `runs/`. */
@@ -21,7 +21,7 @@ function realRunIn(path: string): RealRun | null {
   const record = readRecord(path);
   const words = record.kind === "program" ? record.words : [];
   if (!words.some((word) => /(?:sentinel|zookeeper)\.py/.test(word))) return null;
-  const { verdict, promises, interrupted } = readJson(path, runFiles.verdict, trialVerdictSchema);
+  const { verdict, promises, interrupted } = readJson(path, runFiles.verdict, testVerdictSchema);
   const decisive = promises.find((each) => each.verdict !== "valid") ?? promises[0];
   if (interrupted || decisive === undefined) return null;
   const adapter = words

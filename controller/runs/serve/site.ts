@@ -12,7 +12,7 @@ import { openedRunOf } from "../opened-run.ts";
 import { repeat } from "../repeat.ts";
 import { runFiles } from "../run-folder.ts";
 import { readFrom, readRunFolder, type StoredExperiment } from "../stored-run.ts";
-import { openedTrialOf } from "../test-run/opened-test-run.ts";
+import { openedTestRunOf } from "../test-run/opened-test-run.ts";
 
 /** The page for these runs; `null` after Ctrl-C. A schedule of the core alone has no bench, so its report is the page. */
 export async function siteOf(runs: readonly string[], choice: BenchChoice, shell: Shell): Promise<Site | null> {
@@ -24,7 +24,7 @@ export async function siteOf(runs: readonly string[], choice: BenchChoice, shell
       const content = readFrom(kept.path, runFiles.report);
       return new Map([["index.html", { type: "text/html; charset=utf-8", content }]]);
     }
-    const opened = kept.kind === "program" ? openedTrialOf(kept) : await openStored(kept, run, shell);
+    const opened = kept.kind === "program" ? openedTestRunOf(kept) : await openStored(kept, run, shell);
     if (opened === null) return null;
     stored.push(opened);
   }

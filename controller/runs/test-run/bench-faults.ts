@@ -3,14 +3,14 @@
 import { type Bench, trunksOf } from "../../../hardware/bench.ts";
 import type { Fault, Target } from "../../experiment/model.ts";
 import { directBench } from "../../tester/boards/network.ts";
-import type { TrialSettings } from "../../tester/settings.ts";
+import type { TestSettings } from "../../tester/settings.ts";
 import type { NodeFaultKind } from "../../tester/workload/test-result.ts";
 
 /** The faults, and the bench on which they are planned. */
 export type BenchFaults = { readonly bench: Bench; readonly faults: readonly { readonly fault: Fault }[] };
 
 /** The faults of the experiment and of `--nemesis`, except those that agents carry out. */
-export function faultsOfBench(settings: Omit<TrialSettings, "isRealTime" | "seed">, wired: Bench): BenchFaults {
+export function faultsOfBench(settings: Omit<TestSettings, "isRealTime" | "seed">, wired: Bench): BenchFaults {
   const bench = settings.network === undefined ? wired : directBench(wired);
   const drawn = settings.hasAllFaults === true ? (["pause"] as const) : settings.faults;
   const byAgents = settings.recorded ? ["split", "power-cut", ...(settings.recorded.allFaults ? ["one-way"] : [])] : [];

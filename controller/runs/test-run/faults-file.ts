@@ -11,23 +11,23 @@ import type { Shell } from "../../base/shell.ts";
 import { recordedOptions } from "../../experiment/file/schema.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { kindsTried } from "../../tester/analysis/faults.ts";
-import type { ReportedTrial } from "../../tester/report/figures.ts";
-import type { TrialPlan } from "../../tester/test-runs.ts";
+import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import type { TestPlan } from "../../tester/test-runs.ts";
 import type { DrawnEntry } from "../../tester/workload/test-result.ts";
 import type { TestOptions } from "./test-options.ts";
 
-type Test = Pick<TrialPlan, "settings"> & { readonly words: readonly string[]; readonly options: Partial<TestOptions> };
+type Test = Pick<TestPlan, "settings"> & { readonly words: readonly string[]; readonly options: Partial<TestOptions> };
 
 /** Returns the command that runs the experiment; `null` if there is none. */
-export function keepFaults(shell: Shell, runFolder: string, trial: ReportedTrial, test: Test): string | null {
-  const { judged, result, realTime } = trial;
+export function storeFaults(shell: Shell, runFolder: string, testRun: ReportedTestRun, test: Test): string | null {
+  const { judged, result, realTime } = testRun;
   const isOfModel = test.options.model !== undefined && realTime === null;
   if (judged.verdict !== "invalid" || !(isOfModel || (result.drawn ?? []).length > 0)) return null;
   const { bench } = test.options;
   const path = join(runFolder, "faults.yaml");
   const name = relative(shell.folder, path);
   const command = `${adrift} ${commandText(["run", name, ...(bench === undefined ? [] : ["--bench", bench])])}`;
-  const experiment = experimentText(trial, test, relative(runFolder, shell.folder).replaceAll(sep, "/"));
+  const experiment = experimentText(testRun, test, relative(runFolder, shell.folder).replaceAll(sep, "/"));
   const text = `# The faults of a failing run. Delete lines of "faults" and "stops" to find those that matter.\n# ${withoutFetching(command)}\n${experiment}`;
   try {
     writeFileSync(path, text);
@@ -40,8 +40,8 @@ export function keepFaults(shell: Shell, runFolder: string, trial: ReportedTrial
   }
 }
 
-function experimentText(trial: ReportedTrial, { settings, words, options }: Test, folder: string): string {
-  const { result, seed, shrunk } = trial;
+function experimentText(testRun: ReportedTestRun, { settings, words, options }: Test, folder: string): string {
+  const { result, seed, shrunk } = testRun;
   const { bin, model, network, memoryLimit, startLimit, allowLostWrites } = options;
   const kind = model === undefined ? options.workload : undefined;
   const document = new Document();

@@ -8,7 +8,7 @@ import { adapterKind } from "../../experiment/programs/adapter-kinds.ts";
 import { faultsSpelledFor, type ProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { kindsTried } from "../../tester/analysis/faults.ts";
 import { benchOfNodes } from "../../tester/find-bench.ts";
-import type { NodeProgramGiven, TrialPlan } from "../../tester/test-runs.ts";
+import type { NodeProgramGiven, TestPlan } from "../../tester/test-runs.ts";
 import { nodeFaultKinds } from "../../tester/workload/test-result.ts";
 import type { Workload } from "../../tester/workload/workload.ts";
 import { nodeNamesOf } from "./node-names.ts";
@@ -27,7 +27,7 @@ export function planOfFile(
   program: NodeProgramGiven,
   workload: Workload,
   seed: number,
-): TrialPlan {
+): TestPlan {
   const bench = benchOfNodes(benchFile, nodesIn(experiment));
   const { recorded } = experiment;
   for (const list of ["leaders", "stops"] as const) {
@@ -40,7 +40,7 @@ export function planOfFile(
   if (found.length > 0) {
     throw new YamlFileError(found.map(({ line, message }) => ({ file: fileName, line, column: 1, message })));
   }
-  const settings: TrialPlan["settings"] = {
+  const settings: TestPlan["settings"] = {
     workload,
     workloadSettings: workloadSettingsOf(recorded),
     bench,

@@ -21,7 +21,7 @@ import type { RealNodeBench } from "../../tester/find-bench.ts";
 import { checkedWords, goSourceIn, isModule } from "../../tester/program/find-program.ts";
 import { projectOf, tryInProcess } from "../../tester/program/function-file.ts";
 import { buildGo } from "../../tester/program/go-build.ts";
-import type { ProgramOnBoards, TrialPlan } from "../../tester/test-runs.ts";
+import type { ProgramOnBoards, TestPlan } from "../../tester/test-runs.ts";
 import { requirePerson } from "../real-time.ts";
 import { faultsOfBench } from "./bench-faults.ts";
 import { type BoardBench, onBoards } from "./board-runs.ts";
@@ -45,8 +45,8 @@ export async function planOnBoards(
   shell: Shell,
   { kind, file: benchFile }: RealNodeBench,
   given: ProgramWords,
-  planOf: (program: ProgramOnBoards) => TrialPlan,
-): Promise<TrialPlan | { readonly ended: ExitStatus }> {
+  planOf: (program: ProgramOnBoards) => TestPlan,
+): Promise<TestPlan | { readonly ended: ExitStatus }> {
   const chosen = { kind, benchFile, bench: parseBench(benchFile.text, benchFile.name) };
   const simulated = planOf(onBoards(await pack(given, kind, shell), chosen, shell));
   const plan = { ...simulated, settings: { ...simulated.settings, bench: chosen.bench } };
@@ -86,7 +86,7 @@ function withGoBuilt(given: ProgramWords, kind: BoardBench["kind"]): Pick<Progra
   return { bin: file, words: source.args };
 }
 
-function checkFaults({ settings }: TrialPlan, { kind, bench: wired }: BoardBench): void {
+function checkFaults({ settings }: TestPlan, { kind, bench: wired }: BoardBench): void {
   const { bench, faults } = faultsOfBench(settings, wired);
   if (settings.latency.meanMs > 0)
     throw new UserError(`The cables of a ${kind} bench have their own latency: give none.`);

@@ -14,17 +14,17 @@ import { isHttpResponse, responseOf } from "../../check/workloads/http-calls.ts"
 import type { OpenedRun } from "../../page/film/opened.ts";
 import type { FilmOperation } from "../../page/film/operation-list.ts";
 import { filmOperations } from "../../page/film/summary.ts";
-import { filmOfTrial } from "../../page/film/test-run-film.ts";
+import { filmOfTestRun } from "../../page/film/test-run-film.ts";
 import { readFreeExperiment } from "../../page/site.ts";
 import { meshBench, nodeBench } from "../../tester/node-bench.ts";
 import { httpText } from "../../tester/report/body-text.ts";
-import { parseLines, type StoredTrial } from "../stored-run.ts";
+import { parseLines, type StoredTestRun } from "../stored-run.ts";
 
 /** @throws {UserError} if the program did not start, so that there is nothing to see. */
-export function openedTrialOf(trial: StoredTrial): Extract<OpenedRun, { readonly kind: "recorded" }> {
-  const { path, record } = trial;
+export function openedTestRunOf(testRun: StoredTestRun): Extract<OpenedRun, { readonly kind: "recorded" }> {
+  const { path, record } = testRun;
   // A killed run has its events in the order of their arrival.
-  const all = parseLines<NodeEvent>(trial, "events").toSorted((one, other) => one.atUs - other.atUs);
+  const all = parseLines<NodeEvent>(testRun, "events").toSorted((one, other) => one.atUs - other.atUs);
   // After the run, the bench ends all programs.
   const events = all.slice(0, all.findLastIndex(({ kind }) => kind !== "dies") + 1);
   const starts = events.flatMap((event) => (event.kind === "starts" ? [event.node] : []));
@@ -33,14 +33,14 @@ export function openedTrialOf(trial: StoredTrial): Extract<OpenedRun, { readonly
     throw new UserError(`In ${path}, the program did not start as a node, so there is nothing to show.`);
   }
   const bench =
-    trial.bench === null ? meshBench(nodes) : nodeBench(parseBench(trial.bench.text, trial.bench.name, trial.bench));
+    testRun.bench === null ? meshBench(nodes) : nodeBench(parseBench(testRun.bench.text, testRun.bench.name, testRun.bench));
   const heartbeatMs = Math.max(heartbeatMsMin, messageLengths * meanTravelMs(events));
   const timed = { ...bench, timing: { ...bench.timing, heartbeatMs } };
-  const film = filmOfTrial({
+  const film = filmOfTestRun({
     bench: timed,
     events,
-    operations: operationsOf(trial),
-    verdict: JSON.parse(trial.verdict),
+    operations: operationsOf(testRun),
+    verdict: JSON.parse(testRun.verdict),
   });
   const name = `${record.workload}: ${record.words.join(" ")}`;
   const experiment = { ...readFreeExperiment(), name, durationUs: film.summary.endUs };
@@ -64,11 +64,11 @@ function meanTravelMs(events: readonly NodeEvent[]): number {
 }
 
 /** The clients' operations. The history of `lin-kv` has the same format as that of any other store. */
-function operationsOf(trial: StoredTrial): readonly FilmOperation[] {
-  if (trial.record.workload === "lin-kv") {
-    return filmOperations(historyOf(parseLines<HistoryEvent>(trial, "history")).operations, null);
+function operationsOf(testRun: StoredTestRun): readonly FilmOperation[] {
+  if (testRun.record.workload === "lin-kv") {
+    return filmOperations(historyOf(parseLines<HistoryEvent>(testRun, "history")).operations, null);
   }
-  const calls = parseLines<Call>(trial, "history");
+  const calls = parseLines<Call>(testRun, "history");
   return calls
     .map((call): FilmOperation => {
       const { client, node, answer, outcome, invokedAtUs, completedAtUs, gaveUpAtUs = null } = call;

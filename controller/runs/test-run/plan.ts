@@ -5,7 +5,7 @@ import type { TextFile } from "../../base/built-in.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
 import { type NodeBench, requireCables } from "../../tester/find-bench.ts";
 import { findCommand, goSourceIn, isModule } from "../../tester/program/find-program.ts";
-import type { NodeProgramGiven, TrialPlan } from "../../tester/test-runs.ts";
+import type { NodeProgramGiven, TestPlan } from "../../tester/test-runs.ts";
 import type { Workload } from "../../tester/workload/workload.ts";
 import type { ProgramWords } from "./on-boards.ts";
 import { nodesOf, settingsOf } from "./settings.ts";
@@ -17,8 +17,8 @@ export async function planFor(
   shell: Shell,
   bench: NodeBench,
   given: ProgramWords,
-  planOf: (program: NodeProgramGiven) => TrialPlan,
-): Promise<TrialPlan | { readonly ended: ExitStatus }> {
+  planOf: (program: NodeProgramGiven) => TestPlan,
+): Promise<TestPlan | { readonly ended: ExitStatus }> {
   const { words, bin, folder, isHttp } = given;
   if (shell.err.isTerminal && goSourceIn(bin, words, folder) !== null)
     shell.err.write("Building the program. The first time, Go needs about a minute for that.\n");
@@ -50,7 +50,7 @@ export function planOf(
   options: TestOptions,
   bench: TextFile | null,
   nodes = nodesOf(options),
-): TrialPlan {
+): TestPlan {
   const settings = settingsOf(workload, options, bench, nodes);
   return {
     settings,

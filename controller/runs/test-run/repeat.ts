@@ -18,42 +18,42 @@ import { DataDirectories } from "../../tester/disk/data-directories.ts";
 import { findCommand, isModule } from "../../tester/program/find-program.ts";
 import { settingsOfVariant, type Variant } from "../../tester/shrink/variant.ts";
 import { predates } from "../../tester/settings.ts";
-import { runTrials, type TrialPlan } from "../../tester/test-runs.ts";
+import { runTests, type TestPlan } from "../../tester/test-runs.ts";
 import { workloads } from "../../tester/workload/index.ts";
 import { scriptedWorkload } from "../../tester/workload/own-model.ts";
-import type { TrialResult } from "../../tester/workload/test-result.ts";
+import type { TestResult } from "../../tester/workload/test-result.ts";
 import type { RequestScript } from "../../tester/workload/workload.ts";
 import { Comparison, type Difference } from "../comparison.ts";
 import { runFiles } from "../run-folder.ts";
-import { requestScriptSchema, trialVerdictSchema } from "../schemas.ts";
-import { parseLines, readJson, type StoredTrial } from "../stored-run.ts";
+import { requestScriptSchema, testVerdictSchema } from "../schemas.ts";
+import { parseLines, readJson, type StoredTestRun } from "../stored-run.ts";
 import { planOfFile } from "./file-plan.ts";
 import { findProgram, planOf } from "./plan.ts";
 import { type NodeReplay, replayNode } from "./replay-node.ts";
 import type { TestOptions } from "./test-options.ts";
 
 /** A repeated trial. `isSame` is `null` if it was interrupted. */
-export type RepeatedTrial = {
-  readonly result: TrialResult;
+export type RepeatedTestRun = {
+  readonly result: TestResult;
   readonly differences: readonly Difference[];
   readonly isSame: boolean | null;
 };
 
 /** Runs the trial again, and compares it with the stored one. */
-export async function repeatTrial(shell: Shell, trial: StoredTrial): Promise<RepeatedTrial> {
-  requireRepeatable(trial);
-  const { fingerprint } = trial.record;
+export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promise<RepeatedTestRun> {
+  requireRepeatable(testRun);
+  const { fingerprint } = testRun.record;
   const interruption = shell.noteInterruption();
   const watcher = {
     onRun: () => undefined,
     onProgress: () => undefined,
     isInterrupted: () => interruption.isRequested,
   };
-  const plan = planOfStored(shell, trial);
-  const settings = { ...plan.settings, storedFormat: trial.record.format };
-  const { result: repeated } = await runTrials({ ...plan, settings }, watcher);
-  const result = predates(8, settings) && repeated.failure !== null ? withStoredErrors(repeated, trial) : repeated;
-  const differences = result.interrupted ? [] : compare(trial, result);
+  const plan = planOfStored(shell, testRun);
+  const settings = { ...plan.settings, storedFormat: testRun.record.format };
+  const { result: repeated } = await runTests({ ...plan, settings }, watcher);
+  const result = predates(8, settings) && repeated.failure !== null ? withStoredErrors(repeated, testRun) : repeated;
+  const differences = result.interrupted ? [] : compare(testRun, result);
   const isSame = result.interrupted ? null : differences.length === 0 && result.fingerprint === fingerprint;
   return { result, differences, isSame };
 }
@@ -61,14 +61,14 @@ export async function repeatTrial(shell: Shell, trial: StoredTrial): Promise<Rep
 /** Gives a node its stored messages again. A `program` replaces the stored one. @throws {NodeFailure} if it fails */
 export async function repeatNode(
   shell: Shell,
-  trial: StoredTrial,
+  testRun: StoredTestRun,
   node: string,
   program: readonly string[],
 ): Promise<NodeReplay> {
-  const { record } = trial;
+  const { record } = testRun;
   const options = record.options as Partial<TestOptions>;
-  const { experiment: file } = trial;
-  const events = parseLines<NodeEvent>(trial, "events");
+  const { experiment: file } = testRun;
+  const events = parseLines<NodeEvent>(testRun, "events");
   const hasSockets = events.some(
     (each) => each.kind === "message" && (isOfSocket(each) || isHttpResponse(each.message.body)),
   );
@@ -83,7 +83,7 @@ export async function repeatNode(
   const { bin, words } = program.length > 0 ? { words: program } : { bin: options.bin, words: record.words };
   if (bin === undefined && isModule(words, folder)) {
     throw new UserError(
-      `${words[0]} exports a function, so no node can be repeated alone. "${adrift} replay ${commandText([trial.path])}" repeats the whole run.`,
+      `${words[0]} exports a function, so no node can be repeated alone. "${adrift} replay ${commandText([testRun.path])}" repeats the whole run.`,
     );
   }
   const command = findCommand(bin, words, folder);
@@ -109,8 +109,8 @@ export async function repeatNode(
 }
 
 /** @throws {UserError} for a run in real time, and for one that was stopped early. */
-function requireRepeatable({ record, path }: StoredTrial): void {
-  const { interrupted } = readJson(path, runFiles.verdict, trialVerdictSchema);
+function requireRepeatable({ record, path }: StoredTestRun): void {
+  const { interrupted } = readJson(path, runFiles.verdict, testVerdictSchema);
   if (record.fingerprint !== null && !interrupted) return;
   const why = interrupted
     ? "This run was stopped early, so a whole one cannot be compared with it."
@@ -125,8 +125,8 @@ function requireRepeatable({ record, path }: StoredTrial): void {
  * Before format 8, a node's failure was stored with its stack trace, which names lines of that release. So only the node
  * and the time of a failure can be compared.
  */
-function withStoredErrors(result: TrialResult, trial: StoredTrial): TrialResult {
-  const storedEvents = parseLines<NodeEvent>(trial, "events");
+function withStoredErrors(result: TestResult, testRun: StoredTestRun): TestResult {
+  const storedEvents = parseLines<NodeEvent>(testRun, "events");
   const events = result.events.map((event, at) => {
     const stored = storedEvents[at];
     return event.kind === "fails" && stored?.kind === "fails" ? { ...event, error: stored.error } : event;
@@ -134,17 +134,17 @@ function withStoredErrors(result: TrialResult, trial: StoredTrial): TrialResult 
   return { ...result, events, fingerprint: fingerprintOf(events) };
 }
 
-function compare({ events }: StoredTrial, result: TrialResult): readonly Difference[] {
+function compare({ events }: StoredTestRun, result: TestResult): readonly Difference[] {
   const comparison = new Comparison(runFiles.events, events);
   for (const event of result.events) comparison.add(stringifyExact(event));
   return comparison.finish();
 }
 
 /** Rebuilds the plan of a stored trial. */
-function planOfStored(shell: Shell, trial: StoredTrial): TrialPlan {
-  const { record, experiment, bench } = trial;
+function planOfStored(shell: Shell, testRun: StoredTestRun): TestPlan {
+  const { record, experiment, bench } = testRun;
   // A model file may have changed or moved, so it is never loaded.
-  const script = scriptOfStored(trial);
+  const script = scriptOfStored(testRun);
   const workload = record.workload === "model" ? scriptedWorkload(script) : workloads[record.workload];
   const { seed, words, programFolder = "" } = record;
   if (experiment !== null) {
@@ -168,7 +168,7 @@ function scriptOfStored({
   record,
   path,
   events,
-}: StoredTrial): RequestScript & { readonly variant?: Variant | undefined } {
+}: StoredTestRun): RequestScript & { readonly variant?: Variant | undefined } {
   if (record.workload !== "model" || events === "") return { requests: [], finalReads: [], timeoutMs: 1 };
   return readJson(path, runFiles.requests, requestScriptSchema);
 }

@@ -5,7 +5,7 @@ import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { registerHistory } from "../../tester/workload/registers.ts";
 import { RunJournal } from "../run-folder.ts";
-import { trialJournal } from "./store.ts";
+import { testJournal } from "./store.ts";
 
 const folder = useTemporaryFolder();
 afterEach(() => vi.useRealTimers());
@@ -32,7 +32,7 @@ test.each([
   ["another workload", (calls: readonly Call[]) => calls],
 ])("given a read of an open write, then the journal of %s has each call once, at any time", (workload, linesOf) => {
   vi.useFakeTimers();
-  const journal = trialJournal(new RunJournal(folder), workload, {});
+  const journal = testJournal(new RunJournal(folder), workload, {});
   for (const [untilUs, expected] of [
     [20, [open(write)]],
     [30, [open(read), open(write)]],

@@ -4,17 +4,17 @@ import { orElse } from "../../base/file-system.ts";
 import type { TextFile } from "../../base/built-in.ts";
 import type { Shell } from "../../base/shell.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import { trialDocument } from "../../tester/report/document.ts";
-import type { ReportedTrial } from "../../tester/report/figures.ts";
-import { renderTrialReport } from "../../tester/report/html.ts";
-import type { TrialJournal } from "../../tester/run-test.ts";
+import { testDocument } from "../../tester/report/document.ts";
+import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import { renderTestReport } from "../../tester/report/html.ts";
+import type { TestJournal } from "../../tester/run-test.ts";
 import { registerHistory } from "../../tester/workload/registers.ts";
 import { finishFolder, openFolder, originOf } from "../store.ts";
 import { type RunFolder, type RunJournal, runFiles } from "../run-folder.ts";
-import type { TrialRecord } from "../schemas.ts";
+import type { TestRunRecord } from "../schemas.ts";
 
 /** The inputs of a trial. */
-export type TrialInputs = Pick<TrialRecord, "workload" | "words" | "options"> & {
+export type TestInputs = Pick<TestRunRecord, "workload" | "words" | "options"> & {
   /** The part of the folder's name after the timestamp. */
   readonly name: string;
   readonly startedAt: Date;
@@ -25,19 +25,19 @@ export type TrialInputs = Pick<TrialRecord, "workload" | "words" | "options"> & 
 };
 
 /** Creates the folder of a trial before it runs, as `openFolder` does. The nodes' logs are written straight into it. */
-export function openTrialFolder({ name, startedAt, experiment, bench }: TrialInputs, shell: Shell): RunFolder | null {
+export function openTestFolder({ name, startedAt, experiment, bench }: TestInputs, shell: Shell): RunFolder | null {
   return openFolder({ name, startedAt, bench, experiment: experiment?.file ?? null }, shell);
 }
 
-/** Starts the journal of a run. If that fails, `keepTrial` reports the error at the end, provided that it persists. */
-export function openTrialJournal(folder: RunFolder | null, trial: ReportedTrial, inputs: TrialInputs, shell: Shell) {
-  const [record, verdict] = [recordOf(trial, inputs, shell), trialDocument(trial)];
+/** Starts the journal of a run. If that fails, `storeTestRun` reports the error at the end, provided that it persists. */
+export function openTestJournal(folder: RunFolder | null, testRun: ReportedTestRun, inputs: TestInputs, shell: Shell) {
+  const [record, verdict] = [recordOf(testRun, inputs, shell), testDocument(testRun)];
   const journal = orElse(() => folder?.openJournal({ record, verdict }), undefined);
-  return journal && trialJournal(journal, inputs.workload, verdict);
+  return journal && testJournal(journal, inputs.workload, verdict);
 }
 
 /** The stored history includes the open calls, since a checker would reject the read of a value whose write is missing. */
-export function trialJournal(journal: RunJournal, workload: string, verdict: object): TrialJournal {
+export function testJournal(journal: RunJournal, workload: string, verdict: object): TestJournal {
   const endOf = (call: Call) => call.completedAtUs ?? call.gaveUpAtUs ?? Number.POSITIVE_INFINITY;
   let storedUs = 0;
   return ({ calls, events, faults }, untilUs) => {
@@ -58,10 +58,10 @@ export function trialJournal(journal: RunJournal, workload: string, verdict: obj
 }
 
 /** Stores a trial that has ended, as `finishFolder` does. */
-export function keepTrial(
+export function storeTestRun(
   folder: RunFolder,
-  finished: ReportedTrial,
-  inputs: TrialInputs,
+  finished: ReportedTestRun,
+  inputs: TestInputs,
   shell: Shell,
 ): string | null {
   const { events, calls, script } = finished.result;
@@ -71,13 +71,13 @@ export function keepTrial(
   return finishFolder(folder, shell, {
     record,
     history: inputs.workload === "lin-kv" ? registerHistory(calls).events : calls,
-    verdict: trialDocument(finished),
-    report: renderTrialReport(finished, { ...record, name: inputs.name }),
+    verdict: testDocument(finished),
+    report: renderTestReport(finished, { ...record, name: inputs.name }),
     others: requests === undefined ? {} : { [runFiles.requests]: `${JSON.stringify(requests)}\n` },
   });
 }
 
-function recordOf({ result, seed, realTime }: ReportedTrial, inputs: TrialInputs, shell: Shell): TrialRecord {
+function recordOf({ result, seed, realTime }: ReportedTestRun, inputs: TestInputs, shell: Shell): TestRunRecord {
   const { workload, words, options, startedAt, experiment } = inputs;
   return {
     format: 9,

@@ -1,11 +1,11 @@
 /** The messages and latencies of a trial, with Maelstrom's definitions, by which the Gossip Glomers are graded. */
 
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestResult } from "../workload/test-result.ts";
 import type { Workload } from "../workload/workload.ts";
 import { type StableElement, stableElements } from "./stable-latency.ts";
 
 /** What a trial's operations cost. */
-export type TrialCosts = {
+export type TestCosts = {
   /** The messages of nodes and services, also lost ones: Maelstrom's `:servers`. */
   readonly serverMessages: number;
   /** Those, and the messages from and to clients: Maelstrom's `:all`. */
@@ -17,7 +17,7 @@ export type TrialCosts = {
 };
 
 /** Measures a trial. */
-export function measureTrial({ calls, events }: TrialResult, workload: Workload): TrialCosts {
+export function measureTestRun({ calls, events }: TestResult, workload: Workload): TestCosts {
   const messages = events.filter((event) => event.kind === "message");
   // As in Maelstrom, a request that a node forwards under the client's name counts as the client's.
   const ofServers = messages.filter(({ message: { src, dest } }) => !isClient(src) && !isClient(dest));

@@ -7,15 +7,15 @@
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { count } from "../../base/words.ts";
-import type { Bypass, IdleFault, NodeFault, TrialResult } from "../workload/test-result.ts";
+import type { Bypass, IdleFault, NodeFault, TestResult } from "../workload/test-result.ts";
 import { isOfSocket } from "./socket-traffic.ts";
 
-type Recorded = Pick<TrialResult, "faults" | "bypasses" | "events" | "nodes">;
+type Recorded = Pick<TestResult, "faults" | "bypasses" | "events" | "nodes">;
 
 const partitions: readonly string[] = ["cut", "flap", "split", "isolate"];
 const ofMessages: readonly string[] = ["partition", "one-way", "noise", "lie"];
 const withNetwork = "add --bench netns --network (docs/guide/real-servers.md)";
-const onCards = "To cut the power of a real file system, add --bench local, as root on Linux";
+const onLoopDisks = "To cut the power of a real file system, add --bench local, as root on Linux";
 
 /** For each way, the kinds of faults that it escapes, and the end of a sentence with the setup that would work. */
 const escapes: {
@@ -32,7 +32,7 @@ const escapes: {
     kinds: ["power-cut"],
     why: ({ node, file }) =>
       `${node} has written ${file} where the simulator cannot follow, so the node was only killed. The simulator follows only the ` +
-      `calls of node:fs in virtual time, in files up to 256 MiB, and not SQLite, add-ons or other languages. ${onCards}`,
+      `calls of node:fs in virtual time, in files up to 256 MiB, and not SQLite, add-ons or other languages. ${onLoopDisks}`,
   },
   "outside files": {
     kinds: ["power-cut", "wipe", "replace"],
@@ -99,7 +99,7 @@ export type FaultEffects = {
 };
 
 /** Counts the effects of the faults that count. */
-export function faultEffects(result: Recorded & Pick<TrialResult, "diskStops" | "hasNetwork">): FaultEffects {
+export function faultEffects(result: Recorded & Pick<TestResult, "diskStops" | "hasNetwork">): FaultEffects {
   const faults = reachedFaults(result);
   const has = (...kinds: readonly string[]): boolean => faults.some(({ kind }) => kinds.includes(nemesisKind(kind)));
   const noises = faults.filter(({ kind }) => kind === "noise");

@@ -1,7 +1,7 @@
 /** Whether a trial of a learner's nodes had the faults that it was asked for. */
 
 import { type Judged, kept } from "../../check/workloads/calls.ts";
-import type { IdleFault, NodeFaultKind, TrialResult } from "../workload/test-result.ts";
+import type { IdleFault, NodeFaultKind, TestResult } from "../workload/test-result.ts";
 import { nemesisKind, unreachedKinds } from "./fault-reach.ts";
 
 /** The faults of `--nemesis`. */
@@ -27,7 +27,7 @@ export function unreachedSentence({ kind, why }: IdleFault): string {
 }
 
 /** An undecided promise if a named fault did not happen or did not reach the program, a remark if one run is too short for all kinds, and otherwise nothing. */
-export function judgeFaults({ faults: kinds, hasAllFaults }: AskedFaults, result: TrialResult): readonly Judged[] {
+export function judgeFaults({ faults: kinds, hasAllFaults }: AskedFaults, result: TestResult): readonly Judged[] {
   const tried = kindsTried(result);
   const untried: readonly string[] = kinds.filter((kind) => !tried.has(kind));
   const missed = (result.idleFaults ?? []).filter(({ kind, line }) => line !== undefined || untried.includes(kind));

@@ -13,12 +13,12 @@ import { count, seconds } from "../../base/words.ts";
 import { broken, type Call, type Judged } from "../../check/workloads/calls.ts";
 import type { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { bodyText } from "../report/body-text.ts";
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestResult } from "../workload/test-result.ts";
 import type { Workload } from "../workload/workload.ts";
 import { isClient } from "./costs.ts";
 
 /** What a trial has recorded, so far or in the end. */
-export type Records = Pick<TrialResult, "nodes" | "events" | "faults"> & {
+export type Records = Pick<TestResult, "nodes" | "events" | "faults"> & {
   readonly isVirtualTime?: boolean;
   readonly hasNetwork?: boolean;
 };
@@ -66,7 +66,7 @@ export function findHang(records: Records, workload: Workload): Hang | null {
 }
 
 /** A broken promise if a request hangs, and otherwise none. */
-export function judgeHangs(result: TrialResult, workload: Workload, stalls: MachineStalls): readonly Judged[] {
+export function judgeHangs(result: TestResult, workload: Workload, stalls: MachineStalls): readonly Judged[] {
   const hang = findHang(result, workload);
   // The programs die at the end of the run, so the last event shows whether the wait was complete.
   if (hang === null || hang.untilUs > (result.events.at(-1)?.atUs ?? 0)) return [];

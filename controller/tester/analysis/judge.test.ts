@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import type { Call } from "../../check/workloads/calls.ts";
 import { noFaults } from "../test-run.fixture.ts";
 import { echo } from "../workload/identity.ts";
-import type { TrialResult } from "../workload/test-result.ts";
-import { judgeTrial } from "./judge.ts";
+import type { TestResult } from "../workload/test-result.ts";
+import { judgeTestRun } from "./judge.ts";
 
 const unanswered: Call = {
   client: "c1",
@@ -17,7 +17,7 @@ const unanswered: Call = {
 };
 
 function verdictOn(interrupted: boolean): string {
-  const result: TrialResult = {
+  const result: TestResult = {
     nodes: ["n0"],
     beganAtUs: 0,
     calls: [unanswered],
@@ -37,7 +37,7 @@ function verdictOn(interrupted: boolean): string {
     writesPerKeyMax: 1,
     transactionLengthMax: 1,
   } as const;
-  return judgeTrial(result, { ...noFaults, workload: echo, workloadSettings, availability: null }).verdict;
+  return judgeTestRun(result, { ...noFaults, workload: echo, workloadSettings, availability: null }).verdict;
 }
 
 test("given no answer to any request, then the trial is invalid; if it was stopped early, it is undecided", () => {

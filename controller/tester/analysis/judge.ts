@@ -16,7 +16,7 @@ import type { ServerSettings } from "../../experiment/programs/server-settings.t
 import { bodyText } from "../report/body-text.ts";
 import { linearizableStore } from "../workload/registers.ts";
 import { isLaterStage, stageNames } from "../workload/stages/names.ts";
-import type { ProgramFailure, TrialResult } from "../workload/test-result.ts";
+import type { ProgramFailure, TestResult } from "../workload/test-result.ts";
 import { extraField, settleUs, type Workload, type WorkloadSettings } from "../workload/workload.ts";
 import { judgeHangs } from "./hangs.ts";
 import { judgeRoutes } from "./http-routes.ts";
@@ -26,7 +26,7 @@ import { type AskedFaults, judgeFaults } from "./faults.ts";
 import { judgeWithLosses } from "./losses.ts";
 
 /** The requirements that a trial must meet. */
-export type TrialDemands = AskedFaults & {
+export type TestDemands = AskedFaults & {
   readonly workload: Workload;
   readonly workloadSettings: WorkloadSettings;
   /** The fraction of requests that must succeed; `null` for any. */
@@ -35,7 +35,7 @@ export type TrialDemands = AskedFaults & {
 };
 
 /** The judgement of a trial. */
-export type JudgedTrial = {
+export type JudgedTestRun = {
   readonly verdict: VerdictName;
   readonly promises: readonly Judged[];
   /** How many acknowledged writes no final read shows. Missing unless a node has answered all final reads. */
@@ -54,7 +54,7 @@ export type JudgedTrial = {
 const progressUs = 20_000_000;
 
 /** Judges all calls and reports of a trial. */
-export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTrial {
+export function judgeTestRun(result: TestResult, demands: TestDemands): JudgedTestRun {
   const { nodes, events, failure, calls, interrupted, stage, benchFailure } = result;
   if (benchFailure !== undefined) {
     // A missing call or report can make a correct program look wrong.
@@ -105,7 +105,7 @@ export function judgeTrial(result: TrialResult, demands: TrialDemands): JudgedTr
 }
 
 /** No promise if the nodes report nothing, and none that is kept if the program failed. */
-function judgeRaft(checked: CheckedReports | null, violation: RaftViolation | null, result: TrialResult): Judged[] {
+function judgeRaft(checked: CheckedReports | null, violation: RaftViolation | null, result: TestResult): Judged[] {
   if (violation !== null) {
     const { property, atUs, problem } = violation;
     return [broken("raft", `"${capitalized(property)}" is broken at ${seconds(atUs)}: ${problem}`, [])];
@@ -117,8 +117,8 @@ function judgeRaft(checked: CheckedReports | null, violation: RaftViolation | nu
 
 /** If the program failed, nothing is said about its answers, since all else follows from that. */
 function judgeCalls(
-  result: TrialResult,
-  demands: TrialDemands,
+  result: TestResult,
+  demands: TestDemands,
   isWhole: boolean,
   stalls: MachineStalls,
   losses: Losses | undefined,
@@ -154,7 +154,7 @@ function judgeCalls(
 
 /** Nodes that never answer again may have lost anything. */
 function judgeRecovery(
-  { recovery, hasNetwork }: TrialResult,
+  { recovery, hasNetwork }: TestResult,
   isDemanded: boolean,
   stalls: MachineStalls,
 ): readonly Judged[] {
@@ -170,14 +170,14 @@ function judgeRecovery(
 }
 
 /** Messages that piled up during a stall look like a flood. */
-function judgeFailure({ message }: ProgramFailure, { isFlooded, events }: TrialResult, stalls: MachineStalls): Judged {
+function judgeFailure({ message }: ProgramFailure, { isFlooded, events }: TestResult, stalls: MachineStalls): Judged {
   const judged = broken("program", message, []);
   const endUs = events.at(-1)?.atUs ?? 0;
   return isFlooded === true && stalls.explainWait(endUs - 1, endUs) ? stalls.excuse(judged) : judged;
 }
 
 /** The final answers show nothing if stalls have disturbed them, or taken the quiet time before them. */
-function excuseIfOverdue(judged: Judged, { calls, recovery }: TrialResult, stalls: MachineStalls): Judged {
+function excuseIfOverdue(judged: Judged, { calls, recovery }: TestResult, stalls: MachineStalls): Judged {
   if (judged.isOverdue !== true) return judged;
   const finals = calls.filter(({ isFinal }) => isFinal);
   const { fromUs } = spanOf(finals);
@@ -256,8 +256,8 @@ const storyLinesMax = 24;
 /** Finds the messages of the calls that contradict each other, and those that carried the missing element. */
 function explain(
   { calls, about }: Judged,
-  { events, nodes, hasNetwork }: TrialResult,
-): Pick<JudgedTrial, "story" | "advice"> {
+  { events, nodes, hasNetwork }: TestResult,
+): Pick<JudgedTestRun, "story" | "advice"> {
   const flights = events.filter((event) => event.kind === "message");
   const shown = new Set<Flight>();
   const exchanges: Exchange[] = [];
@@ -313,7 +313,7 @@ function adviceFor(
   element: string,
   hadItself: boolean,
   carriers: readonly Flight[],
-  events: TrialResult["events"],
+  events: TestResult["events"],
 ): string {
   const [first] = carriers;
   if (hadItself && events.some((event) => event.kind === "dies" && event.node === node)) {

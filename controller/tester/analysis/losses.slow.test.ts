@@ -2,12 +2,12 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { trialDocument } from "../report/document.ts";
-import { renderTrialReport } from "../report/html.ts";
-import { trialText } from "../report/text.ts";
+import { testDocument } from "../report/document.ts";
+import { renderTestReport } from "../report/html.ts";
+import { testText } from "../report/text.ts";
 import { tryProgram } from "../test-run.fixture.ts";
 import { workloads } from "../workload/index.ts";
-import { measureTrial } from "./costs.ts";
+import { measureTestRun } from "./costs.ts";
 
 const error = (code) => ({ type: "error", code });
 const valuesOf = (log, key = null) => log.filter(([each]) => each === key).map(([, value]) => value);
@@ -147,10 +147,10 @@ test("a weak model may order a write before an earlier one at another node", () 
 
 test("without a network the model decides, and every output has the count", async () => {
   const { result, ...judged } = await run("txn-list-append", { lost: 9, network: undefined });
-  const costs = measureTrial(result, workloads["txn-list-append"]);
-  const trial = { result, judged, costs, runs: 1, realTime: null, difference: null };
-  expect(trialDocument(trial)).toMatchObject({ verdict: "valid", lostWrites: 9 });
-  expect(trialText(trial, { columns: 100, paint: (_, text) => text })).toMatch(/^.*VALID.*lack 9 acknowledged writes/);
+  const costs = measureTestRun(result, workloads["txn-list-append"]);
+  const testRun = { result, judged, costs, runs: 1, realTime: null, difference: null };
+  expect(testDocument(testRun)).toMatchObject({ verdict: "valid", lostWrites: 9 });
+  expect(testText(testRun, { columns: 100, paint: (_, text) => text })).toMatch(/^.*VALID.*lack 9 acknowledged writes/);
   const about = { name: "", startedAt: "2026-01-01T00:00:00Z", commandLine: "" };
-  expect(renderTrialReport(trial, about)).toMatch(/lost writes(<[^>]*>|\s)+9</);
+  expect(renderTestReport(testRun, about)).toMatch(/lost writes(<[^>]*>|\s)+9</);
 });

@@ -5,8 +5,8 @@ import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
 import { noFaults } from "../test-run.fixture.ts";
 import { workloads } from "../workload/index.ts";
-import type { TrialResult } from "../workload/test-result.ts";
-import { judgeTrial } from "./judge.ts";
+import type { TestResult } from "../workload/test-result.ts";
+import { judgeTestRun } from "./judge.ts";
 
 const second = 1_000_000;
 const finalAt = 30;
@@ -29,12 +29,12 @@ function stall(from: number, to: number, lost = to - from): MachineStall {
   return { fromUs: from * second, toUs: to * second, lostUs: lost * second };
 }
 
-function verdictOn(name: WorkloadName, given: Partial<TrialResult>, ...stalls: MachineStall[]): string {
+function verdictOn(name: WorkloadName, given: Partial<TestResult>, ...stalls: MachineStall[]): string {
   const empty = { calls: [], unsentRequests: 0, events: [], faults: [], failure: null, fingerprint: "" };
   const result = { nodes: ["n0"], beganAtUs: 0, interrupted: false, lagUs: 0, ...empty, ...given, stalls };
   const sizes = { keyCount: 1, writesPerKeyMax: 1, transactionLengthMax: 1 };
   const workloadSettings = { promise: null, topology: "grid", consistencyModels: [], ...sizes } as const;
-  return judgeTrial(result, { ...noFaults, workload: workloads[name], workloadSettings, availability: null }).verdict;
+  return judgeTestRun(result, { ...noFaults, workload: workloads[name], workloadSettings, availability: null }).verdict;
 }
 
 const echo = (at: number, answer: string | null) =>
@@ -55,7 +55,7 @@ const stageCase = { stage: "elect", seed: 1, nodeCount: 1, schedule: "none" } as
 const failure = { message: "Too many messages.", lastErrors: [] };
 
 describe("what did not happen in time is undecided after a stall, but invalid if the stall was elsewhere", () => {
-  test.each<[string, WorkloadName, Partial<TrialResult>, MachineStall]>([
+  test.each<[string, WorkloadName, Partial<TestResult>, MachineStall]>([
     ["a request times out", "echo", { calls: [echo(1, "a"), echo(2, null)] }, stall(3, 4)],
     ["no request is answered", "unique-ids", { calls: [call(1, { type: "generate" }, null)] }, stall(1, 6)],
     ["a final read times out", "g-set", endingWith(null, { value: [] }), stall(31, 32)],
@@ -75,7 +75,7 @@ describe("what did not happen in time is undecided after a stall, but invalid if
   });
 });
 
-test.each<[string, WorkloadName, Partial<TrialResult>]>([
+test.each<[string, WorkloadName, Partial<TestResult>]>([
   ["a wrong echo beside a timeout", "echo", { calls: [echo(1, "b"), echo(2, null)] }],
   ["an invented element in the end", "g-set", endingWith({ value: [1, 2] }, { value: [] })],
   ["an addition that is counted twice", "g-counter", endingWith({ value: 2 }, { value: 0 })],

@@ -2,13 +2,13 @@
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestResult } from "../workload/test-result.ts";
 
 /**
  * The result in which these calls have the outcome `fail`. A client cannot decide that when it gives up, since a request
  * that waits for a starting or paused node may still be delivered.
  */
-export function withUndeliveredFailed(result: TrialResult): TrialResult {
+export function withUndeliveredFailed(result: TestResult): TestResult {
   const { calls, faults } = result;
   // A liar takes its false numbers from all requests, delivered or not.
   if (calls.every(({ answer }) => answer !== null) || faults.some(({ kind }) => kind === "lie")) return result;
@@ -19,7 +19,7 @@ export function withUndeliveredFailed(result: TrialResult): TrialResult {
 }
 
 /** Boards only infer the other losses, and their pauses have no exact times. */
-function undeliveredMessages({ events, isVirtualTime }: TrialResult): readonly Flight[] {
+function undeliveredMessages({ events, isVirtualTime }: TestResult): readonly Flight[] {
   const flights = events.filter((event) => event.kind === "message");
   if (isVirtualTime !== true) return flights.filter(({ lost }) => lost === "dead receiver");
   const fatal = fatalPauses(events);
@@ -33,7 +33,7 @@ function undeliveredMessages({ events, isVirtualTime }: TrialResult): readonly F
 type Pause = { readonly node: string; readonly fromUs: number; readonly toUs: number };
 
 /** The pauses that ended with the node's death, so that it never read what arrived in them. */
-function fatalPauses(events: TrialResult["events"]): readonly Pause[] {
+function fatalPauses(events: TestResult["events"]): readonly Pause[] {
   const pausedUs = new Map<string, number>();
   const pauses: Pause[] = [];
   for (const event of events) {

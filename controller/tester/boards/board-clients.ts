@@ -11,7 +11,7 @@ import { Clients, readAnswer } from "../clients.ts";
 import type { BoardConditions } from "../final-requests.ts";
 import { Liars } from "../liars.ts";
 import { Load } from "../load.ts";
-import { type TrialSettings, unknownReceiver } from "../settings.ts";
+import { type TestSettings, unknownReceiver } from "../settings.ts";
 import type { NodeFault } from "../workload/test-result.ts";
 import type { Requests } from "../workload/workload.ts";
 import type { OwnCall } from "./protocol.ts";
@@ -39,7 +39,7 @@ export class BoardClients {
   readonly queue = new EventQueue();
   readonly load: Load;
   readonly clients: Clients;
-  readonly #settings: TrialSettings;
+  readonly #settings: TestSettings;
   readonly #parts: BoardClientParts;
   readonly #requests: Requests;
   readonly #services: ReadonlyMap<string, NodeService>;
@@ -48,7 +48,7 @@ export class BoardClients {
   readonly #stockedAt = new Map<string, number>();
   #messages = 0;
 
-  constructor(settings: TrialSettings, parts: BoardClientParts) {
+  constructor(settings: TestSettings, parts: BoardClientParts) {
     const { workload, workloadSettings, seed } = settings;
     const random = createRandom(seed);
     const { queue } = this;

@@ -15,7 +15,7 @@ import { ExperimentPlan } from "../faults/experiment-plan.ts";
 import { drawnKinds, Nemesis } from "../faults/nemesis.ts";
 import type { FaultChange, FaultPlan } from "../faults/plan.ts";
 import { RecordedPlan } from "../faults/recorded-plan.ts";
-import type { TrialSettings } from "../settings.ts";
+import type { TestSettings } from "../settings.ts";
 import { AdapterFaults } from "./adapter-faults.ts";
 import { FaultLog } from "./fault-log.ts";
 import { directActions, directBench } from "./network.ts";
@@ -28,7 +28,7 @@ import { completed, type Waiting } from "./waiting.ts";
 export type BoardFaultParts = Waiting & {
   readonly bench: ExperimentBench;
   readonly nodes: readonly RemoteNode[];
-  readonly settings: TrialSettings;
+  readonly settings: TestSettings;
   readonly recording: Recording;
   /** Called with a sentence when a fault begins or ends. */
   notify(sentence: string): void;

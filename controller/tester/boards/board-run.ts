@@ -10,9 +10,9 @@ import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
 import { underVoltageCaveats } from "../../experiment/report/caveats.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
 import { watchMachine } from "../machine-watch.ts";
-import type { TrialJournal, TrialTools } from "../run-test.ts";
-import { NodeFailure, type TrialSettings } from "../settings.ts";
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestJournal, TestTools } from "../run-test.ts";
+import { NodeFailure, type TestSettings } from "../settings.ts";
+import type { TestResult } from "../workload/test-result.ts";
 import { BoardClients } from "./board-clients.ts";
 import { BoardFaults } from "./board-faults.ts";
 import { planNodeNetwork } from "./network.ts";
@@ -39,7 +39,7 @@ const reportUsMax = 3_000_000;
 const adapterEndUsMax = 60_000_000;
 
 /** Runs a trial. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
-export async function runOnBoards(settings: TrialSettings, boards: Boards, tools: TrialTools): Promise<TrialResult> {
+export async function runOnBoards(settings: TestSettings, boards: Boards, tools: TestTools): Promise<TestResult> {
   const { kind, bench, pulledByHand } = boards.bench;
   const networkOf = settings.network === undefined ? () => null : await planNodeNetwork(kind, bench, settings.network);
   // Raft's boards only report on cables here. Where those follow every command at once, the servers get their processor time.
@@ -47,7 +47,7 @@ export async function runOnBoards(settings: TrialSettings, boards: Boards, tools
     await Promise.all(bench.boards.map(({ name }) => boards.bench.carryOut({ kind: "kill", board: name })));
   }
   const zeroUs = realTime.nowUs();
-  const result = await new BoardTrial(settings, boards, tools, networkOf).run();
+  const result = await new BoardRun(settings, boards, tools, networkOf).run();
   if (kind !== "rack") return result;
   const underVoltages = await underVoltagesSince(zeroUs, boards.bench);
   return { ...result, remarks: [...(result.remarks ?? []), ...underVoltages] };
@@ -61,10 +61,10 @@ async function underVoltagesSince(zeroUs: number, rack: ExperimentBench): Promis
   return underVoltageCaveats(events.filter(({ happening }) => happening.kind === "underVoltage"));
 }
 
-class BoardTrial {
-  readonly #settings: TrialSettings;
+class BoardRun {
+  readonly #settings: TestSettings;
   readonly #boards: Boards;
-  readonly #tools: TrialTools;
+  readonly #tools: TestTools;
   readonly #cluster: RemoteCluster;
   readonly #records: RecordHandler;
   readonly #recording: Recording;
@@ -83,7 +83,7 @@ class BoardTrial {
   /** The last time at which a node was not connected. */
   #disturbedUs = 0;
   #lagUs = 0;
-  #journal: TrialJournal | undefined;
+  #journal: TestJournal | undefined;
   /** All calls that began before this time are known. It stops before the final requests, which count only as a whole. */
   #knownUs = 0;
   #unendedFaults: readonly string[] = [];
@@ -92,9 +92,9 @@ class BoardTrial {
   #wake: NodeJS.Timeout | undefined;
 
   constructor(
-    settings: TrialSettings,
+    settings: TestSettings,
     boards: Boards,
-    tools: TrialTools,
+    tools: TestTools,
     networkOf: (board: string) => NetworkSetup | null,
   ) {
     const { bench, sites, notify } = boards;
@@ -141,7 +141,7 @@ class BoardTrial {
     });
   }
 
-  async run(): Promise<TrialResult> {
+  async run(): Promise<TestResult> {
     const ticker = setInterval(() => this.#act(() => this.#tick()), tickMs);
     // Boards have clocks of their own, so this trial's time cannot skip a stall.
     const machine = watchMachine(this.#waiting.nowUs);
@@ -223,7 +223,7 @@ class BoardTrial {
     await this.#cluster.awaitLastRecords();
   }
 
-  #result(interrupted: boolean): TrialResult {
+  #result(interrupted: boolean): TestResult {
     const [error, stalls] = [this.#error, this.#stalls];
     const { log, plan } = this.#faults;
     if (error !== null && !(error instanceof NodeFailure || error instanceof UserError)) throw error;

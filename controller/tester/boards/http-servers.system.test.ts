@@ -7,7 +7,7 @@ import { lacks } from "../../../test/parts.fixture.ts";
 import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { netnsRackParts, startNetnsRack } from "../../bench/netns/rack.fixture.ts";
-import { missOfTrial, repeatAfterStall } from "../../bench/stalls.fixture.ts";
+import { missOfTestRun, repeatAfterStall } from "../../bench/stalls.fixture.ts";
 import { writeProject } from "../program/project.fixture.ts";
 import { counterProject } from "./http-servers.fixture.ts";
 
@@ -31,7 +31,7 @@ function adrift(line: string, folder: string): Promise<{ readonly status: number
       return { status, text: (out + err).replaceAll(/\s+/g, " ") };
     },
     ({ text }) => {
-      const miss = missOfTrial(text);
+      const miss = missOfTestRun(text);
       return miss?.stall === undefined ? null : miss;
     },
   );
@@ -82,7 +82,7 @@ describe.skipIf(lacks(...netnsRackParts))("HTTP servers on boards", () => {
     const options = { cwd: folder, env: { ...process.env, HOME: folder }, encoding: "utf8" } as const;
     const { status, stdout, stderr } = await repeatAfterStall(
       async () => spawnSync("setpriv", [...asUser, "run", "faults.yaml", "--bench", "local"], options),
-      (run) => missOfTrial(run.stdout),
+      (run) => missOfTestRun(run.stdout),
     );
     expect(status, stdout + stderr).toBe(0);
     expect(stdout).toContain("1 process killed, 1 process paused");
@@ -109,7 +109,7 @@ describe.skipIf(lacks(...netnsRackParts))("HTTP servers on boards", () => {
       writeProject(folder, { ...counterProject, "cut.yaml": cut });
       const { status, out, err } = await repeatAfterStall(
         () => rack.adrift("run", "./cut.yaml", "--bench", "rack:bench.yaml"),
-        (run) => missOfTrial(run.out),
+        (run) => missOfTestRun(run.out),
       );
       expect(status, out + err).toBe(0);
       expect(stored(folder, "events.jsonl")).toMatch(/"src":"pi-1","dest":"c\d{7}".*"status":200/);

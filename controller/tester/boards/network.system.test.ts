@@ -9,7 +9,7 @@ import { lacks } from "../../../test/parts.fixture.ts";
 import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { netnsRackParts, startNetnsRack } from "../../bench/netns/rack.fixture.ts";
-import { missOfTrial, repeatAfterStall, stallIn } from "../../bench/stalls.fixture.ts";
+import { missOfTestRun, repeatAfterStall, stallIn } from "../../bench/stalls.fixture.ts";
 
 const experiment = (nodes: string, faults: readonly string[]) =>
   `program: [python3, probe.py]\nnetwork: true\n${nodes}\nworkload: { kind: echo }\nduration: ${3 * faults.length + 4}s\nfaults:\n` +
@@ -190,7 +190,7 @@ describe.skipIf(lacks(...netnsRackParts, "python3", "pgrep", "newuidmap"))("node
     // Without faults every request must be answered, so a stall of the node leaves the run undecided.
     const { status, text } = await repeatAfterStall(
       () => adrift(`${onNetns} --memory-limit 800 -- python3 probe.py 600`),
-      (run) => missOfTrial(run.text),
+      (run) => missOfTestRun(run.text),
     );
     expect(status, text).toBe(0);
   });

@@ -6,7 +6,7 @@ import { isReport } from "../../../device/node/raft-reports.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { shortened } from "../../base/words.ts";
 import { StartUps } from "../faults/start-ups.ts";
-import type { TrialTools } from "../run-test.ts";
+import type { TestTools } from "../run-test.ts";
 import { NodeFailure } from "../settings.ts";
 import type { Bypass, LogLine } from "../workload/test-result.ts";
 import type { BoardClients } from "./board-clients.ts";
@@ -24,7 +24,7 @@ export type RecordHandlerParts = {
   readonly recording: Recording;
   readonly clients: BoardClients;
   readonly faults: BoardFaults;
-  readonly tools: Pick<TrialTools, "logFolder" | "onErrorLine">;
+  readonly tools: Pick<TestTools, "logFolder" | "onErrorLine">;
   /** Called when a connection that carries the nodes' messages goes up or down. */
   onDisturbance(): void;
 };

@@ -10,7 +10,7 @@ import { returnWithinUs } from "../../bench/bench-driver.ts";
 import { realTime, waitUntil } from "../../bench/time.ts";
 import { drawnKinds } from "../faults/nemesis.ts";
 import { sitecustomize } from "../program/python.ts";
-import type { TrialSettings } from "../settings.ts";
+import type { TestSettings } from "../settings.ts";
 import type { NetworkSetup, Shipment } from "./protocol.ts";
 import { RemoteNode, type RemoteParts } from "./remote-node.ts";
 import type { Waiting } from "./waiting.ts";
@@ -37,7 +37,7 @@ export class RemoteCluster {
   readonly nodes: readonly RemoteNode[];
   readonly #parts: RemoteClusterParts;
 
-  constructor(settings: TrialSettings, parts: RemoteClusterParts) {
+  constructor(settings: TestSettings, parts: RemoteClusterParts) {
     const { workload, workloadSettings, scheduled } = settings;
     const { bench, sites, program, networkOf, nowUs, onRecord, onLoss } = parts;
     this.#parts = parts;

@@ -12,9 +12,9 @@ import { Roles } from "../../experiment/roles.ts";
 import type { Occurrence } from "../../experiment/schedule.ts";
 import type { Planner } from "../../experiment/separation.ts";
 import { type Lack, Targets } from "../../experiment/targets.ts";
-import { predates, type TrialSettings } from "../settings.ts";
+import { predates, type TestSettings } from "../settings.ts";
 import type { IdleFault } from "../workload/test-result.ts";
-import type { FaultChange, FaultPlan, TrialView } from "./plan.ts";
+import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
 import { separationText, wordsOf } from "./words.ts";
 
 /** The bench on which faults are planned, and the injector that tracks them. */
@@ -25,12 +25,12 @@ const leaderAdvice = 'A node must send bench {"type":"leader","leads":true} whil
 /** The plan of one run. */
 export class ExperimentPlan implements FaultPlan {
   readonly idle: IdleFault[] = [];
-  readonly #settings: TrialSettings;
+  readonly #settings: TestSettings;
   readonly #planning: Planning;
   readonly #agenda: Agenda;
   readonly #targets: Targets;
 
-  constructor(settings: TrialSettings, planning: Planning) {
+  constructor(settings: TestSettings, planning: Planning) {
     const { bench, planner, injector } = planning;
     this.#settings = settings;
     this.#planning = planning;
@@ -46,7 +46,7 @@ export class ExperimentPlan implements FaultPlan {
     return this.#agenda.endUs;
   }
 
-  take({ leader }: TrialView): FaultChange | null {
+  take({ leader }: TestRunView): FaultChange | null {
     const boards = this.#planning.bench.boards.map(({ name }) => name);
     const view = { boards, leader, voters: boards };
     const { step, wait } = this.#agenda.take((occurrence) => this.#lackOf(occurrence, view));

@@ -6,7 +6,7 @@ import type { Bench, Cable } from "../../../hardware/model.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { type BenchAction, manners } from "../../base/bench-action.ts";
 import type { Noise } from "../traffic.ts";
-import type { TrialSettings } from "../settings.ts";
+import type { TestSettings } from "../settings.ts";
 import type { NodeFaultKind } from "../workload/test-result.ts";
 import { isMesh } from "./cast.ts";
 import type { Executor } from "./executor.ts";
@@ -17,13 +17,13 @@ type Drawn = readonly (readonly [action: BenchAction, undo: BenchAction])[];
 export class FormerFaults {
   /** `null` unless the active fault is noise. */
   noise: Noise | null = null;
-  readonly #settings: TrialSettings;
+  readonly #settings: TestSettings;
   readonly #world: NodeWorld;
   readonly #random: Random;
   readonly #executor: Executor;
   #active: Drawn = [];
 
-  constructor(settings: TrialSettings, world: NodeWorld, random: Random, executor: Executor) {
+  constructor(settings: TestSettings, world: NodeWorld, random: Random, executor: Executor) {
     this.#settings = settings;
     this.#world = world;
     this.#random = random;

@@ -6,12 +6,12 @@ import type { FaultInjector } from "../../experiment/fault-injector.ts";
 import { whyImpossible } from "../../experiment/fault-kinds.ts";
 import type { Fault } from "../../experiment/model.ts";
 import type { Occurrence } from "../../experiment/schedule.ts";
-import type { TrialSettings } from "../settings.ts";
+import type { TestSettings } from "../settings.ts";
 import { type DrawnEntry, type IdleFault, type NodeFaultKind, survivableFaultKinds } from "../workload/test-result.ts";
 import { type Cast, type CastFault, castFault } from "./cast.ts";
 import { noteTried, type Tried } from "./exploration.ts";
 import { type EndPeriod, FaultRecord } from "./fault-record.ts";
-import type { FaultChange, FaultPlan, TrialView } from "./plan.ts";
+import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
 import { assumedTried, firstCalm, scenesInOrder, turnOf } from "./scene-order.ts";
 import type { FaultGroup, Moment, Shape } from "./scenes.ts";
 import { type Awaited, ServiceWatch } from "./service-watch.ts";
@@ -19,19 +19,19 @@ import { type Awaited, ServiceWatch } from "./service-watch.ts";
 type PlannedChange = {
   atUs: number;
   readonly awaits: Awaited | undefined;
-  make(view: TrialView, atUs: number): FaultChange | null;
+  make(view: TestRunView, atUs: number): FaultChange | null;
 };
 
 const awaitedAt: Partial<Record<Moment, Awaited>> = { ending: "service", election: "election", service: "answer" };
 const pollEveryUs = 50_000;
 
 /** The kinds of faults that a trial is asked to draw. */
-export function drawnKinds({ faults, hasAllFaults, offeredFaults = [] }: TrialSettings): readonly NodeFaultKind[] {
+export function drawnKinds({ faults, hasAllFaults, offeredFaults = [] }: TestSettings): readonly NodeFaultKind[] {
   return [...new Set([...faults, ...(hasAllFaults === true ? [...survivableFaultKinds, ...offeredFaults] : [])])];
 }
 
 /** The kinds of all faults that a trial may have, drawn or from an experiment. */
-export function plannedKinds(settings: TrialSettings): readonly string[] {
+export function plannedKinds(settings: TestSettings): readonly string[] {
   const stops = settings.recorded?.stops ?? [];
   return [
     ...drawnKinds(settings),
@@ -46,7 +46,7 @@ export class Nemesis implements FaultPlan {
   readonly idle: readonly IdleFault[];
   readonly drawn: readonly DrawnEntry[];
   readonly #record: FaultRecord;
-  readonly #settings: TrialSettings;
+  readonly #settings: TestSettings;
   readonly #injector: FaultInjector;
   readonly #cutsCables: boolean;
   readonly #random: Random;
@@ -65,7 +65,7 @@ export class Nemesis implements FaultPlan {
   #ids = 0;
 
   /** @param cutsCables See `Cast`. */
-  constructor(settings: TrialSettings, injector: FaultInjector, cutsCables: boolean) {
+  constructor(settings: TestSettings, injector: FaultInjector, cutsCables: boolean) {
     const { bench, seed, durationUs, faultIntervalUs } = settings;
     this.endUs = durationUs;
     this.#record = new FaultRecord(durationUs);
@@ -98,7 +98,7 @@ export class Nemesis implements FaultPlan {
     return this.#changes[0]?.atUs ?? (this.#sceneUs < this.endUs ? this.#sceneUs : null);
   }
 
-  take(view: TrialView): FaultChange | null {
+  take(view: TestRunView): FaultChange | null {
     const [change] = this.#changes;
     const awaited = change === undefined ? "service" : change.awaits;
     const isEarly = change === undefined && view.isSettling === true;
@@ -114,7 +114,7 @@ export class Nemesis implements FaultPlan {
     return null;
   }
 
-  #beginScene({ leader, startUpUs = 0 }: TrialView): void {
+  #beginScene({ leader, startUpUs = 0 }: TestRunView): void {
     // A crash loop takes about three start-ups, and must leave half of the run to other scenes.
     this.#startUpUs = Math.min(startUpUs, this.endUs / 6);
     const { hasAllFaults, network, faultIntervalUs } = this.#settings;
@@ -155,7 +155,7 @@ export class Nemesis implements FaultPlan {
   #addWrites(beginUs: number, endUs: number): void {
     let endPeriod: EndPeriod | undefined;
     for (const isOn of [true, false]) {
-      const make = ({ writeApart }: TrialView, atUs: number): null => {
+      const make = ({ writeApart }: TestRunView, atUs: number): null => {
         writeApart?.(isOn);
         if (isOn) endPeriod = this.#record.newKeys(atUs);
         else endPeriod?.(atUs);
@@ -166,14 +166,14 @@ export class Nemesis implements FaultPlan {
   }
 
   /** @param castAtBegin Chooses the nodes, which may depend on an election within the scene. */
-  #add(shape: Shape, beginUs: number, endUs: number, castAtBegin: (view: TrialView, atUs: number) => CastFault): void {
+  #add(shape: Shape, beginUs: number, endUs: number, castAtBegin: (view: TestRunView, atUs: number) => CastFault): void {
     const { kind, moment, awaitsFailover, writesFrom } = shape;
     const id = ++this.#ids;
     const occurrenceOf = (fault: Fault): Occurrence => ({ id: ++this.#ids, fault, times: 0, beginUs, endUs, line: 0 });
     let occurrences: readonly Occurrence[] = [];
     let undoings: readonly Occurrence[] = [];
     let endPeriod: EndPeriod | undefined;
-    const begin = (view: TrialView, atUs: number): FaultChange | null => {
+    const begin = (view: TestRunView, atUs: number): FaultChange | null => {
       // Waits may have pushed it to the end, where it would count as tried without any effect.
       if (atUs >= this.endUs && this.#settings.storedFormat !== 6) return null;
       const { faults, undoing, text, endText, hit = [] } = castAtBegin(view, atUs);
@@ -183,7 +183,7 @@ export class Nemesis implements FaultPlan {
       this.#watch.hit.set(id, hit);
       return { id, actions: this.#perform("begin", occurrences), begins: { kind, text, endText }, ends: false };
     };
-    const end = (_view: TrialView, atUs: number): FaultChange | null => {
+    const end = (_view: TestRunView, atUs: number): FaultChange | null => {
       if (!this.#watch.hit.delete(id)) return null;
       endPeriod?.(atUs);
       const actions = [...this.#perform("end", occurrences), ...this.#perform("begin", undoings)];

@@ -5,15 +5,15 @@ import type { FaultInjector } from "../../experiment/fault-injector.ts";
 import { whyImpossible } from "../../experiment/fault-kinds.ts";
 import { withNames } from "../../experiment/file/target.ts";
 import { type Occurrence, planOccurrences, stepsOf } from "../../experiment/schedule.ts";
-import type { TrialSettings } from "../settings.ts";
+import type { TestSettings } from "../settings.ts";
 import type { IdleFault } from "../workload/test-result.ts";
-import type { FaultChange, FaultPlan, TrialView } from "./plan.ts";
+import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
 import { undoneJumpText, wordsOf } from "./words.ts";
 
 type Cue = { readonly atUs: number } & (
   | { readonly leader: string }
   | { readonly writesApart: boolean }
-  | { make(view: TrialView): FaultChange | null }
+  | { make(view: TestRunView): FaultChange | null }
 );
 
 /** The wait for a leader, and for the end of an adapter's fault. The limit is for the whole run. */
@@ -22,7 +22,7 @@ const leaderWait = { everyUs: 50_000, usMax: 30_000_000 } as const;
 /** The plan of one run. */
 export class RecordedPlan implements FaultPlan {
   readonly idle: IdleFault[] = [];
-  readonly #settings: TrialSettings;
+  readonly #settings: TestSettings;
   readonly #injector: FaultInjector;
   /** What is still to come, in the order of time. */
   readonly #cues: Cue[];
@@ -30,7 +30,7 @@ export class RecordedPlan implements FaultPlan {
   readonly #actors: Map<string, string>;
   #waitedUs = 0;
 
-  constructor(settings: TrialSettings, injector: FaultInjector) {
+  constructor(settings: TestSettings, injector: FaultInjector) {
     const { bench, scheduled, durationUs, recorded } = settings;
     this.#settings = settings;
     this.#injector = injector;
@@ -54,7 +54,7 @@ export class RecordedPlan implements FaultPlan {
     return this.#settings.durationUs + this.#waitedUs;
   }
 
-  take(view: TrialView): FaultChange | null {
+  take(view: TestRunView): FaultChange | null {
     const cue = this.#cues.shift();
     if (cue === undefined) return null;
     if ("make" in cue) return cue.make(view);
@@ -66,7 +66,7 @@ export class RecordedPlan implements FaultPlan {
     return null;
   }
 
-  #mustWait({ leader, isSettling = false }: TrialView): boolean {
+  #mustWait({ leader, isSettling = false }: TestRunView): boolean {
     return (leader === null || isSettling) && this.#settings.network !== undefined && this.#waitedUs < leaderWait.usMax;
   }
 

@@ -1,7 +1,7 @@
 /** The scenes of a run: for seed 1 a fixed opening, and then drawn ones. */
 
 import { createRandom } from "../../../device/random.ts";
-import { predates, type TrialSettings } from "../settings.ts";
+import { predates, type TestSettings } from "../settings.ts";
 import type { NodeFaultKind } from "../workload/test-result.ts";
 import {
   type Drawing,
@@ -23,7 +23,7 @@ const assumedIntervalsMax = 300;
 
 /** @param timesOf Returns the nodes' times as measured so far. */
 export function* scenesInOrder(
-  settings: TrialSettings,
+  settings: TestSettings,
   kinds: readonly NodeFaultKind[],
   tried: Tried,
   timesOf: () => Pick<Drawing, "recovery" | "startUp">,
@@ -57,7 +57,7 @@ export function* scenesInOrder(
 
 /** With all faults, the fixed scenes repeat their power cut. A crash loop follows the first repetition, and a further fault each other. */
 function* opening(
-  settings: TrialSettings,
+  settings: TestSettings,
   kinds: readonly NodeFaultKind[],
   drawingOf: DrawingOf,
 ): Iterable<FaultGroup> {
@@ -85,7 +85,7 @@ function* onceEach(named: readonly NodeFaultKind[], drawingOf: DrawingOf): Itera
 }
 
 /** What the earlier seeds of its series try if no fault waits. So a seed alone determines its run, and still adds to theirs. */
-export function assumedTried(settings: TrialSettings, kinds: readonly NodeFaultKind[]): Tried {
+export function assumedTried(settings: TestSettings, kinds: readonly NodeFaultKind[]): Tried {
   const tried: Tried = new Map();
   for (let seed = settings.seed - ((settings.seed - 1) % seedsInSeries); seed < settings.seed; seed += 1) {
     let left = Math.min(settings.durationUs / settings.faultIntervalUs - firstCalm, assumedIntervalsMax);
@@ -102,14 +102,14 @@ export function assumedTried(settings: TrialSettings, kinds: readonly NodeFaultK
 export const firstCalm = 0.5;
 
 /** A scene's length with the calm time after it, in intervals. */
-export function turnOf(scene: FaultGroup, { hasAllFaults }: TrialSettings): number {
+export function turnOf(scene: FaultGroup, { hasAllFaults }: TestSettings): number {
   const length = Math.max(0, ...scene.map(({ during }) => during?.[1] ?? 1));
   return hasAllFaults === true ? length + 0.25 : Math.max(1, length) + 1;
 }
 
 /** The kinds take turns, each with its most revealing scene first. In runs of format 6, that never ends. */
 function* fixedScenes(
-  { faults, hasAllFaults, seed, storedFormat }: TrialSettings,
+  { faults, hasAllFaults, seed, storedFormat }: TestSettings,
   kinds: readonly NodeFaultKind[],
 ): Generator<FaultGroup, undefined> {
   const decks = rotated(kinds, seed - 1).map((kind) => {

@@ -1,7 +1,7 @@
 /** Decides from the nodes' answers and reports whether a change of `--nemesis` must still wait. */
 
-import type { TrialSettings } from "../settings.ts";
-import type { TrialView } from "./plan.ts";
+import type { TestSettings } from "../settings.ts";
+import type { TestRunView } from "./plan.ts";
 
 /**
  * `service`: a change shows little if no write was acknowledged just before it, and no read has looked for the last one's damage.
@@ -21,21 +21,21 @@ export class ServiceWatch {
   readonly hit = new Map<number, readonly string[]>();
   /** How long the nodes were last silent after all faults had ended. */
   recoveryUs = recoveryUsMin;
-  readonly #settings: TrialSettings;
+  readonly #settings: TestSettings;
   readonly #nodes: readonly string[];
   /** The last change, and each node's successes at its time; `null` before the first. */
-  #last: { readonly atUs: number; readonly successes: TrialView["successes"] } | null = null;
+  #last: { readonly atUs: number; readonly successes: TestRunView["successes"] } | null = null;
   #successesNeeded: number = serving.min;
   /** Each failover that did not come shortens the wait for the next, since some systems have none. */
   #missedFailovers = 0;
 
-  constructor(settings: TrialSettings) {
+  constructor(settings: TestSettings) {
     this.#settings = settings;
     this.#nodes = settings.bench.boards.map(({ name }) => name);
   }
 
   /** Call at each change. */
-  note(atUs: number, view: TrialView): void {
+  note(atUs: number, view: TestRunView): void {
     if (this.#last === null) {
       const usual = (this.#newSuccesses(this.#nodes, view) * serving.us) / atUs;
       this.#successesNeeded = Math.min(Math.max(usual, serving.min), serving.max);
@@ -43,7 +43,7 @@ export class ServiceWatch {
     this.#last = { atUs, successes: new Map(view.successes) };
   }
 
-  mustWait(awaited: Awaited, atUs: number, view: TrialView): boolean {
+  mustWait(awaited: Awaited, atUs: number, view: TestRunView): boolean {
     const { hasAllFaults = false, storedFormat, faultIntervalUs, durationUs } = this.#settings;
     const hit = storedFormat === 6 ? [] : [...this.hit.values()].flat();
     const spared = this.#nodes.filter((node) => !hit.includes(node));
@@ -63,7 +63,7 @@ export class ServiceWatch {
     return false;
   }
 
-  #newSuccesses(nodes: readonly string[], { successes }: TrialView): number {
+  #newSuccesses(nodes: readonly string[], { successes }: TestRunView): number {
     return nodes.reduce((sum, node) => sum + (successes.get(node) ?? 0) - (this.#last?.successes.get(node) ?? 0), 0);
   }
 }

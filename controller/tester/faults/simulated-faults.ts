@@ -4,12 +4,12 @@ import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createFaultInjector } from "../../experiment/fault-injector.ts";
 import { faultActions } from "../../experiment/planner/fault-actions.ts";
-import { predates, type TrialSettings } from "../settings.ts";
+import { predates, type TestSettings } from "../settings.ts";
 import type { NodeFault } from "../workload/test-result.ts";
 import type { Executor } from "./executor.ts";
 import { ExperimentPlan } from "./experiment-plan.ts";
 import { drawnKinds, Nemesis } from "./nemesis.ts";
-import type { FaultChange, FaultPlan, TrialView } from "./plan.ts";
+import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
 import { RecordedPlan } from "./recorded-plan.ts";
 
 /** The faults of one run. */
@@ -23,7 +23,7 @@ export class SimulatedFaults {
   readonly #comesLast: boolean;
   #zeroUs = 0;
 
-  constructor(settings: TrialSettings, world: NodeWorld, random: Random, executor: Executor) {
+  constructor(settings: TestSettings, world: NodeWorld, random: Random, executor: Executor) {
     const { bench } = settings;
     const injector = createFaultInjector(bench, random, faultActions);
     this.#comesLast = !predates(7, settings);
@@ -43,7 +43,7 @@ export class SimulatedFaults {
   }
 
   /** Begins the plan now. Returns when it ends. */
-  begin(view: () => TrialView): number {
+  begin(view: () => TestRunView): number {
     const plan = this.plan;
     const { queue, nowUs } = this.#world;
     this.#zeroUs = nowUs;
@@ -56,7 +56,7 @@ export class SimulatedFaults {
     return nowUs + plan.endUs;
   }
 
-  #follow(view: () => TrialView): void {
+  #follow(view: () => TestRunView): void {
     const { nextUs } = this.plan;
     if (nextUs === null) return;
     const { queue } = this.#world;

@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { LogFile } from "../../bench/local/log-file.ts";
 import { DataDirectories } from "../disk/data-directories.ts";
 import { type ProgramCommand, ProgramProcess } from "../program-process.ts";
-import { inVirtualTime, type TrialTools, withSimulatedNetwork } from "../run-test.ts";
+import { inVirtualTime, type TestTools, withSimulatedNetwork } from "../run-test.ts";
 import { forStart, lateServer } from "../time-limit.ts";
-import type { TrialSettings } from "../settings.ts";
+import type { TestSettings } from "../settings.ts";
 import { isListening, localAddresses } from "./local-ports.ts";
 
 const pollEveryMs = 50;
@@ -18,8 +18,8 @@ const pollEveryMs = 50;
  */
 export async function findWhetherServerKeepsTurns(
   command: ProgramCommand,
-  settings: Pick<TrialSettings, "bench" | "storedFormat">,
-  { cleanup, logFolder }: TrialTools,
+  settings: Pick<TestSettings, "bench" | "storedFormat">,
+  { cleanup, logFolder }: TestTools,
 ): Promise<boolean> {
   const addresses = await localAddresses(settings.bench.boards.map(({ name }) => name));
   const [{ name: node, port } = { name: "", port: 0 }] = addresses;

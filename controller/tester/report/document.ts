@@ -1,13 +1,13 @@
 /** The result of `adrift test` as JSON: `verdict.json`, and most of the output with `--json`. */
 
 import { suspectStops } from "./disk-story.ts";
-import { trialEvidence } from "./evidence.ts";
-import { trialExplanationOf } from "./explanation.ts";
-import { type ReportedTrial, trialCaveats, trialFigures } from "./figures.ts";
+import { testEvidence } from "./evidence.ts";
+import { testExplanationOf } from "./explanation.ts";
+import { type ReportedTestRun, testCaveats, testFigures } from "./figures.ts";
 
 /** The verdict with its reasons and figures. */
-export function trialDocument(trial: ReportedTrial) {
-  const { result, judged, seed, runs, realTime, difference } = trial;
+export function testDocument(testRun: ReportedTestRun) {
+  const { result, judged, seed, runs, realTime, difference } = testRun;
   return {
     verdict: judged.verdict,
     lostWrites: judged.lostWrites ?? null,
@@ -19,23 +19,23 @@ export function trialDocument(trial: ReportedTrial) {
       diagram,
     })),
     failure: result.failure,
-    explanation: trialExplanationOf(trial),
+    explanation: testExplanationOf(testRun),
     advice: judged.advice,
     story: judged.story,
-    diskStops: suspectStops(trial),
+    diskStops: suspectStops(testRun),
     violation: judged.violation,
     steps: judged.steps.map(({ atUs, text }) => ({ atUs, text })),
     stage: result.stage?.stageCase ?? null,
     seed,
     runs,
-    shrunkFrom: trial.shrunk?.from ?? null,
+    shrunkFrom: testRun.shrunk?.from ?? null,
     fingerprint: realTime === null ? result.fingerprint : null,
     time: realTime === null ? "virtual" : "real",
     difference,
-    repeats: trial.repeats ?? null,
-    evidence: trialEvidence(result),
-    caveats: trialCaveats(trial),
-    figures: trialFigures(trial),
+    repeats: testRun.repeats ?? null,
+    evidence: testEvidence(result),
+    caveats: testCaveats(testRun),
+    figures: testFigures(testRun),
     faults: result.faults,
     interrupted: result.interrupted,
   };

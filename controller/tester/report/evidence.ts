@@ -5,13 +5,13 @@ import { count, grouped, listed } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { effectTexts, type FaultEffects, faultEffects, reachedFaults } from "../analysis/fault-reach.ts";
 import { kindsTried } from "../analysis/faults.ts";
-import { nodeFaultKinds, type TrialResult } from "../workload/test-result.ts";
+import { nodeFaultKinds, type TestResult } from "../workload/test-result.ts";
 
 /** How many requests were sent, and how many of them succeeded. */
 type Answers = { readonly sent: number; readonly ok: number };
 
 /** The field `evidence` of the result. */
-export type TrialEvidence = {
+export type TestEvidence = {
   /** How often each kind happened. */
   readonly faults: { readonly [kind: string]: number };
   /** The kinds of `--nemesis` that did not happen, or did not reach the program. */
@@ -24,7 +24,7 @@ export type TrialEvidence = {
 };
 
 /** Counts the evidence of a trial. */
-export function trialEvidence(result: TrialResult): TrialEvidence {
+export function testEvidence(result: TestResult): TestEvidence {
   const { calls, recovery } = result;
   const faults = reachedFaults(result);
   const tried = kindsTried({ faults });
@@ -52,9 +52,9 @@ export function trialEvidence(result: TrialResult): TrialEvidence {
 }
 
 /** The same as labelled lines. None for a stage, which has its own faults, or if the clients did not begin. */
-export function evidenceRows(result: TrialResult): readonly (readonly [label: string, text: string])[] {
+export function evidenceRows(result: TestResult): readonly (readonly [label: string, text: string])[] {
   if (result.stage !== undefined || result.calls.length === 0) return [];
-  const { faults, untried, effects, answers, finalReads } = trialEvidence(result);
+  const { faults, untried, effects, answers, finalReads } = testEvidence(result);
   const share = ({ sent, ok }: Answers): string => `${grouped(ok)} of ${grouped(sent)}`;
   const reads = ["final reads", finalReadsText(result, finalReads?.ok ?? 0)] as const;
   const none = result.idleFaults?.length ? "none has happened" : "none was tried; --nemesis adds them";
@@ -74,7 +74,7 @@ export function evidenceRows(result: TrialResult): readonly (readonly [label: st
   ];
 }
 
-function finalReadsText({ recovery, nodes }: TrialResult, ok: number): string {
+function finalReadsText({ recovery, nodes }: TestResult, ok: number): string {
   if (recovery === undefined) return "none";
   const { reads, answering } = recovery;
   if (answering.length === 0) return "no node answered all of them";

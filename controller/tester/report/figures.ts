@@ -7,17 +7,17 @@ import { countOutcomes } from "../../check/history/operations.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { faultEffects, unreachedKinds } from "../analysis/fault-reach.ts";
-import type { JudgedTrial } from "../analysis/judge.ts";
-import type { TrialCosts } from "../analysis/costs.ts";
+import type { JudgedTestRun } from "../analysis/judge.ts";
+import type { TestCosts } from "../analysis/costs.ts";
 import { idleSentence, kindsTried, unreachedSentence } from "../analysis/faults.ts";
 import type { Shrunk } from "../shrink/variant.ts";
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestResult } from "../workload/test-result.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
-export type ReportedTrial = {
-  readonly result: TrialResult;
-  readonly judged: JudgedTrial;
-  readonly costs: TrialCosts;
+export type ReportedTestRun = {
+  readonly result: TestResult;
+  readonly judged: JudgedTestRun;
+  readonly costs: TestCosts;
   readonly seed: number;
   /** The number of runs, not counting the repeat of the first one. */
   readonly runs: number;
@@ -34,7 +34,7 @@ export type ReportedTrial = {
 };
 
 /** Counts of requests and messages, and latencies. */
-export function trialFigures({ result, costs }: Pick<ReportedTrial, "result" | "costs">) {
+export function testFigures({ result, costs }: Pick<ReportedTestRun, "result" | "costs">) {
   const { calls, unsentRequests, nodes, events } = result;
   const { serverMessages, allMessages, operations, stable } = costs;
   const perOperation = (messages: number) =>
@@ -57,11 +57,11 @@ export function trialFigures({ result, costs }: Pick<ReportedTrial, "result" | "
   };
 }
 
-function countLostAtCuts({ events }: TrialResult): number {
+function countLostAtCuts({ events }: TestResult): number {
   return events.filter((event) => event.kind === "message" && event.lost === "cut").length;
 }
 
-function requestLatencyMs({ calls }: TrialResult) {
+function requestLatencyMs({ calls }: TestResult) {
   return quantilesOf(
     calls.flatMap(({ invokedAtUs, completedAtUs }) =>
       completedAtUs === null ? [] : (completedAtUs - invokedAtUs) / 1_000,
@@ -78,13 +78,13 @@ export function milliseconds(ms: number): string {
 const lagUsMax = 200_000;
 
 /** The caveats that limit what the result proves. */
-export function trialCaveats({
+export function testCaveats({
   result,
   judged,
   realTime,
   difference,
   repeats,
-}: Pick<ReportedTrial, "result" | "judged" | "realTime" | "difference" | "repeats">): readonly string[] {
+}: Pick<ReportedTestRun, "result" | "judged" | "realTime" | "difference" | "repeats">): readonly string[] {
   const { failure, interrupted } = result;
   const tried = kindsTried(result);
   // A fault that was asked for by name is a promise's reason instead.
@@ -134,7 +134,7 @@ function threadsCaveat(repeats: boolean | undefined): string {
 }
 
 /** Caveats about faults that count, but had little to act on. */
-function weakFaults(result: TrialResult): readonly string[] {
+function weakFaults(result: TestResult): readonly string[] {
   const { messagesLostAtCuts: lost, messagesFalsified } = faultEffects(result);
   const more = "Try more requests (--rate 100), or more runs (--runs 50).";
   const hasSockets = result.bypasses?.some(({ way }) => way === "sockets") === true;
@@ -151,7 +151,7 @@ function weakFaults(result: TrialResult): readonly string[] {
 const successesMin = 10;
 
 /** A caveat if the nodes had confirmed few of many requests when they were last stopped, as happens if they start slowly. */
-function littleToLose({ calls, faults, unsentRequests }: TrialResult): readonly string[] {
+function littleToLose({ calls, faults, unsentRequests }: TestResult): readonly string[] {
   const stops = faults.filter(({ kind }) => kind === "crash" || kind === "power-cut");
   const lastUs = Math.max(...stops.map(({ fromUs }) => fromUs));
   const early = calls.filter(({ outcome, completedAtUs }) => outcome === "ok" && (completedAtUs ?? 0) <= lastUs).length;
@@ -163,7 +163,7 @@ function littleToLose({ calls, faults, unsentRequests }: TrialResult): readonly 
 }
 
 /** A model accepts a status from 500 on as an unknown outcome, even if no fault explains it. */
-function serverErrors({ calls, faults }: TrialResult, { promises }: JudgedTrial): readonly string[] {
+function serverErrors({ calls, faults }: TestResult, { promises }: JudgedTestRun): readonly string[] {
   const errors = calls.filter(({ outcome, answer }) => outcome === "info" && answer !== null && isHttpResponse(answer));
   if (errors.length === 0 || faults.length > 0 || promises.some(({ name }) => name === "availability")) return [];
   return [
@@ -175,7 +175,7 @@ function serverErrors({ calls, faults }: TrialResult, { promises }: JudgedTrial)
 const unsentMin = 10;
 
 /** A caveat if the clients sent less than two thirds of the requests that were due. */
-function shortfallOf(result: TrialResult): readonly string[] {
+function shortfallOf(result: TestResult): readonly string[] {
   const { calls, unsentRequests: unsent } = result;
   const sent = calls.filter(({ isFinal }) => !isFinal).length;
   if (unsent < unsentMin || sent >= 2 * unsent) return [];

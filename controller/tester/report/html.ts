@@ -23,17 +23,17 @@ import { bodyText, flightRemark } from "./body-text.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { faultLines } from "./reported-story.ts";
 import { evidenceRows } from "./evidence.ts";
-import { trialExplanationOf } from "./explanation.ts";
-import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./figures.ts";
+import { testExplanationOf } from "./explanation.ts";
+import { milliseconds, type ReportedTestRun, testCaveats, testFigures } from "./figures.ts";
 import { logsHtml } from "./logs.ts";
-import { trialPlots } from "./plots.ts";
+import { testPlots } from "./plots.ts";
 
 /** Renders the page: the promises, a picture of the messages that show what went wrong, and how to run it again. */
-export function renderTrialReport(
-  trial: ReportedTrial,
+export function renderTestReport(
+  testRun: ReportedTestRun,
   { name, startedAt, commandLine }: { name: string; startedAt: string; commandLine: string },
 ): string {
-  const { result, judged, seed, realTime, shrunk } = trial;
+  const { result, judged, seed, realTime, shrunk } = testRun;
   const facts: readonly Row[] = [
     ...(judged.lostWrites === undefined ? [] : [["lost writes", String(judged.lostWrites)] as const]),
     ["nodes", String(result.nodes.length)],
@@ -47,31 +47,31 @@ export function renderTrialReport(
   const orders = judged.promises.flatMap((each) =>
     each.diagram ? markup`<pre class="scrolled">${each.diagram}</pre>` : [],
   );
-  const explanation = trialExplanationOf(trial);
+  const explanation = testExplanationOf(testRun);
   const { atUs = null, text = "" } =
     judged.violation === null ? (explanation?.observed ?? {}) : { ...judged.violation, text: judged.violation.problem };
   const evidence = evidenceRows(result).map(([label, what]) => markup`<tr><td>${label}</td><td>${what}</td></tr>`);
-  const content = markup`${factsHtml(facts, trialCaveats(trial))}
+  const content = markup`${factsHtml(facts, testCaveats(testRun))}
 ${explanationHtml(explanation)}
 <section><h2>Guarantees</h2><ul class="expectations">${promises}</ul>${orders}${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
 ${evidence.length === 0 ? null : markup`<section><h2>What the verdict rests on</h2><table class="evidence">${evidence}</table></section>`}
-${stepsHtml(trial)}
-${lastErrors(trial)}
-${suspectStops(trial).map(diskHtml)}
+${stepsHtml(testRun)}
+${lastErrors(testRun)}
+${suspectStops(testRun).map(diskHtml)}
 ${trusted(framePlace)}
-${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(trial)}</div></section>`}
+${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(testRun)}</div></section>`}
 ${logsHtml(result, atUs === null ? null : { atUs, text })}
-${trialPlots(trial)}
+${testPlots(testRun)}
 <div class="columns">
-<section><h2>Faults</h2>${faults(trial)}</section>
-<section><h2>Figures</h2>${figuresTable(trial)}</section>
+<section><h2>Faults</h2>${faults(testRun)}</section>
+<section><h2>Figures</h2>${figuresTable(testRun)}</section>
 </div>`;
   return reportPage(name, commandLine, judged.verdict, content);
 }
 
 const looks = { valid: "met", invalid: "unmet", unknown: "open" } as const;
 
-function stepsHtml({ judged: { steps } }: ReportedTrial): Markup | null {
+function stepsHtml({ judged: { steps } }: ReportedTestRun): Markup | null {
   const lines = steps.map(({ atUs, text }) => storyLineHtml({ atUs, kind: "board", text }));
   return steps.length === 0 ? null : markup`<section><h2>What happened</h2><ol class="story">${lines}</ol></section>`;
 }
@@ -83,14 +83,14 @@ function diskHtml(stop: DiskStop): Markup {
   return markup`<section><h2>${diskTitle(stop)}</h2><ol class="story">${lines}</ol></section>`;
 }
 
-function lastErrors({ result: { failure } }: ReportedTrial): Markup | null {
+function lastErrors({ result: { failure } }: ReportedTestRun): Markup | null {
   if (failure === null || failure.lastErrors.length === 0) return null;
   return markup`<section><h2>Its last errors</h2><pre class="command">${failure.lastErrors.join("\n")}</pre></section>`;
 }
 
-function figuresTable(trial: ReportedTrial): Markup {
+function figuresTable(testRun: ReportedTestRun): Markup {
   const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs, ...counts } =
-    trialFigures(trial);
+    testFigures(testRun);
   const inWords = (name: string) => name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   const points = ["median", "p95", "p99", "max"] as const;
   const spread = (name: string, quantiles: Quantiles | null) =>
@@ -104,7 +104,7 @@ function figuresTable(trial: ReportedTrial): Markup {
   ]);
 }
 
-function faults({ result: { faults: all } }: ReportedTrial): Markup {
+function faults({ result: { faults: all } }: ReportedTestRun): Markup {
   if (all.length === 0) return markup`<p>None.</p>`;
   const lines = faultLines(all, Infinity).map((line) => storyLineHtml(line));
   return markup`<ol class="story">${lines}</ol>`;
@@ -117,7 +117,7 @@ const timeWidth = 80;
 const textWidth = 480;
 
 /** A column for each participant, time from top to bottom, and an arrow for each message. Lost ones end halfway. */
-function diagram({ result, judged: { story } }: ReportedTrial): Markup {
+function diagram({ result, judged: { story } }: ReportedTestRun): Markup {
   const involved = new Set(story.flatMap(({ by, message }) => [by, message.dest]));
   const names = [...involved].sort(
     (one, other) =>

@@ -5,8 +5,8 @@ import type { Call } from "../../check/workloads/calls.ts";
 import { type Markup, markup } from "../../experiment/report/markup.ts";
 import { axis, rounded, type Scale } from "../../experiment/report/time-axis.ts";
 import type { StableElement } from "../analysis/stable-latency.ts";
-import type { NodeFault, TrialResult } from "../workload/test-result.ts";
-import type { ReportedTrial } from "./figures.ts";
+import type { NodeFault, TestResult } from "../workload/test-result.ts";
+import type { ReportedTestRun } from "./figures.ts";
 
 /** Sizes in the drawing's own units, which are pixels on a wide page. */
 const width = 1160;
@@ -43,7 +43,7 @@ type Heights = {
 };
 
 /** A section for each plot; none without requests. The final requests, which follow a quiet time, are left out. */
-export function trialPlots({ result, costs }: ReportedTrial): readonly Markup[] {
+export function testPlots({ result, costs }: ReportedTestRun): readonly Markup[] {
   const { faults } = result;
   const calls = result.calls.filter(({ isFinal }) => !isFinal);
   if (calls.length === 0) return [];
@@ -57,7 +57,7 @@ export function trialPlots({ result, costs }: ReportedTrial): readonly Markup[] 
 }
 
 /** A row for each node, with a stroke at each line of its log, and a line across all at `wrongUs`. */
-export function logPlot(result: TrialResult, wrongUs: number | null): Markup {
+export function logPlot(result: TestResult, wrongUs: number | null): Markup {
   const { nodes, faults, events, logLines = [] } = result;
   const frame = { scale: scaleUpTo(Math.max(1, events.at(-1)?.atUs ?? 0)), faults };
   const y = (row: number): number => heightAt(1 - (row + 0.5) / nodes.length);

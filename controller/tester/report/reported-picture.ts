@@ -9,11 +9,11 @@ import type { Figure, LogsFigure } from "../../experiment/report/figure.ts";
 import { drawTimeline, type Timeline } from "../../experiment/report/lanes.ts";
 import { hasReports, type NodeSpan, nodeLanesOf } from "../analysis/node-lanes.ts";
 import { ReportedLog } from "../analysis/reported-log.ts";
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestResult } from "../workload/test-result.ts";
 
 /** A trial, with the first property that it has broken. */
 export type ReportedRaft = {
-  readonly result: TrialResult;
+  readonly result: TestResult;
   readonly violation: RaftViolation | null;
   readonly bench: Bench;
 };

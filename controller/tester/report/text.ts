@@ -9,25 +9,25 @@ import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../../experiment/report/text.ts";
 import { lossReasons } from "../analysis/judge.ts";
 import { sizeText } from "../shrink/variant.ts";
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestResult } from "../workload/test-result.ts";
 import { bodyText, flightRemark } from "./body-text.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { faultLines } from "./reported-story.ts";
 import { evidenceRows } from "./evidence.ts";
-import { trialExplanationOf } from "./explanation.ts";
-import { milliseconds, type ReportedTrial, trialCaveats, trialFigures } from "./figures.ts";
+import { testExplanationOf } from "./explanation.ts";
+import { milliseconds, type ReportedTestRun, testCaveats, testFigures } from "./figures.ts";
 
 /** The verdict, each promise, and the messages that show what went wrong. */
-export function trialText(
-  trial: ReportedTrial,
+export function testText(
+  testRun: ReportedTestRun,
   { columns, paint }: { readonly columns: number; readonly paint: Paint },
 ): string {
-  const { result, judged, shrunk } = trial;
+  const { result, judged, shrunk } = testRun;
   const { verdict, promises, story, steps, advice } = judged;
-  const figures = trialFigures(trial);
+  const figures = testFigures(testRun);
   const lines = [
-    `${verdictWord(verdict, paint)}  ${stallsOf(result)}${summaryOf(trial, figures)}`,
-    ...originLines(trial),
+    `${verdictWord(verdict, paint)}  ${stallsOf(result)}${summaryOf(testRun, figures)}`,
+    ...originLines(testRun),
     "",
   ];
   const marks = { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") };
@@ -38,17 +38,17 @@ export function trialText(
     }
   }
   for (const { diagram } of promises) if (diagram) lines.push("", diagram.replaceAll(/^(?=.)/gm, "  "));
-  lines.push(...explanationLines(trialExplanationOf(trial), columns));
+  lines.push(...explanationLines(testExplanationOf(testRun), columns));
   const { lastErrors } = result.failure ?? { lastErrors: [] };
   if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", printableLines(line))}`));
-  for (const stop of suspectStops(trial)) {
+  for (const stop of suspectStops(testRun)) {
     const shown = diskLines(stop).map(
       ({ atUs, text, isDamage }) => `${timeOf(atUs, paint)}  ${isDamage ? paint("red", text) : text}`,
     );
     lines.push("", `${diskTitle(stop)}:`, ...shown);
   }
   if (story.length > 0 || (shrunk !== undefined && result.faults.length > 0))
-    lines.push("", ...storyLines(trial, columns, paint));
+    lines.push("", ...storyLines(testRun, columns, paint));
   if (steps.length > 0) lines.push("", ...steps.map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`));
   const rule = steps.length > 0 || judged.violation !== null ? "See Figure 2 of the Raft paper. " : "";
   if (advice !== null) lines.push("", ...wrapped(rule + advice, columns - 1));
@@ -58,18 +58,18 @@ export function trialText(
   // The figures of a shrunk run say nothing about the program.
   if (evidence.length > 0 && shrunk === undefined)
     lines.push("", ...evidence, ...(result.failure === null ? costLines(figures, result) : []));
-  for (const caveat of trialCaveats(trial)) lines.push("", ...wrapped(caveat, columns - 1));
+  for (const caveat of testCaveats(testRun)) lines.push("", ...wrapped(caveat, columns - 1));
   return `${lines.join("\n")}\n`;
 }
 
-type Figures = ReturnType<typeof trialFigures>;
+type Figures = ReturnType<typeof testFigures>;
 
-function stallsOf(result: TrialResult): string {
+function stallsOf(result: TestResult): string {
   const { lostUs, sentence } = new MachineStalls(result);
   return lostUs === 0 ? "" : `${sentence} `;
 }
 
-function summaryOf({ result, judged, seed, runs }: ReportedTrial, figures: Figures): string {
+function summaryOf({ result, judged, seed, runs }: ReportedTestRun, figures: Figures): string {
   if (result.stage !== undefined) {
     const { stage } = result.stage.stageCase;
     const which = judged.verdict === "valid" ? `${count(runs, "run")}; the last one` : "this run";
@@ -86,13 +86,13 @@ function summaryOf({ result, judged, seed, runs }: ReportedTrial, figures: Figur
   return result.nodes.length === 0 ? "The program did not start as a node." : `${parts.join("; ")}.`;
 }
 
-function originLines({ shrunk, seed }: ReportedTrial): readonly string[] {
+function originLines({ shrunk, seed }: ReportedTestRun): readonly string[] {
   if (shrunk === undefined) return [];
   return [`Shrunk from the run with seed ${seed}, which had ${sizeText(shrunk.from)}.`];
 }
 
 /** The figures by which efficiency is graded, under names close to Maelstrom's. */
-function costLines(figures: Figures, { hasNetwork }: TrialResult): readonly string[] {
+function costLines(figures: Figures, { hasNetwork }: TestResult): readonly string[] {
   const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs } = figures;
   const spread = ({ median, max }: Quantiles) => `median ${milliseconds(median)}, maximum ${milliseconds(max)}`;
   const messages = `${messagesPerOperation} for each request, among nodes and services; ${allMessagesPerOperation} with those of clients`;
@@ -108,7 +108,7 @@ function costLines(figures: Figures, { hasNetwork }: TrialResult): readonly stri
 const faultLinesMax = 10;
 
 /** Messages in the order of time, and the first faults between them. In a shrunk run, all faults matter. */
-function storyLines({ result, judged, shrunk }: ReportedTrial, columns: number, paint: Paint): readonly string[] {
+function storyLines({ result, judged, shrunk }: ReportedTestRun, columns: number, paint: Paint): readonly string[] {
   const { story } = judged;
   const [first, last] = shrunk === undefined ? [story[0]?.atUs ?? 0, story.at(-1)?.atUs ?? 0] : [0, Infinity];
   const faults = faultLines(result.faults, Infinity)

@@ -9,7 +9,7 @@
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
 import { hangPromise } from "../analysis/hangs.ts";
-import type { JudgedTrial } from "../analysis/judge.ts";
+import type { JudgedTestRun } from "../analysis/judge.ts";
 import { cutAfter, type Variant, type VariantRun, withEarlyEnd } from "./variant.ts";
 
 /** Yields the variants to run. Receives their runs, or `null` for one that could not be completed. */
@@ -78,7 +78,7 @@ export class Shrinker {
 }
 
 /** The first broken promise. Requests that hang must have the same type, and a program must end with the same words. */
-function kindOfFailure({ promises }: JudgedTrial): string | null {
+function kindOfFailure({ promises }: JudgedTestRun): string | null {
   const wrong = promises.find(({ verdict }) => verdict === "invalid");
   if (wrong === undefined) return null;
   if (wrong.name === hangPromise) return `${wrong.name} ${wrong.calls[0]?.request.type}`;
@@ -86,7 +86,7 @@ function kindOfFailure({ promises }: JudgedTrial): string | null {
   return wrong.name === "program" ? wrong.reason.replaceAll(/\{.*|\S*\d\S*/gs, "") : wrong.name;
 }
 
-function shownCalls({ promises }: JudgedTrial) {
+function shownCalls({ promises }: JudgedTestRun) {
   return promises.find(({ verdict }) => verdict === "invalid")?.calls ?? [];
 }
 

@@ -4,22 +4,22 @@ import { isDeepStrictEqual } from "node:util";
 import { YamlFileError } from "../../../hardware/bench.ts";
 import { UserError } from "../../base/shell.ts";
 import { suspectOf, worksWithOthers } from "../analysis/hangs.ts";
-import { judgeTrial } from "../analysis/judge.ts";
+import { judgeTestRun } from "../analysis/judge.ts";
 import { withUndeliveredFailed } from "../analysis/undelivered.ts";
 import { readLogs, restoreLogs } from "../report/node-logs.ts";
-import type { TrialTools } from "../run-test.ts";
-import { OutsideWorld, type TrialSettings } from "../settings.ts";
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestTools } from "../run-test.ts";
+import { OutsideWorld, type TestSettings } from "../settings.ts";
+import type { TestResult } from "../workload/test-result.ts";
 import { Shrinker } from "./shrink.ts";
 import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
 
 /** How the original run was made. */
 export type VariantParts = {
-  readonly settings: TrialSettings;
-  readonly tools: TrialTools;
+  readonly settings: TestSettings;
+  readonly tools: TestTools;
   /** How long it took. */
   readonly runMs: number;
-  runOne(settings: TrialSettings, tools: TrialTools): Promise<TrialResult>;
+  runOne(settings: TestSettings, tools: TestTools): Promise<TestResult>;
   /** Called several times a second while a failure is shrunk, with the share of the time for that. */
   onShrinking(share: number, smallest: RunSize): void;
 };
@@ -83,7 +83,7 @@ function hasSameSize(one: VariantRun, other: VariantRun): boolean {
 async function runVariant(
   variant: Variant,
   parts: VariantParts,
-  watcher: TrialTools["watcher"],
+  watcher: TestTools["watcher"],
 ): Promise<VariantRun | null> {
   const { cleanup, logFolder } = parts.tools;
   restoreLogs(logFolder, []);
@@ -92,7 +92,7 @@ async function runVariant(
     const result = withUndeliveredFailed(await parts.runOne(settings, { cleanup, logFolder, watcher }));
     const workloadSettings = { ...settings.workloadSettings, checkMsMax };
     // Among few requests, even a correct program may miss a share of answers.
-    const judged = judgeTrial(result, { ...settings, workloadSettings, availability: null });
+    const judged = judgeTestRun(result, { ...settings, workloadSettings, availability: null });
     // Nor need each type of request succeed.
     const promises = judged.promises.filter(({ name, verdict }) => name !== "answers" || verdict !== "unknown");
     return { result: { ...result, drawn: variant.drawn }, judged: { ...judged, promises }, variant };

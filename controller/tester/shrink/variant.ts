@@ -5,9 +5,9 @@ import { groupBy } from "../../../device/lists.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import { count } from "../../base/words.ts";
 import { faultsSpelledFor, parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
-import type { JudgedTrial } from "../analysis/judge.ts";
-import type { TrialSettings } from "../settings.ts";
-import type { DrawnEntry, TrialResult } from "../workload/test-result.ts";
+import type { JudgedTestRun } from "../analysis/judge.ts";
+import type { TestSettings } from "../settings.ts";
+import type { DrawnEntry, TestResult } from "../workload/test-result.ts";
 import type { Slot } from "../workload/workload.ts";
 
 /** What differs from the original run. Times count from the clients' start. */
@@ -19,7 +19,7 @@ export type Variant = {
 };
 
 /** A judged run. `variant` is missing for the original one. */
-export type VariantRun = { readonly result: TrialResult; readonly judged: JudgedTrial; readonly variant?: Variant };
+export type VariantRun = { readonly result: TestResult; readonly judged: JudgedTestRun; readonly variant?: Variant };
 
 /** How a reported run was derived from that of its seed, and the size of that one. */
 export type Shrunk = { readonly variant: Variant; readonly from: RunSize };
@@ -30,7 +30,7 @@ export type RunSize = { readonly requests: number; readonly faults: number };
 const secondUs = 1_000_000;
 
 /** The settings that run a variant. Its faults are parsed as an experiment, so `faults.yaml` repeats them exactly. */
-export function settingsOfVariant<Settings extends Omit<TrialSettings, "seed" | "isRealTime">>(
+export function settingsOfVariant<Settings extends Omit<TestSettings, "seed" | "isRealTime">>(
   original: Settings,
   { durationUs, drawn, slots }: Variant,
 ): Settings {
@@ -70,7 +70,7 @@ export function withEarlyEnd(variant: Variant): Variant {
 }
 
 /** How many requests and faults a run had. */
-export function sizeOf({ calls, faults }: TrialResult): RunSize {
+export function sizeOf({ calls, faults }: TestResult): RunSize {
   return { requests: calls.length, faults: faults.length };
 }
 

@@ -5,7 +5,7 @@ import { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { meshBench } from "../node-bench.ts";
 import { bodyText, flightRemark } from "../report/body-text.ts";
 import { Traffic } from "../traffic.ts";
-import { TrialSockets } from "./run-sockets.ts";
+import { RunSockets } from "./run-sockets.ts";
 
 export const places = { n1: { address: "10.80.0.1", port: 40_000 }, n2: { address: "10.80.0.2", port: 8080 } };
 export const heavyNoise = { lost: [1, 4], repeated: [1, 4], late: [1, 4], lateUsMax: 500_000 };
@@ -39,13 +39,13 @@ export class Machines {
     const world = new NodeWorld({ ids, seed, start, onNodeMessage: (request) => this.sockets.request(request) });
     const traffic = new Traffic(settings, world, { random, noise: () => this.noise, onDuplicate: () => undefined });
     this.world = world;
-    this.sockets = new TrialSockets(settings, {
+    this.sockets = new RunSockets(settings, {
       world,
       traffic,
       random: random.fork("sockets"),
       onReady: (node) => this.ready.push(node),
       onSend: () => undefined,
-      onDeparture: (message) => this.counted.push(message),
+      onSent: (message) => this.counted.push(message),
     });
   }
 

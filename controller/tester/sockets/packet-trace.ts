@@ -10,7 +10,7 @@ import type { Flight, Loss, NodeWorld } from "../../../sim/nodes/nodes.ts";
 export type TraceLog = {
   readonly world: Pick<NodeWorld, "depart" | "noteArrival">;
   /** Called once for each message. A retransmission is not the program's doing. */
-  onDeparture(message: Message): void;
+  onSent(message: Message): void;
 };
 
 /** What a packet carries from one node to another. */
@@ -71,7 +71,7 @@ export class PacketTrace {
     this.#isLost = false;
     this.#flights = bodies.map((body) => {
       const message = { src, dest, body };
-      if (!isRepeated) this.#log.onDeparture(message);
+      if (!isRepeated) this.#log.onSent(message);
       return Object.assign(this.#log.world.depart(message, src), { checksum }, isRepeated && { isRetransmitted: true });
     });
     return this.#flights;

@@ -8,7 +8,7 @@ import { listed } from "../../base/words.ts";
 import { SimulatedClients } from "../http/simulated-clients.ts";
 import { excerpt } from "../line-break.ts";
 import type { Traffic } from "../traffic.ts";
-import { NodeFailure, Runaway, type TrialSettings } from "../settings.ts";
+import { NodeFailure, Runaway, type TestSettings } from "../settings.ts";
 import { serverPort } from "./addresses.ts";
 import { isSocketCall, type Listening, type SocketCall } from "./socket-calls.ts";
 import { SocketNetwork } from "./socket-network.ts";
@@ -23,16 +23,16 @@ export type SocketParts = {
   /** A node has written to a socket. */
   onSend(node: string): void;
   /** A message between nodes has been recorded. */
-  onDeparture(message: Message): void;
+  onSent(message: Message): void;
 };
 
 /** Whether the nodes are HTTP servers in the simulated network. In real time, an adapter stands for each. */
-export function hasServers({ workload, isRealTime }: TrialSettings): boolean {
+export function hasServers({ workload, isRealTime }: TestSettings): boolean {
   return workload.http !== undefined && !isRealTime;
 }
 
 /** The sockets of one trial. */
-export class TrialSockets {
+export class RunSockets {
   readonly #hasServers: boolean;
   readonly #parts: SocketParts;
   readonly #network: SocketNetwork;
@@ -40,7 +40,7 @@ export class TrialSockets {
   /** By node, the TCP ports on which it has listened. */
   readonly #ports = new Map<string, Set<number>>();
 
-  constructor(settings: TrialSettings, parts: SocketParts) {
+  constructor(settings: TestSettings, parts: SocketParts) {
     const { bench, latency } = settings;
     this.#hasServers = hasServers(settings);
     this.#parts = parts;

@@ -8,7 +8,7 @@ import { slackOf } from "../../check/raft/boots.ts";
 import type { Clients } from "../clients.ts";
 import type { Load } from "../load.ts";
 import type { Traffic } from "../traffic.ts";
-import { predates, type TrialSettings } from "../settings.ts";
+import { predates, type TestSettings } from "../settings.ts";
 import { isLaterStage } from "../workload/stages/names.ts";
 import {
   type LaterVerb,
@@ -69,7 +69,7 @@ export class Director {
   #script: Waiting | null = null;
   #wake: Ticket = noTicket;
 
-  constructor(settings: TrialSettings, stageCase: StageCase, parts: DirectorParts) {
+  constructor(settings: TestSettings, stageCase: StageCase, parts: DirectorParts) {
     const { bench, isRealTime } = settings;
     const { world, traffic, random } = parts;
     const story = new StageStory(world);

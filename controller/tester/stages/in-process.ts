@@ -5,15 +5,15 @@ import { hostOf } from "../../../sim/nodes/node-host.ts";
 import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { StoryStep } from "../analysis/raft-story.ts";
-import { judgeTrial } from "../analysis/judge.ts";
+import { judgeTestRun } from "../analysis/judge.ts";
 import { meshBench } from "../node-bench.ts";
-import { Trial } from "../test-run.ts";
-import { NodeFailure, type TrialSettings } from "../settings.ts";
+import { TestRun } from "../test-run.ts";
+import { NodeFailure, type TestSettings } from "../settings.ts";
 import { linearizableStore } from "../workload/registers.ts";
 import type { StageName } from "../workload/stages/names.ts";
 import { casesOfStage } from "../workload/stages/plots.ts";
 import type { StageCase } from "../workload/stages/schedule.ts";
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestResult } from "../workload/test-result.ts";
 import { propertyOf, type Search, type StageRun, search, shrink } from "./search.ts";
 
 export { drawnCase } from "../workload/stages/plots.ts";
@@ -28,7 +28,7 @@ export type StageFailure = {
   /** The rule of Figure 2 that was probably broken; `null` for an error of the program. */
   readonly rule: string | null;
   readonly story: readonly StoryStep[];
-  readonly result: TrialResult;
+  readonly result: TestResult;
   readonly violation: RaftViolation | null;
 };
 
@@ -50,7 +50,7 @@ export function tryCase(program: Program, stageCase: StageCase, { shrinks = fals
 }
 
 /** The settings of a trial that runs a case. `names` replace `n0`, `n1`, …. */
-export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?: readonly string[]): TrialSettings {
+export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?: readonly string[]): TestSettings {
   const transactions = { keyCount: 1, writesPerKeyMax: 1, transactionLengthMax: 1 };
   return {
     workload: linearizableStore,
@@ -76,36 +76,36 @@ export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?:
 
 /** Runs a trial to its end. `guard` calls its argument, and may interrupt it with a `NodeFailure`. */
 export function runInProcess(
-  settings: TrialSettings,
+  settings: TestSettings,
   program: Program,
-  guard = (run: () => void, _trial: Trial) => run(),
-): TrialResult {
+  guard = (run: () => void, _testRun: TestRun) => run(),
+): TestResult {
   const startProgram = hostOf(program);
   const started: string[] = [];
-  const trial = new Trial(settings, (start) => {
+  const testRun = new TestRun(settings, (start) => {
     started.push(start.id);
     return startProgram(start);
   });
-  const { world, load } = trial;
+  const { world, load } = testRun;
   try {
     guard(() => {
       while (!load.isOver) {
-        for (const node of started.splice(0)) trial.isReady(node);
+        for (const node of started.splice(0)) testRun.isReady(node);
         world.runUntil(world.nowUs + sliceUs);
-        trial.examine();
+        testRun.examine();
       }
-    }, trial);
+    }, testRun);
   } catch (error) {
     if (!(error instanceof NodeFailure)) throw error;
-    return trial.result(error);
+    return testRun.result(error);
   }
-  return trial.result(null);
+  return testRun.result(null);
 }
 
 function runCase(program: Program, stageCase: StageCase): StageRun {
   const settings = stageSettings(stageCase, false);
   const result = runInProcess(settings, program);
-  return { stageCase, result, judged: judgeTrial(result, { ...settings, availability: null }) };
+  return { stageCase, result, judged: judgeTestRun(result, { ...settings, availability: null }) };
 }
 
 function runAll<Result>(program: Program, searching: Search<Result>): Result {

@@ -1,11 +1,11 @@
 /** Searches a stage for a failure, and then for the smallest schedule that shows it. The caller runs each case. */
 
-import type { JudgedTrial } from "../analysis/judge.ts";
+import type { JudgedTestRun } from "../analysis/judge.ts";
 import { type StageCase, scheduleOf, wordsOf } from "../workload/stages/schedule.ts";
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestResult } from "../workload/test-result.ts";
 
 /** A run of a case. */
-export type StageRun = { readonly stageCase: StageCase; readonly result: TrialResult; readonly judged: JudgedTrial };
+export type StageRun = { readonly stageCase: StageCase; readonly result: TestResult; readonly judged: JudgedTestRun };
 
 /** Yields the cases to run, and receives their runs. */
 export type Search<Result> = Generator<StageCase, Result, StageRun>;
@@ -75,6 +75,6 @@ export function* shrink(failed: StageRun, { mayUseFewerNodes, mayContinue }: Shr
 }
 
 /** The first broken property of Raft, or else the name of the first broken promise. */
-export function propertyOf({ violation, promises }: JudgedTrial): string | undefined {
+export function propertyOf({ violation, promises }: JudgedTestRun): string | undefined {
   return violation?.property ?? promises.find(({ verdict }) => verdict === "invalid")?.name;
 }

@@ -2,22 +2,22 @@
 
 import type { Program } from "../../../device/node/index.ts";
 import type { MessageLog, Witness } from "../../../sim/nodes/nodes.ts";
-import { judgeTrial } from "../analysis/judge.ts";
+import { judgeTestRun } from "../analysis/judge.ts";
 import { runGuarded } from "../drive.ts";
 import { withGuard } from "../guarded.ts";
 import { type NodeLogs, readLogs, restoreLogs } from "../report/node-logs.ts";
-import { type NodeProgram, runTrial, type TrialTools } from "../run-test.ts";
+import { type NodeProgram, runTest, type TestTools } from "../run-test.ts";
 import { Transcript } from "../transcript.ts";
-import type { TrialSettings } from "../settings.ts";
+import type { TestSettings } from "../settings.ts";
 import type { StageName } from "../workload/stages/names.ts";
 import { casesForCalls, casesOfStage, drawnCase } from "../workload/stages/plots.ts";
 import type { StageCase } from "../workload/stages/schedule.ts";
-import type { TrialResult } from "../workload/test-result.ts";
+import type { TestResult } from "../workload/test-result.ts";
 import { runInProcess, stageSettings } from "./in-process.ts";
 import { type Search, type SearchResult, type Shrinking, type StageRun, search } from "./search.ts";
 
 /** A stage, and what the user has fixed of its cases. */
-export type StagePlan = Pick<TrialSettings, "storedFormat"> & {
+export type StagePlan = Pick<TestSettings, "storedFormat"> & {
   readonly name: StageName;
   /** Default: as many nodes as each schedule needs. */
   readonly nodes: readonly string[] | undefined;
@@ -45,9 +45,9 @@ const shrinkMsMax = { virtual: 20_000, real: 60_000 };
 export async function runStage(
   plan: StagePlan,
   program: NodeProgram,
-  tools: TrialTools,
+  tools: TestTools,
   watcher: StageWatcher,
-): Promise<SearchResult & { readonly again: TrialResult | null }> {
+): Promise<SearchResult & { readonly again: TestResult | null }> {
   const isRealTime = program.kind === "command" && !program.keepsTurns;
   const folder = tools.logFolder;
   const logsOf = new WeakMap<StageRun, NodeLogs>();
@@ -63,8 +63,8 @@ export async function runStage(
     const transcript = plan.onTranscript && new Transcript();
     const result = await (program.kind === "module"
       ? runModule(settings, program.program, tools)
-      : runTrial(settings, program, { ...tools, transcript }));
-    const run = { stageCase, result, judged: judgeTrial(result, { ...settings, availability: null }) };
+      : runTest(settings, program, { ...tools, transcript }));
+    const run = { stageCase, result, judged: judgeTestRun(result, { ...settings, availability: null }) };
     if (transcript !== undefined) transcripts.set(run, transcript);
     logsOf.set(run, readLogs(folder));
     return run;
@@ -124,14 +124,14 @@ function casesOf(
 }
 
 /** Runs a program as the labs do, so that a case has the same result in both. */
-async function runModule(settings: TrialSettings, program: Program, { watcher }: TrialTools): Promise<TrialResult> {
+async function runModule(settings: TestSettings, program: Program, { watcher }: TestTools): Promise<TestResult> {
   // Signals are handled between turns of the event loop.
   await new Promise((resolve) => setImmediate(resolve));
   watcher.onProgress(0);
   let interrupted = watcher.isInterrupted();
   const result = await withGuard((guard) =>
-    runInProcess(settings, program, (run, trial) => {
-      if (!runGuarded(guard, trial, run)) interrupted = true;
+    runInProcess(settings, program, (run, testRun) => {
+      if (!runGuarded(guard, testRun, run)) interrupted = true;
     }),
   );
   return { ...result, interrupted };

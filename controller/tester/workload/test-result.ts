@@ -98,7 +98,7 @@ export type ProgramFailure = {
 };
 
 /** A finished trial. All times are microseconds since its start. */
-export type TrialResult = {
+export type TestResult = {
   readonly nodes: readonly string[];
   /** When the clients began; `null` if the nodes did not start. */
   readonly beganAtUs: number | null;

@@ -119,12 +119,12 @@ async function readPiece(transfer: Transfer, { position, bytesMax, received = po
 }
 
 /** A leader that has applied an entry of its own term has all writes that it, or an earlier leader, has acknowledged. */
-function* stateLines({ raft, machines, cards, whyNotServing }: Replica): Generator<string, void> {
+function* stateLines({ raft, machines, guard, whyNotServing }: Replica): Generator<string, void> {
   if (whyNotServing !== null) throw new Error(`The board does not serve: ${whyNotServing}.`);
   if (machines === null || raft?.role !== "leader" || raft.termAt(raft.appliedIndex) !== raft.term) {
     throw new Error("The board no longer leads.");
   }
   const parts = partsOf(machines, pieceBytesMax);
-  yield JSON.stringify({ index: raft.appliedIndex, term: raft.term, founding: cards?.stamp.founding });
+  yield JSON.stringify({ index: raft.appliedIndex, term: raft.term, founding: guard?.stamp.founding });
   for (const { data } of parts) yield data;
 }

@@ -23,7 +23,7 @@ function openLinks(url: string, keys: ConnectionSettings["keys"], failed: (reaso
     drops: new DropCounters(),
     nowMs: () => performance.now(),
     status: () => ({}),
-    cards: () => null,
+    guard: () => null,
     handlers: { connection: () => undefined, failed: (_, reason) => failed(reason) },
   });
   onTestFinished(() => links.close());

@@ -1,6 +1,6 @@
 /** A board's connections to all brokers of the bench. */
 
-import { foundingFormat } from "../../cluster-identity.ts";
+import { identityFormat } from "../../cluster-identity.ts";
 import type { AddressedMessage } from "../../gateway/gateway.ts";
 import { formatMax } from "../../machine/labels.ts";
 import { type BrokerConnection, Connection, type ConnectionHandlers, type Published } from "../../mqtt/connection.ts";
@@ -52,7 +52,7 @@ export type LinksSettings = {
   readonly nowMs: () => number;
   /** Returns the board's current status. */
   readonly status: () => BoardStatus;
-  readonly cards: () => Replica["cards"];
+  readonly guard: () => Replica["guard"];
   readonly formatInUse: () => number;
   readonly handlers: LinksHandlers;
 };
@@ -136,7 +136,7 @@ export class Links {
     this.twins = new Twins({
       nowMs,
       status: settings.status,
-      founding: () => settings.cards()?.stamp.founding ?? null,
+      founding: () => settings.guard()?.stamp.founding ?? null,
       others: () => boards.flatMap(({ name }) => this.#inbound.statusOf(name)?.status ?? []),
       publishStatus: () => this.publishStatus(),
       onTwin: handlers.twin,
@@ -195,7 +195,7 @@ export class Links {
   send(board: BoardId, message: PeerMessage): void {
     if (!this.#sameReplication.includes(board) || !this.twins.takesPart) return;
     // A stranger of an earlier release would take the entries. One of this version reads the stamp.
-    if (this.#settings.cards()?.strangers.has(board) && !this.#reads(board, foundingFormat)) return;
+    if (this.#settings.guard()?.strangers.has(board) && !this.#reads(board, identityFormat)) return;
     const adapted = this.olderBoards.adapt(board, message);
     if (adapted !== null) this.#peers.send(board, adapted);
   }
@@ -330,12 +330,12 @@ export class Links {
   }
 
   #createOutbox(): PeerOutbox {
-    const { configuration, timers, nowMs, cards } = this.#settings;
+    const { configuration, timers, nowMs, guard } = this.#settings;
     return new PeerOutbox({
       timers,
       nowMs,
       originFor: (to) => Object.assign(this.#origin(), { connection: this.#linkToPeer.get(to)?.number ?? 0 }),
-      stamp: () => cards()?.stamp,
+      stamp: () => guard()?.stamp,
       isPaced: (to) => this.#reads(to, signalsFormat),
       publish: (topic, to, { text, body }) => {
         const head = Buffer.from(text, "latin1");
@@ -361,7 +361,7 @@ export class Links {
     if (isRetained && stamp !== undefined) this.#settings.handlers.overheardStamp(from, stamp);
     // A retained status may be from before all cards were restored together.
     if (isRetained || !online) return;
-    if (stamp !== undefined || !this.#reads(from, foundingFormat)) this.#settings.handlers.stamp(from, stamp ?? null);
+    if (stamp !== undefined || !this.#reads(from, identityFormat)) this.#settings.handlers.stamp(from, stamp ?? null);
   }
 
   #linkOf(via: Via): Link | undefined {
@@ -409,7 +409,7 @@ export class Links {
   #statusPayload(connection: number, status: BoardStatus | null, place: Place = {}): string {
     const abilities = { machines: this.#settings.machines, formatMax };
     const { life, notice: twin } = this.twins;
-    const stamp = status && this.#settings.cards()?.stamp;
+    const stamp = status && this.#settings.guard()?.stamp;
     const identity = { life, ...(stamp && { stamp }), ...(twin && { twin }) };
     const state = { online: status !== null, status, ...(this.#failure !== undefined && { failure: this.#failure }) };
     return encodeStatus({ ...this.#origin(), connection, ...place, ...abilities, ...identity, ...state });

@@ -4,7 +4,7 @@
  * machine `kv`, without fences. A board that has a machine may still lack its later formats.
  */
 
-import { foundingFormat } from "../../cluster-identity.ts";
+import { identityFormat } from "../../cluster-identity.ts";
 import { isObject, type Json } from "../../json.ts";
 import { contentOfSnapshot, formatMax, formatOf } from "../../machine/labels.ts";
 import { decodeCommand } from "../../machine/log-command.ts";
@@ -105,7 +105,7 @@ export class OlderBoards {
   }
 
   #isUnstamped(board: BoardId): boolean {
-    return (this.formatOf(board) ?? foundingFormat) < foundingFormat;
+    return (this.formatOf(board) ?? identityFormat) < identityFormat;
   }
 
   #explain(board: BoardId, task: string): string {

@@ -4,8 +4,8 @@ import { Twins } from "./twins.ts";
 /** A broker that passes each status to all processes of one name. */
 function createBench() {
   const bench = { nowMs: 0, statuses: [], processes: [], stopped: [] };
-  const start = (name: string, hasLeader: boolean, card = {}, founding = { id: "a" }) => {
-    const status = () => ({ member: "pi-3", founding: "a", leader: hasLeader ? "pi-1" : null, ...card });
+  const start = (name: string, hasLeader: boolean, directory = {}, founding = { id: "a" }) => {
+    const status = () => ({ member: "pi-3", founding: "a", leader: hasLeader ? "pi-1" : null, ...directory });
     const others = () => [{ founding: "a", voters: ["pi-1", "pi-3"], learners: [] }];
     const publishStatus = () =>
       bench.statuses.push({
@@ -55,9 +55,9 @@ test.each([
 
 test.each([{ founding: "b" }, { member: "pi-3.07" }, { doubtedBy: ["pi-1"] }, { role: "opening", damage: "boot" }])(
   "given an older process with the card %j, then the member stays once it has read its own",
-  (card) => {
+  (directory) => {
     const { bench, start, deliver } = createBench();
-    const spare = start("spare", false, card);
+    const spare = start("spare", false, directory);
     bench.nowMs = 5_000;
     const own = { role: "opening" };
     const member = start("member", false, own);

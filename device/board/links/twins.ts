@@ -2,8 +2,8 @@
 
 import { randomInt } from "node:crypto";
 import { networkInterfaces } from "node:os";
-import { type Founding, lineageFormat } from "../../cluster-identity.ts";
-import { cardRules } from "../../replica/data-directory/rules.ts";
+import { type ClusterIdentity, lineageFormat } from "../../cluster-identity.ts";
+import { directoryRules } from "../../replica/data-directory/rules.ts";
 import type { BoardStatus, StatusEnvelope, TwinNotice } from "../../transport/envelope.ts";
 
 /** Settings of `Twins`. */
@@ -11,7 +11,7 @@ export type TwinsSettings = {
   /** Milliseconds on the board's own monotonic clock. */
   readonly nowMs: () => number;
   readonly status: () => BoardStatus;
-  readonly founding: () => Founding | null;
+  readonly founding: () => ClusterIdentity | null;
   /** The statuses of the other boards that are online. */
   readonly others: () => readonly BoardStatus[];
   readonly publishStatus: () => void;
@@ -89,11 +89,11 @@ export class Twins {
 }
 
 /** 1 if the own cluster has replaced the other process's, -1 for the reverse, and otherwise 0. */
-function compareClusters(own: Founding | null, { stamp, formatMax = 0 }: StatusEnvelope): number {
+function compareClusters(own: ClusterIdentity | null, { stamp, formatMax = 0 }: StatusEnvelope): number {
   // Both processes must come to the same result, and an earlier release compares only seniorities.
   if (stamp === undefined || formatMax < lineageFormat) return 0;
-  if (own !== null && cardRules.replaces(own, stamp.founding)) return 1;
-  return stamp.founding !== null && cardRules.replaces(stamp.founding, own) ? -1 : 0;
+  if (own !== null && directoryRules.replaces(own, stamp.founding)) return 1;
+  return stamp.founding !== null && directoryRules.replaces(stamp.founding, own) ? -1 : 0;
 }
 
 /** A card that the other boards count as their member beats an older process with any other card. */

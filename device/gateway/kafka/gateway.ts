@@ -3,7 +3,7 @@
  * board's partitions and the coordinator of groups, and takes their commands to Raft's leader.
  */
 
-import { type DepartureRules, inheritanceOf, onlyCopiesOf } from "../../removal/index.ts";
+import { type RemovalRules, inheritanceOf, onlyCopiesOf } from "../../removal/index.ts";
 import { drainFormat, type TopicsCommand } from "../../machine/topics/index.ts";
 import { BoardPartitions, type Partitions, type PartitionsHost, slownessOf } from "../../partitions/index.ts";
 import { type Logs, type LogsOptions, openLogs } from "../../partitions/log/index.ts";
@@ -33,7 +33,7 @@ export type KafkaOptions = {
   readonly logs?: Pick<LogsOptions, "memoryBytesMax" | "rules" | "onBatch">;
   readonly createPartitions?: (host: PartitionsHost) => Partitions;
   readonly groups?: CoordinatorOptions;
-  readonly departureRules?: DepartureRules;
+  readonly removalRules?: RemovalRules;
 };
 
 /** The ranges of request numbers. Replies to heartbeats are not needed, so their lane has no client. */
@@ -220,7 +220,7 @@ export class KafkaGateway implements Gateway {
 
   readonly #inherit = (diskId: string): Inheritance | null => {
     const { board, hasJoined } = this.#context.host;
-    return hasJoined() ? inheritanceOf(topicsOf(this.#context), board, diskId, this.#options.departureRules) : null;
+    return hasJoined() ? inheritanceOf(topicsOf(this.#context), board, diskId, this.#options.removalRules) : null;
   };
 
   #openLogs(): void {

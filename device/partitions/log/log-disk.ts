@@ -9,7 +9,7 @@ import { sealText, unsealText } from "../../storage/sealed-text.ts";
 export type LogDisk = SegmentDisk & { readonly founding?: () => string | null };
 
 /** The same disk, for the files of one cluster. */
-export function withFounding(disk: SegmentDisk, founding: () => string | null): LogDisk {
+export function withIdentity(disk: SegmentDisk, founding: () => string | null): LogDisk {
   return {
     founding,
     list: (done) => disk.list(done),

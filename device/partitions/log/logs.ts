@@ -6,7 +6,7 @@ import { DiskFailure, Lock, run, type Task, wait } from "../../storage/task.ts";
 import type { Batch, Decompressors } from "../batch/index.ts";
 import { type Checkpoint, CheckpointWriter, readCheckpoint, type SavedMark } from "./checkpoint.ts";
 import type { Log, Logs } from "./log.ts";
-import { type LogDisk, withFounding } from "./log-disk.ts";
+import { type LogDisk, withIdentity } from "./log-disk.ts";
 import { hasUnknownFormat, logNamePattern, logOf } from "./names.ts";
 import { emptyLog, type Recovered, recover } from "./recovery.ts";
 import { ReplicaLog, type Shared } from "./replica-log.ts";
@@ -36,7 +36,7 @@ export type LogsOptions = {
  * unchanged. After a failure it can be called again.
  */
 export function openLogs(disk: SegmentDisk, options: LogsOptions, done: Done<Logs>): void {
-  run(recoverAll(options.founding ? withFounding(disk, options.founding) : disk, options), done);
+  run(recoverAll(options.founding ? withIdentity(disk, options.founding) : disk, options), done);
 }
 
 /** Lists the files of a disk. @throws {DiskFailure} if one has a later format */

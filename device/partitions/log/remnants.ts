@@ -6,7 +6,7 @@
 import { run, type Task, wait } from "../../storage/task.ts";
 import type { BatchHeader } from "../batch/index.ts";
 import { FrameReader } from "./frames.ts";
-import { type LogDisk, withFounding } from "./log-disk.ts";
+import { type LogDisk, withIdentity } from "./log-disk.ts";
 import { isBatchesFile, remnantFile } from "./names.ts";
 
 /** The same disk, which copies a segment before it removes intact batches of it. Adds each copy's name to `remnants`. */
@@ -16,7 +16,7 @@ export function keepingRemnants(disk: LogDisk, remnants: Set<string>): LogDisk {
     run(keep(disk, file, position, remnants), change);
   };
   return {
-    ...withFounding(disk, () => disk.founding?.() ?? null),
+    ...withIdentity(disk, () => disk.founding?.() ?? null),
     remove: (file, done) => keepFirst(file, 0, () => disk.remove(file, done)),
     truncate: (file, length, done) => keepFirst(file, length, () => disk.truncate(file, length, done)),
   };

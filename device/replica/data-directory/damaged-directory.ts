@@ -7,7 +7,7 @@ import type { ReplicaSettings } from "../settings.ts";
 import { MajorityProbe } from "./majority-probe.ts";
 
 /** The wait during one boot. */
-export class DamagedCard {
+export class DamagedDirectory {
   /** Where the damage is, for people. */
   readonly damage: string;
   /** Under an incarnation that no member draws. With the cluster's identity, no other cluster answers the probe. */

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { Stamp } from "../../transport/stamp.ts";
 import { formattedDisk, startBoard } from "../board.fixture.ts";
 import { defaultReplicaOptions } from "../options.ts";
-import { cardRules } from "./rules.ts";
+import { directoryRules } from "./rules.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 const stampOf = (fields: Partial<Stamp>): Stamp => ({
@@ -37,9 +37,9 @@ test.each([
     { founding: null },
     false,
   ],
-] as const)("given a card with %s, then both sides agree on whether it belongs", (_, cluster, card, belongs) => {
-  const [one, other] = [stampOf(cluster), stampOf(card)];
-  expect([cardRules.isSameCluster(one, other), cardRules.isSameCluster(other, one)]).toEqual([belongs, belongs]);
+] as const)("given a card with %s, then both sides agree on whether it belongs", (_, cluster, directory, belongs) => {
+  const [one, other] = [stampOf(cluster), stampOf(directory)];
+  expect([directoryRules.isSameCluster(one, other), directoryRules.isSameCluster(other, one)]).toEqual([belongs, belongs]);
 });
 
 test("given leaders with tentative identities, then the latest one's counts, and none replaces a settled one", () => {
@@ -47,7 +47,7 @@ test("given leaders with tentative identities, then the latest one's counts, and
   const follow = (term: number, founding: Stamp["founding"]) => {
     replica.receive(heartbeat(term), stampOf({ founding }));
     disk.settle();
-    return [replica.cards?.stamp.founding?.id, replica.founding];
+    return [replica.guard?.stamp.founding?.id, replica.founding];
   };
   expect(follow(2, { id: "a", isTentative: true })).toEqual(["a", null]);
   expect(follow(1, { id: "b", isTentative: true })).toEqual(["a", null]);
@@ -86,7 +86,7 @@ test.each([9, 12])(
   },
 );
 
-const noticeFor = (replica) => ({ type: "wentBack", from: "pi-2", to: "pi-1", life: replica.cards.stamp.life });
+const noticeFor = (replica) => ({ type: "wentBack", from: "pi-2", to: "pi-1", life: replica.guard.stamp.life });
 
 /** Lets a second pass, and answers the board's probe as pi-2. */
 function answerProbe({ replica, disk, sent, pass }, outcome) {
@@ -101,7 +101,7 @@ const committed = { kind: "ok", value: 12 };
 
 test("given a notice for another process, or from another cluster, then the board ignores it", () => {
   const { replica } = startFollower();
-  replica.receive({ ...noticeFor(replica), life: replica.cards.stamp.life + 1 }, stampOf({}));
+  replica.receive({ ...noticeFor(replica), life: replica.guard.stamp.life + 1 }, stampOf({}));
   replica.receive(noticeFor(replica), stampOf({ founding: { id: "b" } }));
   expect(replica.waiting).toEqual({});
 });
@@ -169,13 +169,13 @@ test("given damage and rejoinAfterDamage, then the board erases its log only whe
   const board = startBoard("pi-1", boards, disk, { ...defaultReplicaOptions, rejoinAfterDamage: true });
   answerProbe(board, noLeader);
   expect(board.replica.waiting).toEqual({ damage: "boot is damaged at offset 0" });
-  expect(cardRules.isSameCluster(board.replica.cards.stamp, stampOf({ founding: { id: "b" } }))).toBe(false);
+  expect(directoryRules.isSameCluster(board.replica.guard.stamp, stampOf({ founding: { id: "b" } }))).toBe(false);
   answerProbe(board, committed);
   expect([board.replica.waiting, board.replica.status.member]).toEqual([{}, expect.stringMatching(/^pi-1\./)]);
 });
 
 /** Whether the pre-vote of an empty founder's card lets a board become a candidate. */
-function countsEmptyCard({ replica, pass }) {
+function countsEmptyDirectory({ replica, pass }) {
   pass(1_000_000);
   replica.wake();
   const reply = { type: "preVoteReply", from: "pi-3", to: "pi-1", term: replica.status.term + 1, granted: true };
@@ -188,15 +188,15 @@ test.each([stampOf({}), stampOf({ founding: null }), null])(
   (stamp) => {
     const board = startBoard("pi-1", boards);
     board.replica.stampReported("pi-2", stamp);
-    expect(countsEmptyCard(board)).toBe(false);
+    expect(countsEmptyDirectory(board)).toBe(false);
     board.replica.boardGone("pi-2");
-    expect(countsEmptyCard(board)).toBe(true);
+    expect(countsEmptyDirectory(board)).toBe(true);
   },
 );
 
 describe("given an edited list of boards", () => {
   /** The card of a follower in a cluster that an earlier release has founded. */
-  function earlierCard() {
+  function earlierDirectory() {
     const { replica, disk } = startBoard("pi-1", boards, formattedDisk("pi-1"));
     const entries = [{ kind: "empty", index: 1, term: 1 }];
     for (const message of [{ ...heartbeat(1), type: "append", prevIndex: 0, prevTerm: 0, entries }, heartbeat(1)])
@@ -215,13 +215,13 @@ describe("given an edited list of boards", () => {
   });
 
   test("then before that, such a card keeps the founders that it has seen, and counts no vote of a new one", () => {
-    expect(votersOf(["pi-1"], earlierCard())).toEqual(["pi-1", "pi-2"]);
-    expect(countsEmptyCard(startBoard("pi-1", boards, earlierCard()))).toBe(false);
+    expect(votersOf(["pi-1"], earlierDirectory())).toEqual(["pi-1", "pi-2"]);
+    expect(countsEmptyDirectory(startBoard("pi-1", boards, earlierDirectory()))).toBe(false);
   });
 });
 
 test("given restarts without a change, then a card makes no progress by which it could hide its age", () => {
   const { replica, disk } = startFollower();
-  expect(replica.cards?.stamp.started).toBeGreaterThan(0);
-  expect(startBoard("pi-1", boards, disk).replica.cards?.stamp.started).toBe(replica.cards?.stamp.started);
+  expect(replica.guard?.stamp.started).toBeGreaterThan(0);
+  expect(startBoard("pi-1", boards, disk).replica.guard?.stamp.started).toBe(replica.guard?.stamp.started);
 });

@@ -9,7 +9,7 @@ import type { Stamp } from "../../transport/stamp.ts";
 import type { BoardId } from "../identity.ts";
 import type { MemberFormats } from "../member-formats.ts";
 import type { ReplicaSettings } from "../settings.ts";
-import { ClusterIdentity } from "./identity-agreement.ts";
+import { IdentityAgreement } from "./identity-agreement.ts";
 import type { Doubts } from "./doubts.ts";
 import { isProbe } from "./majority-probe.ts";
 import { Removal } from "./removal.ts";
@@ -17,7 +17,7 @@ import { isOlderThanIdentities } from "./rules.ts";
 import { Successors } from "./successors.ts";
 import type { Witness } from "./witness.ts";
 
-type OwnCard = {
+type OwnDirectory = {
   readonly boot: BootRecord;
   readonly storage: Storage;
   readonly witness: Witness;
@@ -25,8 +25,8 @@ type OwnCard = {
 };
 
 /** A board's own card and its view of the others, during one boot. */
-export class Cards {
-  readonly identity: ClusterIdentity;
+export class DirectoryGuard {
+  readonly identity: IdentityAgreement;
   /** The boards whose latest stamp showed another founding, until they go offline. */
   readonly strangers = new Set<BoardId>();
   readonly doubts: Doubts;
@@ -35,8 +35,8 @@ export class Cards {
   /** The strangers whose cluster this board's has replaced. */
   readonly #replacedStrangers = new Set<BoardId>();
   /** The boards whose latest stamp showed data of a founded cluster, until they go offline. Valid while this log is empty. */
-  readonly #founded = new Set<BoardId>();
-  readonly #hasFounders: boolean;
+  readonly #withData = new Set<BoardId>();
+  readonly #hasInitialMembers: boolean;
   readonly #raft: Raft;
   readonly #storage: Storage;
   readonly #witness: Witness;
@@ -47,15 +47,15 @@ export class Cards {
 
   constructor(
     raft: Raft,
-    { boot, storage, witness, doubts }: OwnCard,
+    { boot, storage, witness, doubts }: OwnDirectory,
     formats: MemberFormats,
     settings: ReplicaSettings,
   ) {
-    this.identity = new ClusterIdentity(raft, settings, formats, storage.founding);
+    this.identity = new IdentityAgreement(raft, settings, formats, storage.founding);
     this.doubts = doubts;
     this.removal = new Removal(raft, { storage, witness, formats }, settings);
     this.successors = new Successors(settings);
-    this.#hasFounders = boot.founders !== undefined;
+    this.#hasInitialMembers = boot.founders !== undefined;
     this.#raft = raft;
     this.#storage = storage;
     this.#witness = witness;
@@ -66,7 +66,7 @@ export class Cards {
   }
 
   get stamp(): Stamp {
-    const stamp = this.#cardStamp;
+    const stamp = this.#directoryStamp;
     const removed = this.removal.committed;
     const successor = this.#isReplaceable ? this.successors.seenOf(stamp.founding) : null;
     if (removed === undefined && successor === null) return stamp;
@@ -85,12 +85,12 @@ export class Cards {
   }
 
   /** The part of the stamp that describes this card. */
-  get #cardStamp(): Stamp {
+  get #directoryStamp(): Stamp {
     const { founding } = this.identity;
     const stamp = { member: this.#raft.id, life: this.#life, founding, started: this.#started, saved: this.#saved };
     if (founding?.isInherited) return { ...stamp, witnessed: [...this.#witness.sightingsIn(founding.id).keys()] };
     return this.#raft.lastIndex === 0
-      ? { ...stamp, isBlank: true, ...(this.#hasFounders && { isNewFounder: true }) }
+      ? { ...stamp, isBlank: true, ...(this.#hasInitialMembers && { isNewFounder: true }) }
       : stamp;
   }
 
@@ -106,7 +106,7 @@ export class Cards {
 
   /** Whether the voters come from `board.yaml`, because neither the boot record nor the log names them. */
   get lacksVoters(): boolean {
-    return !this.#hasFounders && this.#raft.configurationIndex === 0;
+    return !this.#hasInitialMembers && this.#raft.configurationIndex === 0;
   }
 
   /** Checks another board's stamp. `null`: it runs an earlier release. */
@@ -119,13 +119,13 @@ export class Cards {
     }
     this.strangers.delete(board);
     this.#replacedStrangers.delete(board);
-    if (this.#raft.lastIndex === 0) this.#noteFounding(board, theirs);
+    if (this.#raft.lastIndex === 0) this.#noteData(board, theirs);
     return stamp === null || this.#isUpToDate(board, stamp) ? "fits" : "outdated";
   }
 
   /** Notes the successors and removals in a stamp, which may be an old one. Returns whether it is from this cluster. */
   noteReports(board: BoardId, stamp: Stamp): boolean {
-    const own = this.#cardStamp;
+    const own = this.#directoryStamp;
     this.successors.note(board, stamp);
     if (!this.#settings.memberRules.isSameCluster(own, stamp)) return false;
     this.identity.complete(stamp.founding);
@@ -140,7 +140,7 @@ export class Cards {
     if (this.replacedBy !== null || this.#wouldJoinReplaced(stamp)) return false;
     if (stamp?.isBlank !== true || (message.type !== "voteReply" && message.type !== "preVoteReply")) return true;
     // Empty cards must not found a second cluster beside one that has data.
-    if (this.#raft.lastIndex === 0) return this.#founded.size === 0 || settledIdOf(this.identity.founding) !== null;
+    if (this.#raft.lastIndex === 0) return this.#withData.size === 0 || settledIdOf(this.identity.founding) !== null;
     // A card from a later release than this cluster is no founder of it, even if an edited `board.yaml` lists it.
     return !(this.lacksVoters && stamp.isNewFounder);
   }
@@ -160,7 +160,7 @@ export class Cards {
   gone(board: BoardId): void {
     this.strangers.delete(board);
     this.#replacedStrangers.delete(board);
-    this.#founded.delete(board);
+    this.#withData.delete(board);
   }
 
   #noteStranger(board: BoardId, theirs: Stamp): void {
@@ -177,10 +177,10 @@ export class Cards {
     return !this.#isReplaceable && this.successors.knownOf(stamp?.founding ?? null) !== null;
   }
 
-  #noteFounding(board: BoardId, { founding, isBlank }: Stamp): void {
-    const isOfEarlierRelease = this.#hasFounders && (founding === null || founding.isInherited);
-    if (!isBlank && (settledIdOf(founding) !== null || isOfEarlierRelease)) this.#founded.add(board);
-    else this.#founded.delete(board);
+  #noteData(board: BoardId, { founding, isBlank }: Stamp): void {
+    const isOfEarlierRelease = this.#hasInitialMembers && (founding === null || founding.isInherited);
+    if (!isBlank && (settledIdOf(founding) !== null || isOfEarlierRelease)) this.#withData.add(board);
+    else this.#withData.delete(board);
   }
 
   #isUpToDate(board: BoardId, stamp: Stamp): boolean {

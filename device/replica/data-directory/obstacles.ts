@@ -54,7 +54,7 @@ export function obstaclesOf(statuses: Statuses, spell: Spell): readonly Obstacle
     const [best] = peers.toSorted((one, other) => rank(other) - rank(one) || other.lastIndex - one.lastIndex);
     if (best === undefined) return [];
     const view = { board, own: statuses.get(board), statuses, peers, best, spell };
-    const found = ofSuccessor(view) ?? ofCard(view) ?? ofVersion(view) ?? ofMembership(view) ?? ofMajority(view);
+    const found = ofSuccessor(view) ?? ofDirectory(view) ?? ofVersion(view) ?? ofMembership(view) ?? ofMajority(view);
     return found === null ? [] : [{ board, ...found }];
   });
 }
@@ -74,7 +74,7 @@ function ofSuccessor({ own }: View): Found {
   return { kind: "replaced", what, cure };
 }
 
-function ofCard({ own, best, spell }: View): Found {
+function ofDirectory({ own, best, spell }: View): Found {
   if (own?.damage !== undefined) {
     const what = `${own.damage}. It keeps its files until a majority works without it, and then rejoins`;
     const cure = `Start the other boards. If a majority is lost for good, keep this board's data directory, and run "${spell("recover")}".`;

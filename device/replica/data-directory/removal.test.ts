@@ -87,9 +87,9 @@ test("given a report from a spare card that is gone, then the board serves again
 test("given another board's removal, then the stamp names it only when it is committed", () => {
   const board = startFollower();
   append(board, [all, without("pi-3")], 1);
-  expect(board.replica.cards.stamp.removed).toBeUndefined();
+  expect(board.replica.guard.stamp.removed).toBeUndefined();
   append(board, [all, without("pi-3")]);
-  expect(board.replica.cards.stamp.removed).toEqual({ boards: ["pi-3"], index: 2, term: 1 });
+  expect(board.replica.guard.stamp.removed).toEqual({ boards: ["pi-3"], index: 2, term: 1 });
 });
 
 test.each([

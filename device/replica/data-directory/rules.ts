@@ -1,6 +1,6 @@
 /** The rules by which a board trusts the card of another, each a pure function, so that a mutant can replace one. */
 
-import { type Founding, rootsOf, settledIdOf } from "../../cluster-identity.ts";
+import { type ClusterIdentity, rootsOf, settledIdOf } from "../../cluster-identity.ts";
 import type { LogIndex, MemberId } from "../../raft/index.ts";
 import type { Stamp } from "../../transport/stamp.ts";
 
@@ -10,15 +10,15 @@ function isSameCluster(one: Stamp, other: Stamp): boolean {
 }
 
 /** Whether a cluster takes a card that lacks its identity. */
-function admits({ founding, witnessed = [] }: Stamp, card: Stamp): boolean {
+function admits({ founding, witnessed = [] }: Stamp, directory: Stamp): boolean {
   if (founding === null || founding.isTentative) return true;
-  if (settledIdOf(card.founding) !== null) return false;
-  if (!isOlderThanIdentities(card.founding, card.isBlank === true)) return true;
-  return founding.isInherited === true && !witnessed.includes(card.member);
+  if (settledIdOf(directory.founding) !== null) return false;
+  if (!isOlderThanIdentities(directory.founding, directory.isBlank === true)) return true;
+  return founding.isInherited === true && !witnessed.includes(directory.member);
 }
 
 /** Whether a card has entries of a cluster that began without an identity. */
-export function isOlderThanIdentities(founding: Founding | null, isBlank: boolean): boolean {
+export function isOlderThanIdentities(founding: ClusterIdentity | null, isBlank: boolean): boolean {
   return !isBlank && (founding === null || founding.isInherited === true);
 }
 
@@ -26,7 +26,7 @@ export function isOlderThanIdentities(founding: Founding | null, isBlank: boolea
  * Whether one cluster is the successor of another. An unknown root may be any cluster. Restores with a common root are
  * ordered by their first indexes, so exactly one of two gives way, and the one that stays has the higher fencing tokens.
  */
-function replaces({ id, lineage }: Founding, former: Founding | null): boolean {
+function replaces({ id, lineage }: ClusterIdentity, former: ClusterIdentity | null): boolean {
   if (lineage === undefined || id === former?.id) return false;
   if (former === null) return lineage.roots === null;
   const { roots } = lineage;
@@ -73,7 +73,7 @@ function formatOfMember(reported: number | undefined, inUse: number): number {
 }
 
 /** The rules by name. They are part of `memberRules`. */
-export const cardRules = {
+export const directoryRules = {
   isSameCluster,
   replaces,
   isOutnumbered,

@@ -1,18 +1,18 @@
 import { expect, test } from "vitest";
-import { type Founding, lineageOf } from "../../cluster-identity.ts";
+import { type ClusterIdentity, lineageOf } from "../../cluster-identity.ts";
 import { contentLabels } from "../../machine/labels.ts";
 import { stampValidUs } from "../../transport/stamp.ts";
 import { startBoard } from "../board.fixture.ts";
 import { defaultReplicaOptions } from "../options.ts";
-import { cardRules } from "./rules.ts";
+import { directoryRules } from "./rules.ts";
 
 const boards = ["pi-1", "pi-2", "pi-3"];
 const restored = (id: string, index: number, ...former) => ({ id, lineage: lineageOf(index, former) });
 const old = { id: "a" };
 const successor = restored("b", 100, old);
-const stampOf = (member: string, founding: Founding | null) => ({ member, life: 1, founding, started: 0, saved: 0 });
+const stampOf = (member: string, founding: ClusterIdentity | null) => ({ member, life: 1, founding, started: 0, saved: 0 });
 
-function follow({ replica, disk }, from: string, founding: Founding, term = 1): void {
+function follow({ replica, disk }, from: string, founding: ClusterIdentity, term = 1): void {
   replica.receive(
     { type: "heartbeat", from, to: "pi-1", term, commit: 0, match: 0, round: 1 },
     stampOf(from, founding),
@@ -21,7 +21,7 @@ function follow({ replica, disk }, from: string, founding: Founding, term = 1): 
 }
 
 /** pi-1 after it has joined this cluster, and restarted. */
-function startMemberOf(founding: Founding) {
+function startMemberOf(founding: ClusterIdentity) {
   const board = startBoard("pi-1", boards, undefined, { ...defaultReplicaOptions, storage: { labels: contentLabels } });
   follow(board, "pi-2", founding);
   return startBoard("pi-1", boards, board.disk);
@@ -38,13 +38,13 @@ test.each([
   ["any cluster, if its backup names none", restored("c", 100, null), old],
   ["an earlier restore of such a backup", successor, restored("c", 99, null)],
 ])("a restore replaces %s, and not the reverse", (_, later, earlier) => {
-  expect([cardRules.replaces(later, earlier), cardRules.replaces(earlier, later)]).toEqual([true, false]);
+  expect([directoryRules.replaces(later, earlier), directoryRules.replaces(earlier, later)]).toEqual([true, false]);
 });
 
 test("a restore replaces no unrelated cluster, and one without an identity only if it may stem from that", () => {
   const unrelated = [{ id: "f" }, restored("e", 1, { id: "f" }), null];
-  expect(unrelated.filter((other) => cardRules.replaces(successor, other))).toEqual([]);
-  expect(cardRules.replaces(restored("c", 100, null), null)).toBe(true);
+  expect(unrelated.filter((other) => directoryRules.replaces(successor, other))).toEqual([]);
+  expect(directoryRules.replaces(restored("c", 100, null), null)).toBe(true);
 });
 
 test("given a board that sees its successor, then it changes no file, and serves again when that has been gone for a while", () => {
@@ -66,8 +66,8 @@ test("given that only another member sees the successor, then this one stops too
   const other = startMemberOf(old).replica;
   other.stampOverheard("pi-9", stampOf("pi-9", successor));
   const { replica } = startMemberOf(old);
-  replica.stampReported("pi-2", { ...other.cards.stamp, member: "pi-2" });
-  expect([replica.waiting, replica.cards.stamp.successor]).toEqual([{ replacedBy: "pi-9" }, undefined]);
+  replica.stampReported("pi-2", { ...other.guard.stamp, member: "pi-2" });
+  expect([replica.waiting, replica.guard.stamp.successor]).toEqual([{ replacedBy: "pi-9" }, undefined]);
   replica.stampReported("pi-2", stampOf("pi-2", old));
   expect(replica.whyNotServing).toBeNull();
 });
@@ -81,7 +81,7 @@ test("given a board that has joined the successor, then it stores format 8, and 
 test("given a board that has joined with an earlier release, then it takes the lineage after its update", () => {
   const board = startMemberOf({ id: successor.id });
   follow(board, "pi-2", successor);
-  expect(startBoard("pi-1", boards, board.disk).replica.cards.stamp.founding).toEqual(successor);
+  expect(startBoard("pi-1", boards, board.disk).replica.guard.stamp.founding).toEqual(successor);
 });
 
 test.each([successor, restored("b", 100, null)])(

@@ -1,6 +1,6 @@
 /** The restored clusters that a board sees, and which clusters they replace. Nothing is stored: see decision 0057. */
 
-import type { Founding } from "../../cluster-identity.ts";
+import type { ClusterIdentity } from "../../cluster-identity.ts";
 import { type Stamp, type Successor, stampValidUs } from "../../transport/stamp.ts";
 import type { BoardId } from "../identity.ts";
 import type { ReplicaSettings } from "../settings.ts";
@@ -40,7 +40,7 @@ export class Successors {
   }
 
   /** A successor of `former` that this board sees itself. Only that is passed on, so that no report can circulate for ever. */
-  seenOf(former: Founding | null): Successor | null {
+  seenOf(former: ClusterIdentity | null): Successor | null {
     for (const [board, { stamp }] of this.#latest) {
       const { founding } = stamp;
       if (founding !== null && this.#settings.memberRules.replaces(founding, former)) return { board, founding };
@@ -49,12 +49,12 @@ export class Successors {
   }
 
   /** A successor of `former` that this board or another one sees. */
-  knownOf(former: Founding | null): Successor | null {
+  knownOf(former: ClusterIdentity | null): Successor | null {
     // Without the reports of others, a majority would serve of which only a part sees the successor.
     return this.seenOf(former) ?? this.#relayedOf(former);
   }
 
-  #relayedOf(former: Founding | null): Successor | null {
+  #relayedOf(former: ClusterIdentity | null): Successor | null {
     for (const { stamp } of this.#latest.values()) {
       const { successor } = stamp;
       if (successor !== undefined && this.#settings.memberRules.replaces(successor.founding, former)) return successor;

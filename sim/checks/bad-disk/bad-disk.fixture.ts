@@ -11,14 +11,14 @@ import { eventLogFiles } from "../../services/event-log/files.ts";
 import { defaultEventLogSettings } from "../../services/event-log/settings.ts";
 import { targets } from "../../services/event-log/sim-event-log.ts";
 import { demandAgreement, runUntil } from "../liveness.ts";
-import { type BadCard, demandSurvivalOfBadCard, groups } from "./bad-disk.ts";
+import { type BadDisk, demandSurvivalOfBadDisk, groups } from "./bad-disk.ts";
 import { harms, raftFiles } from "./harms.ts";
 
 /** Each set of files with each harm. */
 export const harmsToFiles = [...raftFiles, ...eventLogFiles].flatMap((files) => harms.map((harm) => ({ files, harm })));
 
 /** The 24 circumstances of a harm: on a leader or a follower, stopped or running, with each order of return. */
-export function variantsOf({ files, harm }: Pick<BadCard, "files" | "harm">): readonly BadCard[] {
+export function variantsOf({ files, harm }: Pick<BadDisk, "files" | "harm">): readonly BadDisk[] {
   const roles = raftFiles.includes(files) ? ["leader", "follower"] : [targets.leader, targets.follower];
   const orders = groups.flatMap((first) => {
     const others = groups.filter((group) => group !== first);
@@ -30,11 +30,11 @@ export function variantsOf({ files, harm }: Pick<BadCard, "files" | "harm">): re
 }
 
 /** Runs one trial. Returns what went wrong, or `null`. */
-export function failureWith(card: BadCard, seed: number, laws: Laws = lawful): string | null {
+export function failureWith(disk: BadDisk, seed: number, laws: Laws = lawful): string | null {
   const replica = { snapshotAfterEntries: 40, snapshotPartBytes: 1_024, storage: { segmentBytesMax: 4_096 } };
   const base = worldSettings({ boards: 3, seed, laws, replica: { ...replica, trailingEntries: 10 } });
   // Retention gives the partition a start file. In other trials it would soon delete the harmed records.
-  const retentionBytes = card.files.pattern.endsWith("start") ? 600 : -1;
+  const retentionBytes = disk.files.pattern.endsWith("start") ? 600 : -1;
   const topic = { ...defaultTopicSettings, segmentBytes: 300, retentionBytes };
   const settings = { ...defaultEventLogSettings, consumers: 1, topic };
   const workload = { ...base.workload, clients: 2, operationsPerSecond: 10, protocols: { kafka: {} }, settings };
@@ -47,7 +47,7 @@ export function failureWith(card: BadCard, seed: number, laws: Laws = lawful): s
     serviceSettings,
     founding: null,
     onEvent: (event) => {
-      isHarmed ||= event.kind === "fault" && event.what.endsWith(card.harm);
+      isHarmed ||= event.kind === "fault" && event.what.endsWith(disk.harm);
     },
   });
   world.powerOn();
@@ -56,7 +56,7 @@ export function failureWith(card: BadCard, seed: number, laws: Laws = lawful): s
   world.runFor(3_000_000);
   // This ends the clients of cache and coordination. Each later leader must have their data, byte for byte.
   for (const part of world.services.parts) part.demandProgress?.(world.boards, runUntil.bind(null, world));
-  const unmet = demandSurvivalOfBadCard(world, card) ?? demandAgreement(world, world.boards);
+  const unmet = demandSurvivalOfBadDisk(world, disk) ?? demandAgreement(world, world.boards);
   if (world.violation !== null) return `${world.violation.invariant}: ${world.violation.detail}`;
   if (unmet !== null) return `${unmet.demand}: ${unmet.detail}`;
   return isHarmed ? null : "no file was harmed";

@@ -9,8 +9,8 @@ test.each([
   ["a partition's oldest segment", "deleted", "takes-a-loss-for-retention"],
   ["a partition", "deleted", "leads-without-comparing"],
 ])("given %s of a leader, %s, then nothing is lost, except by the mutant %s", (name, harm, mutant, seed = 1) => {
-  const [card] = harmsToFiles.filter((each) => each.files.name === name && each.harm === harm).flatMap(variantsOf);
-  expect(card).toMatchObject({ order: ["bad", "behind", "intact"], isRunning: false });
-  expect(failureWith(card, seed)).toBeNull();
-  expect(failureWith(card, seed, mutantNamed(mutant).laws)).not.toBeNull();
+  const [disk] = harmsToFiles.filter((each) => each.files.name === name && each.harm === harm).flatMap(variantsOf);
+  expect(disk).toMatchObject({ order: ["bad", "behind", "intact"], isRunning: false });
+  expect(failureWith(disk, seed)).toBeNull();
+  expect(failureWith(disk, seed, mutantNamed(mutant).laws)).not.toBeNull();
 });

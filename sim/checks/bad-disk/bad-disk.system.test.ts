@@ -10,8 +10,8 @@ test.each(harmsToFiles)("given $files.name of one board, $harm, then each board 
   const all = variantsOf(harm);
   // The first four let the bad card meet the board that is behind.
   const sample = [random.pick(all.slice(0, 4)), random.pick(all.slice(4))];
-  for (const card of process.env.ADRIFT_CARDS === "all" ? all : sample) {
+  for (const disk of process.env.ADRIFT_CARDS === "all" ? all : sample) {
     const seed = random.between(0, 1_000_000);
-    expect(failureWith(card, seed), JSON.stringify({ ...card, seed })).toBeNull();
+    expect(failureWith(disk, seed), JSON.stringify({ ...disk, seed })).toBeNull();
   }
 });

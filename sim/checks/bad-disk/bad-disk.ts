@@ -8,7 +8,7 @@ import { isVoter, type LogIndex } from "../../../device/raft/index.ts";
 import { type Random, shuffled } from "../../../device/random.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
 import type { World } from "../../cluster/world.ts";
-import { hasForeignCard } from "../../cluster/world-settings.ts";
+import { hasForeignData } from "../../cluster/world-settings.ts";
 import { agree, agreementWithinUs, awaitAgreement, describe } from "../liveness.ts";
 import type { LivenessFailure } from "../violation.ts";
 import { changeFiles, copyFiles, damaged, exchanged, type FileSet, type Files, type Harm } from "./harms.ts";
@@ -17,7 +17,7 @@ import { changeFiles, copyFiles, damaged, exchanged, type FileSet, type Files, t
 export const groups = ["bad", "intact", "behind"] as const;
 
 /** What happens to which card. Plain data. */
-export type BadCard = {
+export type BadDisk = {
   readonly files: FileSet;
   readonly harm: Harm;
   /** `leader`, `follower`, or a service's target. */
@@ -36,30 +36,30 @@ export const witnessUs = 6.2 * second;
 const newEntriesMin = 50;
 
 /** Checks a healed cluster. Demands nothing of one in which a board has no vote, or that does not settle. */
-export function demandSurvivalOfBadCard(world: World, card: BadCard): LivenessFailure | null {
-  const trial = new BadCardCheck(world, card);
-  const unmet = trial.begin() ? trial.run() : null;
+export function demandSurvivalOfBadDisk(world: World, disk: BadDisk): LivenessFailure | null {
+  const check = new BadDiskCheck(world, disk);
+  const unmet = check.begin() ? check.run() : null;
   if (unmet === null) return null;
-  const detail = `${card.files.name} of one board: ${card.harm}; ${describe(world)}`;
+  const detail = `${disk.files.name} of one board: ${disk.harm}; ${describe(world)}`;
   return { ...unmet, withinUs: agreementWithinUs, detail };
 }
 
 /** A card that has served since its start is not given up on one board's word (decision 0052). Its owner replaces it. */
-function waitsForOwner({ replica }: SimBoard): boolean {
-  const stamp = replica?.cards?.stamp;
+function waitsForOperator({ replica }: SimBoard): boolean {
+  const stamp = replica?.guard?.stamp;
   return replica?.waiting.doubtedBy?.length === 1 && stamp !== undefined && stamp.saved > stamp.started;
 }
 
-class BadCardCheck {
+class BadDiskCheck {
   readonly #world: World;
-  readonly #card: BadCard;
+  readonly #disk: BadDisk;
   readonly #random: Random;
   /** The end of the leader's log when the present wait first compared the boards; `null` before that. */
   #awaitedIndex: LogIndex | null = null;
 
-  constructor(world: World, card: BadCard) {
+  constructor(world: World, disk: BadDisk) {
     this.#world = world;
-    this.#card = card;
+    this.#disk = disk;
     this.#random = world.random.fork("bad card");
   }
 
@@ -82,7 +82,7 @@ class BadCardCheck {
   /** Returns the demand that is not met, or `null`. */
   run(): Pick<LivenessFailure, "demand"> | null {
     const world = this.#world;
-    const { files, harm, isRunning, order } = this.#card;
+    const { files, harm, isRunning, order } = this.#disk;
     const bad = this.#choose();
     const others = shuffled(
       world.boards.filter((board) => board !== bad),
@@ -107,7 +107,7 @@ class BadCardCheck {
       world.runFor(place === 0 ? second / 4 : this.#failoverUs);
     }
     const unmet = this.#demandRecovery(bad);
-    if (unmet === null || !waitsForOwner(bad)) return unmet;
+    if (unmet === null || !waitsForOperator(bad)) return unmet;
     world.wipe(bad.name);
     world.start(bad.name);
     return this.#demandRecovery(bad);
@@ -120,7 +120,7 @@ class BadCardCheck {
 
   #choose(): SimBoard {
     const { boards, leader, services } = this.#world;
-    const { target } = this.#card;
+    const { target } = this.#disk;
     const named = boards.find(({ name }) => name === services.boardOf(target));
     return named ?? this.#random.pick(boards.filter((board) => (board === leader) === (target === "leader")));
   }
@@ -138,7 +138,7 @@ class BadCardCheck {
 
   #harm(board: SimBoard, older: Files | null): void {
     const world = this.#world;
-    const { files, harm } = this.#card;
+    const { files, harm } = this.#disk;
     const member = world.invariants.memberOf(board);
     const others = older ?? this.#filesFromElsewhere(board);
     const count = changeFiles(board, member, files, (own, place) =>
@@ -154,7 +154,7 @@ class BadCardCheck {
 
   #filesFromElsewhere({ name, index }: SimBoard): Files | null {
     const world = this.#world;
-    const { harm, files, isRunning } = this.#card;
+    const { harm, files, isRunning } = this.#disk;
     const neighbour = world.boards.at(index - 1);
     if (harm === "from another board" && neighbour !== undefined) return this.#copy(world, neighbour);
     if (harm !== "from another cluster") return null;
@@ -168,7 +168,7 @@ class BadCardCheck {
   }
 
   #copy({ invariants }: World, board: SimBoard): Files {
-    return copyFiles(board, invariants.memberOf(board), this.#card.files);
+    return copyFiles(board, invariants.memberOf(board), this.#disk.files);
   }
 
   /** A board that refuses its card, or is kept out, gets an empty one, as its log advises. */
@@ -177,7 +177,7 @@ class BadCardCheck {
     const bootsMax = bad.boots + 1;
     return this.#until(() => {
       const isRefused = bad.boots > bootsMax && bad.state === "crashed";
-      if (isRefused || hasForeignCard(bad)) {
+      if (isRefused || hasForeignData(bad)) {
         world.wipe(bad.name);
         world.start(bad.name);
       }

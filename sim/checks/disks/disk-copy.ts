@@ -89,17 +89,17 @@ export class DiskCopy {
       for (const complete of completions) complete();
       completions.length = 0;
     };
-    const card = new SimDisk({ schedule, random: createRandom("copy"), timing: goodDiskTiming });
-    const disk = card.mount();
+    const device = new SimDisk({ schedule, random: createRandom("copy"), timing: goodDiskTiming });
+    const disk = device.mount();
     for (const [file, bytes] of this.files) disk.replace(file, bytes, () => {});
     settle();
-    card.setFull(this.isFull);
+    device.setFull(this.isFull);
     const remove: Disk["remove"] = (file, done) => {
-      card.setFull(false);
+      device.setFull(false);
       disk.remove(file, done);
     };
     operate({ ...disk, remove });
     settle();
-    return new Map(card.durableContent());
+    return new Map(device.durableContent());
   }
 }

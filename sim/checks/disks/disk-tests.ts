@@ -8,7 +8,7 @@ import { type DiskChange, diskChanges } from "./disk-changes.ts";
 import { type Contents, DiskCopy, newMember } from "./disk-copy.ts";
 
 /** Creates a check that tries all changes at some restarts. It takes no virtual time and no random numbers of the run. */
-export function createDiskTrials(seed: number, cluster: string): (board: SimBoard) => BrokenInvariant | null {
+export function createDiskTests(seed: number, cluster: string): (board: SimBoard) => BrokenInvariant | null {
   return ({ name, boots, disk }) => {
     const random = createRandom(seed).fork(`disk trials ${name} ${boots}`);
     if (boots === 0 || !random.chance(1, 8)) return null;

@@ -3,7 +3,7 @@
  * each short window between two operations.
  */
 
-import { foundingFormat, settledIdOf } from "../../../device/cluster-identity.ts";
+import { identityFormat, settledIdOf } from "../../../device/cluster-identity.ts";
 import { createRandom } from "../../../device/random.ts";
 import type { Replica } from "../../../device/replica/replica.ts";
 import { bootFile, decodeBootRecord } from "../../../device/storage/boot-record.ts";
@@ -17,23 +17,23 @@ import { contentOf } from "./stored-files.ts";
 export function createDurableChecks(seed: number, drawsIdentity: boolean): DiskCheck {
   const random = createRandom(seed).fork("durable checks");
   const operations = new WeakMap<Replica, number>();
-  let isFounded = !drawsIdentity;
+  let isBootstrapped = !drawsIdentity;
   return (board, world) => {
     const { replica } = board;
     if (!replica?.raft || world.lostDisks.hasAnyOf(board.name)) return null;
-    if (!isFounded && replica.founding !== null) {
-      isFounded = true;
-      return checkFounding(replica.founding, world);
+    if (!isBootstrapped && replica.founding !== null) {
+      isBootstrapped = true;
+      return checkIdentity(replica.founding, world);
     }
     // Most of the rare operations follow a start, and the disk grows afterwards.
     const count = (operations.get(replica) ?? 0) + 1;
     operations.set(replica, count);
-    if (isFounded && !random.chance(1, 8 + count)) return null;
+    if (isBootstrapped && !random.chance(1, 8 + count)) return null;
     const files = board.disk.durableContent();
     const start = startOn(files, board, world);
     if (start.verdict !== "opens" || start.contents === null) return doesNotOpen(start);
     const boot = decodeBootRecord(contentOf(new Map(files), bootFile));
-    const lacksLabel = drawsIdentity && boot.kind === "valid" && boot.label < foundingFormat;
+    const lacksLabel = drawsIdentity && boot.kind === "valid" && boot.label < identityFormat;
     const missing = whatIsMissing(replica, start.contents, lacksLabel);
     if (missing === null) return null;
     return { invariant: "a board knows what is on its disk", detail: `a power cut now would lose ${missing}` };
@@ -47,17 +47,17 @@ export function checkOpens(board: SimBoard, world: AllDisks): BrokenInvariant | 
   return start.verdict === "opens" ? null : doesNotOpen(start);
 }
 
-function whatIsMissing({ raft, cards, founding }: Replica, found: Contents, lacksLabel: boolean): string | null {
+function whatIsMissing({ raft, guard, founding }: Replica, found: Contents, lacksLabel: boolean): string | null {
   const lastIndex = found.entries.at(-1)?.index ?? found.snapshot?.index ?? 0;
   if (lastIndex < (raft?.durableIndex ?? 0)) return `the entries after ${lastIndex}`;
-  if (found.progress < (cards?.stamp.saved ?? 0)) return "progress that it reports to other boards";
+  if (found.progress < (guard?.stamp.saved ?? 0)) return "progress that it reports to other boards";
   if (founding !== null && founding !== settledIdOf(found.founding)) return "the settled identity";
   if (found.founding === null) return lastIndex > 0 ? "the identity, but not the entries that came with it" : null;
   return lacksLabel ? "the label that keeps earlier releases from its identity" : null;
 }
 
 /** The first settled identity must reach every later leader. A harmed disk may have had it. */
-function checkFounding(id: string, world: AllDisks): BrokenInvariant | null {
+function checkIdentity(id: string, world: AllDisks): BrokenInvariant | null {
   const holders = world.boards.filter(
     (board) =>
       world.lostDisks.hasAnyOf(board.name) ||

@@ -83,7 +83,7 @@ export class SimEventLog implements ServicePart, Watch {
       board: (number) => this.#boards[number - 1],
       recordOf: (board) => this.recordOf(board),
       logOf: ({ name, boot }, log) => {
-        const host = this.recordOf(name).hasBadCard ? undefined : this.#running.get(name)?.host;
+        const host = this.recordOf(name).hasBadDisk ? undefined : this.#running.get(name)?.host;
         return host !== undefined && boot.startsWith(`${host.boot}/`) ? host.logs.all.get(log) : undefined;
       },
     };
@@ -95,7 +95,7 @@ export class SimEventLog implements ServicePart, Watch {
       endedUs: -1,
       diskLostUs: -1,
       disk: null,
-      hasBadCard: false,
+      hasBadDisk: false,
       aheadMsMin: Infinity,
       aheadMsMax: -Infinity,
       fetchedWithEpoch: 0,
@@ -145,7 +145,7 @@ export class SimEventLog implements ServicePart, Watch {
   }
 
   harmed({ name }: SimBoard): void {
-    this.recordOf(name).hasBadCard = true;
+    this.recordOf(name).hasBadDisk = true;
   }
 
   isInSync(): boolean {

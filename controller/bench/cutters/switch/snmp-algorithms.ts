@@ -16,14 +16,14 @@ export type Algorithms = {
 
 /** Requests that are under way. `answered` resolves with the agent's first message, and never if there is none. */
 export type SnmpAttempt<Result = unknown> = { readonly answered: Promise<void>; readonly ended: Promise<Result> };
-type StartTrial = (algorithms: Algorithms, signal: AbortSignal) => SnmpAttempt;
+type StartAttempt = (algorithms: Algorithms, signal: AbortSignal) => SnmpAttempt;
 
 /** In the order in which they are tried. Requests without privacy are sent only if the bench's file asks for that. */
 export const hashes = ["sha256", "sha1", "sha512", "md5", "sha384", "sha224"] as const;
 export const ciphers = ["aes", "des", "aes256", "aes256-cisco"] as const;
 
 /** Most agents ignore what they cannot decrypt. So the next trial starts after this time, while the last one still waits. */
-const nextTrialAfterMs = 150;
+const nextAttemptAfterMs = 150;
 
 /** The causes that other algorithms may remove. The first is the most specific. */
 const mismatches: readonly SnmpCause[] = ["privacy", "ignored", "authentication", "invalid"];
@@ -35,7 +35,7 @@ const mismatches: readonly SnmpCause[] = ["privacy", "ignored", "authentication"
  */
 export async function findAlgorithms(
   { address, user, authentication, privacy }: SwitchManagement,
-  start: StartTrial,
+  start: StartAttempt,
   signal: AbortSignal,
 ): Promise<Algorithms> {
   const allowed = pairsOf(authentication ? [authentication] : hashes, privacy ? [privacy] : ciphers);
@@ -78,12 +78,12 @@ function pairsOf(
   return privacies.flatMap((privacy) => authentications.map((authentication) => ({ authentication, privacy })));
 }
 
-async function search(pairs: readonly Algorithms[], start: StartTrial, signal: AbortSignal): Promise<Algorithms> {
+async function search(pairs: readonly Algorithms[], start: StartAttempt, signal: AbortSignal): Promise<Algorithms> {
   const finished = new AbortController();
   const running = AbortSignal.any([signal, finished.signal]);
   const working: Algorithms[] = [];
   const failed: { readonly pair: Algorithms; readonly error: SnmpFailure }[] = [];
-  const trials: Promise<void>[] = [];
+  const attempts: Promise<void>[] = [];
 
   async function follow(pair: Algorithms, { ended }: SnmpAttempt): Promise<void> {
     try {
@@ -92,7 +92,7 @@ async function search(pairs: readonly Algorithms[], start: StartTrial, signal: A
     } catch (error) {
       if (isMismatch(error)) return void failed.push({ pair, error });
       // An agent that has answered before is busy, and the other trials may still succeed.
-      if (trials.length > 1 && error instanceof SnmpFailure && error.reason === "silent") return;
+      if (attempts.length > 1 && error instanceof SnmpFailure && error.reason === "silent") return;
       return finished.abort(error);
     }
     finished.abort();
@@ -104,12 +104,12 @@ async function search(pairs: readonly Algorithms[], start: StartTrial, signal: A
       (each) => each.error.reason === "authentication" && each.pair.authentication === pair.authentication,
     );
     if (isHashRejected) continue;
-    const trial = start(pair, running);
-    const followed = follow(pair, trial);
-    trials.push(followed);
-    await Promise.race([followed, trial.answered.then(() => sleep(nextTrialAfterMs))]);
+    const attempt = start(pair, running);
+    const followed = follow(pair, attempt);
+    attempts.push(followed);
+    await Promise.race([followed, attempt.answered.then(() => sleep(nextAttemptAfterMs))]);
   }
-  await Promise.all(trials);
+  await Promise.all(attempts);
   if (working[0] !== undefined) return working[0];
   running.throwIfAborted();
   const [telling] = mismatches.flatMap((reason) => failed.filter(({ error }) => error.reason === reason));

@@ -94,7 +94,7 @@ export async function prepareAdoption(
   { base, days, log }: Surroundings,
 ): Promise<Prepared> {
   const { path, folder, files } = observeBench(base, request.bench, machines);
-  const { bootstrap, founding } = observeBootstrap(
+  const { bootstrap, decision } = observeBootstrap(
     folder,
     files,
     request.found ? "found" : request.join ? "join" : null,
@@ -111,7 +111,7 @@ export async function prepareAdoption(
     plan: { ...plan, notes: [...plan.notes, ...(await unknownNames(plan))] },
     async carryOut() {
       const archives = given ?? (await downloadArchives(log, machines));
-      await execute(steps, { bench, folder, path, days, archives, record: founding.note, log });
+      await execute(steps, { bench, folder, path, days, archives, record: decision.note, log });
     },
   };
 }

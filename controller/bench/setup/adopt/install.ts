@@ -8,7 +8,7 @@ import { recordAdoptedLogin, sshKeyOf } from "../../keys/ssh-logins.ts";
 import { findPrograms } from "../../local/programs.ts";
 import { boardCard } from "../cards/board-card.ts";
 import { adoptionFiles, readInstaller } from "../cards/board-files.ts";
-import type { Founding } from "../cards/card-record.ts";
+import type { BootstrapDecision } from "../cards/card-record.ts";
 import type { NodeArchive } from "../cards/node-archive.ts";
 import { afterInstaller, type Machine } from "./machine.ts";
 import type { Session } from "./session.ts";
@@ -24,7 +24,7 @@ export type Installer = {
   readonly folder: string;
   /** Node for those machines that use neither their own nor that of apt. */
   readonly archives: ReadonlyMap<Machine, NodeArchive>;
-  readonly record: Founding["note"];
+  readonly record: BootstrapDecision["note"];
   readonly log: (line: string) => void;
 };
 
@@ -51,7 +51,7 @@ export async function stageBoard(
     program: readFileSync(paths.board),
     lua: readFileSync(paths.lua),
     node: archives.get(machine) ?? null,
-    founds: role === "bootstraps",
+    bootstraps: role === "bootstraps",
     ssh: null,
     id: randomBytes(16).toString("hex"),
     now: new Date(),

@@ -15,7 +15,7 @@ import { type Hosts, rackHosts } from "../../cutters/hosts/command-host.ts";
 import { authorityIn } from "../../keys/authority-id.ts";
 import { subjectsIn } from "../../keys/key-folder.ts";
 import { findSshLogin, recordedHostKeys } from "../../keys/ssh-logins.ts";
-import { decideFounding, type Founding, type Intent, recordPath } from "../cards/card-record.ts";
+import { decideBootstrap, type BootstrapDecision, type Intent, recordPath } from "../cards/card-record.ts";
 import { surveyOf } from "../members/change.ts";
 import { withCluster } from "./connect.ts";
 import { boardOnDisk, type Machine, parseSettings, type Settings } from "./machine.ts";
@@ -47,22 +47,22 @@ export function observeFolder<M extends Machine>(path: string, name: string, mac
   };
 }
 
-/** Reads the record of the boards' first logs. `founding` extends it. */
+/** Reads the record of the boards' first logs. `decision` extends it. */
 export function observeBootstrap(
   folder: string,
   { bench, machines }: Observed,
   intent: Intent,
-): { readonly bootstrap: Bootstrap; readonly founding: Founding } {
+): { readonly bootstrap: Bootstrap; readonly decision: BootstrapDecision } {
   const isRecorded = existsSync(recordPath(folder));
   const hasLogins = bench.boards.some(({ name }) => findSshLogin(folder, name) !== null);
   const isRecordLost = !isRecorded && (hasLogins || machines.some(({ data }) => data === "used"));
   const chosen = intent ?? (isRecordLost ? "join" : null);
   // Unlike a second card, a repeat needs no choice: the machines show what they have.
   const renewed = chosen === "found" ? bench.boards.map(({ name }) => name) : [];
-  const founding = decideFounding(folder, bench, renewed, chosen);
+  const decision = decideBootstrap(folder, bench, renewed, chosen);
   const hasBegun = chosen === null ? isRecorded : chosen === "join";
-  const missing = founding.missing().filter(founding.founds);
-  return { bootstrap: { hasBegun, founders: founding.founders, missing }, founding };
+  const missing = decision.missing().filter(decision.bootstraps);
+  return { bootstrap: { hasBegun, founders: decision.founders, missing }, decision };
 }
 
 /** Adds what the cluster reports. A cluster that is down is no error, since the plan may be what brings it back. */

@@ -42,8 +42,8 @@ function initialMembers(changes: Partial<Machine> = {}, intent: Intent = null): 
 }
 
 function record(boards: readonly string[]): void {
-  const { founding } = observe({}, null);
-  for (const board of boards) founding.note(board, new Date(0));
+  const { decision } = observe({}, null);
+  for (const board of boards) decision.note(board, new Date(0));
 }
 
 test("given an interruption before the first record, then all boards are still initial members", () => {

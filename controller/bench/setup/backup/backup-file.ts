@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { appendFileSync, statSync, writeFileSync } from "node:fs";
 import { type Backup, partitionsOf } from "../../../../device/backup/index.ts";
 import { messageOf } from "../../../../device/errors.ts";
-import { parseFounding } from "../../../../device/cluster-identity.ts";
+import { parseIdentity } from "../../../../device/cluster-identity.ts";
 import { createMachineHost, type MachineHost } from "../../../../device/machine/host.ts";
 import { contentOfSnapshot, formatMax } from "../../../../device/machine/labels.ts";
 import { createMachines } from "../../../../device/machine/machines.ts";
@@ -79,7 +79,7 @@ export function readContent(path: string, lengthBytes: number, isDamaged = false
     const origin = parse({ ...parseObject(made), ...parseObject(moment) }, (fields) => ({
       cluster: fields.name("cluster"),
       timeMs: fields.whole("timeMs"),
-      founding: fields.has("founding") ? parseFounding(fields.value("founding")) : null,
+      founding: fields.has("founding") ? parseIdentity(fields.value("founding")) : null,
       index: fields.whole("index"),
       term: fields.whole("term"),
     }));

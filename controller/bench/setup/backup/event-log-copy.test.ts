@@ -20,7 +20,7 @@ function boardWith({ logs, memory }: Replica, machines = stateWithTopic()) {
   const replicas = { logs, partitions: { describe: () => ({ role: "leader", leaderEpoch: 2 }) } };
   const gateway = Object.create(KafkaGateway.prototype, { replicas: { value: replicas } });
   const raft = { role: "leader", term: 2, appliedIndex: 9, termAt: () => 2 };
-  const transfers = new BackupTransfers({ raft, machines, status: raft, whyNotServing: null, cards: { stamp: {} } }, [
+  const transfers = new BackupTransfers({ raft, machines, status: raft, whyNotServing: null, guard: { stamp: {} } }, [
     gateway,
   ]);
   const disk = setInterval(() => memory.settle());

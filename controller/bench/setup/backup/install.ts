@@ -11,7 +11,7 @@
  */
 
 import { join } from "node:path";
-import { type Backup, type NewCluster, recordsFolder, writeCard } from "../../../../device/backup/index.ts";
+import { type Backup, type NewCluster, recordsFolder, writeDirectory } from "../../../../device/backup/index.ts";
 import { asideName, incomingPrefix } from "../../../../device/board/disk/data-folder.ts";
 import { openFileDisk } from "../../../../device/board/disk/file-disk.ts";
 import { finishTask } from "../../../../device/board/disk/finish-task.ts";
@@ -24,7 +24,7 @@ export const stagedPrefix = "staged-";
 export const asidePrefix = `${asideName}/`;
 
 /** The subfolders that make up a card. The log comes last, so that a card with its new log is complete. */
-export const cardFolders: readonly string[] = [recordsFolder, "log"];
+export const dataFolders: readonly string[] = [recordsFolder, "log"];
 
 /** Step 1 for one founder. */
 export async function stage(folder: BoardFolder, id: string, next: NewCluster, state: Backup): Promise<void> {
@@ -32,7 +32,7 @@ export async function stage(folder: BoardFolder, id: string, next: NewCluster, s
     const log = await openFileDisk(join(path, "log"));
     const records = await openFileDisk(join(path, recordsFolder));
     try {
-      await finishTask(writeCard({ log, records }, folder.board, next, state));
+      await finishTask(writeDirectory({ log, records }, folder.board, next, state));
     } finally {
       await Promise.all([log.close(), records.close()]);
     }
@@ -54,7 +54,7 @@ export function idsIn(names: readonly string[]): readonly string[] {
 /** Steps 2 to 5. */
 export async function switchOver(site: Site, id: string): Promise<void> {
   for (const folder of site.founders) await folder.move(stagedPrefix + id, incomingPrefix + id);
-  for (const folder of foldersOf(site)) await setAside(folder, id, cardFolders);
+  for (const folder of foldersOf(site)) await setAside(folder, id, dataFolders);
   await moveIn(site, site.founders, id);
 }
 
@@ -63,7 +63,7 @@ export async function moveIn(site: Site, folders: readonly BoardFolder[], id: st
   const incoming = incomingPrefix + id;
   for (const folder of folders) {
     const waiting = await folder.list(incoming);
-    for (const name of cardFolders) if (waiting.includes(name)) await folder.move(`${incoming}/${name}`, name);
+    for (const name of dataFolders) if (waiting.includes(name)) await folder.move(`${incoming}/${name}`, name);
   }
   await site.onInstalled?.();
   for (const folder of folders) await folder.remove(incoming);
@@ -73,7 +73,7 @@ export async function moveIn(site: Site, folders: readonly BoardFolder[], id: st
 export async function setAside(folder: BoardFolder, id: string, waiting: readonly string[]): Promise<void> {
   const aside = asidePrefix + id;
   const [present, taken] = [await folder.list("."), await folder.list(aside)];
-  for (const name of cardFolders.filter((each) => present.includes(each) && waiting.includes(each))) {
+  for (const name of dataFolders.filter((each) => present.includes(each) && waiting.includes(each))) {
     // An earlier release that starts during an interruption creates another log.
     await folder.move(name, `${aside}/${taken.includes(name) ? `${name}-${taken.length}` : name}`);
   }

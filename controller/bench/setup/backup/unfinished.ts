@@ -1,15 +1,15 @@
 /** Finds the replacements of `install.ts` that were interrupted, reads the data that they leave valid, and ends them. */
 
 import {
-  type InspectedCard,
+  type InspectedDirectory,
   type ReplacementStep,
   recordsFolder,
   type Settlement,
   settlementOf,
 } from "../../../../device/backup/index.ts";
 import { incomingPrefix } from "../../../../device/board/disk/data-folder.ts";
-import { readCard } from "../../cluster/stopped-directories.ts";
-import { asidePrefix, cardFolders, idsIn, moveIn, setAside, stagedPrefix } from "./install.ts";
+import { readDirectory } from "../../cluster/stopped-directories.ts";
+import { asidePrefix, dataFolders, idsIn, moveIn, setAside, stagedPrefix } from "./install.ts";
 import type { BoardFolder, Site } from "./site.ts";
 
 /** A replacement that keeps at least one board from starting. */
@@ -40,7 +40,7 @@ async function stepOf(folder: BoardFolder, id: string): Promise<ReplacementStep>
   const present = await folder.list(".");
   if (present.includes(incomingPrefix + id)) {
     const waiting = await folder.list(incomingPrefix + id);
-    return cardFolders.every((name) => waiting.includes(name)) ? "blocked" : "installed";
+    return dataFolders.every((name) => waiting.includes(name)) ? "blocked" : "installed";
   }
   const aside = await folder.list(asidePrefix + id);
   if (aside.length === 0) return "untouched";
@@ -55,19 +55,19 @@ async function stepOf(folder: BoardFolder, id: string): Promise<ReplacementStep>
  */
 export async function readSettled(
   folders: readonly BoardFolder[],
-  names: readonly string[] = cardFolders,
-): Promise<readonly InspectedCard[]> {
+  names: readonly string[] = dataFolders,
+): Promise<readonly InspectedDirectory[]> {
   const unfinished = await findUnfinished(folders);
-  const cards: InspectedCard[] = [];
+  const directories: InspectedDirectory[] = [];
   for (const folder of folders) {
     const own = unfinished.find(({ affected }) => affected.includes(folder));
     const holder = own && (own.settlement === "complete" ? incomingPrefix : asidePrefix) + own.id;
     const held = holder === undefined ? [] : await folder.list(holder);
     const pathOf = (name: string): string => (held.includes(name) ? `${holder}/${name}` : name);
     const copy = await folder.fetch(names.map(pathOf));
-    cards.push(await readCard(folder.board, copy, { log: pathOf("log"), records: pathOf(recordsFolder) }));
+    directories.push(await readDirectory(folder.board, copy, { log: pathOf("log"), records: pathOf(recordsFolder) }));
   }
-  return cards;
+  return directories;
 }
 
 /** Completes or abandons a replacement, while its affected boards are stopped. Can itself be interrupted and repeated. */
@@ -87,7 +87,7 @@ export async function settle(site: Site, { id, settlement, marked, affected }: U
 async function moveBack(folder: BoardFolder, id: string): Promise<void> {
   const aside = asidePrefix + id;
   const held = await folder.list(aside);
-  const names = cardFolders.filter((name) => held.includes(name));
+  const names = dataFolders.filter((name) => held.includes(name));
   if (names.length === 0) return;
   await setAside(folder, `${id}-abandoned`, names);
   for (const name of names) await folder.move(`${aside}/${name}`, name);

@@ -18,7 +18,7 @@ const settings: CardSettings = {
   program: Buffer.from("program"),
   lua: Buffer.from("lua"),
   node: { packing: "xz", content: Buffer.from("node") },
-  founds: true,
+  bootstraps: true,
   ssh: {
     hostKey: "private",
     authorizedKeys: ["ssh-ed25519 AAAAC3Nz adrift", "ssh-ed25519 AAAAC3Ny it's $HOME `pwd` %s\r\n"],
@@ -137,7 +137,7 @@ describe("the files of a board", () => {
     expect([...textsOf(cloudInit).keys()]).toEqual(
       expect.arrayContaining(["adrift/founds", "adrift/10-adrift-100mbps.link", "adrift/node.tar.xz"]),
     );
-    const others = [...textsOf(cloudInit, { founds: false, card: { ...card, isSlow: false } }).keys()];
+    const others = [...textsOf(cloudInit, { bootstraps: false, card: { ...card, isSlow: false } }).keys()];
     expect(others).not.toContain("adrift/founds");
     expect(others).not.toContain("adrift/10-adrift-100mbps.link");
   });

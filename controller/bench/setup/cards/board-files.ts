@@ -20,7 +20,7 @@ export type CardSettings = {
   /** Node for the board; `null`: the board installs the system's. */
   readonly node: NodeArchive | null;
   /** Whether the board founds the cluster, with a vote in its first log. */
-  readonly founds: boolean;
+  readonly bootstraps: boolean;
   /** `null`: no login. */
   readonly ssh: CardSsh | null;
   /** The id of this writing of a card: 32 hexadecimal digits. */
@@ -139,7 +139,7 @@ export function refuseWithoutNode({ kind }: StockSystem, { board, address }: Boa
   }
 }
 
-function ownFiles({ card, program, lua, node, founds, id, now }: CardSettings): readonly CardFile[] {
+function ownFiles({ card, program, lua, node, bootstraps, id, now }: CardSettings): readonly CardFile[] {
   const names = [...systemFiles, ...(card.isSlow ? [slowCableFile] : []), ...(card.hasConsole ? [consoleFile] : [])];
   return [
     ...names.map((name) => ({ path: `${folder}/${name}`, content: readFileSync(`${images}${name}`) })),
@@ -149,7 +149,7 @@ function ownFiles({ card, program, lua, node, founds, id, now }: CardSettings): 
     text("name", `${card.board}\n`),
     text("card", `${id}\n`),
     text("flashed-at", `${Math.floor(now.getTime() / 1000)}\n`),
-    ...(founds ? [text("founds", `${card.board}\n`)] : []),
+    ...(bootstraps ? [text("founds", `${card.board}\n`)] : []),
     ...(node === null ? [] : [{ path: `${folder}/node.tar.${node.packing}`, content: node.content }]),
     ...card.keys,
   ];

@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { temporaryFolder } from "../../../../test/folders.fixture.ts";
-import { readyBench } from "../../../base/built-in.ts";
+import { builtInBench } from "../../../base/built-in.ts";
 import { recordSshLogin } from "../../keys/ssh-logins.ts";
-import { decideFounding } from "./card-record.ts";
+import { decideBootstrap } from "./card-record.ts";
 
 test("given two commands that write cards at the same time, then neither card can get a vote again by accident", () => {
   const folder = temporaryFolder();
-  const bench = parseBench(readyBench("three-boards")?.text ?? "", "bench.yaml");
-  const decide = (board: string) => decideFounding(folder, bench, [board], null);
+  const bench = parseBench(builtInBench("three-boards")?.text ?? "", "bench.yaml");
+  const decide = (board: string) => decideBootstrap(folder, bench, [board], null);
   const [first, second] = [decide("pi-1"), decide("pi-2")];
   first.note("pi-1", new Date(0));
   second.note("pi-2", new Date(0));
@@ -20,9 +20,9 @@ test("given the keys of earlier cards, but no record, then no card gets a vote w
   const folder = temporaryFolder();
   const bench = parseBench("boards: 3", "bench.yaml");
   recordSshLogin(folder, "pi-1", "pi");
-  expect(() => decideFounding(folder, bench, ["pi-2"], null)).toThrow("--join");
-  decideFounding(folder, bench, ["pi-2"], "join").note("pi-2", new Date(0));
-  const next = decideFounding(folder, bench, ["pi-3"], null);
-  expect([next.founds("pi-3"), next.missing()]).toEqual([false, []]);
-  expect(decideFounding(folder, bench, ["pi-3"], "found").founds("pi-3")).toBe(true);
+  expect(() => decideBootstrap(folder, bench, ["pi-2"], null)).toThrow("--join");
+  decideBootstrap(folder, bench, ["pi-2"], "join").note("pi-2", new Date(0));
+  const next = decideBootstrap(folder, bench, ["pi-3"], null);
+  expect([next.bootstraps("pi-3"), next.missing()]).toEqual([false, []]);
+  expect(decideBootstrap(folder, bench, ["pi-3"], "found").bootstraps("pi-3")).toBe(true);
 });

@@ -31,9 +31,9 @@ export type CardRecord = z.output<typeof record>;
 export type Intent = "found" | "join" | null;
 
 /** The founding boards of a cluster, and which of the new cards contain a vote. */
-export type Founding = {
+export type BootstrapDecision = {
   readonly founders: readonly NodeName[];
-  readonly founds: (board: NodeName) => boolean;
+  readonly bootstraps: (board: NodeName) => boolean;
   /** Whether the cards found a cluster only because this folder shows no earlier one. */
   readonly isAssumed: boolean;
   /** Boards that are not written now, and whose cards belong to the replaced cluster. */
@@ -54,7 +54,7 @@ const choice =
   "  --found  bootstrap a new, empty cluster: write the cards of all boards again";
 
 /** Decides which cards contain a vote. @throws {UserError} if the person must choose between `--join` and `--found` */
-export function decideFounding(folder: string, bench: Bench, boards: readonly NodeName[], intent: Intent): Founding {
+export function decideBootstrap(folder: string, bench: Bench, boards: readonly NodeName[], intent: Intent): BootstrapDecision {
   const path = recordPath(folder);
   const before = readRecord(path);
   const outdated = intent === "found" ? withoutNewCard(bench, before, boards) : [];
@@ -105,7 +105,7 @@ export function decideFounding(folder: string, bench: Bench, boards: readonly No
     outdated,
     missing: () =>
       founders.filter((board) => !isJoined && !written.has(board) && bench.boards.some(({ name }) => name === board)),
-    founds: (board) => intent !== "join" && !isJoined && founders.includes(board),
+    bootstraps: (board) => intent !== "join" && !isJoined && founders.includes(board),
     note: (board, now) => save(() => written.set(board, now.toISOString())),
     isUnused: ({ name, unusedSinceSeconds }) =>
       !boards.includes(name) && Math.floor(Date.parse(written.get(name) ?? "") / 1000) === unusedSinceSeconds,

@@ -17,7 +17,7 @@ import { runTool, ToolError } from "./tools.ts";
 
 /** Writes the card and the files that QEMU boots from, over older ones. @throws {UserError} */
 export async function writeEmulatedCard(settings: EmulatedCard, node: NodeArchive | null = null): Promise<void> {
-  const { bench, board, raft, founds, image, benchFolder, boardFolder } = settings;
+  const { bench, board, raft, bootstraps, image, benchFolder, boardFolder } = settings;
   const path = join(boardFolder, machineFiles.card);
   const { startBytes } = findBootPartition(await buffer(createReadStream(image, { end: 511 })), image);
   const bootFiles = [machineFiles.kernel, machineFiles.ramdisk, machineFiles.deviceTree].map((name) => `::/${name}`);
@@ -38,7 +38,7 @@ export async function writeEmulatedCard(settings: EmulatedCard, node: NodeArchiv
     program: readFileSync(settings.program),
     lua: readFileSync(settings.lua),
     node,
-    founds,
+    bootstraps,
     ssh: null,
     id: randomBytes(16).toString("hex"),
     now: new Date(),

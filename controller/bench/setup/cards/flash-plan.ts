@@ -14,7 +14,7 @@ import { capitalized } from "../../../base/words.ts";
 import { checkAddresses } from "./addresses.ts";
 import { type BoardCard, boardCard } from "./board-card.ts";
 import { refuseWithoutNode } from "./board-files.ts";
-import { decideFounding, type Founding } from "./card-record.ts";
+import { decideBootstrap, type BootstrapDecision } from "./card-record.ts";
 import { refusalOf, signsOfDisk } from "./drive-checks.ts";
 import { type Drive, type DriveList, describeDrive, probeDrive } from "./drives.ts";
 import type { FormerBoard } from "./former-board.ts";
@@ -59,7 +59,7 @@ export type FlashPlan = {
   /** `null` if the cards already have a system. */
   readonly image: ImageFile | null;
   readonly cards: readonly PlannedCard[];
-  readonly founding: Founding;
+  readonly decision: BootstrapDecision;
   readonly node: (NodeArchive & { readonly name: string }) | null;
   readonly ssh: { readonly name: string; readonly key: string } | null;
 };
@@ -68,7 +68,7 @@ export type FlashPlan = {
 export type PlannedCard = {
   readonly board: BoardCard;
   readonly destination: Destination;
-  readonly founds: boolean;
+  readonly bootstraps: boolean;
   /** That of the image or of the card; `null` if the card cannot be read, as in a dry run without `sudo`. */
   readonly system: StockSystem | null;
   /** The board whose card is in the drive now. */
@@ -95,8 +95,8 @@ export async function planFlash(
     throw new UserError("--found starts a new cluster, --join joins the existing one. Give one of them.");
   }
   const intent = options.found === true ? "found" : options.join === true ? "join" : null;
-  const founding = decideFounding(benchFolder, bench, boards, intent);
-  const prepared = boards.map((board) => boardCard(bench, benchFolder, board, founding.founders));
+  const decision = decideBootstrap(benchFolder, bench, boards, intent);
+  const prepared = boards.map((board) => boardCard(bench, benchFolder, board, decision.founders));
   const node = options.node === undefined ? null : await readNode(folder, options.node);
   const ssh = await readSshKey(folder, options.sshKey);
 
@@ -118,9 +118,9 @@ export async function planFlash(
       refuseWithoutNode(system, board, node !== null);
       checkRoom(image?.name ?? path, system, boardBytesMax + (node?.content.length ?? 0));
     }
-    cards.push({ board, destination, founds: founding.founds(board.board), system, former });
+    cards.push({ board, destination, bootstraps: decision.bootstraps(board.board), system, former });
   }
-  return { bench, folder: benchFolder, image, cards, founding, node, ssh };
+  return { bench, folder: benchFolder, image, cards, decision, node, ssh };
 }
 
 /** The drives that a plan writes. */

@@ -85,22 +85,22 @@ async function write(
   targets: readonly Target[],
   { programs, now, interruption }: WriteSettings,
 ): Promise<readonly CardResult[]> {
-  const { folder, node, founding, image } = plan;
+  const { folder, node, decision, image } = plan;
   const authorizedKeys = [`${sshKeyOf(folder, controllerName).publicKey} adrift`, plan.ssh?.key ?? ""];
-  const cards = plan.cards.flatMap(({ board, founds, former }, at): readonly CardToWrite[] => {
+  const cards = plan.cards.flatMap(({ board, bootstraps, former }, at): readonly CardToWrite[] => {
     const target = targets[at];
     if (target === undefined) return [];
     const ssh = { hostKey: sshKeyOf(folder, board.board).privateKey, authorizedKeys };
-    const settings = { card: board, ...programs, node, founds, ssh, now, id: randomBytes(16).toString("hex") };
+    const settings = { card: board, ...programs, node, bootstraps, ssh, now, id: randomBytes(16).toString("hex") };
     return [
       {
         target,
         filesFor: (system) => boardFiles(system, settings),
         onErased() {
-          if (former !== null && founding.isUnused(former)) founding.forget(former.name);
+          if (former !== null && decision.isUnused(former)) decision.forget(former.name);
         },
         onReady(system) {
-          founding.note(board.board, now);
+          decision.note(board.board, now);
           recordSshLogin(folder, board.board, userOf(system));
         },
       },

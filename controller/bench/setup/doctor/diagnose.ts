@@ -36,7 +36,7 @@ export async function diagnose(
   let groups = await examine([
     ...machineChecks(ledgerFolder),
     ...read.checks,
-    cardsOfUp(base),
+    directoriesOfUp(base),
     ...(rack?.checks ?? []),
   ]);
   await rack?.release();
@@ -49,7 +49,7 @@ export async function diagnose(
 }
 
 /** Checks the data folders of the boards that `adrift up` runs in this folder, if any. */
-function cardsOfUp(folder: string): Check {
+function directoriesOfUp(folder: string): Check {
   const where = `${adrift} up`;
   const run = async (): Promise<readonly Finding[]> => {
     const running = runningIn(folder);

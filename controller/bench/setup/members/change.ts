@@ -7,7 +7,7 @@ import {
   drainFormat,
   movesUnderWay,
   nextRemovalStep,
-  planDeparture,
+  planRemoval,
   type RemovalPlan,
   type RemovalState,
 } from "../../../../device/removal/index.ts";
@@ -95,7 +95,7 @@ export function planMemberRemoval(
   survey: FullSurvey,
   rack: Bench | null,
 ): { readonly plan: Plan; readonly removal: RemovalPlan } {
-  const removal = planDeparture(removalStateOf(change, survey), change.boards);
+  const removal = planRemoval(removalStateOf(change, survey), change.boards);
   return { plan: withRemarks(planVoters(survey, [], change.boards), removalRemarks(survey, removal, rack)), removal };
 }
 

@@ -5,7 +5,7 @@ import {
   type Backup,
   checkNoSecondCluster,
   chooseCluster,
-  type InspectedCard,
+  type InspectedDirectory,
   labelAfterRenewal,
   type NewCluster,
   needsConfirmation,
@@ -21,7 +21,7 @@ import type { Interruption } from "../../../base/shell.ts";
 import { grouped, listed } from "../../../base/words.ts";
 import { emptyMachines } from "../backup/backup-file.ts";
 import { stopIfRequested } from "../backup/download.ts";
-import { asidePrefix, cardFolders, discardStaged, stage, switchOver } from "../backup/install.ts";
+import { asidePrefix, dataFolders, discardStaged, stage, switchOver } from "../backup/install.ts";
 import { foldersOf, whileStopped } from "../backup/site.ts";
 import type { Unfinished } from "../backup/unfinished.ts";
 import { readUsedIndex, recordUsedIndex, usedIndexFile } from "../backup/used-indexes.ts";
@@ -31,7 +31,7 @@ import { planText } from "./plan-text.ts";
 import { enforce } from "./refusals.ts";
 
 /** The data for a new cluster, and the data that it replaces. */
-export type Replacement = { readonly backup: Backup; readonly own: readonly InspectedCard[] };
+export type Replacement = { readonly backup: Backup; readonly own: readonly InspectedDirectory[] };
 
 /** What a command proposes. The answer may take hours, so the boards are examined again after it. */
 export type Plan = Replacement & {
@@ -45,7 +45,7 @@ export type Plan = Replacement & {
 };
 
 /** Shows the plan, asks, and bootstraps the new cluster. */
-export async function foundCluster(call: Call, plan: Plan): Promise<void> {
+export async function bootstrapCluster(call: Call, plan: Plan): Promise<void> {
   const { shell, site, options } = call;
   const { backup } = plan;
   enforce(checkNoSecondCluster(plan.survey, plan.own));
@@ -99,7 +99,7 @@ async function checkReleases({ shell, site }: Call, backup: Backup): Promise<boo
 }
 
 async function mustAsk({ shell, site }: Call, { unfinished, namesLosses }: Plan): Promise<boolean> {
-  const files = await Promise.all(foldersOf(site).flatMap((folder) => cardFolders.map((name) => folder.list(name))));
+  const files = await Promise.all(foldersOf(site).flatMap((folder) => dataFolders.map((name) => folder.list(name))));
   const replacesData = unfinished.length > 0 || files.flat().length > 0;
   return needsConfirmation({ replacesData, namesLosses, isTerminal: shell.out.isTerminal || shell.err.isTerminal });
 }
@@ -128,7 +128,7 @@ function drawCluster({ site, options }: Call, survey: Survey, { backup: { origin
   const names = [...new Set([site.cluster, origin.cluster])];
   const usedIndex = Math.max(indexOfZxid(options.above ?? 0), ...names.map(readUsedIndex));
   const founding = restoreRules.identityOf(randomBytes(7).toString("hex"), null);
-  const next = chooseCluster(survey, { origin, cards: own, usedIndex, nowMs: Date.now() }, founding);
+  const next = chooseCluster(survey, { origin, directories: own, usedIndex, nowMs: Date.now() }, founding);
   if (next !== null) return next;
   throw new BenchFailure(
     "Too few zxids would be left above those that clients may have seen. Nothing was changed. Reset all clients that " +

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { chooseSurvivor, type InspectedCard } from "../../../../device/backup/index.ts";
+import { chooseSurvivor, type InspectedDirectory } from "../../../../device/backup/index.ts";
 import { plainWord } from "../../../../device/spelling/words.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { namesIn } from "../../../base/file-system.ts";
@@ -11,10 +11,10 @@ import { listed } from "../../../base/words.ts";
 import { dataFoldersIn, LocalFolder } from "../backup/folders.ts";
 import { idsIn } from "../backup/install.ts";
 import { readSettled } from "../backup/unfinished.ts";
-import { cardText } from "./plan-text.ts";
+import { directoryText } from "./plan-text.ts";
 
 /** Reads the cards in these data folders, or in the data folders directly inside them. */
-export async function readCopies(base: string, paths: readonly string[]): Promise<readonly InspectedCard[]> {
+export async function readCopies(base: string, paths: readonly string[]): Promise<readonly InspectedDirectory[]> {
   const folders: LocalFolder[] = [];
   for (const path of paths) {
     const folder = resolve(base, path);
@@ -29,21 +29,21 @@ export async function readCopies(base: string, paths: readonly string[]): Promis
 }
 
 /** Prints the cards, and finds the best. @throws {BenchFailure} if there is none, or the operator must choose */
-export function choose(out: Pick<Stream, "write">, cards: readonly InspectedCard[], from: string | undefined) {
-  out.write(`Data directories:\n${cards.map(cardText).join("\n")}\n`);
-  if (cards.every(({ kind }) => kind === "blank")) {
+export function choose(out: Pick<Stream, "write">, directories: readonly InspectedDirectory[], from: string | undefined) {
+  out.write(`Data directories:\n${directories.map(directoryText).join("\n")}\n`);
+  if (directories.every(({ kind }) => kind === "blank")) {
     throw new BenchFailure(
       "All these folders are empty or missing. Check their paths. If the data is gone, restore a backup.",
     );
   }
-  const survivors = chooseSurvivor(cards, from === undefined ? undefined : nameOfCard(cards, from));
+  const survivors = chooseSurvivor(directories, from === undefined ? undefined : nameOfDirectory(directories, from));
   if (survivors.kind === "none") {
     throw new BenchFailure("No data directory has a readable log. Keep them all, and restore a backup.");
   }
   if (survivors.kind === "ambiguous") {
     throw new BenchFailure("The data directories belong to different clusters. Choose one with --from.");
   }
-  const unknown = cards.find(({ kind }) => kind === "refused");
+  const unknown = directories.find(({ kind }) => kind === "refused");
   if (unknown === undefined || from !== undefined) return survivors;
   throw new BenchFailure(
     `${unknown.name} may have later writes. To continue without them, add --from ${survivors.best.boot.board}.`,
@@ -51,8 +51,8 @@ export function choose(out: Pick<Stream, "write">, cards: readonly InspectedCard
 }
 
 /** Resolves `--from`, which names a card or its board. `undefined` if no card is readable. */
-function nameOfCard(cards: readonly InspectedCard[], from: string): string | undefined {
-  const used = cards.filter((card) => card.kind === "used");
+function nameOfDirectory(directories: readonly InspectedDirectory[], from: string): string | undefined {
+  const used = directories.filter((directory) => directory.kind === "used");
   if (used.length === 0) return undefined;
   const board = plainWord(from);
   const named = [from, board].find((each) => used.some(({ name }) => name === each));

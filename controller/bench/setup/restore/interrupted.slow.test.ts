@@ -5,7 +5,7 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { readStored, unpack } from "../../../../test/upgrades/stored.fixture.ts";
 import { namesIn } from "../../../base/file-system.ts";
 import { createTestShell, type TestShell } from "../../../base/shell.fixture.ts";
-import { readCard } from "../../cluster/stopped-directories.ts";
+import { readDirectory } from "../../cluster/stopped-directories.ts";
 import { initCluster } from "../../local/init-cluster.ts";
 import { LocalFolder } from "../backup/folders.ts";
 
@@ -15,7 +15,7 @@ const bench = "name: rack\nboards: 2\n";
 let shell: TestShell;
 const at = (...path: string[]) => join(shell.folder, ...path);
 const adrift = (line: string, input = "yes\n") => shell.adrift([...line.split(" "), "--data", "data"], { input });
-const identityOf = async (...path: string[]) => (await readCard("", at("data", ...path))).founding?.id;
+const identityOf = async (...path: string[]) => (await readDirectory("", at("data", ...path))).founding?.id;
 
 beforeEach(() => {
   shell = createTestShell();

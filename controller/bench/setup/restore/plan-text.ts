@@ -1,15 +1,15 @@
 /** What `restore` and `recover` print before they ask. */
 
-import { type Backup, type InspectedCard, type Loss, partitionsOf } from "../../../../device/backup/index.ts";
+import { type Backup, type InspectedDirectory, type Loss, partitionsOf } from "../../../../device/backup/index.ts";
 import { grouped, listed, shortened } from "../../../base/words.ts";
 import type { Site } from "../backup/site.ts";
 
 /** A card in one line. */
-export function cardText(card: InspectedCard): string {
-  if (card.kind === "blank") return `  ${card.name}: empty`;
-  if (card.kind !== "used")
-    return `  ${card.name}: ${card.kind === "damaged" ? "damaged" : "unreadable"} (${card.reason})`;
-  const { name, boot, founding, lastIndex, lastTerm } = card;
+export function directoryText(directory: InspectedDirectory): string {
+  if (directory.kind === "blank") return `  ${directory.name}: empty`;
+  if (directory.kind !== "used")
+    return `  ${directory.name}: ${directory.kind === "damaged" ? "damaged" : "unreadable"} (${directory.reason})`;
+  const { name, boot, founding, lastIndex, lastTerm } = directory;
   const owner = `${boot.board} of ${boot.cluster}${founding === null ? "" : ` (identity ${founding.id})`}`;
   return `  ${name}: ${owner}, up to entry ${grouped(lastIndex)} of term ${lastTerm}`;
 }

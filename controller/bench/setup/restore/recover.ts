@@ -3,10 +3,10 @@
 import { isDeepStrictEqual } from "node:util";
 import {
   type Backup,
-  backupOfCards,
+  backupOfDirectories,
   checkNoLeader,
   checkRecovery,
-  type InspectedCard,
+  type InspectedDirectory,
   type Survey,
 } from "../../../../device/backup/index.ts";
 import { finishTask } from "../../../../device/board/disk/finish-task.ts";
@@ -21,7 +21,7 @@ import { readSettled, type Unfinished } from "../backup/unfinished.ts";
 import { type Call, runCall, surveyOf } from "./call.ts";
 import { choose, readCopies } from "./directories.ts";
 import type { RestoreOptions } from "./find-site.ts";
-import { foundCluster, type Replacement } from "./bootstrap.ts";
+import { bootstrapCluster, type Replacement } from "./bootstrap.ts";
 import { abandon, complete, offerSettlement, reportUnfinished } from "./interrupted.ts";
 import { missingText } from "./plan-text.ts";
 import { enforce } from "./refusals.ts";
@@ -40,7 +40,7 @@ export async function recover(shell: Shell, paths: readonly string[], options: R
 /** Recovers from the site's own cards and these copies. @throws {BenchFailure} if it refuses */
 export async function recoverFrom(
   call: Call,
-  copies: readonly InspectedCard[],
+  copies: readonly InspectedDirectory[],
   unfinished: readonly Unfinished[] = [],
 ): Promise<void> {
   const { shell, site } = call;
@@ -60,24 +60,24 @@ export async function recoverFrom(
       "The boards' data differs from the plan by now, so nothing was changed. Repeat this command.",
     );
   };
-  await foundCluster(call, { ...shown, survey, unfinished, namesLosses: true, surveyAgain: takeSurvey, readStopped });
+  await bootstrapCluster(call, { ...shown, survey, unfinished, namesLosses: true, surveyAgain: takeSurvey, readStopped });
 }
 
 async function readSurvivors(
   { site, options: { from } }: Call,
   survey: Survey,
-  copies: readonly InspectedCard[],
+  copies: readonly InspectedDirectory[],
   out: Pick<Stream, "write">,
 ): Promise<Replacement> {
   const own = await readSettled(foldersOf(site));
-  const { best, cards } = choose(out, [...own, ...copies], from);
-  const { refusal, older } = await finishTask(checkRecovery(survey, { best, cards, own, isNamed: from !== undefined }));
+  const { best, directories } = choose(out, [...own, ...copies], from);
+  const { refusal, older } = await finishTask(checkRecovery(survey, { best, directories, own, isNamed: from !== undefined }));
   for (const member of older)
     out.write(
       `${boardOf(member)} cannot vote: its data may be stale, since another board has seen a later state of it.\n`,
     );
   enforce(refusal);
-  const backup = await finishTask(backupOfCards(best, cards, emptyMachines()));
+  const backup = await finishTask(backupOfDirectories(best, directories, emptyMachines()));
   out.write(
     `The cluster continues from ${best.name}, at entry ${grouped(best.lastIndex)}.\n` +
       "Writes and records that only the lost boards had are lost, even acknowledged ones. Unacknowledged ones may take effect.\n",
@@ -91,8 +91,8 @@ function isSamePlan(shown: Backup, present: Backup): boolean {
 }
 
 /** `--from`, unless it is mistyped: that must not hide a working majority. */
-function knownFrom({ site, options: { from = "" } }: Call, copies: readonly InspectedCard[]): string | undefined {
-  const ofCopies = copies.flatMap((card) => (card.kind === "used" ? [card.name, card.boot.board] : []));
+function knownFrom({ site, options: { from = "" } }: Call, copies: readonly InspectedDirectory[]): string | undefined {
+  const ofCopies = copies.flatMap((directory) => (directory.kind === "used" ? [directory.name, directory.boot.board] : []));
   const names = [...foldersOf(site).map(({ board }) => board), ...ofCopies];
   return [from, plainWord(from)].find((name) => names.includes(name));
 }

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { backupOfCards, type UsedCard } from "../../../../device/backup/index.ts";
+import { backupOfDirectories, type UsedDirectory } from "../../../../device/backup/index.ts";
 import { openDataFolder } from "../../../../device/board/disk/data-folder.ts";
 import { finishTask } from "../../../../device/board/disk/finish-task.ts";
 import { startBroker } from "../../../../device/broker/embedded-broker.ts";
@@ -10,7 +10,7 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { readStored, unpack } from "../../../../test/upgrades/stored.fixture.ts";
 import { namesIn } from "../../../base/file-system.ts";
 import { createTestShell, type TestShell } from "../../../base/shell.fixture.ts";
-import { readCard } from "../../cluster/stopped-directories.ts";
+import { readDirectory } from "../../cluster/stopped-directories.ts";
 import { initCluster } from "../../local/init-cluster.ts";
 import { emptyMachines, firstLines, lastLine } from "../backup/backup-file.ts";
 import { LocalFolder } from "../backup/folders.ts";
@@ -20,8 +20,8 @@ const boards = ["pi-1", "pi-2", "pi-3"];
 let shell: TestShell;
 const at = (...path: string[]) => join(shell.folder, ...path);
 const adrift = (line: string, input = "yes\n") => shell.adrift(line.split(" "), { input });
-const cards = (data = "data") => Promise.all(boards.map((board) => readCard(board, at(data, board))));
-const identities = async () => (await cards()).map((card) => card.founding?.id);
+const directories = (data = "data") => Promise.all(boards.map((board) => readDirectory(board, at(data, board))));
+const identities = async () => (await directories()).map((directory) => directory.founding?.id);
 const lose = (...lost: string[]) => lost.map((board) => rmSync(at("data", board), { recursive: true }));
 
 beforeEach(() => {
@@ -58,7 +58,7 @@ test("a second restore of a file starts higher, even in other folders and under 
   writeBackup();
   for (const data of ["one", "two --bench three-boards"])
     expect(await adrift(`restore file --data ${data}`, "")).toMatchObject({ status: 0 });
-  const [[one], [two]] = [await cards("one"), await cards("two")];
+  const [[one], [two]] = [await directories("one"), await directories("two")];
   expect(two.lastIndex - one.lastIndex).toBeGreaterThan(1e8);
   expect(two.founding).not.toEqual(one.founding);
 });
@@ -86,7 +86,7 @@ test("recover refuses while a majority has its data", async () => {
 /** Records on the card of pi-1 that it has seen a later state of these boards' cards. */
 async function doubt(...doubted: string[]): Promise<void> {
   await adrift("restore data --data data");
-  const all = await cards();
+  const all = await directories();
   const members = all.map(({ name, progress }) => [name, 1, progress + Number(doubted.includes(name))]);
   const text = JSON.stringify({ founding: all[0].founding.id, members });
   writeFileSync(at("data/pi-1/log/peers"), sealText("adrift-peers", text));
@@ -138,10 +138,10 @@ test("a mistyped --from stops no board of a cluster that has a leader", async ()
 });
 
 /** Recovers a cluster of five from pi-1 as on a rack. pi-2 runs elsewhere, and `differences` changes its status. */
-async function recoverBeside(differences: (card: UsedCard) => object, options: object = { dryRun: true }) {
+async function recoverBeside(differences: (directory: UsedDirectory) => object, options: object = { dryRun: true }) {
   await adrift("restore data --data five --bench five-boards");
-  const card = await readCard("pi-1", at("five/pi-1"));
-  const { lastIndex, lastTerm, configuration, founding, boot } = card;
+  const directory = await readDirectory("pi-1", at("five/pi-1"));
+  const { lastIndex, lastTerm, configuration, founding, boot } = directory;
   const status = {
     member: "pi-2",
     role: "follower",
@@ -156,7 +156,7 @@ async function recoverBeside(differences: (card: UsedCard) => object, options: o
     former: [],
     absent: ["pi-2"],
     stopsBoards: true,
-    statuses: async () => new Map([["pi-2", { ...status, ...differences(card) }]]),
+    statuses: async () => new Map([["pi-2", { ...status, ...differences(directory) }]]),
   };
   const silent = { out: { write: vi.fn() }, err: { write: vi.fn() }, noteInterruption: () => ({}) };
   await recoverFrom({ shell: silent, site, options }, []);
@@ -192,7 +192,7 @@ test.each([
   "4503599627370496 --above 1",
 ])("new tokens exceed --above %s", async (token) => {
   expect(await adrift(`restore data --data data --above ${token}`)).toMatchObject({ status: 0 });
-  expect((await cards())[0].lastIndex).toBeGreaterThan(2 ** 36);
+  expect((await directories())[0].lastIndex).toBeGreaterThan(2 ** 36);
 });
 
 test("--above rejects what is no token, and a dry run reports one that leaves too few zxids", async () => {
@@ -221,7 +221,7 @@ test("boards that do not answer count as lost only with --without", async () => 
   expect((await adrift("recover --config board.yaml")).err).toContain("A majority may still have its data");
   expect((await adrift("restore data --config board.yaml")).err).toContain("could go on as a second cluster");
   expect(await adrift("recover --config board.yaml --without pi-2 --without pi-3")).toMatchObject({ status: 0 });
-  expect((await cards())[0].configuration.voters).toEqual(["pi-1"]);
+  expect((await directories())[0].configuration.voters).toEqual(["pi-1"]);
 });
 
 /** Three cards are written and renamed, one log is set aside, six folders move in, and four names are removed. */
@@ -249,9 +249,9 @@ test.each(steps)(
     const [first, ...others] = await identities();
     expect(others).toEqual([first, first]);
     expect(first).not.toBe(former);
-    const { machines } = await finishTask(backupOfCards((await cards())[0], [], emptyMachines()));
+    const { machines } = await finishTask(backupOfDirectories((await directories())[0], [], emptyMachines()));
     expect(machines.query("kv", { op: "read", key: "last" }).value).toBe("in the log");
     const aside = at("data/pi-2/set-aside");
-    expect((await readCard("aside", join(aside, ...namesIn(aside)))).founding.id).toBe(former);
+    expect((await readDirectory("aside", join(aside, ...namesIn(aside)))).founding.id).toBe(former);
   },
 );

@@ -2,7 +2,7 @@
 
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
-import { type Backup, backupOfCards } from "../../../../device/backup/index.ts";
+import { type Backup, backupOfDirectories } from "../../../../device/backup/index.ts";
 import { finishTask } from "../../../../device/board/disk/finish-task.ts";
 import { type ExitStatus, type Shell, UserError } from "../../../base/shell.ts";
 import { grouped } from "../../../base/words.ts";
@@ -12,7 +12,7 @@ import { readSettled } from "../backup/unfinished.ts";
 import { type Call, runCall, surveyOf } from "./call.ts";
 import { choose, readCopies } from "./directories.ts";
 import type { RestoreOptions } from "./find-site.ts";
-import { foundCluster } from "./bootstrap.ts";
+import { bootstrapCluster } from "./bootstrap.ts";
 import { abandon, offerSettlement, reportUnfinished } from "./interrupted.ts";
 import { missingText } from "./plan-text.ts";
 
@@ -37,7 +37,7 @@ async function restoreFrom(call: Call, backup: Backup): Promise<void> {
   shell.out.write(`The backup holds ${cluster} up to ${moment}. The new cluster lacks all later writes.\n`);
   const takeSurvey = async () => surveyOf(call, site.absent.length === 0 ? new Map() : await site.statuses());
   const read = async () => ({ backup, own: await readSettled(foldersOf(site), ["log"]) });
-  await foundCluster(call, {
+  await bootstrapCluster(call, {
     ...(await read()),
     survey: await takeSurvey(),
     unfinished,
@@ -48,6 +48,6 @@ async function restoreFrom(call: Call, backup: Backup): Promise<void> {
 }
 
 async function readFolders(shell: Shell, paths: readonly string[], from: string | undefined): Promise<Backup> {
-  const { best, cards } = choose(shell.out, await readCopies(shell.folder, paths), from);
-  return await finishTask(backupOfCards(best, cards, emptyMachines()));
+  const { best, directories } = choose(shell.out, await readCopies(shell.folder, paths), from);
+  return await finishTask(backupOfDirectories(best, directories, emptyMachines()));
 }

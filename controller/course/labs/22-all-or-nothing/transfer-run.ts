@@ -67,7 +67,7 @@ export function playTransfer(
     witness: recording,
     start: hostOf(program),
     latencyUs: () => 0,
-    onDeparture: (_by, flights) => moving.push(...flights),
+    onSent: (_by, flights) => moving.push(...flights),
     onTurn({ node, isFirst, message }) {
       const cause = message === null ? "a timer ends" : `it receives "${message.body.type}" from ${message.src}`;
       causes.set(node, isFirst ? "it starts" : cause);

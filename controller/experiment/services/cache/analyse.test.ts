@@ -3,7 +3,7 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { lawful } from "../../../../sim/laws.ts";
 import { mutantNamed } from "../../../../sim/mutants.ts";
 import { painter } from "../../../base/paint.ts";
-import { readyExperiment } from "../../../base/built-in.ts";
+import { builtInExperiment } from "../../../base/built-in.ts";
 import { judgeAny } from "../../../check/any-verdict.ts";
 import { summaryOf } from "../../../page/film/summary.ts";
 import { formatOf } from "../../../runs/store.ts";
@@ -19,7 +19,7 @@ import { verdictDocument } from "../../report/verdict-document.ts";
 
 /** A ready experiment with fewer clients and a shorter schedule. The leader's own client adds about 27 times a second. */
 function shortened(name: string): string {
-  return (readyExperiment(name)?.text ?? "")
+  return (builtInExperiment(name)?.text ?? "")
     .replace("clients: 5, operationsPerSecond: 250", "clients: 3, operationsPerSecond: 90")
     .replace("lagMax: 100", "lagMax: 30")
     .replace("at: 4s, for: 4s", "at: 1s, for: 3s");

@@ -4,7 +4,7 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { lawful } from "../../../../sim/laws.ts";
 import { mutantNamed } from "../../../../sim/mutants.ts";
 import type { LockChange } from "../../../../sim/services/coordination/applications/lock-belief.ts";
-import { readyBench, readyExperiment } from "../../../base/built-in.ts";
+import { builtInBench, builtInExperiment } from "../../../base/built-in.ts";
 import { checkHistory, historyOf } from "../../../check/index.ts";
 import { Chronicler } from "../../analysis/chronicler.ts";
 import type { ConcludedRun } from "../../analysis/conclude.ts";
@@ -20,13 +20,13 @@ import type { CoordinationEvent } from "./state.ts";
 
 function run(text: string, seed: number, laws = lawful): ConcludedRun {
   const experiment = parseExperiment(text, "tried.yaml");
-  const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
+  const bench = parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml");
   return simulateAndConclude(experiment, bench, { seed, laws, showsDamage: laws !== lawful });
 }
 
 /** A ready experiment with only the first of its repeated faults. */
 function ready(name: string): string {
-  const text = readyExperiment(name)?.text ?? "";
+  const text = builtInExperiment(name)?.text ?? "";
   return text.replace("every: 13s, times: 2, ", "").replace("duration: 34s", "duration: 15s");
 }
 
@@ -143,7 +143,7 @@ it.each([
   ["no mutant", "1 node"],
   ["forgets-ephemerals-at-expiry", "0 nodes"],
 ])("given %s, when a session expires, then the story says that this deletes %s", (mutant, nodes) => {
-  const concluded = run(readyExperiment("lock-holder-cut")?.text ?? "", 1, mutantNamed(mutant)?.laws);
+  const concluded = run(builtInExperiment("lock-holder-cut")?.text ?? "", 1, mutantNamed(mutant)?.laws);
   const expiry = storyOf(concluded).find(({ text }) => text.includes("ends its session"));
   expect(expiry?.text).toContain(`That deletes ${nodes} in the tree.`);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { mutants } from "../../../../sim/mutants.ts";
-import { readyExperiment } from "../../../base/built-in.ts";
+import { builtInExperiment } from "../../../base/built-in.ts";
 import { checkHistory } from "../../../check/check-events.ts";
 import { parseExperiment } from "../../experiment.ts";
 import { settingsProblem } from "../../feasibility/problems.ts";
@@ -9,7 +9,7 @@ import { formatExperiment } from "../../file/format.ts";
 import type { SimulationSettings } from "../../session.ts";
 import { simulate } from "../../simulate.ts";
 
-const ready = readyExperiment("zookeeper-follower-cut")?.text ?? "";
+const ready = builtInExperiment("zookeeper-follower-cut")?.text ?? "";
 const parse = (text: string) => parseExperiment(text, "mine.yaml");
 
 function run(text: string, settings: Partial<SimulationSettings> = {}, bench = "boards: 3") {

@@ -1,6 +1,6 @@
 import { describe, expect, inject, test } from "vitest";
 import { painter } from "../../../base/paint.ts";
-import { readyExperiment } from "../../../base/built-in.ts";
+import { builtInExperiment } from "../../../base/built-in.ts";
 import { judgeAny } from "../../../check/any-verdict.ts";
 import { readAnyHistory } from "../../../check/history/formats.ts";
 import { type ConcludedRun, lostAnswersOf } from "../../analysis/conclude.ts";
@@ -11,7 +11,7 @@ import { figureOf, run } from "./run.fixture.ts";
 
 /** A ready experiment with fewer records, and without its quiet end. */
 function shortened(name: string, duration: string): string {
-  const text = readyExperiment(name)?.text ?? "";
+  const text = builtInExperiment(name)?.text ?? "";
   return text.replace("duration: 20s", `duration: ${duration}`).replace("PerSecond: 50", "PerSecond: 20");
 }
 

@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals-core";
 import { beforeEach, expect, test } from "vitest";
 import type { CheckName } from "../../../course/labs/checks.ts";
-import { gradeAfterTrials, type Result } from "../../../course/session.ts";
+import { gradeAfterSeeds, type Result } from "../../../course/session.ts";
 import type { Findings } from "../../../course/steps/finding.ts";
 import { failureAt } from "../../../course/steps/findings.fixture.ts";
 import { readTabLabs } from "../../lab-files.ts";
@@ -21,7 +21,7 @@ function openLab() {
   };
   /** The present code fails a check, and its steps are missing from `open` on. */
   const fail = (check: CheckName, open: string, problem = "", others: Findings = {}): void =>
-    show(gradeAfterTrials(lab, failureAt(lab.instructions, check, open, problem, others)));
+    show(gradeAfterSeeds(lab, failureAt(lab.instructions, check, open, problem, others)));
   const type = (...verdict: Parameters<typeof fail>): void => {
     work.source += ".";
     fail(...verdict);

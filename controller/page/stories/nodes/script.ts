@@ -58,7 +58,7 @@ export class Script {
       witness: this.#recording,
       start: hostOf(program),
       holdsOwnMessages: true,
-      onDeparture() {},
+      onSent() {},
     });
     this.#runNodes();
     this.#clip = [this.#frameOf([])];

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { lawful } from "../../../../sim/laws.ts";
 import { mutants } from "../../../../sim/mutants.ts";
-import { readyBench, readyExperiment } from "../../../base/built-in.ts";
+import { builtInBench, builtInExperiment } from "../../../base/built-in.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import { allParts } from "../../../experiment/parts.ts";
 import { Film } from "../../film/film.ts";
@@ -22,11 +22,11 @@ const branch = record("cut-leader", 7_000_000);
 const { film } = branch;
 
 function record(name: string, untilUs: number, mutant: string | null = null): Branch {
-  return recordText(readyExperiment(name)?.text ?? "", untilUs, mutant);
+  return recordText(builtInExperiment(name)?.text ?? "", untilUs, mutant);
 }
 
 function recordText(text: string, untilUs: number, mutant: string | null = null): Branch {
-  const bench = parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml");
+  const bench = parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml");
   const experiment = parseExperiment(text, "experiment.yaml");
   const laws = mutants.find((each) => each.name === mutant)?.laws ?? lawful;
   const recorder = new Recorder(experiment, bench, { seed: 6, laws, showsDamage: mutant !== null }, allParts);
@@ -171,7 +171,7 @@ test.each(["push", "pull"])(
 );
 
 describe("with pull", () => {
-  const pulled = recordText(`${readyExperiment("cut-leader")?.text}\nraft: { replication: pull }`, 14_000_000);
+  const pulled = recordText(`${builtInExperiment("cut-leader")?.text}\nraft: { replication: pull }`, 14_000_000);
   const answers = [...pulled.film.operations].filter(({ outcome, fromUs }) => outcome === "ok" && fromUs > 1_000_000);
   const quiet = answers.filter(({ fromUs }) => fromUs < 4_900_000);
   const messages = Array.from({ length: pulled.film.messages.length }, (_, row) => messageAt(pulled.film, row));

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
-import { readyBench } from "../../../base/built-in.ts";
+import { builtInBench } from "../../../base/built-in.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import { allParts } from "../../../experiment/parts.ts";
 import { Film } from "../../film/film.ts";
@@ -13,7 +13,7 @@ import { describeDifference, figuresOf } from "./difference.ts";
 import { titlesOf } from "./titles.ts";
 
 const quiet: RunDescription = {
-  bench: parseBench(readyBench("five-boards")?.text ?? "", "five-boards.yaml"),
+  bench: parseBench(builtInBench("five-boards")?.text ?? "", "five-boards.yaml"),
   experiment: parseExperiment("duration: 6s\nworkload: { clients: 3, operationsPerSecond: 20 }", "quiet.yaml"),
   seed: 6,
   mutant: null,

@@ -1,12 +1,12 @@
 import { expect, inject, test } from "vitest";
-import { readyExperimentNames, simulatedExperimentNames } from "../../../base/built-in.ts";
+import { builtInExperimentNames, simulatedExperimentNames } from "../../../base/built-in.ts";
 import { exhibited, exhibitOf, sourceOf } from "./exhibits.fixture.ts";
 import exhibits from "./exhibits.json" with { type: "json" };
 
 const advice = "Run `npm run page:gallery`.";
 
 test("the gallery has each ready experiment once, as its file is today", () => {
-  expect(exhibited.toSorted()).toEqual([...readyExperimentNames(), ...simulatedExperimentNames()].toSorted());
+  expect(exhibited.toSorted()).toEqual([...builtInExperimentNames(), ...simulatedExperimentNames()].toSorted());
   const prepared = exhibits.map(({ experiment, source }) => [experiment, source]);
   expect(prepared, advice).toEqual(exhibited.map((name) => [name, sourceOf(name)]));
 });

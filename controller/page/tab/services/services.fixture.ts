@@ -1,5 +1,5 @@
 import { parseBench } from "../../../../hardware/bench.ts";
-import { readyExperiment } from "../../../base/built-in.ts";
+import { builtInExperiment } from "../../../base/built-in.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import type { Film } from "../../film/film.ts";
 import type { Branch } from "../branch.ts";
@@ -13,7 +13,7 @@ export function playedReady(
   edit = (text: string) => text,
   mutant: string | null = null,
 ): Branch {
-  const experiment = parseExperiment(edit(readyExperiment(name)?.text ?? ""), name);
+  const experiment = parseExperiment(edit(builtInExperiment(name)?.text ?? ""), name);
   const run = { experiment, bench: parseBench("boards: 5", "bench.yaml"), seed: 1, mutant, acts: [] };
   return filmed(run, seconds * 1_000_000);
 }

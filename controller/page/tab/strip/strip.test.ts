@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
-import { readyBench } from "../../../base/built-in.ts";
+import { builtInBench } from "../../../base/built-in.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import { allParts } from "../../../experiment/parts.ts";
 import { listingCanvas, overlapsIn, theme } from "../../diagram/canvas.fixture.ts";
@@ -23,7 +23,7 @@ const [cutUs, healUs, endUs] = [2_000_000, 4_000_000, 5_000_000];
 
 /** With this seed, pi-3 is the first leader, and pi-2 in the paper's Raft. */
 function record(benchName: string, cable: string, raft: string): Film {
-  const bench = parseBench(readyBench(benchName)?.text ?? "", "bench.yaml");
+  const bench = parseBench(builtInBench(benchName)?.text ?? "", "bench.yaml");
   const experiment = parseExperiment(`duration: 10s\n${raft}`, "experiment.yaml");
   const recorder = new Recorder(experiment, bench, { seed: 6 }, allParts);
   recorder.to(cutUs);

@@ -15,15 +15,15 @@ import { ExerciseRun } from "./trial.ts";
 import type { Try } from "./tries.ts";
 
 export function TryView({ step, plan, ...page }: ScreenProps & { readonly step: CourseStep; readonly plan: Try }) {
-  const trial = useMemo(() => new ExerciseRun(plan, page.player.engine, page.ready), [plan]);
-  const { player } = trial;
-  const { place, text, choices } = trial.shown.value;
+  const run = useMemo(() => new ExerciseRun(plan, page.player.engine, page.ready), [plan]);
+  const { player } = run;
+  const { place, text, choices } = run.shown.value;
   const isDone = place === plan.goals.length;
   const [branch, isPlaying] = [player.branch.value, player.isPlaying.value];
   const words = useRef<HTMLElement>(null);
   // Subscribe to `revision`: the film is mutated in place as it grows.
   void player.revision.value;
-  useFrames(trial);
+  useFrames(run);
   useEffect(() => () => player.leave(), [player]);
   useEffect(() => {
     if (isDone) finishStep(step.id);
@@ -32,7 +32,7 @@ export function TryView({ step, plan, ...page }: ScreenProps & { readonly step: 
   }, [place]);
   const controls = (
     <>
-      <button type="button" class="quiet" onClick={() => trial.start()}>
+      <button type="button" class="quiet" onClick={() => run.start()}>
         start again
       </button>
       {isDone && !plan.hasBars && <a href={formatAddress(shownAddress(player, page.ready))}>go on in the playground</a>}
@@ -50,11 +50,11 @@ export function TryView({ step, plan, ...page }: ScreenProps & { readonly step: 
           <p class="guesses">
             {!isPlaying &&
               choices.map((choice) => (
-                <button key={choice.label} type="button" class="choice" onClick={() => trial.choose(choice)}>
+                <button key={choice.label} type="button" class="choice" onClick={() => run.choose(choice)}>
                   {choice.label}
                 </button>
               ))}
-            {trial.note.value} {isPlaying && "Time runs …"}
+            {run.note.value} {isPlaying && "Time runs …"}
           </p>
         </section>
         {branch !== null &&

@@ -113,9 +113,9 @@ export class Agent implements RunningAgent {
   }
 
   async #leave(keepsFiles: boolean): Promise<void> {
-    const { card, clock, overlay } = this.#parts.workspace;
+    const { disk, clock, overlay } = this.#parts.workspace;
     this.#kill();
-    if (keepsFiles && typeof card !== "string") await card.close();
+    if (keepsFiles && typeof disk !== "string") await disk.close();
     if (keepsFiles) overlay?.close();
     const clockState = clock === null ? {} : { clock: clock.state };
     this.record({

@@ -85,9 +85,9 @@ export class NodeFaults {
 
   /** Call when the node has answered `init`. What it has written at its first start counts as installed long ago. */
   onReady(): void {
-    const { card, clock } = this.#parts.workspace;
+    const { disk, clock } = this.#parts.workspace;
     clock?.inspect(this.#parts.node.processes);
-    if (!this.#hasBeenReady && typeof card !== "string") this.queue(() => card.flush());
+    if (!this.#hasBeenReady && typeof disk !== "string") this.queue(() => disk.flush());
     this.#hasBeenReady = true;
     this.#isFirstStart = false;
   }
@@ -170,36 +170,36 @@ export class NodeFaults {
 
   async #cutPower(fault: number | null, random: Random): Promise<string | null> {
     const { workspace, node, kill, record } = this.#parts;
-    const { card } = workspace;
+    const { disk } = workspace;
     const switchOff = (): void => {
       this.#setMeant("off");
       kill();
       if (fault !== null) record({ kind: "off", fault });
     };
-    if (typeof card === "string") {
+    if (typeof disk === "string") {
       switchOff();
       if (workspace.hasData)
-        record({ kind: "bypass", bypass: { way: "shared file system", reason: withoutCard(card) } });
+        record({ kind: "bypass", bypass: { way: "shared file system", reason: withoutDisk(disk) } });
       return null;
     }
     if (node.leads) await sleep(leaderLaterMs);
-    node.isCardStalled = true;
-    const losses = await card.cutPower(
+    node.isDiskStalled = true;
+    const losses = await disk.cutPower(
       () => sleep(stallMs).then(switchOff),
       random,
       () => node.ended(),
     );
-    node.isCardStalled = false;
+    node.isDiskStalled = false;
     if (losses.length === 0) this.#log("Power cut: everything was flushed");
     for (const { path, text } of losses) this.#log(`Power cut: ${JSON.stringify(relative("home", path))} ${text}`);
     return null;
   }
 
   async #setFull(isFull: boolean): Promise<string | null> {
-    const { card } = this.#parts.workspace;
-    if (typeof card === "string") return withoutCard(card);
+    const { disk } = this.#parts.workspace;
+    if (typeof disk === "string") return withoutDisk(disk);
     if (isFull) this.#mayEndUntilMs = Number.POSITIVE_INFINITY;
-    await card.setFull(isFull);
+    await disk.setFull(isFull);
     if (isFull) return null;
     this.#mayEndUntilMs = performance.now() + exitMsMax;
     await this.#revive();
@@ -245,6 +245,6 @@ export class NodeFaults {
   }
 }
 
-function withoutCard(why: string): string {
+function withoutDisk(why: string): string {
   return `a file system for each node needs root on Linux, and loop devices (${why})`;
 }

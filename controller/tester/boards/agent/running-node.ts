@@ -34,7 +34,7 @@ export class RunningNode {
   /** The state that the program saved last, as JSON. The agent outlives crashes, so it keeps the state in memory. */
   saved: string | null = null;
   /** While its card completes no write, reading its folders could block this process. */
-  isCardStalled = false;
+  isDiskStalled = false;
   /** The field `faults` of an adapter's last `init_ok`. */
   offeredFaults: unknown = null;
   readonly #id: string;
@@ -242,7 +242,7 @@ export class RunningNode {
   }
 
   #checkLimits(): void {
-    const excess = this.#pid === null || this.isCardStalled ? null : this.#workspace.excess(this.#pid);
+    const excess = this.#pid === null || this.isDiskStalled ? null : this.#workspace.excess(this.#pid);
     if (excess === null) return;
     this.kill();
     this.#listener.record({ kind: "overrun", reason: `${this.#id} ${excess}.` });
@@ -265,7 +265,7 @@ export class RunningNode {
     if (this.#first !== null) this.#ended = endOf(this.#first);
     this.#first = null;
     // Processes outside the group would otherwise run until the first one has ended, perhaps after the card's stall.
-    if (this.isCardStalled) this.#signal("SIGKILL");
+    if (this.isDiskStalled) this.#signal("SIGKILL");
     this.#host?.kill();
     this.#host = null;
     this.#inputs = [];

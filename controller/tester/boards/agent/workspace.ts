@@ -19,7 +19,7 @@ import { platform } from "../../../../device/board/platform.ts";
 import { messageOf } from "../../../../device/errors.ts";
 import { memoryKibIn } from "../../../base/child/memory.ts";
 import { entriesIn, type FolderEntry, orElse } from "../../../base/file-system.ts";
-import { LoopCard } from "../../../bench/disks/loop-disk.ts";
+import { LoopDisk } from "../../../bench/disks/loop-disk.ts";
 import { MountSpace } from "../../../bench/disks/mount-space.ts";
 import { needsPrepared } from "../../../experiment/fault-kinds.ts";
 import { findPython, withPythonSettings } from "../../program/python.ts";
@@ -44,7 +44,7 @@ export function memoryMibMax(isOwnMachine: boolean, machineBytes: number): numbe
 }
 
 /** A program meets its limit for files before its card is full. */
-const cardSpareMib = 128;
+const diskSpareMib = 128;
 
 /** Where the confined program sees its folder. */
 const inside = "/var/tmp";
@@ -88,7 +88,7 @@ export class Workspace {
   /** `null` unless the program has a network of its own. */
   readonly overlay: Overlay | null;
   /** The file system of the program's files, or why they are in a plain folder. */
-  readonly card: LoopCard | string;
+  readonly disk: LoopDisk | string;
   /** `null` unless the run has faults of clocks. */
   readonly clock: WallClock | null;
   /** The mounts of a confined program: what starts a command among them, and its root and its home there. */
@@ -110,23 +110,23 @@ export class Workspace {
     const root = join(folder, "root");
     const space = canChangeUser ? orReason(() => new MountSpace()) : "that needs root on Linux";
     if (typeof space === "string") {
-      [this.card, this.clock, this.unconfined] = [space, null, space];
+      [this.disk, this.clock, this.unconfined] = [space, null, space];
       this.#home = join(folder, "home");
       this.#mounts = { prefix: [], root, home: this.#home };
       if (!setup.handover.hasFiles) this.unpack();
       return;
     }
     const unmirrored = orReason(() => mirrorMachine(space, root)) ?? null;
-    const sizeMib = setup.handover.hasFiles ? null : this.#limits.filesMib + cardSpareMib;
-    const openCard = (): LoopCard => new LoopCard(space, join(folder, "card"), sizeMib);
-    this.card = unmirrored ?? (needsPrepared(setup.faults, "card") ? orReason(openCard) : "no fault needs that");
+    const sizeMib = setup.handover.hasFiles ? null : this.#limits.filesMib + diskSpareMib;
+    const openDisk = (): LoopDisk => new LoopDisk(space, join(folder, "card"), sizeMib);
+    this.disk = unmirrored ?? (needsPrepared(setup.faults, "disk") ? orReason(openDisk) : "no fault needs that");
     this.clock =
       unmirrored === null && setup.network !== null && needsPrepared(setup.faults, "clock")
         ? new WallClock(space.outside(root), setup.handover.clock)
         : null;
-    const home = join(typeof this.card === "string" ? folder : this.card.path, "home");
+    const home = join(typeof this.disk === "string" ? folder : this.disk.path, "home");
     this.#mounts = { prefix: space.prefix, root, home };
-    this.#home = typeof this.card === "string" ? home : space.outside(home);
+    this.#home = typeof this.disk === "string" ? home : space.outside(home);
     if (!setup.handover.hasFiles) this.unpack();
     this.unconfined = unmirrored ?? this.#whyNoNamespaces();
   }

@@ -81,7 +81,7 @@ export class ContentChecks {
 
   /** A board has started with this log. A deletion may have been its last act before that. */
   recovered(board: string, { startOffset }: LogRange): void {
-    if (!this.#context.recordOf(board).hasBadCard) this.startOffsetMax = Math.max(this.startOffsetMax, startOffset);
+    if (!this.#context.recordOf(board).hasBadDisk) this.startOffsetMax = Math.max(this.startOffsetMax, startOffset);
   }
 
   /** Retention, a client or the leader has raised the start of a replica's log. */

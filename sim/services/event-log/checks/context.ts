@@ -14,7 +14,7 @@ export type BoardRecord = {
   /** The identity of its disk. */
   disk: string | null;
   /** Whether a fault has changed its files. It may lack records although it is eligible, but must not lead then. */
-  hasBadCard: boolean;
+  hasBadDisk: boolean;
   /** The least and the most that its wall clock has been ahead of the world's time. */
   aheadMsMin: number;
   aheadMsMax: number;

@@ -1,5 +1,5 @@
 import { expect, inject, test } from "vitest";
-import { readyExperiment } from "../../../../base/built-in.ts";
+import { builtInExperiment } from "../../../../base/built-in.ts";
 import { figureOf, run } from "../../../../experiment/services/event-log/run.fixture.ts";
 import { filmedReady } from "../services.fixture.ts";
 
@@ -16,7 +16,7 @@ test.each(inject("isThorough") ? experiments : experiments.slice(0, 1))(
   "while %s plays, it counts the losses that the final read will find, each from the takeover on",
   (name, loses) => {
     const { figures = [], lost = {}, story } = filmedReady(name, 15, quiet).summary;
-    const final = figureOf(run(quiet(readyExperiment(name)?.text ?? "")), "lost");
+    const final = figureOf(run(quiet(builtInExperiment(name)?.text ?? "")), "lost");
     expect(final > 0).toBe(loses);
     expect(figures.filter((each) => ["lost", "unread"].includes(each.name))).toMatchObject([{ value: final }]);
     expect(Object.values(lost)).toHaveLength(final);
