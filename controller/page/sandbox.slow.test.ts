@@ -5,7 +5,7 @@ import { allParts } from "../experiment/parts.ts";
 import { Film } from "./film/film.ts";
 import { messagesBefore } from "./film/film-message.ts";
 import { readOffered, readQuietExperiment } from "./site.ts";
-import { clientCard } from "./tab/bench/client-card.ts";
+import { clientCard } from "./tab/bench/client-panel.ts";
 import { ownOperations } from "./tab/sandbox/own-operations.ts";
 import { leaderAt, planSplit, sandboxSeed } from "./tab/sandbox/split.ts";
 import { clientFlights } from "./tab/travel/client-flights.ts";

@@ -2,7 +2,7 @@ import type { Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
 import { mainSteps, optionalSteps, pathOf, timeOf, titleOf } from "../../controller/course/syllabus/course.ts";
 import { readCourse } from "../../controller/course/syllabus/read-course.ts";
-import { solutions } from "../../controller/page/tab/tries/solutions.fixture.ts";
+import { solutions } from "../../controller/page/tab/exercises/goals/solutions.fixture.ts";
 import { button, lacksBrowser } from "../browser.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
 import { usePage } from "./page.fixture.ts";

@@ -4,7 +4,7 @@ import { readCourse } from "../../controller/course/syllabus/read-course.ts";
 import { storyLink } from "../../controller/page/links.ts";
 import { storyList } from "../../controller/page/stories/stories.fixture.ts";
 import { raftRules } from "../../controller/page/tab/rules/raft-rules.ts";
-import { solutions } from "../../controller/page/tab/tries/solutions.fixture.ts";
+import { solutions } from "../../controller/page/tab/exercises/goals/solutions.fixture.ts";
 import { button, lacksBrowser } from "../browser.fixture.ts";
 import { usePage } from "./page.fixture.ts";
 import { reachStep, solve, walk } from "./story-walk.ts";

@@ -18,7 +18,7 @@ function story(id: string, title: string, minutes: number): CourseStep {
   return { id: `story ${id}`, kind: "watch", story: id, title, minutes, address: `#story/${id}/1` };
 }
 
-/** An exercise in the cluster view. `page/tab/tries/tries.ts` has its run and its goals. */
+/** An exercise in the cluster view. `page/tab/exercises/goals/plans.ts` has its run and its goals. */
 function onTable(name: string, title: string, minutes: number): CourseStep {
   return { id: `try ${name}`, kind: "try", title, minutes, address: `#try/${name}` };
 }

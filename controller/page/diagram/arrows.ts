@@ -1,6 +1,6 @@
 /** Where the arrows of a diagram lie at the present, and where their labels may stand. */
 
-import { along, type Point } from "../table/geometry.ts";
+import { along, type Point } from "../cluster-view/geometry.ts";
 import type { Spot } from "./labels.ts";
 import type { Arrow } from "./model.ts";
 import { type Line, type Sheet, yOf } from "./sheet.ts";

@@ -1,6 +1,6 @@
 /** Places the labels of a diagram, so that none covers another or leaves the sheet. */
 
-import { type Box, overlap, type Point } from "../table/geometry.ts";
+import { type Box, overlap, type Point } from "../cluster-view/geometry.ts";
 import { font, type Line, type Sheet } from "./sheet.ts";
 
 /** A label lies to the left of this point (-1), around it (0), or to its right (1). */

@@ -3,7 +3,7 @@
  * time: a film counts microseconds, a story its moves, and a trace its steps.
  */
 
-import type { Tone } from "../table/model.ts";
+import type { Tone } from "../cluster-view/model.ts";
 
 export type DiagramData = {
   /** The names of the rows, from the top. */

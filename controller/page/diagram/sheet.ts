@@ -2,7 +2,7 @@
 
 import type { Size } from "../tab/size.ts";
 import type { Theme } from "../tab/theme.ts";
-import type { Point } from "../table/geometry.ts";
+import type { Point } from "../cluster-view/geometry.ts";
 
 /** Lengths are in pixels. */
 export type Sheet = Size & {

@@ -3,7 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Action, Choices, NodeChoices, PendingMessage } from "../../course/trace/play.ts";
-import type { TableProps } from "../table/table.tsx";
+import type { TableProps } from "../cluster-view/cluster-view.tsx";
 
 type OnAct = (action: Action) => void;
 

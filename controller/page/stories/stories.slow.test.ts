@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { cardParts, raftCard } from "../tab/bench/raft-card.ts";
+import { cardParts, raftCard } from "../tab/bench/raft-panel.ts";
 import { stories } from "./all.ts";
 import { nodeStories } from "./nodes/all.ts";
 import { stepsOf, storyList, told, transcriptOf } from "./stories.fixture.ts";

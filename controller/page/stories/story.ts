@@ -3,8 +3,8 @@
 import type { Act } from "../../experiment/acts.ts";
 import type { MessageKind } from "../film/film.ts";
 import type { RunAddress } from "../tab/address.ts";
-import type { CardPart } from "../tab/bench/raft-card.ts";
-import type { ServiceTable } from "../tab/services/service-table.ts";
+import type { CardPart } from "../tab/bench/raft-panel.ts";
+import type { ServiceTable } from "../tab/services/service-view.ts";
 import type { FilmSearch } from "./scene.ts";
 
 export type Story = {

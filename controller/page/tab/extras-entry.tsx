@@ -17,7 +17,7 @@ import { Rules } from "./rules/rules.tsx";
 import { planSide } from "./sandbox/sides.ts";
 import { Panel } from "./services/panel.tsx";
 import { serviceAt } from "./services/shown-service.ts";
-import { drawMessageTexts } from "./strip/message-texts.ts";
+import { drawMessageTexts } from "./timeline/message-texts.ts";
 import { Editor } from "./tools/editor.tsx";
 import { Search } from "./tools/search.tsx";
 import { Seeds } from "./tools/seeds.tsx";

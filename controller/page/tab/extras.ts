@@ -19,7 +19,7 @@ import type { planSide } from "./sandbox/sides.ts";
 import type { PanelProps } from "./services/service-panel.ts";
 import type { serviceAt } from "./services/shown-service.ts";
 import type { ScreenProps } from "./start/screen.tsx";
-import type { drawMessageTexts } from "./strip/message-texts.ts";
+import type { drawMessageTexts } from "./timeline/message-texts.ts";
 
 /** What the script offers. */
 export type Extras = {

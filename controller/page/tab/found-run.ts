@@ -4,7 +4,7 @@ import { withPaper } from "../../experiment/paper.ts";
 import { withReplication } from "../../experiment/replication.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import type { RunAddress } from "./address.ts";
-import type { FoundRun, Ready } from "./ready.ts";
+import type { FoundRun, Ready } from "./embedded.ts";
 import { withElectionTimeout } from "./tools/election-timeout.ts";
 
 /** Whether the page has the run that an address names: a new one, or a stored one that the page contains. */

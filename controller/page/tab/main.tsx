@@ -11,7 +11,7 @@ import { findRun, lacksExperiment } from "./found-run.ts";
 import { shownAddress } from "./frame/copy-link.tsx";
 import { pressKey } from "./frame/keys.ts";
 import { Player } from "./player.ts";
-import { type FoundRun, type OpenRun, type Ready, readOpened, readReady } from "./ready.ts";
+import { type FoundRun, type OpenRun, type Ready, readOpened, readReady } from "./embedded.ts";
 import { reducedMotion } from "./reduced-motion.ts";
 import { followAddress } from "./start/follow-address.ts";
 import { keepNamesUnbroken } from "./unbroken-text.ts";

@@ -7,8 +7,8 @@ import { formatAddress, parseAddress, viewOf } from "./address.ts";
 import { findRun, hasRunOf } from "./found-run.ts";
 import { previewCuts } from "./sandbox/preview.ts";
 import { planSide } from "./sandbox/sides.ts";
-import { slitsOf } from "./strip/disconnections.ts";
-import { layOut } from "./strip/layout.ts";
+import { slitsOf } from "./timeline/disconnections.ts";
+import { layOut } from "./timeline/layout.ts";
 import { formatMoment, formatSpeed, ticksOf } from "./time.ts";
 
 const ready = (name: string) => parseBench(builtInBench(name)?.text ?? "", `${name}.yaml`);

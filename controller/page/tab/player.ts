@@ -13,7 +13,7 @@ import { type Branch, openingUs, partedUs, setupOf, withSummaryOnly } from "./br
 import type { Explanation } from "./cause/explanation.ts";
 import type { Engine, EngineRun } from "./engine.ts";
 import type { LiveBench } from "./live.ts";
-import { type Period, periodAround, periodBetween } from "./strip/period.ts";
+import { type Period, periodAround, periodBetween } from "./timeline/period.ts";
 import type { Frame } from "./travel/pace.ts";
 import { UiState, type View } from "./ui-state.ts";
 

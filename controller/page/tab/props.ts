@@ -2,7 +2,7 @@
 
 import type { Branch } from "./branch.ts";
 import type { Player } from "./player.ts";
-import type { OpenRun, Ready } from "./ready.ts";
+import type { OpenRun, Ready } from "./embedded.ts";
 
 /** For a part that shows the current run. */
 export type RunProps = { readonly player: Player; readonly branch: Branch };

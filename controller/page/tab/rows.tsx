@@ -6,14 +6,14 @@ import { extras } from "./extras.ts";
 import type { RunProps } from "./props.ts";
 import { reducedMotion } from "./reduced-motion.ts";
 import { type Size, useSize } from "./size.ts";
-import { useStripPointer } from "./strip/drag.ts";
-import { Histories } from "./strip/histories.tsx";
-import { layOut } from "./strip/layout.ts";
-import type { OverviewView } from "./strip/overview.ts";
-import type { Period } from "./strip/period.ts";
-import { RowNames } from "./strip/row-names.tsx";
-import { drawStrip } from "./strip/strip.ts";
-import { StripNote } from "./strip/strip-note.tsx";
+import { useStripPointer } from "./timeline/drag.ts";
+import { Histories } from "./timeline/histories.tsx";
+import { layOut } from "./timeline/layout.ts";
+import type { OverviewView } from "./timeline/overview.ts";
+import type { Period } from "./timeline/period.ts";
+import { RowNames } from "./timeline/row-names.tsx";
+import { drawStrip } from "./timeline/timeline.ts";
+import { StripNote } from "./timeline/timeline-note.tsx";
 
 /** Room for the labels above the first row, and below the last. */
 const top = 48;

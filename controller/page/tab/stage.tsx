@@ -7,7 +7,7 @@ import { Foot } from "./frame/foot.tsx";
 import { ViewChoice } from "./frame/view-choice.tsx";
 import type { RunProps } from "./props.ts";
 import { Rows } from "./rows.tsx";
-import { useSlits, useTheme } from "./strip/hooks.ts";
+import { useSlits, useTheme } from "./timeline/hooks.ts";
 
 const firstHistoryUs = 3_000_000;
 

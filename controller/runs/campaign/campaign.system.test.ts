@@ -11,7 +11,7 @@ import { wholeParts } from "../../page/worker/whole-parts.ts";
 import { openedRunOf } from "../opened-run.ts";
 import { readRunFolder } from "../stored-run.ts";
 import { runCampaign } from "./campaign.ts";
-import { storeSeed } from "./keep.ts";
+import { storeSeed } from "./store.ts";
 import { codeHash, mergeShards, partOf, shardField } from "./shards.ts";
 
 const test = createTestShell();

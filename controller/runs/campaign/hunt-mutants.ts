@@ -11,7 +11,7 @@ import type { HuntResult } from "../../experiment/fuzz/jobs.ts";
 import { WorkerPool } from "../../experiment/fuzz/pool.ts";
 import { replicationOfMutant } from "../../experiment/fuzz/seed.ts";
 import { commandFor } from "./campaign.ts";
-import { storeSeed } from "./keep.ts";
+import { storeSeed } from "./store.ts";
 
 /** The result for a mutant, and how to reproduce it. */
 export type MutantResult = MutantReport & {

@@ -8,7 +8,7 @@ import type { Attempt } from "../attempt.ts";
 import { EarlyNote } from "../earlier-steps.tsx";
 import { useGuide } from "../guide/guide.ts";
 import { HelpPanel } from "../guide/help-panel.tsx";
-import { InstructionCard } from "../guide/instruction-card.tsx";
+import { InstructionCard } from "../guide/instruction-panel.tsx";
 import { Markdown } from "../markdown.tsx";
 import { startOf } from "../store/code.ts";
 import type { LabEditor } from "../tools.ts";

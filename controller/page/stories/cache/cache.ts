@@ -4,7 +4,7 @@ import type { CacheEvent } from "../../../../sim/services/cache/events.ts";
 import { count } from "../../../base/words.ts";
 import { formatWait } from "../../tab/services/answers.ts";
 import { cacheAt } from "../../tab/services/cache/state.ts";
-import { cacheTable } from "../../tab/services/cache/table.ts";
+import { cacheTable } from "../../tab/services/cache/view.ts";
 import type { FilmSearch } from "../scene.ts";
 import { answersOf, eventsOf, hasFailed, isWaiting, lastOf, lostOf, nextOf } from "../services.ts";
 import type { Prediction, Step, Story, StoryRun } from "../story.ts";

@@ -3,7 +3,7 @@
 import { shortToken } from "../../../experiment/services/coordination/holders.ts";
 import { type CoordinationEvent, stateAfter, timeLeftAt } from "../../../experiment/services/coordination/state.ts";
 import { type Contender, locksOf, writesUntil } from "../../tab/services/coordination/lock-state.ts";
-import { lockTable } from "../../tab/services/coordination/table.ts";
+import { lockTable } from "../../tab/services/coordination/view.ts";
 import { type FilmSearch, required } from "../scene.ts";
 import { eventsOf } from "../services.ts";
 import type { Story, StoryRun } from "../story.ts";

@@ -3,7 +3,7 @@
 import type { EventLogEvent } from "../../../../sim/services/event-log/events.ts";
 import { count } from "../../../base/words.ts";
 import { EventLogState, type PartitionNow } from "../../tab/services/event-log/state.ts";
-import { eventLogTable } from "../../tab/services/event-log/table.ts";
+import { eventLogTable } from "../../tab/services/event-log/view.ts";
 import { type FilmSearch, required } from "../scene.ts";
 import { answersOf, eventsOf, hasFailed, isWaiting, lastOf, lostOf, nextOf } from "../services.ts";
 import type { Prediction, Story, StoryRun } from "../story.ts";

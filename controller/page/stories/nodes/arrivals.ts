@@ -2,7 +2,7 @@
 
 import type { Body } from "../../../../device/node/index.ts";
 import type { Flight, NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Tally } from "../../table/model.ts";
+import type { Tally } from "../../cluster-view/model.ts";
 
 /** The messages that have reached a node, in the order in which they were sent. */
 export function arrivalsAt(id: string, world: NodeWorld, matches: (body: Body) => boolean): readonly Flight[] {

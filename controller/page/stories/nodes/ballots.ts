@@ -4,7 +4,7 @@ import type { Entry } from "../../../../device/algorithms/paxos/multi/learner.ts
 import { createMultiPaxos } from "../../../../device/algorithms/paxos/multi/multi-paxos.ts";
 import type { Body } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Cell, Machine } from "../../table/model.ts";
+import type { Cell, Machine } from "../../cluster-view/model.ts";
 import { arrivalsAt, messagesOf, tallyOf } from "./arrivals.ts";
 import { type NodeStep, step } from "./node-story.ts";
 import { Script } from "./script.ts";

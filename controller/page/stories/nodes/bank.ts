@@ -2,7 +2,7 @@
 
 import type { Body, Program } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Line, Machine, Variant } from "../../table/model.ts";
+import type { Line, Machine, Variant } from "../../cluster-view/model.ts";
 import { arrivalsAt, tallyOf } from "./arrivals.ts";
 import type { ByHand } from "./handover.ts";
 import type { RowState } from "./past.ts";

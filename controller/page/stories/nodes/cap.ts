@@ -2,7 +2,7 @@
 
 import { counterNode, growOnlyCounter } from "../../../../device/algorithms/crdt/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import { variantOfNumber } from "../../table/model.ts";
+import { variantOfNumber } from "../../cluster-view/model.ts";
 import { type NodeStep, step } from "./node-story.ts";
 import { RegisterScript } from "./register-script.ts";
 import { Script } from "./script.ts";

@@ -3,7 +3,7 @@
 import { asNode } from "../../../../device/algorithms/broadcast/broadcast.ts";
 import type { Body } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Line, Machine, Variant } from "../../table/model.ts";
+import type { Line, Machine, Variant } from "../../cluster-view/model.ts";
 import { arrivalsAt } from "./arrivals.ts";
 import type { Note, RowState } from "./past.ts";
 import { Script, type ScriptSettings } from "./script.ts";

@@ -1,8 +1,8 @@
 /** A scripted run as pictures of the table, and the movement between them. */
 
 import type { Body } from "../../../../device/node/index.ts";
-import type { Message, TableData } from "../../table/model.ts";
-import type { Timeline } from "../../table/timeline.ts";
+import type { Message, TableData } from "../../cluster-view/model.ts";
+import type { Timeline } from "../../cluster-view/bar-chart.ts";
 import type { Handover } from "./handover.ts";
 import { type Past, pastBetween } from "./past.ts";
 

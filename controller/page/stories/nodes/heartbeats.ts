@@ -3,7 +3,7 @@
 import { heartbeatMs } from "../../../../device/algorithms/detector/index.ts";
 import type { Program } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Machine } from "../../table/model.ts";
+import type { Machine } from "../../cluster-view/model.ts";
 import { Script } from "./script.ts";
 
 export class Heartbeats {

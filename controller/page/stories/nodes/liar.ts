@@ -4,7 +4,7 @@ import { bestEffort } from "../../../../device/algorithms/broadcast/best-effort.
 import { consistent } from "../../../../device/algorithms/byzantine/consistent.ts";
 import type { Body } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Machine, Tally } from "../../table/model.ts";
+import type { Machine, Tally } from "../../cluster-view/model.ts";
 import { arrivalsAt, messagesOf, tallyOf } from "./arrivals.ts";
 import { Chat, contentOf, deliveredAt, deliveryNotes, variantOf } from "./chat.ts";
 import { type NodeStep, step } from "./node-story.ts";

@@ -2,7 +2,7 @@
 
 import { progressOf } from "../../diagram/arrows.ts";
 import type { Arrow, Band, DiagramData, Mark } from "../../diagram/model.ts";
-import type { Message } from "../../table/model.ts";
+import type { Message } from "../../cluster-view/model.ts";
 
 /** Words at a moment of a node's row. */
 export type Note = Pick<Mark, "tone" | "look"> & { readonly label: string };

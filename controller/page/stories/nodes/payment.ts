@@ -2,7 +2,7 @@
 
 import type { Program, Timer } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Machine } from "../../table/model.ts";
+import type { Machine } from "../../cluster-view/model.ts";
 import { arrivalsAt } from "./arrivals.ts";
 import type { RowState } from "./past.ts";
 import { Script } from "./script.ts";

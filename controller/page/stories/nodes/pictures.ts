@@ -2,7 +2,7 @@
 
 import type { Body } from "../../../../device/node/index.ts";
 import { cableBetween, meshOf, type NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Cable, Machine, Message } from "../../table/model.ts";
+import type { Cable, Machine, Message } from "../../cluster-view/model.ts";
 import type { NodeState, RowState } from "./past.ts";
 
 /** How a story's nodes and messages look. */

@@ -3,7 +3,7 @@
 import type { Copy } from "../../../../device/algorithms/register/copies.ts";
 import { asNode, type QuorumSizes, quorumRegister } from "../../../../device/algorithms/register/index.ts";
 import type { Body } from "../../../../device/node/index.ts";
-import type { Variant } from "../../table/model.ts";
+import type { Variant } from "../../cluster-view/model.ts";
 import { Script } from "./script.ts";
 
 /** The client `reader` is at n1, and `writer` at the last node. All nodes begin with x = old. */

@@ -3,7 +3,7 @@
 import { createPaxos } from "../../../../device/algorithms/paxos/index.ts";
 import type { Body } from "../../../../device/node/index.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import type { Line, Machine, Variant } from "../../table/model.ts";
+import type { Line, Machine, Variant } from "../../cluster-view/model.ts";
 import { arrivalsAt, messagesOf, tallyOf } from "./arrivals.ts";
 import type { ByHand } from "./handover.ts";
 import type { RowState } from "./past.ts";

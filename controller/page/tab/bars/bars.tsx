@@ -1,6 +1,6 @@
 /** Operations as bars from request to answer, with the moments at which they take effect, and the value over time. */
 
-import type { Bar, Timeline } from "../../table/timeline.ts";
+import type { Bar, Timeline } from "../../cluster-view/bar-chart.ts";
 
 export function Bars({ bars, end, row }: Timeline) {
   const share = (time: number): string => `${(100 * time) / end}%`;

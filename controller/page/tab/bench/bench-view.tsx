@@ -4,8 +4,8 @@ import { useLayoutEffect } from "preact/hooks";
 import { listed } from "../../../base/words.ts";
 import { splitsByBrokers } from "../../../experiment/acts.ts";
 import { type Film, outagesAt } from "../../film/film.ts";
-import { type Cable, isOut, type Machine } from "../../table/model.ts";
-import { type Action, Table } from "../../table/table.tsx";
+import { type Cable, isOut, type Machine } from "../../cluster-view/model.ts";
+import { type Action, Table } from "../../cluster-view/cluster-view.tsx";
 import type { Player } from "../player.ts";
 import type { RunProps } from "../props.ts";
 import { BoardMenu } from "../sandbox/board-menu.tsx";
@@ -15,9 +15,9 @@ import { useSize } from "../size.ts";
 import type { View } from "../ui-state.ts";
 import { boardAt } from "./board-state.ts";
 import { cableAt } from "./cable-state.ts";
-import { directLine, filmWiring } from "./film-table.ts";
-import type { CardPart } from "./raft-card.ts";
-import { runCards } from "./run-cards.ts";
+import { directLine, filmWiring } from "./film-view.ts";
+import type { CardPart } from "./raft-panel.ts";
+import { runCards } from "./run-panels.ts";
 import { messagesAt, slowedUs, stretchUsOf } from "./traffic.ts";
 
 /**

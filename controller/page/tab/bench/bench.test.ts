@@ -1,18 +1,18 @@
 import { describe, expect, test } from "vitest";
 import { Film } from "../../film/film.ts";
 import { readOffered } from "../../site.ts";
-import { distance, overlap } from "../../table/geometry.ts";
-import { place } from "../../table/places.ts";
-import { wayOf } from "../../table/ways.ts";
-import { groupsOf } from "../../table/wiring.ts";
+import { distance, overlap } from "../../cluster-view/geometry.ts";
+import { place } from "../../cluster-view/places.ts";
+import { wayOf } from "../../cluster-view/ways.ts";
+import { groupsOf } from "../../cluster-view/wiring.ts";
 import { parseAddress, usualAddress } from "../address.ts";
 import { findRun } from "../found-run.ts";
 import { filmed } from "../rules/failing-runs.fixture.ts";
 import { ballotAt } from "./ballots.ts";
 import { benchFlights } from "./bench-flights.ts";
-import { clientCard } from "./client-card.ts";
-import { filmWiring, messageOf } from "./film-table.ts";
-import { raftCard } from "./raft-card.ts";
+import { clientCard } from "./client-panel.ts";
+import { filmWiring, messageOf } from "./film-view.ts";
+import { raftCard } from "./raft-panel.ts";
 import { timerAt } from "./timer.ts";
 
 const ready = { ...readOffered(), mutants: [], contained: [] };

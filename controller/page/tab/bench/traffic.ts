@@ -2,7 +2,7 @@
 
 import type { Film } from "../../film/film.ts";
 import { type FilmMessage, isVote } from "../../film/film-message.ts";
-import type { Machine, Message } from "../../table/model.ts";
+import type { Machine, Message } from "../../cluster-view/model.ts";
 import type { Player } from "../player.ts";
 import { attemptUs } from "../sandbox/own-operations.ts";
 import { boardFlights } from "../travel/board-flights.ts";
@@ -11,8 +11,8 @@ import { progressOf } from "../travel/flight.ts";
 import { type Frame, pacedUs } from "../travel/pace.ts";
 import { benchFlights } from "./bench-flights.ts";
 import { spanAt } from "./board-state.ts";
-import { otherClients } from "./client-card.ts";
-import { messageOf } from "./film-table.ts";
+import { otherClients } from "./client-panel.ts";
+import { messageOf } from "./film-view.ts";
 
 /** The least real time for which a message is drawn. */
 const stretchSeconds = 0.4;

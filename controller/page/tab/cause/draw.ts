@@ -2,10 +2,10 @@
 
 import { fillDisc, fillHead, font, strokeLine } from "../../diagram/sheet.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import type { Point } from "../../table/geometry.ts";
-import { type Drawing, fade, placeView, rowOf, type StripView } from "../strip/drawing.ts";
-import { drawChosenMessages } from "../strip/messages.ts";
-import { clientLines } from "../strip/operations.ts";
+import type { Point } from "../../cluster-view/geometry.ts";
+import { type Drawing, fade, placeView, rowOf, type StripView } from "../timeline/drawing.ts";
+import { drawChosenMessages } from "../timeline/messages.ts";
+import { clientLines } from "../timeline/operations.ts";
 import type { Chain } from "./chain.ts";
 import type { Explanation } from "./explanation.ts";
 import type { FilmEvent } from "./film-event.ts";

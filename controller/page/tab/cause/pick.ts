@@ -2,12 +2,12 @@
 
 import { messageAt } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import type { Point } from "../../table/geometry.ts";
-import { commitsIn } from "../strip/commits.ts";
-import { type PlacedView, placeView, type StripView } from "../strip/drawing.ts";
-import type { Row } from "../strip/layout.ts";
-import { messageNear } from "../strip/messages.ts";
-import { clientLines, numberedOperations } from "../strip/operations.ts";
+import type { Point } from "../../cluster-view/geometry.ts";
+import { commitsIn } from "../timeline/commits.ts";
+import { type PlacedView, placeView, type StripView } from "../timeline/drawing.ts";
+import type { Row } from "../timeline/layout.ts";
+import { messageNear } from "../timeline/messages.ts";
+import { clientLines, numberedOperations } from "../timeline/operations.ts";
 import { campaignOf, electionOf, type FilmEvent, requestOf, sending } from "./film-event.ts";
 
 /** @param reach How far from an event the user may click, in pixels. */

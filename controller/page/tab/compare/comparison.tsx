@@ -6,7 +6,7 @@ import { Foot } from "../frame/foot.tsx";
 import { HelpButtons } from "../frame/help-buttons.tsx";
 import { Moments } from "../frame/moments.tsx";
 import { HomeLink } from "../start/screen.tsx";
-import { useSlits, useTheme } from "../strip/hooks.ts";
+import { useSlits, useTheme } from "../timeline/hooks.ts";
 import { align } from "./align.ts";
 import { describeDifference } from "./difference.ts";
 import { Figures } from "./figures.tsx";

@@ -2,22 +2,22 @@
 
 import { useMemo } from "preact/hooks";
 import { Canvas } from "../../diagram/canvas.tsx";
-import { Table } from "../../table/table.tsx";
-import { filmWiring } from "../bench/film-table.ts";
-import { runCards } from "../bench/run-cards.ts";
+import { Table } from "../../cluster-view/cluster-view.tsx";
+import { filmWiring } from "../bench/film-view.ts";
+import { runCards } from "../bench/run-panels.ts";
 import { messagesAt, stretchUsOf } from "../bench/traffic.ts";
 import type { Branch } from "../branch.ts";
 import { drawExplanation } from "../cause/draw.ts";
 import type { Player } from "../player.ts";
 import { serviceAt } from "../services/shown-service.ts";
 import { type Size, useSize } from "../size.ts";
-import { useStripPointer } from "../strip/drag.ts";
-import type { StripView } from "../strip/drawing.ts";
-import { layOut } from "../strip/layout.ts";
-import { drawMessageTexts } from "../strip/message-texts.ts";
-import { RowNames } from "../strip/row-names.tsx";
-import { drawStrip } from "../strip/strip.ts";
-import { StripNote } from "../strip/strip-note.tsx";
+import { useStripPointer } from "../timeline/drag.ts";
+import type { StripView } from "../timeline/drawing.ts";
+import { layOut } from "../timeline/layout.ts";
+import { drawMessageTexts } from "../timeline/message-texts.ts";
+import { RowNames } from "../timeline/row-names.tsx";
+import { drawStrip } from "../timeline/timeline.ts";
+import { StripNote } from "../timeline/timeline-note.tsx";
 
 type HalfProps = {
   readonly player: Player;

@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import type { CourseStep } from "../../../course/syllabus/course.ts";
 import { frameAt } from "../../stories/nodes/frames.ts";
-import { Table } from "../../table/table.tsx";
+import { Table } from "../../cluster-view/cluster-view.tsx";
 import { finishStep, stateOf } from "../progress.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 import { StepFrame } from "../step/frame.tsx";

@@ -4,7 +4,7 @@ import { type Address, formatAddress, usualAddress } from "../address.ts";
 import { CopyButton } from "../copy-button.tsx";
 import { addressOf, findRun } from "../found-run.ts";
 import type { Player } from "../player.ts";
-import type { Ready } from "../ready.ts";
+import type { Ready } from "../embedded.ts";
 
 /** The address of what is shown, or will be. */
 export function shownAddress({ run, beside, nowUs, spanUs, ui }: Player, ready: Ready): Address {

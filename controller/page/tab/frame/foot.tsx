@@ -4,8 +4,8 @@ import type { ComponentChildren } from "preact";
 import { Canvas } from "../../diagram/canvas.tsx";
 import type { Player } from "../player.ts";
 import { useSize } from "../size.ts";
-import { pickTime } from "../strip/drag.ts";
-import { drawOverview, type OverviewView, overviewPeriod } from "../strip/overview.ts";
+import { pickTime } from "../timeline/drag.ts";
+import { drawOverview, type OverviewView, overviewPeriod } from "../timeline/overview.ts";
 import { formatMoment } from "../time.ts";
 import { Controls } from "./controls.tsx";
 

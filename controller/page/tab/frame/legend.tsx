@@ -1,8 +1,8 @@
 /** The legend, and what each key does. */
 
-import { CableShape } from "../../table/cable.tsx";
-import { pulledOut } from "../../table/cabling.ts";
-import { along, type Curve } from "../../table/geometry.ts";
+import { CableShape } from "../../cluster-view/cable.tsx";
+import { pulledOut } from "../../cluster-view/cabling.ts";
+import { along, type Curve } from "../../cluster-view/geometry.ts";
 import type { Player } from "../player.ts";
 import { Dialog } from "./dialog.tsx";
 

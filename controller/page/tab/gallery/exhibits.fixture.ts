@@ -6,8 +6,8 @@ import type { Film, FilmSpan } from "../../film/film.ts";
 import { readOffered } from "../../site.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
 import { filmed } from "../rules/failing-runs.fixture.ts";
-import { slitsOf } from "../strip/disconnections.ts";
-import { boardsOf } from "../strip/layout.ts";
+import { slitsOf } from "../timeline/disconnections.ts";
+import { boardsOf } from "../timeline/layout.ts";
 import type { Exhibit, Sketch, SketchPeriod, SketchSpan } from "./sketch.ts";
 
 /** By theme and experiment: the line of the run's story that shows the experiment's point. */

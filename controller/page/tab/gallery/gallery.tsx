@@ -1,7 +1,7 @@
 /** The ready experiments by theme, each with its question and a picture of its run. */
 
 import { useMemo } from "preact/hooks";
-import { readOffered } from "../ready.ts";
+import { readOffered } from "../embedded.ts";
 import { KeptLink, Screen, type ScreenProps } from "../start/screen.tsx";
 import exhibits from "./exhibits.json" with { type: "json" };
 import type { Sketch } from "./sketch.ts";

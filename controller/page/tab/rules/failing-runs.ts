@@ -2,7 +2,7 @@
 
 import type { FailureKind, RunDescription } from "../../worker/protocol.ts";
 import type { Engine } from "../engine.ts";
-import type { Ready } from "../ready.ts";
+import type { Ready } from "../embedded.ts";
 import { type FailingStart, type Offered, runOf } from "./failing-start.ts";
 import starts from "./failing-starts.json" with { type: "json" };
 

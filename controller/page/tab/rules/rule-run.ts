@@ -5,7 +5,7 @@ import type { RunDescription } from "../../worker/protocol.ts";
 import { usualAddress } from "../address.ts";
 import { findRun } from "../found-run.ts";
 import type { Player } from "../player.ts";
-import type { Ready } from "../ready.ts";
+import type { Ready } from "../embedded.ts";
 import { type RaftRule, raftRules } from "./raft-rules.ts";
 
 /** The run of a rule, with the paper's Raft. */

@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import { count } from "../../../base/words.ts";
 import { Dialog } from "../frame/dialog.tsx";
 import type { PageProps } from "../props.ts";
-import { type Ready, readOffered } from "../ready.ts";
+import { type Ready, readOffered } from "../embedded.ts";
 import { failingStarts, findFailingRun, type Progress } from "./failing-runs.ts";
 import type { FailingStart } from "./failing-start.ts";
 import { type RaftRule, raftRules } from "./raft-rules.ts";

@@ -1,7 +1,7 @@
 /** Draws the messages that the user has dropped or delayed, at every zoom. */
 
 import { fillHead, font, strokeLine } from "../../diagram/sheet.ts";
-import { type Drawing, rowOf } from "../strip/drawing.ts";
+import { type Drawing, rowOf } from "../timeline/drawing.ts";
 
 const crossPx = 7;
 

@@ -3,8 +3,8 @@
 import { seconds } from "../../../base/words.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import { type Line, type Machine, type Tone, variantOfNumber } from "../../table/model.ts";
-import { isOfWorkload } from "./service-table.ts";
+import { type Line, type Machine, type Tone, variantOfNumber } from "../../cluster-view/model.ts";
+import { isOfWorkload } from "./service-view.ts";
 
 /** A successful operation whose result is a number: a counter's value, or a record's offset. */
 export type Answer = FilmOperation & { readonly toUs: number; readonly result: number };

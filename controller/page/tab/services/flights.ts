@@ -8,7 +8,7 @@ import type { Branch } from "../branch.ts";
 import { entriesIn, type LoggedEntry } from "../logs.ts";
 import { boardFlights } from "../travel/board-flights.ts";
 import { type Flight, type Label, usualFlightUs } from "../travel/flight.ts";
-import { homeOf } from "./service-table.ts";
+import { homeOf } from "./service-view.ts";
 
 type Exchange = {
   readonly request: Label;

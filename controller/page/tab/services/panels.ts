@@ -1,5 +1,5 @@
 import { dropEventsBefore } from "../../../experiment/services/cache/leaders.ts";
-import { cacheTable } from "./cache/table.ts";
+import { cacheTable } from "./cache/view.ts";
 import { coordinationPanel } from "./coordination/panel.tsx";
 import { eventLogPanel } from "./event-log/panel.tsx";
 import type { ServicePanel } from "./service-panel.ts";

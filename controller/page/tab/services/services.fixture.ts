@@ -4,7 +4,7 @@ import { parseExperiment } from "../../../experiment/experiment.ts";
 import type { Film } from "../../film/film.ts";
 import type { Branch } from "../branch.ts";
 import { filmed } from "../rules/failing-runs.fixture.ts";
-import { type ServiceTable, sourceOf } from "./service-table.ts";
+import { type ServiceTable, sourceOf } from "./service-view.ts";
 
 /** A ready experiment on five boards, as the tab has it after some seconds. */
 export function playedReady(

@@ -3,12 +3,12 @@
 import { signal } from "@preact/signals-core";
 import { count } from "../../../base/words.ts";
 import type { Film } from "../../film/film.ts";
-import { messageOf } from "../bench/film-table.ts";
+import { messageOf } from "../bench/film-view.ts";
 import type { Branch } from "../branch.ts";
 import { type Flight, isUnderWay, progressOf } from "../travel/flight.ts";
 import { panels } from "./panels.ts";
 import type { ServicePanel } from "./service-panel.ts";
-import { serviceWiring, sourceOf } from "./service-table.ts";
+import { serviceWiring, sourceOf } from "./service-view.ts";
 
 export const raftTitle = "Raft";
 

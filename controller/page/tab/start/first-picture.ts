@@ -2,11 +2,11 @@
 
 import type { Film } from "../../film/film.ts";
 import type { FilmMessage } from "../../film/film-message.ts";
-import type { Cell, Machine, TableData } from "../../table/model.ts";
+import type { Cell, Machine, TableData } from "../../cluster-view/model.ts";
 import { benchFlights } from "../bench/bench-flights.ts";
-import { clientCard } from "../bench/client-card.ts";
-import { filmWiring, messageOf } from "../bench/film-table.ts";
-import { cellOf, raftCard } from "../bench/raft-card.ts";
+import { clientCard } from "../bench/client-panel.ts";
+import { filmWiring, messageOf } from "../bench/film-view.ts";
+import { cellOf, raftCard } from "../bench/raft-panel.ts";
 import { entriesAt, type ShownEntry } from "../log-view/state.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 import { leaderAt } from "../sandbox/split.ts";

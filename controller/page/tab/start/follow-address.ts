@@ -6,7 +6,7 @@ import { type Address, parseAddress, usualAddress } from "../address.ts";
 import { withExtras } from "../extras.ts";
 import { hasRunOf } from "../found-run.ts";
 import type { Player } from "../player.ts";
-import type { FoundRun, Ready } from "../ready.ts";
+import type { FoundRun, Ready } from "../embedded.ts";
 import { sandboxSeed } from "../sandbox/split.ts";
 import { openStory } from "../stories/loader.tsx";
 

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { links, type ScreenName, startFile } from "../../links.ts";
 import { isServed, manualHref } from "../page-course.ts";
 import type { Player } from "../player.ts";
-import type { Ready } from "../ready.ts";
+import type { Ready } from "../embedded.ts";
 
 export type ScreenProps = { readonly player: Player; readonly ready: Ready };
 

@@ -3,11 +3,11 @@
 import type { ComponentChildren } from "preact";
 import { nextStep, titleOf } from "../../../course/syllabus/course.ts";
 import { links } from "../../links.ts";
-import { Table } from "../../table/table.tsx";
+import { Table } from "../../cluster-view/cluster-view.tsx";
 import { course, coursePath } from "../page-course.ts";
 import { stateOf } from "../progress.ts";
 import { Chapters } from "./chapters.tsx";
-import { useFirstTable } from "./first-table.ts";
+import { useFirstTable } from "./first-run.ts";
 import { KeptLink, Screen, type ScreenProps } from "./screen.tsx";
 
 /** The manual's site shows only the opening, in a frame. */

@@ -4,7 +4,7 @@ import { outagesAt } from "../../film/film.ts";
 import type { ToldStep } from "../../stories/tell.ts";
 import type { Engine } from "../engine.ts";
 import { Player } from "../player.ts";
-import { type Period, periodBetween } from "../strip/period.ts";
+import { type Period, periodBetween } from "../timeline/period.ts";
 import { type Flight, isUnderWay, summarize } from "../travel/flight.ts";
 import { stretchesOf } from "../travel/pace.ts";
 import { Reading } from "./reading.ts";

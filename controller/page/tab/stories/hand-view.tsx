@@ -10,7 +10,7 @@ import { durationMsOf, type Frame, frameAt } from "../../stories/nodes/frames.ts
 import { playFrom } from "../../stories/nodes/hand-run.ts";
 import type { Handover } from "../../stories/nodes/handover.ts";
 import { emphasizeSince } from "../../stories/nodes/past.ts";
-import { Table } from "../../table/table.tsx";
+import { Table } from "../../cluster-view/cluster-view.tsx";
 import { useFrames } from "../frames.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 

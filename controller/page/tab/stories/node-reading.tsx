@@ -4,7 +4,7 @@ import { signal } from "@preact/signals-core";
 import { Diagram } from "../../diagram/diagram.tsx";
 import { durationMsOf, type Frame, frameAt } from "../../stories/nodes/frames.ts";
 import { diagramOf, type NodeStep } from "../../stories/nodes/node-story.ts";
-import { type Action, Table } from "../../table/table.tsx";
+import { type Action, Table } from "../../cluster-view/cluster-view.tsx";
 import { Bars } from "../bars/bars.tsx";
 import { Reading } from "./reading.ts";
 

@@ -8,7 +8,7 @@ import type { Player } from "../player.ts";
 import { useSize } from "../size.ts";
 import type { FilmReading } from "./film-reading.ts";
 import { StepRows } from "./rows.tsx";
-import { StepTable } from "./table.tsx";
+import { StepTable } from "./step-cluster.tsx";
 
 type PictureProps = { readonly reading: FilmReading; readonly page: Player };
 

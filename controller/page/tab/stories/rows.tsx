@@ -4,11 +4,11 @@ import { Canvas } from "../../diagram/canvas.tsx";
 import type { Film } from "../../film/film.ts";
 import type { Player } from "../player.ts";
 import { useSize } from "../size.ts";
-import type { StripView } from "../strip/drawing.ts";
-import { useSlits, useTheme } from "../strip/hooks.ts";
-import { boardRows } from "../strip/layout.ts";
-import { RowNames } from "../strip/row-names.tsx";
-import { drawStrip } from "../strip/strip.ts";
+import type { StripView } from "../timeline/drawing.ts";
+import { useSlits, useTheme } from "../timeline/hooks.ts";
+import { boardRows } from "../timeline/layout.ts";
+import { RowNames } from "../timeline/row-names.tsx";
+import { drawStrip } from "../timeline/timeline.ts";
 import type { FilmReading } from "./film-reading.ts";
 
 type RowsProps = { readonly reading: FilmReading; readonly page: Player; readonly film: Film };

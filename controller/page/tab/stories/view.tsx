@@ -9,7 +9,7 @@ import { CopyLink } from "../frame/copy-link.tsx";
 import { ProjectorButton } from "../frame/help-buttons.tsx";
 import { useFrames } from "../frames.ts";
 import { finishStep } from "../progress.ts";
-import type { Ready } from "../ready.ts";
+import type { Ready } from "../embedded.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 import { Menu, StepFrame, wayFrom } from "../step/frame.tsx";
 import { FilmReading } from "./film-reading.ts";

@@ -2,7 +2,7 @@
 
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { CourseStep } from "../../../../course/syllabus/course.ts";
-import type { Bar } from "../../../table/timeline.ts";
+import type { Bar } from "../../../cluster-view/bar-chart.ts";
 import { Bars } from "../../bars/bars.tsx";
 import { finishStep, stateOfStep } from "../../progress.ts";
 import { Menu, StepFrame, wayFrom } from "../../step/frame.tsx";

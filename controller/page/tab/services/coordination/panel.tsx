@@ -6,7 +6,7 @@ import { logAt } from "../../logs.ts";
 import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { Replay } from "./replay.ts";
 import { Sessions } from "./sessions.tsx";
-import { lockTable } from "./table.ts";
+import { lockTable } from "./view.ts";
 import { Tree } from "./tree.tsx";
 import { Watches } from "./watches.tsx";
 

@@ -9,7 +9,7 @@ import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { Group } from "./group.tsx";
 import { Partition } from "./partition.tsx";
 import { EventLogState } from "./state.ts";
-import { eventLogTable } from "./table.ts";
+import { eventLogTable } from "./view.ts";
 
 export const eventLogPanel: ServicePanel<EventLogEvent> = {
   ...eventLogTable,

@@ -1,18 +1,18 @@
 /** A task on the table: its present goal, and only the controls for that. */
 
 import { useEffect, useMemo, useRef } from "preact/hooks";
-import type { CourseStep } from "../../../course/syllabus/course.ts";
-import { formatAddress } from "../address.ts";
-import { BenchView } from "../bench/bench-view.tsx";
-import { shownAddress } from "../frame/copy-link.tsx";
-import { useFrames } from "../frames.ts";
-import { finishStep } from "../progress.ts";
-import { serviceAt } from "../services/shown-service.ts";
-import type { ScreenProps } from "../start/screen.tsx";
-import { StepFrame } from "../step/frame.tsx";
+import type { CourseStep } from "../../../../course/syllabus/course.ts";
+import { formatAddress } from "../../address.ts";
+import { BenchView } from "../../bench/bench-view.tsx";
+import { shownAddress } from "../../frame/copy-link.tsx";
+import { useFrames } from "../../frames.ts";
+import { finishStep } from "../../progress.ts";
+import { serviceAt } from "../../services/shown-service.ts";
+import type { ScreenProps } from "../../start/screen.tsx";
+import { StepFrame } from "../../step/frame.tsx";
 import { Overlaps } from "./overlaps.tsx";
-import { ExerciseRun } from "./trial.ts";
-import type { Try } from "./tries.ts";
+import { ExerciseRun } from "./exercise-run.ts";
+import type { Try } from "./plans.ts";
 
 export function TryView({ step, plan, ...page }: ScreenProps & { readonly step: CourseStep; readonly plan: Try }) {
   const run = useMemo(() => new ExerciseRun(plan, page.player.engine, page.ready), [plan]);

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { playedReady, readerOf } from "../services.fixture.ts";
-import { cacheTable } from "./table.ts";
+import { cacheTable } from "./view.ts";
 
 const quiet = (text: string) => text.replace("PerSecond: 250", "PerSecond: 50");
 

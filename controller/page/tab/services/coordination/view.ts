@@ -8,15 +8,15 @@ import {
   timeLeftAt,
 } from "../../../../experiment/services/coordination/state.ts";
 import type { Film } from "../../../film/film.ts";
-import { type Line, type Machine, variantOfNumber } from "../../../table/model.ts";
+import { type Line, type Machine, variantOfNumber } from "../../../cluster-view/model.ts";
 import { spanAt } from "../../bench/board-state.ts";
-import { cutOffWords } from "../../bench/raft-card.ts";
+import { cutOffWords } from "../../bench/raft-panel.ts";
 import { boardLogAt } from "../../log-view/state.ts";
 import { logAt } from "../../logs.ts";
 import { leaderAt } from "../../sandbox/split.ts";
 import { resultOf } from "../answers.ts";
 import { copyFlights, exchangeFlights } from "../flights.ts";
-import { boardCard, isOfWorkload, type ServiceTable, type Source } from "../service-table.ts";
+import { boardCard, isOfWorkload, type ServiceTable, type Source } from "../service-view.ts";
 import { type Contender, contenderPath, locksOf, type ProtectedWrite, writesUntil } from "./lock-state.ts";
 import { Replay } from "./replay.ts";
 

@@ -1,11 +1,11 @@
 /** The run of a step on the table. The cards show what the step is about. */
 
 import type { Part } from "../../stories/story.ts";
-import { type Action, Table } from "../../table/table.tsx";
-import { clientCard } from "../bench/client-card.ts";
-import { filmWiring, messageOf } from "../bench/film-table.ts";
-import { cardParts, raftCard } from "../bench/raft-card.ts";
-import { serviceWiring } from "../services/service-table.ts";
+import { type Action, Table } from "../../cluster-view/cluster-view.tsx";
+import { clientCard } from "../bench/client-panel.ts";
+import { filmWiring, messageOf } from "../bench/film-view.ts";
+import { cardParts, raftCard } from "../bench/raft-panel.ts";
+import { serviceWiring } from "../services/service-view.ts";
 import { arrives, progressOf } from "../travel/flight.ts";
 import type { FilmReading } from "./film-reading.ts";
 

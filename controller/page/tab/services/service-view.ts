@@ -3,11 +3,11 @@
 import { boardOfClient } from "../../../../sim/services/client.ts";
 import type { AnyEvent } from "../../../experiment/services/findings.ts";
 import type { Film } from "../../film/film.ts";
-import type { Line, Machine } from "../../table/model.ts";
-import { connections } from "../../table/wiring.ts";
+import type { Line, Machine } from "../../cluster-view/model.ts";
+import { connections } from "../../cluster-view/wiring.ts";
 import { boardAt, spanAt } from "../bench/board-state.ts";
-import { filmWiring } from "../bench/film-table.ts";
-import { roleName } from "../bench/raft-card.ts";
+import { filmWiring } from "../bench/film-view.ts";
+import { roleName } from "../bench/raft-panel.ts";
 import type { Branch } from "../branch.ts";
 import type { Flight } from "../travel/flight.ts";
 

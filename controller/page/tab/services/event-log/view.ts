@@ -5,11 +5,11 @@ import { logOf } from "../../../../../sim/services/event-log/log-recorder.ts";
 import { count } from "../../../../base/words.ts";
 import { showName } from "../../../../check/history/history.ts";
 import type { Film } from "../../../film/film.ts";
-import type { Cell, Line } from "../../../table/model.ts";
+import type { Cell, Line } from "../../../cluster-view/model.ts";
 import { type Flight, usualFlightUs } from "../../travel/flight.ts";
 import { type Answer, answersUntil, clientCards, recentUs, resultOf, toneOfClient } from "../answers.ts";
 import { exchangeFlights } from "../flights.ts";
-import { boardCard, type ServiceTable } from "../service-table.ts";
+import { boardCard, type ServiceTable } from "../service-view.ts";
 import { roleOf } from "./sentences.ts";
 import { EventLogState, isAcksAll, nameOf, type PartitionNow } from "./state.ts";
 

@@ -2,10 +2,10 @@
 
 import { useSize } from "../tab/size.ts";
 import { inTerm } from "../tab/theme.ts";
-import { LogCell, Marks } from "./card.tsx";
+import { LogCell, Marks } from "./panel.tsx";
 import { placeCells } from "./log-columns.ts";
 import type { Cell, Line, Machine } from "./model.ts";
-import type { TableProps } from "./table.tsx";
+import type { TableProps } from "./cluster-view.tsx";
 
 /** The text of a log in `board-row.css`, as a share of its size on a full card. */
 const logScale = 0.9;

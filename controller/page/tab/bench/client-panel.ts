@@ -4,7 +4,7 @@ import { count as counted, seconds } from "../../../base/words.ts";
 import { accessOf } from "../../film/access.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import type { Line, Machine } from "../../table/model.ts";
+import type { Line, Machine } from "../../cluster-view/model.ts";
 
 /** How long a card keeps a finished operation. */
 const keptUs = 30_000_000;

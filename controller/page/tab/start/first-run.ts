@@ -2,13 +2,13 @@
 
 import { useMemo, useState } from "preact/hooks";
 import type { Film } from "../../film/film.ts";
-import type { TableProps } from "../../table/table.tsx";
+import type { TableProps } from "../../cluster-view/cluster-view.tsx";
 import { usualAddress } from "../address.ts";
 import type { Engine } from "../engine.ts";
 import { findRun } from "../found-run.ts";
 import { useFrames } from "../frames.ts";
 import { Player } from "../player.ts";
-import type { Ready } from "../ready.ts";
+import type { Ready } from "../embedded.ts";
 import { sandboxSeed } from "../sandbox/split.ts";
 import { pacedUs } from "../travel/pace.ts";
 import { firstFlights, firstPicture } from "./first-picture.ts";

@@ -2,14 +2,14 @@
 
 import type { CacheEvent } from "../../../../../sim/services/cache/events.ts";
 import type { Film } from "../../../film/film.ts";
-import type { Cell, Line } from "../../../table/model.ts";
+import type { Cell, Line } from "../../../cluster-view/model.ts";
 import { boardAt } from "../../bench/board-state.ts";
-import { cutOffWords } from "../../bench/raft-card.ts";
+import { cutOffWords } from "../../bench/raft-panel.ts";
 import { entriesAt } from "../../log-view/state.ts";
 import { type LoggedEntry, logAt } from "../../logs.ts";
 import { clientCards, resultOf, toneOfClient } from "../answers.ts";
 import { copyFlights, exchangeFlights } from "../flights.ts";
-import { boardCard, type ServiceTable } from "../service-table.ts";
+import { boardCard, type ServiceTable } from "../service-view.ts";
 import { cacheAt, type Increment } from "./state.ts";
 
 const cellsMax = 6;

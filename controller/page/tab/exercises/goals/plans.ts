@@ -1,9 +1,9 @@
 /** The exercises in the cluster view. Time stands still until the learner acts, and then runs until the goal is reached. */
 
-import type { Act } from "../../../experiment/acts.ts";
-import type { FilmSearch } from "../../stories/scene.ts";
-import type { RunAddress } from "../address.ts";
-import type { CardPart } from "../bench/raft-card.ts";
+import type { Act } from "../../../../experiment/acts.ts";
+import type { FilmSearch } from "../../../stories/scene.ts";
+import type { RunAddress } from "../../address.ts";
+import type { CardPart } from "../../bench/raft-panel.ts";
 
 /** A button that starts time. Before that, it performs an act, or repeats the last one with a broken rule. */
 export type Choice = { readonly label: string; readonly act?: Omit<Act, "atUs">; readonly mutant?: string };

@@ -3,8 +3,8 @@
 import type { Bench } from "../../../../hardware/model.ts";
 import { effectOf } from "../../../experiment/acts.ts";
 import { type Film, outagesAt } from "../../film/film.ts";
-import type { Cable, Machine, Message } from "../../table/model.ts";
-import { connections, type Wiring, wire } from "../../table/wiring.ts";
+import type { Cable, Machine, Message } from "../../cluster-view/model.ts";
+import { connections, type Wiring, wire } from "../../cluster-view/wiring.ts";
 import type { Branch } from "../branch.ts";
 import { isMesh, withheldSidesAt } from "../sandbox/split.ts";
 import { arrives, type Flight, type Party } from "../travel/flight.ts";

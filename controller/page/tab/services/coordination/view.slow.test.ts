@@ -6,7 +6,7 @@ import {
 } from "../../../../experiment/services/coordination/state.ts";
 import { playedReady, readerOf } from "../services.fixture.ts";
 import { locksOf } from "./lock-state.ts";
-import { lockTable } from "./table.ts";
+import { lockTable } from "./view.ts";
 
 test("given a holder that sleeps, then its session runs down, it only believes, and its write is refused", () => {
   const branch = playedReady("lock-holder-sleeps", 14);

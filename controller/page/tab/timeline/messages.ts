@@ -5,7 +5,7 @@ import { drawArrow } from "../../diagram/shapes.ts";
 import { fillDisc } from "../../diagram/sheet.ts";
 import { fates, type MessageKind, messageKinds } from "../../film/film.ts";
 import { type FilmMessage, isFetch, isVote } from "../../film/film-message.ts";
-import { distanceToLine, type Point } from "../../table/geometry.ts";
+import { distanceToLine, type Point } from "../../cluster-view/geometry.ts";
 import { colourOf } from "../theme.ts";
 import type { Slit } from "./disconnections.ts";
 import type { Drawing, PlacedView } from "./drawing.ts";

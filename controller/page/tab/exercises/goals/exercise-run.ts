@@ -1,14 +1,14 @@
 /** A learner's way through the goals of one try. */
 
 import { signal } from "@preact/signals-core";
-import { listed } from "../../../base/words.ts";
-import { FilmSearch } from "../../stories/scene.ts";
-import { usualAddress } from "../address.ts";
-import type { Engine } from "../engine.ts";
-import { findRun } from "../found-run.ts";
-import { Player } from "../player.ts";
-import type { Ready } from "../ready.ts";
-import type { Choice, Goal, Try } from "./tries.ts";
+import { listed } from "../../../../base/words.ts";
+import { FilmSearch } from "../../../stories/scene.ts";
+import { usualAddress } from "../../address.ts";
+import type { Engine } from "../../engine.ts";
+import { findRun } from "../../found-run.ts";
+import { Player } from "../../player.ts";
+import type { Ready } from "../../embedded.ts";
+import type { Choice, Goal, Try } from "./plans.ts";
 
 /** `place` is the number of goals that are reached. */
 type Shown = { readonly place: number; readonly text: string; readonly choices: readonly Choice[] };

@@ -1,10 +1,10 @@
 /** Chooses the cards of any run: as much as it records, and as fits. */
 
 import type { Film } from "../../film/film.ts";
-import type { Cell, Machine } from "../../table/model.ts";
+import type { Cell, Machine } from "../../cluster-view/model.ts";
 import { boardLogAt } from "../log-view/state.ts";
-import { clientCard, clientsCard } from "./client-card.ts";
-import { type CardPart, raftCard } from "./raft-card.ts";
+import { clientCard, clientsCard } from "./client-panel.ts";
+import { type CardPart, raftCard } from "./raft-panel.ts";
 
 export type CardChoice = {
   /** Default: all that the run records, as far as it fits. */

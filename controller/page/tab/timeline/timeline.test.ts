@@ -7,7 +7,7 @@ import { listingCanvas, overlapsIn, theme } from "../../diagram/canvas.fixture.t
 import { Film } from "../../film/film.ts";
 import { messageAt } from "../../film/film-message.ts";
 import { Recorder } from "../../film/recorder.ts";
-import { along, type Point } from "../../table/geometry.ts";
+import { along, type Point } from "../../cluster-view/geometry.ts";
 import { causesOf } from "../cause/causes.ts";
 import { chainOf } from "../cause/chain.ts";
 import { sending } from "../cause/film-event.ts";
@@ -16,7 +16,7 @@ import { slitsOf } from "./disconnections.ts";
 import { type Drawing, placeView, slitHalf, slitY } from "./drawing.ts";
 import { layOut } from "./layout.ts";
 import { drawMessages } from "./messages.ts";
-import { drawStrip } from "./strip.ts";
+import { drawStrip } from "./timeline.ts";
 
 const paper = "raft: { paper: true }";
 const [cutUs, healUs, endUs] = [2_000_000, 4_000_000, 5_000_000];

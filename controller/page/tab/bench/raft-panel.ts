@@ -3,7 +3,7 @@
 import { endOfFetch } from "../../film/fetches.ts";
 import { type Film, outagesAt } from "../../film/film.ts";
 import { isFetch, isFromLeader, messagesBefore } from "../../film/film-message.ts";
-import { type Cell, type Dial, type Line, type Machine, variantOfNumber } from "../../table/model.ts";
+import { type Cell, type Dial, type Line, type Machine, variantOfNumber } from "../../cluster-view/model.ts";
 import { type BoardLog, boardLogAt, type ShownEntry } from "../log-view/state.ts";
 import { sidesAt } from "../sandbox/split.ts";
 import { type BoardNow, boardAt } from "./board-state.ts";

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { pathOf } from "../../../course/syllabus/course.ts";
-import { readCourse } from "../../../course/syllabus/read-course.ts";
-import { FilmSearch } from "../../stories/scene.ts";
-import { ready } from "../../stories/stories.fixture.ts";
-import { usualAddress } from "../address.ts";
-import { findRun } from "../found-run.ts";
-import { filmed } from "../rules/failing-runs.fixture.ts";
+import { pathOf } from "../../../../course/syllabus/course.ts";
+import { readCourse } from "../../../../course/syllabus/read-course.ts";
+import { FilmSearch } from "../../../stories/scene.ts";
+import { ready } from "../../../stories/stories.fixture.ts";
+import { usualAddress } from "../../address.ts";
+import { findRun } from "../../found-run.ts";
+import { filmed } from "../../rules/failing-runs.fixture.ts";
 import { solutions } from "./solutions.fixture.ts";
-import { tries } from "./tries.ts";
+import { tries } from "./plans.ts";
 
 const names = pathOf(readCourse()).flatMap(({ address }) => /^#try\/(.+)/.exec(address)?.[1] ?? []);
 

@@ -1,13 +1,13 @@
 /** The operations of a writer and a reader as bars. The table shows the moment at which the chosen one ends. */
 
-import type { FilmOperation } from "../../film/operation-list.ts";
-import type { Machine } from "../../table/model.ts";
-import { Table } from "../../table/table.tsx";
-import type { Bar } from "../../table/timeline.ts";
-import { Bars } from "../bars/bars.tsx";
-import { filmWiring } from "../bench/film-table.ts";
-import { raftCard } from "../bench/raft-card.ts";
-import type { RunProps } from "../props.ts";
+import type { FilmOperation } from "../../../film/operation-list.ts";
+import type { Machine } from "../../../cluster-view/model.ts";
+import { Table } from "../../../cluster-view/cluster-view.tsx";
+import type { Bar } from "../../../cluster-view/bar-chart.ts";
+import { Bars } from "../../bars/bars.tsx";
+import { filmWiring } from "../../bench/film-view.ts";
+import { raftCard } from "../../bench/raft-panel.ts";
+import type { RunProps } from "../../props.ts";
 
 const clients = Object.entries({ writer: "write", reader: "read" });
 

@@ -2,7 +2,7 @@
 
 import type { Line } from "../../diagram/sheet.ts";
 import type { FilmMessage } from "../../film/film-message.ts";
-import { along } from "../../table/geometry.ts";
+import { along } from "../../cluster-view/geometry.ts";
 import { slitsOnWay } from "./disconnections.ts";
 import { type PlacedView, slitHalf, slitY } from "./drawing.ts";
 

@@ -8,7 +8,7 @@
 
 import type { Size } from "../tab/size.ts";
 import { type PlacedCable, type Port, placeCables, portStep } from "./cabling.ts";
-import { cardHeightOf } from "./card.tsx";
+import { cardHeightOf } from "./panel.tsx";
 import { type Curve, mean, type Point, sum } from "./geometry.ts";
 import type { Cable, Machine } from "./model.ts";
 import { type PlacedMachine, type Seating, seatingsOf } from "./seating.ts";

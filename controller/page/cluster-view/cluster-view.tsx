@@ -5,7 +5,7 @@ import { useSize } from "../tab/size.ts";
 import { inTerm } from "../tab/theme.ts";
 import { CableShape } from "./cable.tsx";
 import { targetWidthsOf } from "./cabling.ts";
-import { Card } from "./card.tsx";
+import { Card } from "./panel.tsx";
 import { around, type Box, overlap, pathOf, rectOf } from "./geometry.ts";
 import { Hardware } from "./hardware.tsx";
 import { type Note, placeLabels } from "./labels.ts";
