@@ -5,7 +5,7 @@ import { allParts } from "../experiment/parts.ts";
 import { Film } from "./film/film.ts";
 import { messagesBefore } from "./film/film-message.ts";
 import { readOffered, readQuietExperiment } from "./site.ts";
-import { clientCard } from "./tab/bench/client-panel.ts";
+import { clientPanel } from "./tab/bench/client-panel.ts";
 import { ownOperations } from "./tab/sandbox/own-operations.ts";
 import { leaderAt, planSplit, sandboxSeed } from "./tab/sandbox/split.ts";
 import { clientFlights } from "./tab/travel/client-flights.ts";
@@ -82,7 +82,7 @@ describe("the acts of the sandbox", () => {
     ];
     const branch = play("boards-3", written, { untilUs: 3_000_000 });
     const words = `${key} = ${value}`;
-    const lines = clientCard(branch.film, "you", 3_000_000, 2).lines?.map(({ text }) => text);
+    const lines = clientPanel(branch.film, "you", 3_000_000, 2).lines?.map(({ text }) => text);
     expect(lines).toEqual([`write ${words}`, "pi-1: done", `read ${key}`, `pi-1: ${words}`]);
     expect(clientFlights(branch.film, 0, 3_000_000).map(({ detail }) => detail)).toEqual([words, "", key, words]);
     expect(ownOperations(branch, 3_000_000)[0]?.request).toBe(`write ${key} = "${value}":`);

@@ -78,7 +78,7 @@ async function responses(page: Page): Promise<readonly Measured[]> {
 
 /** The frames while a user drags the strip, and zooms from milliseconds to the whole run and back. */
 async function movements(page: Page): Promise<readonly Measured[]> {
-  const strip = page.locator(".strip");
+  const timeline = page.locator(".timeline-view");
   const measure = async (what: string, move: (part: number) => Promise<void>): Promise<Measured> => {
     await page.evaluate(`{
       window.gapsMs = [];
@@ -100,7 +100,7 @@ async function movements(page: Page): Promise<readonly Measured[]> {
       budget: "0",
     };
   };
-  const { x, y, width, height } = (await strip.boundingBox()) ?? { x: 0, y: 0, width: 0, height: 0 };
+  const { x, y, width, height } = (await timeline.boundingBox()) ?? { x: 0, y: 0, width: 0, height: 0 };
   await page.mouse.move(x + width / 2, y + height / 2);
   await page.mouse.down();
   const drag = await measure("frames dropped while dragging", async (part) => {

@@ -13,7 +13,7 @@ const parts = [
   ".help-buttons button",
   ".verdict > :is(h2, p)",
   ".story",
-  ".strip",
+  ".timeline-view",
   ".bench",
   ".controls",
   ".overview",
@@ -78,13 +78,13 @@ describe.skipIf(lacksBrowser)("the layout of the page", () => {
     await page.locator(".board-menu:near([data-machine=pi-2], 12)").waitFor();
     await page.keyboard.press("p");
     await expectNoFlaws(page, "a projector");
-    expect((await page.locator(".tabletop").boundingBox())?.height).toBeGreaterThan(0.8 * 720);
+    expect((await page.locator(".cluster-view").boundingBox())?.height).toBeGreaterThan(0.8 * 720);
   });
 
   test("given a phone, then the picture and all cables are on the first screen, and a tap cuts one", async () => {
     const page = await open("#five-boards/free?seed=6&at=2&for=3.2", { viewport: phone, hasTouch: true });
     await button(page, "Cut cable pi-5").waitFor();
-    for (const part of await page.locator(".strip, .cable").all()) {
+    for (const part of await page.locator(".timeline-view, .cable").all()) {
       const { y = -1, height = 0 } = (await part.boundingBox()) ?? {};
       expect([y >= 0, y + height <= phone.height]).toEqual([true, true]);
     }
@@ -102,7 +102,7 @@ describe.skipIf(lacksBrowser)("the layout of the page", () => {
 
   test("given a phone, then the button that explains an election covers neither the strip nor the table", async () => {
     const page = await open("#five-boards/cut-leader?seed=6&at=6.5&for=3.2", { viewport: phone });
-    const parts = [page.locator(".strip canvas"), button(page, "explain the last election"), page.locator(".bench")];
+    const parts = [page.locator(".timeline-view canvas"), button(page, "explain the last election"), page.locator(".bench")];
     await parts[1]?.waitFor();
     const boxes = await Promise.all(parts.map((part) => part.boundingBox()));
     const edges = boxes.flatMap((box) => (box === null ? [] : [Math.round(box.y), Math.round(box.y + box.height)]));

@@ -66,13 +66,13 @@ describe.skipIf(lacksBrowser)("the page of a bench that runs now", () => {
     );
     const page = await open(await start("up", "--bench", "slow.yaml", "--port", String(await reservePort())));
     await page.locator(".parcels").getByText("heartbeat").first().waitFor();
-    const name = await page.locator(".card.strong").getAttribute("data-machine");
+    const name = await page.locator(".panel.strong").getAttribute("data-machine");
     await button(page, `Cut cable ${name}`).click();
-    await page.locator(".card .timer:not(.rough)").nth(1).waitFor();
-    const winner = page.locator(`.card.strong:not([data-machine=${name}])`);
+    await page.locator(".panel .timer:not(.rough)").nth(1).waitFor();
+    const winner = page.locator(`.panel.strong:not([data-machine=${name}])`);
     const vote = page.getByText(`voted for ${await winner.getAttribute("data-machine")}`);
     await button(page, "Write").click();
-    await winner.locator(".card-value", { hasText: "x = 1" }).waitFor();
+    await winner.locator(".panel-value", { hasText: "x = 1" }).waitFor();
     await page.keyboard.press("Shift+ArrowLeft");
     await winner.getByText("2 votes").waitFor();
     await vote.waitFor();

@@ -23,11 +23,11 @@ try {
   const address = `http://127.0.0.1:${server.port}/`;
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   await page.goto(address);
-  await page.locator(".tabletop .card").first().waitFor();
+  await page.locator(".cluster-view .panel").first().waitFor();
   const firstPictureMs = await page.evaluate<number>("performance.now()");
   const fromMs = performance.now();
   await page.getByRole("link", { name: /^play/i }).click();
-  await page.locator(".page .tabletop .card").first().waitFor();
+  await page.locator(".page .cluster-view .panel").first().waitFor();
   const benchMs = performance.now() - fromMs;
   print("compressed, up to the first cut", `${(compressedBytes() / 1_000).toFixed(1)} kB`, "250 kB");
   print("first picture", `${firstPictureMs.toFixed(0)} ms`, "1,000 ms");

@@ -159,7 +159,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await page.getByRole("heading", { name: "Invalid" }).waitFor();
     await headline(page, "breaks “one vote in a term”").waitFor();
     await page
-      .locator(".card", { hasText: /^\dn\d.*(leader|leads|candidate)/ })
+      .locator(".panel", { hasText: /^\dn\d.*(leader|leads|candidate)/ })
       .first()
       .waitFor();
   });
@@ -198,7 +198,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     const page = report.frameLocator("iframe");
     await page.getByRole("heading", { name: "Invalid" }).waitFor();
     await page.getByText("The guarantee “linearizable” is broken.").first().waitFor();
-    await page.locator(".card", { hasText: /^3n0\s*runs/ }).waitFor();
+    await page.locator(".panel", { hasText: /^3n0\s*runs/ }).waitFor();
     await button(page, "Legend and keys").focus();
     await report.keyboard.press("/");
     await page.getByRole("textbox", { name: "What to find" }).fill("copy from=n1");

@@ -79,7 +79,7 @@ for (const { name, isLacking, launch } of browsers) {
       const cursorFurtherLeft = async () => {
         left = 100 + ((left + 7) % 200);
         await page.mouse.move(x - left, y + height + 35);
-        return page.evaluate("document.querySelector('.strip').style.cursor");
+        return page.evaluate("document.querySelector('.timeline-view').style.cursor");
       };
       await expect.poll(cursorFurtherLeft).toBe("pointer");
       await page.mouse.click(x - left, y + height + 35);

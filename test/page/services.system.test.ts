@@ -28,7 +28,7 @@ describe.skipIf(lacksBrowser)("the services on the page", () => {
     await page.getByText("The whole run, up to").click();
     await (await barrierFinder(page))(name);
     await page.getByLabel("Service to show").selectOption("Raft");
-    await page.locator(".card .dial").first().waitFor();
+    await page.locator(".panel .dial").first().waitFor();
   });
 
   test.each([
@@ -42,7 +42,7 @@ describe.skipIf(lacksBrowser)("the services on the page", () => {
       await walk(page, id, async ({ step, phase }) => {
         expect(await page.locator("main").innerText()).not.toMatch(/asks in vain|follows pi|\d{6}/);
         if (step !== decisive || phase !== "done") return;
-        for (const hasText of words) await page.locator(".tabletop", { hasText }).waitFor();
+        for (const hasText of words) await page.locator(".cluster-view", { hasText }).waitFor();
       });
     },
   );

@@ -25,11 +25,11 @@ describe.skipIf(lacksBrowser)("steps that tick by themselves", () => {
     await replaceCode(page, raftBefore("raft-handle-replies"));
     await headingOf(page, "Stage 2 · Step 5 of 7: handle the replies").waitFor();
     expect(
-      await cardOf(page)
+      await panelOf(page)
         .getByRole("img", { name: /: holds$/ })
         .count(),
     ).toBe(4);
-    await cardOf(page).getByText("carries all entries again").waitFor();
+    await panelOf(page).getByText("carries all entries again").waitFor();
     await resultOf(page).getByText("Step 5 does not hold yet:").waitFor();
     await (await barrierFinder(page))("the ticks");
 
@@ -52,7 +52,7 @@ describe.skipIf(lacksBrowser)("steps that tick by themselves", () => {
       .replace("Math.min(prevLogIndex - 1, log.length)", "0");
     await replaceCode(page, offByOne);
     await headingOf(page, "Stage 2 · Step 3 of 7: check the previous entry").waitFor();
-    await cardOf(page).getByText("Not yet: a follower does not store the leader's first entry.").waitFor();
+    await panelOf(page).getByText("Not yet: a follower does not store the leader's first entry.").waitFor();
     await page.locator(".diagnosis.fails").waitFor();
     expect(await resultOf(page).textContent()).toMatch(/Broken: "clients are answered".*Check this rule/);
   });
@@ -61,8 +61,8 @@ describe.skipIf(lacksBrowser)("steps that tick by themselves", () => {
     const page = await openLab(21);
     await replaceCode(page, readProgram(findLab("21"), "wrong/forgets-its-round.patch"));
     await headingOf(page, "Step 7 of 8: survive a restart").waitFor();
-    await cardOf(page).getByText("a proposer uses the same ballot again").waitFor();
-    expect(await cardOf(page).getByText("Look for").count()).toBe(0);
+    await panelOf(page).getByText("a proposer uses the same ballot again").waitFor();
+    expect(await panelOf(page).getByText("Look for").count()).toBe(0);
   });
 });
 
@@ -70,12 +70,12 @@ function raftBefore(tick: string): string {
   return raftSteps.find(({ fields }) => fields.get("tick") === tick)?.previous ?? expect.unreachable();
 }
 
-function cardOf(page: Page) {
+function panelOf(page: Page) {
   return page.getByRole("region", { name: "Instruction" });
 }
 
 function headingOf(page: Page, name: string) {
-  return cardOf(page).getByRole("heading", { name });
+  return panelOf(page).getByRole("heading", { name });
 }
 
 function resultOf(page: Page) {

@@ -6,7 +6,7 @@ import type { CourseStep } from "../../controller/course/syllabus/course.ts";
 /** A moment at which the story waits for the reader: for a prediction, for an act, or at the end of a step. */
 export type Stop = { readonly step: number; readonly phase: string };
 
-const marked = ".tabletop [data-asked]";
+const marked = ".cluster-view [data-asked]";
 
 /**
  * Goes through all steps of the story that the page opens, with reduced motion. Takes the first choice of each prediction,

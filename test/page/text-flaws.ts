@@ -71,7 +71,7 @@ const finder = `async (mayScroll) => {
   const screen = { left: 0, right: innerWidth, top: -scrollY, bottom: mayScroll ? Infinity : innerHeight - scrollY };
   const flaws = boxes.flatMap((box, at) => {
     const { element, text } = box;
-    const body = element.closest(".card-face") ?? element.closest(".parcels > g")?.querySelector("rect");
+    const body = element.closest(".panel-face") ?? element.closest(".parcels > g")?.querySelector("rect");
     const frames = [...framesOf(element).filter((each) => getComputedStyle(each).overflow !== "visible"), body ?? []].flat();
     const isCut = [screen, ...frames.map((each) => each.getBoundingClientRect())].some((frame) => leaves(box, frame));
     const others = boxes.slice(0, at).filter((other) => other.element !== element || element.tagName === "CANVAS");
@@ -80,7 +80,7 @@ const finder = `async (mayScroll) => {
       ...others.filter((other) => overlap(box, other)).map((other) => "“" + text + "” overlaps “" + other.text + "”"),
     ];
   });
-  const shapes = [...document.querySelectorAll(".parcels > g, .cable-words, .card, .hardware:has(text)")]
+  const shapes = [...document.querySelectorAll(".parcels > g, .cable-words, .panel, .hardware:has(text)")]
     .filter(isSeen)
     .map((shape) => ({ name: shape.dataset.machine ?? shape.textContent, box: shape.getBoundingClientRect() }));
   for (const [at, { name, box }] of shapes.entries())

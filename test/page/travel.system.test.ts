@@ -30,7 +30,7 @@ describe.skipIf(lacksBrowser)("messages that travel", () => {
     await page.evaluate(recordLabels);
     await button(page, "Write").click();
     await headline(page, "Your write x = 1 is done.").waitFor();
-    await page.locator(".card-value", { hasText: "x = 1" }).nth(4).waitFor();
+    await page.locator(".panel-value", { hasText: "x = 1" }).nth(4).waitFor();
     await expect.poll(() => page.evaluate("[...seen]")).toContain("answer");
   });
 

@@ -20,7 +20,7 @@ import { WorldRecording } from "../trace/world-recording.ts";
 import { printsOf } from "./command-diagnosis.ts";
 import { type CommandHistory, historyOf } from "./command-steps.ts";
 
-const stoppedCard = { look: "failed", role: { text: "stopped", look: "wrong" } } as const;
+const stoppedPanel = { look: "failed", role: { text: "stopped", look: "wrong" } } as const;
 
 /** A recording that gets its prints and its error from the transcript of the processes. */
 export class CommandRecording extends WorldRecording {
@@ -60,7 +60,7 @@ export class CommandRecording extends WorldRecording {
     if (stop !== null) this.#stopAt(stop.number, failure);
     // The bench ends all programs after the run.
     const last = this.steps.at(-1);
-    if (last?.cards.every(({ kind, look }) => kind === "client" || look === "off"))
+    if (last?.panels.every(({ kind, look }) => kind === "client" || look === "off"))
       this.steps.splice(this.steps.findLastIndex(({ turn, atUs }) => turn !== undefined || atUs !== last.atUs) + 1);
     const { play: _play, ...trace } = this.end(failure.problem, failure.place);
     return trace;
@@ -72,7 +72,7 @@ export class CommandRecording extends WorldRecording {
     this.steps.splice(this.steps.indexOf(step) + 1);
     this.hasStopped = true;
     step.turn = { ...step.turn, error: errorOf(failure) };
-    this.amend(step.turn.node, stoppedCard, step);
+    this.amend(step.turn.node, stoppedPanel, step);
     // These lack the traceback, which the error replaces.
     step.prints = failure.prints.filter(({ stepNumber }) => stepNumber === number);
   }
@@ -104,9 +104,9 @@ export async function traceOfRecorded(
 export function traceOfStart(failure: LabFailure): Trace {
   const { problem, prints, place = null } = failure;
   const turn: TracedTurn = { node: "n0", input: "start", sent: [], saved: [], error: errorOf(failure) };
-  const cards: readonly TracedMachine[] = [{ name: turn.node, kind: "board", ...stoppedCard }];
-  const step = { text: "n0 starts.", place, isMoment: true, cards, sides: [], messages: [], prints, atUs: 0, turn };
-  return { steps: [step], panels: [], problem, processes: "virtual time" };
+  const panels: readonly TracedMachine[] = [{ name: turn.node, kind: "board", ...stoppedPanel }];
+  const step = { text: "n0 starts.", place, isMoment: true, panels, sides: [], messages: [], prints, atUs: 0, turn };
+  return { steps: [step], frames: [], problem, processes: "virtual time" };
 }
 
 /** Shows the fields of the arguments or the reply of a call in Go as those of its message. */

@@ -5,7 +5,7 @@ import { rules as raftsOwn } from "../../../device/raft/index.ts";
 import type { Message as RaftMessage } from "../../../device/raft/types.ts";
 import type { Host } from "../../../sim/nodes/node-host.ts";
 import { callText, Stop } from "../scenes/caller.ts";
-import { cardOfRaft, raftLabel, savedOn } from "../scenes/raft-recordings.ts";
+import { panelOfRaft, raftLabel, savedOn } from "../scenes/raft-recordings.ts";
 import { problemOfError, type RaftScene, startElection } from "../scenes/scene.ts";
 import { playgroundOf } from "../scenes/tracing.ts";
 import type { Learner } from "../script/learner.ts";
@@ -70,11 +70,11 @@ export function sceneRules(learner: Learner, scene: RaftScene, byHand: SceneByHa
     start: ({ id }) => hostOf(id),
     client: "person",
     labelOf,
-    cardOf(_world, id) {
+    panelOf(_world, id) {
       const { raft, disk, isSlow } = cluster.board(id);
-      const card = cardOfRaft(raft, Math.max(raft.commitIndex, byHand.committedAt?.(id) ?? 0));
-      if (!byHand.hasSlowDisks) return card;
-      return { ...card, lines: [{ text: `${disk.log.entries.length} on ${isSlow ? "slow " : ""}disk` }] };
+      const panel = panelOfRaft(raft, Math.max(raft.commitIndex, byHand.committedAt?.(id) ?? 0));
+      if (!byHand.hasSlowDisks) return panel;
+      return { ...panel, lines: [{ text: `${disk.log.entries.length} on ${isSlow ? "slow " : ""}disk` }] };
     },
     requestsAt(id, run) {
       const { raft, disk, isSlow } = cluster.board(id);

@@ -21,7 +21,7 @@ type RaftState = { role: string; term: number; votedFor: string | null; commitIn
 const cellsMax = 12;
 
 /** An entry without a text shows its term. */
-function cardOf(state: RaftState, terms: readonly number[], textAt: (index: number) => string): Partial<TracedMachine> {
+function panelOf(state: RaftState, terms: readonly number[], textAt: (index: number) => string): Partial<TracedMachine> {
   const { role, term, votedFor, commitIndex } = state;
   const log = terms.slice(-cellsMax).map((tone, at, shown) => {
     const index = terms.length - shown.length + at + 1;
@@ -40,9 +40,9 @@ function cardOf(state: RaftState, terms: readonly number[], textAt: (index: numb
 }
 
 /** The card of a node that runs Adrift's Raft. */
-export function cardOfRaft(raft: Raft, commitIndex = raft.commitIndex): Partial<TracedMachine> {
+export function panelOfRaft(raft: Raft, commitIndex = raft.commitIndex): Partial<TracedMachine> {
   const terms = Array.from({ length: raft.lastIndex }, (_, at) => raft.termAt(at + 1) ?? 0);
-  return cardOf({ role: raft.role, term: raft.term, votedFor: raft.votedFor, commitIndex }, terms, (index) => {
+  return panelOf({ role: raft.role, term: raft.term, votedFor: raft.votedFor, commitIndex }, terms, (index) => {
     const entry = raft.entryAt(index);
     // The entries with which a scene begins have only a placeholder.
     return entry?.kind === "command" && !/^\d+of\d+$/.test(entry.data) ? `"${entry.data}"` : "";
@@ -94,7 +94,7 @@ export class ClusterRecording extends Recording {
     this.sides = sidesWithout(this.#cluster.isolated);
     for (const { id, raft, disk, running } of this.#cluster.boards.values()) {
       this.set(id, {
-        ...cardOfRaft(raft),
+        ...panelOfRaft(raft),
         state: `has saved ${excerptOf(savedOn(disk))}`,
         ...(!running && { look: "off" }),
       });
@@ -120,26 +120,26 @@ type Reported = Omit<RaftState, "commitIndex"> & {
 export function reportedLooks(ids: readonly string[]): Looks {
   const nodes = new Map<string, Reported>();
   let read = 0;
-  const reportedCard = (world: NodeWorld, id: string, events = world.log.length): Partial<TracedMachine> => {
+  const reportedPanel = (world: NodeWorld, id: string, events = world.log.length): Partial<TracedMachine> => {
     for (const event of world.log.slice(read, events)) follow(nodes, event);
     read = events;
     const node = nodes.get(id);
     if (node === undefined) return {};
     const { commitIndex, terms, commands } = node.log;
-    const card = cardOf({ ...node, commitIndex }, terms, (index) => {
+    const panel = panelOf({ ...node, commitIndex }, terms, (index) => {
       const command = commands[index - 1];
       return command ? requestLabel(command.body) : "";
     });
-    if (node.role !== "candidate") return card;
+    if (node.role !== "candidate") return panel;
     const names = ids.filter((voter) => {
       const { term, votedFor, reply } = nodes.get(voter) ?? {};
       return term === node.term && votedFor === id && (voter === id || reply?.arrivedUs != null);
     });
     const tally = { count: names.length, of: ids.length, needed: Math.floor(ids.length / 2) + 1, names };
-    return { ...card, lines: [{ text: "votes", tally }] };
+    return { ...panel, lines: [{ text: "votes", tally }] };
   };
   return {
-    cardOf: reportedCard,
+    panelOf: reportedPanel,
     mismatchOf(id, saved) {
       const node = nodes.get(id);
       return node && savedMismatch(saved, { ...node, terms: node.log.terms });

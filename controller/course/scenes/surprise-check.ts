@@ -22,7 +22,7 @@ import type { Learner } from "../script/learner.ts";
 import { lineOfMessage } from "../script/learners-program.ts";
 import type { Looks, WorldRecordingSettings } from "../trace/world-recording.ts";
 import { smallestOf } from "./long-case.ts";
-import { cardOfView, worldRecordingOf } from "./tracing.ts";
+import { panelOfView, worldRecordingOf } from "./tracing.ts";
 
 /** A promise, and the cases that test it. */
 export type SurpriseSetting = {
@@ -37,7 +37,7 @@ export type SurpriseSetting = {
   readonly patienceMs?: number;
   readonly narrator: Narrator;
   /** A node's card on the table. Default: what its clients see. */
-  readonly cardOf?: WorldRecordingSettings["cardOf"];
+  readonly panelOf?: WorldRecordingSettings["panelOf"];
   readonly client?: WorldRecordingSettings["client"];
   readonly hidesAnswers?: boolean;
   /** Further ways in which the lab shows its runs. */
@@ -65,7 +65,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
   const { program: programOf, cases, draw, narrator, patienceMs, client } = setting;
   const [first] = cases;
   const looks = {
-    cardOf: setting.cardOf ?? cardOfView(first.view),
+    panelOf: setting.panelOf ?? panelOfView(first.view),
     client,
     hidesAnswers: setting.hidesAnswers,
     separatesClients: first.view === undefined,

@@ -51,7 +51,7 @@ export function traceOf(
       recording.violation ??= firstViolation(check, bundle, recording.play, problem);
   }
   const trace = { ...recording.end(problem, failure.place), problem };
-  const boards = recording.cards.filter(({ kind }) => kind === "board");
+  const boards = recording.panels.filter(({ kind }) => kind === "board");
   return recording instanceof WorldRecording && boards.length > nodesMax ? focused(trace) : trace;
 }
 
@@ -104,7 +104,7 @@ export function linesOf(learner: Learner): Looks {
 
 /** Sends the lab's first request, to the leader if there is one, and lets the nodes run. */
 function sendFirstRequest(playground: Playground): void {
-  const leader = playground.recording.cards.find(({ look }) => look === "strong")?.name;
+  const leader = playground.recording.panels.find(({ look }) => look === "strong")?.name;
   const [request] = playground.choices.nodes.flatMap(({ node, requests }) =>
     node === (leader ?? node) ? requests : [],
   );
@@ -145,7 +145,7 @@ export function worldRecordingOf(learner: Learner, settings: WorldRecordingSetti
 }
 
 /** Cards that show what the nodes answer to `request`. */
-export function cardOfView(request: Body | null | undefined) {
+export function panelOfView(request: Body | null | undefined) {
   return (world: NodeWorld, id: string): Partial<TracedMachine> => {
     const { messages, ...view } = (request && world.peek(id, request)) ?? {};
     if (Array.isArray(messages))

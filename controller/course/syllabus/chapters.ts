@@ -19,7 +19,7 @@ function story(id: string, title: string, minutes: number): CourseStep {
 }
 
 /** An exercise in the cluster view. `page/tab/exercises/goals/plans.ts` has its run and its goals. */
-function onTable(name: string, title: string, minutes: number): CourseStep {
+function inClusterView(name: string, title: string, minutes: number): CourseStep {
   return { id: `try ${name}`, kind: "try", title, minutes, address: `#try/${name}` };
 }
 
@@ -60,11 +60,11 @@ export const chapters: readonly PlannedChapter[] = [
     steps: [
       story("copies", "Why copies", 4),
       story("election", "An election", 5),
-      onTable("lost-cable", "A leader loses its cable", 3),
+      inClusterView("lost-cable", "A leader loses its cable", 3),
       story("generals", "Two generals", 5),
       2,
       story("detector", "Slow or dead?", 3),
-      onTable("timeout", "Choose a timeout", 3),
+      inClusterView("timeout", "Choose a timeout", 3),
     ],
     optional: [paper("note", "A Note on Distributed Computing", 30)],
   },
@@ -74,8 +74,8 @@ export const chapters: readonly PlannedChapter[] = [
     isBasic: true,
     steps: [
       story("one-row", "Two requests, one row", 5),
-      onTable("overlap", "Clients whose operations overlap", 2),
-      onTable("moments", "Find the moments", 10),
+      inClusterView("overlap", "Clients whose operations overlap", 2),
+      inClusterView("moments", "Find the moments", 10),
     ],
     optional: [
       questionOf(1, "Two threads lose an update"),
@@ -88,12 +88,12 @@ export const chapters: readonly PlannedChapter[] = [
     title: "Raft",
     question: "How do boards agree, although any of them may fail?",
     steps: [
-      onTable("next-leader", "Cut cables, and predict the next leader", 3),
+      inClusterView("next-leader", "Cut cables, and predict the next leader", 3),
       story("split-vote", "A split vote", 3),
       3,
       story("write", "A write", 4),
       story("split", "Two against three", 6),
-      onTable("rule", "Break a rule", 3),
+      inClusterView("rule", "Break a rule", 3),
       story("repair", "Repairing a log", 3),
       4,
       5,
@@ -112,7 +112,7 @@ export const chapters: readonly PlannedChapter[] = [
     title: "Your own Raft",
     question: "Does it hold for your code?",
     steps: [
-      { ...onTable("votes", "An election, vote by vote", 3), kind: "watch" },
+      { ...inClusterView("votes", "An election, vote by vote", 3), kind: "watch" },
       19,
       inTerminal("own-raft", "Run your Raft as real processes", 5),
     ],
@@ -157,7 +157,7 @@ export const chapters: readonly PlannedChapter[] = [
   {
     title: "Coordination",
     question: "Is a lock enough?",
-    steps: [story("lock", "A lock whose holder sleeps", 3), 9, 10, onTable("lock", "Cut off the holder of a lock", 5)],
+    steps: [story("lock", "A lock whose holder sleeps", 3), 9, 10, inClusterView("lock", "Cut off the holder of a lock", 5)],
     optional: [
       inGuide("coordination", "Coordination", "coordination.md", 15),
       paper("chubby", "Chubby", 40),
@@ -170,7 +170,7 @@ export const chapters: readonly PlannedChapter[] = [
     steps: [
       story("cache", "Answer first or copy first", 3),
       11,
-      onTable("cache", "Lose writes that the cache has confirmed", 5),
+      inClusterView("cache", "Lose writes that the cache has confirmed", 5),
     ],
     optional: [inGuide("cache", "The cache", "cache.md", 15), paper("memcache", "Scaling Memcache at Facebook", 30)],
   },
@@ -182,7 +182,7 @@ export const chapters: readonly PlannedChapter[] = [
       12,
       story("pull", "Push and pull", 3),
       13,
-      onTable("partition", "Cut off the leader of a partition", 5),
+      inClusterView("partition", "Cut off the leader of a partition", 5),
     ],
     optional: [
       inGuide("event-log", "Using the event log", "event-log.md", 15),
@@ -212,7 +212,7 @@ export const chapters: readonly PlannedChapter[] = [
     question: "What works without a leader?",
     steps: [
       story("cap", "Wait, or answer: CAP", 5),
-      onTable("quorums", "Choose the quorums", 5),
+      inClusterView("quorums", "Choose the quorums", 5),
       16,
       17,
       story("liar", "A node that lies", 3),

@@ -6,8 +6,8 @@ const shownMax = 6;
 
 /** Keeps the nodes that the problem names, then those that acted last, and their steps. Such a run cannot be taken over. */
 export function focused({ play: _play, opensAt, ...trace }: Trace): Trace {
-  const cards = trace.steps[0]?.cards ?? [];
-  const boards = cards.filter(({ kind }) => kind === "board").map(({ name }) => name);
+  const panels = trace.steps[0]?.panels ?? [];
+  const boards = panels.filter(({ kind }) => kind === "board").map(({ name }) => name);
   const named = (trace.problem?.match(/\w+/g) ?? []).filter((word) => boards.includes(word));
   const active = trace.steps.flatMap(({ turn }) => turn?.node ?? []).reverse();
   const shown = new Set([...new Set([...named, ...active])].slice(0, shownMax));
@@ -18,7 +18,7 @@ export function focused({ play: _play, opensAt, ...trace }: Trace): Trace {
   const steps = kept.map(
     (step): TraceStep => ({
       ...step,
-      cards: step.cards.filter(({ name }) => isShown(name)),
+      panels: step.panels.filter(({ name }) => isShown(name)),
       sides: step.sides.map((side) => side.filter(isShown)),
       messages: step.messages.filter(({ from, to }) => isShown(from) && isShown(to)),
     }),

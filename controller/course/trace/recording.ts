@@ -22,19 +22,19 @@ export class Recording {
   /** Set if the learner's script has probes. It adds lines and variables to each turn. */
   watcher: Watcher | undefined;
   protected readonly steps: Draft[] = [];
-  readonly #panels: TraceStep[] = [];
-  #cards: readonly TracedMachine[];
+  readonly #frames: TraceStep[] = [];
+  #panels: readonly TracedMachine[];
   /** The prints that wait for the next step; `null` unless `holdPrints` was called since the latest one. */
   #held: readonly Print[] | null = null;
   /** Once set, only the verdict follows. */
   protected hasStopped = false;
 
   constructor(boards: readonly string[]) {
-    this.#cards = boards.map((name) => ({ name, kind: "board" }));
+    this.#panels = boards.map((name) => ({ name, kind: "board" }));
   }
 
-  get cards(): readonly TracedMachine[] {
-    return this.#cards;
+  get panels(): readonly TracedMachine[] {
+    return this.#panels;
   }
 
   /** Whether the run has become too long to look up the line of each message, which is slow. */
@@ -44,14 +44,14 @@ export class Recording {
 
   /** Changes a card for the following steps. An unknown name is a client's. */
   set(name: string, change: Partial<TracedMachine> = {}): void {
-    if (!this.#cards.some((card) => card.name === name)) this.#cards = [...this.#cards, { name, kind: "client" }];
-    this.#cards = changed(this.#cards, name, change);
+    if (!this.#panels.some((panel) => panel.name === name)) this.#panels = [...this.#panels, { name, kind: "client" }];
+    this.#panels = changed(this.#panels, name, change);
   }
 
   /** Changes a card from the step on that has caused the change. */
   amend(name: string, change: Partial<TracedMachine>, cause: TraceStep): void {
     this.set(name, change);
-    for (const step of this.steps.slice(this.steps.lastIndexOf(cause))) step.cards = changed(step.cards, name, change);
+    for (const step of this.steps.slice(this.steps.lastIndexOf(cause))) step.panels = changed(step.panels, name, change);
   }
 
   /** Adds what the learner's code did to the turn of the latest step, if it has one. */
@@ -108,8 +108,8 @@ export class Recording {
     this.hasStopped = true;
   }
 
-  addPanel(text: string): void {
-    if (this.#panels.length < kept.first) this.#panels.push(this.stepOf(text, [], true, this.place));
+  addFrame(text: string): void {
+    if (this.#frames.length < kept.first) this.#frames.push(this.stepOf(text, [], true, this.place));
   }
 
   /** The trace, which ends with `verdict`. */
@@ -121,15 +121,15 @@ export class Recording {
 
   /** Gives the cards room from the start for all that they will show. */
   protected traceOf(steps: readonly TraceStep[]): Trace {
-    const rooms = this.#cards.map(({ name, kind }, at) => {
-      return { name, kind, length: Math.max(0, ...steps.map(({ cards }) => cards[at]?.lines?.length ?? 0)) };
+    const rooms = this.#panels.map(({ name, kind }, at) => {
+      return { name, kind, length: Math.max(0, ...steps.map(({ panels }) => panels[at]?.lines?.length ?? 0)) };
     });
-    const padded = (cards: readonly TracedMachine[]) =>
-      rooms.map(({ length, ...card }, at) => {
-        const lines = Array.from({ length }, (_, line) => cards[at]?.lines?.[line] ?? { text: "" });
-        return { ...card, ...cards[at], lines };
+    const padded = (panels: readonly TracedMachine[]) =>
+      rooms.map(({ length, ...panel }, at) => {
+        const lines = Array.from({ length }, (_, line) => panels[at]?.lines?.[line] ?? { text: "" });
+        return { ...panel, ...panels[at], lines };
       });
-    return { steps: steps.map((step) => ({ ...step, cards: padded(step.cards) })), panels: this.#panels };
+    return { steps: steps.map((step) => ({ ...step, panels: padded(step.panels) })), frames: this.#frames };
   }
 
   protected add(text: string, messages: readonly TracedMessage[] = [], isMoment = false, place = this.place): void {
@@ -146,7 +146,7 @@ export class Recording {
     const old = steps[at];
     if (at < kept.first || old === undefined || (old.isMoment && at < 2 * kept.first)) return;
     if (steps[at - 1]?.text === gap) steps.splice(at, 1);
-    else steps[at] = { text: gap, place: null, isMoment: false, cards: old.cards, sides: old.sides, messages: [] };
+    else steps[at] = { text: gap, place: null, isMoment: false, panels: old.panels, sides: old.sides, messages: [] };
   }
 
   protected stepOf(text: string, given: readonly TracedMessage[], isMoment: boolean, place: string | null): TraceStep {
@@ -155,7 +155,7 @@ export class Recording {
       text: shortened(text, lengthMax.content),
       place,
       isMoment,
-      cards: this.#cards,
+      panels: this.#panels,
       sides: this.sides,
       messages,
     };
@@ -164,11 +164,11 @@ export class Recording {
 
 /** The same cards, with a change to the one that has this name. */
 function changed(
-  cards: readonly TracedMachine[],
+  panels: readonly TracedMachine[],
   name: string,
   change: Partial<TracedMachine>,
 ): readonly TracedMachine[] {
-  return cards.map((card) => (card.name === name ? { ...card, ...change } : card));
+  return panels.map((panel) => (panel.name === name ? { ...panel, ...change } : panel));
 }
 
 /** The part of a card that shows these lines. */

@@ -53,8 +53,8 @@ function withLastTimers(steps: readonly TraceStep[]): readonly TraceStep[] {
 function repeatedTurnOf(turns: readonly Turn[]): Turn | undefined {
   const kinds = turns.map(({ turn }) => kindOf(turn));
   const repeated = turns.filter((_, at) => kinds.filter((kind) => kind === kinds[at]).length >= repetition.countMin);
-  const isFromNode = ({ turn: { input }, cards }: Turn) =>
-    typeof input === "object" && cards.some(({ name, kind }) => name === input.from && kind === "board");
+  const isFromNode = ({ turn: { input }, panels }: Turn) =>
+    typeof input === "object" && panels.some(({ name, kind }) => name === input.from && kind === "board");
   return (
     repeated.findLast((step) => step.isMoment && !isFromNode(step)) ??
     repeated.findLast((step) => isFromNode(step) && step.turn.sent.length > 0) ??
@@ -86,9 +86,9 @@ function repetitionText({ node, input, sent }: TracedTurn): string {
 }
 
 function markedAsStuck(step: TraceStep, node: string, how: string): TraceStep {
-  const cards = step.cards.map((card) => {
-    const text = card.role === undefined ? "stuck" : `stuck: ${card.role.text}`;
-    return card.name === node ? { ...card, role: { text, look: "wrong" } as const } : card;
+  const panels = step.panels.map((panel) => {
+    const text = panel.role === undefined ? "stuck" : `stuck: ${panel.role.text}`;
+    return panel.name === node ? { ...panel, role: { text, look: "wrong" } as const } : panel;
   });
-  return { ...step, cards, notes: [...(step.notes ?? []), `${node} is stuck: ${how}`], isCause: true };
+  return { ...step, panels, notes: [...(step.notes ?? []), `${node} is stuck: ${how}`], isCause: true };
 }

@@ -7,7 +7,7 @@ export type Trace = {
   /** A failing run ends at its violation. */
   readonly steps: readonly TraceStep[];
   /** States whose logs are also shown side by side, as in a paper's figure. */
-  readonly panels: readonly TraceStep[];
+  readonly frames: readonly TraceStep[];
   /** What is wrong at the last step. */
   readonly problem?: string;
   /** In a run without progress: the index of the step at which a node is stuck. Default: the problem shows at the end. */
@@ -29,7 +29,7 @@ export type TraceStep = {
   /** Whether it is one of the moments of the story. */
   readonly isMoment: boolean;
   /** The machines after the step. Every step has the same ones. */
-  readonly cards: readonly TracedMachine[];
+  readonly panels: readonly TracedMachine[];
   /** The groups of boards that reach each other. */
   readonly sides: readonly (readonly string[])[];
   /** Those that arrive or are lost in this step, and the latest of those that are on their way. */
@@ -108,15 +108,15 @@ export type TracedMachine = {
   readonly isSoftware?: boolean;
   readonly look?: "plain" | "strong" | "off" | "failed";
   readonly tone?: number;
-  readonly role?: CardLine;
+  readonly role?: PanelLine;
   readonly badge?: string;
   readonly dial?: { readonly text: string; readonly look: "ring" | "filled" | "dashed" };
-  readonly lines?: readonly CardLine[];
+  readonly lines?: readonly PanelLine[];
   readonly log?: readonly { index: number; text: string; tone?: number; state: "final" | "open" | "lost" }[];
   readonly state?: string;
 };
 
-type CardLine = {
+type PanelLine = {
   readonly text: string;
   readonly look?: "plain" | "strong" | "wrong";
   readonly tally?: { count: number; of: number; needed?: number; names?: readonly string[] };

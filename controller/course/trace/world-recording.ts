@@ -25,8 +25,8 @@ import type { Trace, TracedMachine, TracedMessage, TracedTurn, TraceStep } from 
 /** How a protocol's nodes, clients and messages are shown. */
 export type Looks = {
   /** What a running node's card shows after a turn or, in real time, after this many events of the log. */
-  readonly cardOf?: (world: NodeWorld, id: string, events?: number) => Partial<TracedMachine>;
-  /** A turn's `mismatch`. Called after `cardOf`. */
+  readonly panelOf?: (world: NodeWorld, id: string, events?: number) => Partial<TracedMachine>;
+  /** A turn's `mismatch`. Called after `panelOf`. */
   readonly mismatchOf?: (id: string, saved: Json) => string | undefined;
   /** The part of a saved state that is shown. Default: all. */
   readonly savedOf?: (saved: Json) => Json;
@@ -159,14 +159,14 @@ export class WorldRecording extends Recording implements Witness {
   onSaved(world: NodeWorld, id: string): void {
     const step = this.catchUp(world) ? this.#unsent.get(id)?.shift() : undefined;
     if (step?.turn === undefined) return;
-    const { savedOf = (all: Json) => all, cardOf, mismatchOf, summarize } = this.#settings;
+    const { savedOf = (all: Json) => all, panelOf, mismatchOf, summarize } = this.#settings;
     const saved = savedOf(world.savedBy(id));
     step.turn = { ...step.turn, saved: fieldsOf(saved, summarize, this.#saved.get(id) ?? null) };
     step.isMoment ||= step.turn.saved.some(({ before }) => before !== undefined);
     this.#saved.set(id, saved);
     this.#current = step;
-    if (cardOf === undefined || !world.isAlive(id)) return;
-    this.#changeFrom(step, id, cardOf(world, id));
+    if (panelOf === undefined || !world.isAlive(id)) return;
+    this.#changeFrom(step, id, panelOf(world, id));
     const mismatch = mismatchOf?.(id, saved);
     if (mismatch !== undefined) step.turn = { ...step.turn, mismatch: shortened(mismatch, lengthMax.line) };
   }
@@ -298,7 +298,7 @@ export class WorldRecording extends Recording implements Witness {
     this.#unsent.set(node, [step]);
     this.#take(event);
     this.#unsent.set(node, []);
-    this.#changeFrom(step, node, this.#settings.cardOf?.(world, node, world.log.lastIndexOf(event) + 1) ?? {});
+    this.#changeFrom(step, node, this.#settings.panelOf?.(world, node, world.log.lastIndexOf(event) + 1) ?? {});
   }
 
   #showSending(flight: Flight): void {
@@ -363,7 +363,7 @@ export class WorldRecording extends Recording implements Witness {
 
   /** Shows the result of a turn from its step on. Other turns may have begun before its state was durable. */
   #changeFrom(step: Draft, name: string, change: Partial<TracedMachine>): void {
-    const before = step.cards.find((card) => card.name === name);
+    const before = step.panels.find((panel) => panel.name === name);
     if (JSON.stringify({ ...before, ...change }) === JSON.stringify(before)) return;
     step.isMoment = true;
     this.amend(name, change, step);

@@ -15,7 +15,7 @@ export type Bar = {
   readonly control?: ComponentChildren;
 };
 
-export type Timeline = {
+export type BarChart = {
   /** `null` keeps a row free for an operation that has yet to begin. */
   readonly bars: readonly (Bar | null)[];
   readonly end: number;

@@ -5,19 +5,19 @@ import { inTerm } from "../tab/theme.ts";
 import { LogCell, Marks } from "./panel.tsx";
 import { placeCells } from "./log-columns.ts";
 import type { Cell, Line, Machine } from "./model.ts";
-import type { TableProps } from "./cluster-view.tsx";
+import type { ClusterViewProps } from "./cluster-view.tsx";
 
 /** The text of a log in `board-row.css`, as a share of its size on a full card. */
 const logScale = 0.9;
 
-type BoardRowProps = Pick<TableProps, "marked" | "cardAction"> & {
+type BoardRowProps = Pick<ClusterViewProps, "marked" | "panelAction"> & {
   readonly machines: readonly Machine[];
   /** Each board has room for this many lines and, if any has one, a log. The row then keeps its height while they come and go. */
   readonly room: { readonly lines: number; readonly hasLog: boolean };
 };
 
 /** The boards share the width, and the clients share a column after them. */
-export function BoardRow({ machines, marked = [], cardAction, room }: BoardRowProps) {
+export function BoardRow({ machines, marked = [], panelAction, room }: BoardRowProps) {
   const boards = machines.filter(({ kind }) => kind === "board");
   const clients = machines.filter(({ kind }) => kind === "client");
   const logs = boards.map(({ log = [] }) => log);
@@ -25,18 +25,18 @@ export function BoardRow({ machines, marked = [], cardAction, room }: BoardRowPr
     <div class="board-row" role="group" aria-label="Cluster view" style={{ "--lines": room.lines }}>
       {boards.map((board) => {
         const { name, tone = 0, look = "plain", badge, lines = [], log = [] } = board;
-        const action = cardAction?.(board);
-        const classes = `card ${look} ${marked.includes(name) ? "marked" : ""}`;
+        const action = panelAction?.(board);
+        const classes = `panel ${look} ${marked.includes(name) ? "marked" : ""}`;
         return (
           <div key={name} data-machine={name} {...inTerm(tone, classes)}>
             <Head {...board} />
             <div class="board-lines">{lines.map(lineOf)}</div>
             {room.hasLog && <Log log={log} logs={logs} />}
-            {badge && <b class="card-badge">{badge}</b>}
+            {badge && <b class="panel-badge">{badge}</b>}
             {action && (
               <button
                 type="button"
-                class="card-button"
+                class="panel-button"
                 aria-label={action.label}
                 title={action.label}
                 onClick={action.run}

@@ -5,11 +5,11 @@ import { useSize } from "../tab/size.ts";
 import { inTerm } from "../tab/theme.ts";
 import { CableShape } from "./cable.tsx";
 import { targetWidthsOf } from "./cabling.ts";
-import { Card } from "./panel.tsx";
+import { MachinePanel } from "./panel.tsx";
 import { around, type Box, overlap, pathOf, rectOf } from "./geometry.ts";
 import { Hardware } from "./hardware.tsx";
 import { type Note, placeLabels } from "./labels.ts";
-import type { Cable, Machine, TableData } from "./model.ts";
+import type { Cable, Machine, ClusterData } from "./model.ts";
 import { Parcels } from "./parcels.tsx";
 import { frameOf, type Places, place } from "./places.ts";
 import { groupsOf } from "./wiring.ts";
@@ -26,20 +26,20 @@ export type Action = {
   readonly onPoint?: (isPointing: boolean) => void;
 };
 
-export type TableProps = {
-  readonly data: TableData;
+export type ClusterViewProps = {
+  readonly data: ClusterData;
   /** The names of the machines that matter. */
   readonly marked?: readonly string[];
   readonly cableAction?: (cable: Cable) => Action | null;
-  readonly cardAction?: (machine: Machine) => Action | null;
+  readonly panelAction?: (machine: Machine) => Action | null;
   /** Shown beside a machine's card, such as its menu. */
   readonly popup?: { readonly at: string; readonly content: ComponentChildren } | null;
 };
 
-export function Table(props: TableProps) {
+export function ClusterView(props: ClusterViewProps) {
   const [element, size] = useSize<HTMLDivElement>();
   return (
-    <div class="tabletop" ref={element} role="group" aria-label="Cluster view">
+    <div class="cluster-view" ref={element} role="group" aria-label="Cluster view">
       {size.width > 0 && size.height > 0 && <Placed {...props} places={place(props.data, size)} />}
     </div>
   );
@@ -50,16 +50,16 @@ function Placed({
   places,
   marked = [],
   cableAction,
-  cardAction,
+  panelAction,
   popup,
-}: TableProps & { readonly places: Places }) {
+}: ClusterViewProps & { readonly places: Places }) {
   const { width, height, scale, isUpright, machines, cables, ports } = places;
   const { notes, parcels } = placeLabels(places, data.messages);
   const homes = homesOf(places);
   const drawn = cables.filter(({ ends }) => !homes.some(({ names }) => ends.every((end) => names.includes(end))));
   const targetWidths = targetWidthsOf(drawn);
   const px = (units: number): string => `${(units * scale).toFixed(1)}px`;
-  const hasCard = ({ kind }: Machine): boolean => kind === "board" || kind === "client";
+  const hasPanel = ({ kind }: Machine): boolean => kind === "board" || kind === "client";
   const styleOf = (box: Box) => {
     const { x, y } = rectOf(box);
     return { left: px(x + width / 2), top: px(y + height / 2), width: px(box.width), height: px(box.height) };
@@ -94,13 +94,13 @@ function Placed({
           />
         ))}
       </svg>
-      {machines.filter(hasCard).flatMap((machine) => {
+      {machines.filter(hasPanel).flatMap((machine) => {
         const { name, kind, tone = 0, look = "plain", badge, x, y } = machine;
         const frame = frameOf(machine, isUpright);
         const padding = `${px(frame.height / 2)} ${px(frame.width / 2)}`;
         const logs = machines.flatMap((each) => (each.kind === kind && each.log ? [each.log] : []));
-        const classes = `card of-${kind} ${look} ${marked.includes(name) ? "marked" : ""}`;
-        const action = cardAction?.(machine);
+        const classes = `panel of-${kind} ${look} ${marked.includes(name) ? "marked" : ""}`;
+        const action = panelAction?.(machine);
         return [
           <div
             key={name}
@@ -108,10 +108,10 @@ function Placed({
             {...inTerm(tone, classes, { ...styleOf(machine), padding })}
             {...(!action?.label && buttonOf(action))}
           >
-            <Card machine={machine} width={machine.width - frame.width} logs={logs} />
-            {badge && <b class="card-badge">{badge}</b>}
+            <MachinePanel machine={machine} width={machine.width - frame.width} logs={logs} />
+            {badge && <b class="panel-badge">{badge}</b>}
             {/* A label on the card itself would hide its words from screen readers. */}
-            {action?.label && <div class="card-button" {...buttonOf(action)} />}
+            {action?.label && <div class="panel-button" {...buttonOf(action)} />}
           </div>,
           popup?.at === name && (
             <div class={`popup ${x > 0 ? "leftwards" : ""} ${y > 0 ? "upwards" : ""}`} style={styleOf(machine)}>

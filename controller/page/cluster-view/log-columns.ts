@@ -12,7 +12,7 @@ export type PlacedCell = Cell & Column & { readonly left: number; readonly isHal
 
 const gap = 2;
 
-/** The width that a cell needs, with the font sizes of `card.css`. */
+/** The width that a cell needs, with the font sizes of `panel.css`. */
 export function cellWidth({ index, text, variant }: Cell): number {
   const words = isStacked(text) ? Math.max(...text.split(" ").map((word) => textWidth(word, 11))) : textWidth(text, 13);
   return 9 + textWidth(String(index), 11) + symbolWidth(variant) + (text === "" ? 0 : 2 + words);

@@ -3,7 +3,7 @@
  * describe themselves in these terms.
  */
 
-export type TableData = {
+export type ClusterData = {
   /** Boards keep this order, from left to right. With several switches, each stands near its own. */
   readonly machines: readonly Machine[];
   readonly cables: readonly Cable[];

@@ -6,12 +6,12 @@ import type { Cell, Dial, Line, Machine, Tally } from "./model.ts";
 import { shrunkTo, textWidth } from "./text-width.ts";
 import { symbolWidth, VariantSymbol } from "./variant.tsx";
 
-/** The sizes in `card.css`. */
+/** The sizes in `panel.css`. */
 const heights = { title: 26, head: 43, value: 26, line: 19, log: 28, foot: 3 } as const;
 const widths = { padding: 12, dial: 40, timer: 48, mark: 15 } as const;
 
 /** The height of a card, without the hardware around it. */
-export function cardHeightOf(machine: Machine): number {
+export function panelHeightOf(machine: Machine): number {
   const { dial, role, lines = [], log } = machine;
   const body = (hasValueRow(machine) ? heights.value : 0) + heights.line * lines.length + (log ? heights.log : 0);
   return (dial || role ? heights.head : heights.title) + (body > 0 ? body + heights.foot : 0);
@@ -22,7 +22,7 @@ function hasValueRow({ value, log }: Machine): boolean {
   return value !== undefined && log === undefined;
 }
 
-type CardProps = {
+type MachinePanelProps = {
   readonly machine: Machine;
   readonly width: number;
   /** The logs with which its own is aligned. */
@@ -30,22 +30,22 @@ type CardProps = {
 };
 
 /** Text that is too long for its line shrinks. */
-export function Card({ machine, width, logs }: CardProps) {
+export function MachinePanel({ machine, width, logs }: MachinePanelProps) {
   const { lines = [], log } = machine;
   const room = width - widths.padding;
   return (
-    <div class="card-face">
+    <div class="panel-face">
       <Head machine={machine} room={room - (machine.dial ? widths.dial : 0)} />
       {hasValueRow(machine) && (
-        <p class="card-value-row" style={shrunkTo(room, valueWidth(machine))}>
+        <p class="panel-value-row" style={shrunkTo(room, valueWidth(machine))}>
           <Value {...machine} />
         </p>
       )}
       {lines.map((line) => (
-        <CardLine {...line} room={room} />
+        <PanelLine {...line} room={room} />
       ))}
       {log && (
-        <p class="card-log">
+        <p class="panel-log">
           {placeCells(log, logs, room).map((cell) => (
             <LogCell {...cell} />
           ))}
@@ -63,13 +63,13 @@ function Head({ machine, room }: { readonly machine: Machine; readonly room: num
   const titleWidth = textWidth(title, 17) + (hasValue ? valueWidth(machine) : timeWidth);
   const roleWidth = textWidth(role?.text ?? "", 14) + (hasValue ? timeWidth : 0);
   return (
-    <div class="card-head">
+    <div class="panel-head">
       {dial && <DialShape {...dial} />}
-      <p class="card-title" style={shrunkTo(room, titleWidth)}>
+      <p class="panel-title" style={shrunkTo(room, titleWidth)}>
         <b>{title}</b> {hasValue ? <Value {...machine} /> : time}
       </p>
       {(dial || role) && (
-        <p class={`card-role ${role?.look ?? ""}`} style={shrunkTo(room, roleWidth)}>
+        <p class={`panel-role ${role?.look ?? ""}`} style={shrunkTo(room, roleWidth)}>
           <span>{role?.text}</span>
           {hasValue && time}
         </p>
@@ -84,7 +84,7 @@ function valueWidth({ value = "", variant }: Machine): number {
 
 function Value({ value, variant = 0 }: Machine) {
   return (
-    <b {...inTerm(variant, "card-value")} title={value}>
+    <b {...inTerm(variant, "panel-value")} title={value}>
       <VariantSymbol variant={variant} />
       {value}
     </b>
@@ -111,9 +111,9 @@ function DialShape({ text, look, timer }: Dial) {
   );
 }
 
-function CardLine({ text, look = "plain", variant, tally, room }: Line & { readonly room: number }) {
+function PanelLine({ text, look = "plain", variant, tally, room }: Line & { readonly room: number }) {
   const width = symbolWidth(variant) + textWidth(text, 14) + (tally ? widths.mark * tally.of + 10 : 0);
-  const [classes, style] = [`card-line ${look}`, shrunkTo(room, width)];
+  const [classes, style] = [`panel-line ${look}`, shrunkTo(room, width)];
   return (
     <p {...(variant ? inTerm(variant, classes, style) : { class: classes, style })} title={text}>
       <VariantSymbol variant={variant} />
@@ -127,7 +127,7 @@ function CardLine({ text, look = "plain", variant, tally, room }: Line & { reado
 export function Marks({ count, of, needed, names = [] }: Tally) {
   const label = [`${count} of ${of}`, ...names, ...(needed ? [`${needed} needed`] : [])].join(", ");
   return (
-    <span class="card-tally" role="img" aria-label={label} title={label}>
+    <span class="panel-tally" role="img" aria-label={label} title={label}>
       {Array.from({ length: of }, (_, at) => (
         <i class={`${at < count ? "counted" : ""} ${at === needed ? "spare" : ""}`} />
       ))}

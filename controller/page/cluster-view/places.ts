@@ -8,7 +8,7 @@
 
 import type { Size } from "../tab/size.ts";
 import { type PlacedCable, type Port, placeCables, portStep } from "./cabling.ts";
-import { cardHeightOf } from "./panel.tsx";
+import { panelHeightOf } from "./panel.tsx";
 import { type Curve, mean, type Point, sum } from "./geometry.ts";
 import type { Cable, Machine } from "./model.ts";
 import { type PlacedMachine, type Seating, seatingsOf } from "./seating.ts";
@@ -30,9 +30,9 @@ type Range = readonly [number, number];
 
 type Plan = Seating & { readonly isUpright: boolean; readonly cables: readonly Cable[] };
 
-const cardWidths = { board: [168, 200], withLog: [176, 260], client: [136, 170] } as const;
+const panelWidths = { board: [168, 200], withLog: [176, 260], client: [136, 170] } as const;
 /** Where there is room, even a board with little on it has the proportions of a real one. */
-const cardHeightsMin = { board: [48, 80], client: [36, 56] } as const;
+const panelHeightsMin = { board: [48, 80], client: [36, 56] } as const;
 /** The room for cables and messages: before a row of boards, before one of clients, and where there is no switch. */
 const lanes = {
   wide: { boards: [62, 170], clients: [30, 56], mesh: [88, 190] },
@@ -123,18 +123,18 @@ function measure(plan: Plan, along: number, across: number) {
 
 /** Machines of one kind have one size. */
 function sizerOf({ rows, middle, guests = [], cables, isUpright }: Plan, stretch: Size): (machine: Machine) => Size {
-  const cardOf = (kind: "board" | "client"): Size => {
+  const panelOf = (kind: "board" | "client"): Size => {
     const all = [...guests, ...rows[0], ...middle, ...rows[1]].filter((each) => each.kind === kind);
-    const width = within(cardWidths[all.some(({ log }) => log) ? "withLog" : kind], stretch.width);
-    return { width, height: Math.max(within(cardHeightsMin[kind], stretch.height), ...all.map(cardHeightOf)) };
+    const width = within(panelWidths[all.some(({ log }) => log) ? "withLog" : kind], stretch.width);
+    return { width, height: Math.max(within(panelHeightsMin[kind], stretch.height), ...all.map(panelHeightOf)) };
   };
-  const cards = { board: cardOf("board"), client: cardOf("client") };
+  const panels = { board: panelOf("board"), client: panelOf("client") };
   return (machine) => {
     const { kind, name, title = name } = machine;
     if (kind === "board" || kind === "client") {
       const frame = frameOf(machine, isUpright);
       return turnedSize(
-        { width: cards[kind].width + frame.width, height: cards[kind].height + frame.height },
+        { width: panels[kind].width + frame.width, height: panels[kind].height + frame.height },
         isUpright,
       );
     }

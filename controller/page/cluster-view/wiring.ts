@@ -1,9 +1,9 @@
 /** Cables for machines that have no bench, and the groups into which cuts divide a table. */
 
-import { type Cable, isOut, type Machine, type TableData } from "./model.ts";
+import { type Cable, isOut, type Machine, type ClusterData } from "./model.ts";
 
 /** A table without its messages. */
-export type Wiring = Omit<TableData, "messages">;
+export type Wiring = Omit<ClusterData, "messages">;
 
 /** The names of the cut cables between the sides of a split begin with this. */
 const splitCable = "between the sides";

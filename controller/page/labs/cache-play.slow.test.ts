@@ -18,7 +18,7 @@ function failedRun(file: string, name: string) {
   return {
     problem,
     notes: steps.at(-1).notes,
-    lines: steps.at(-1).cards.flatMap(({ lines }) => lines.map(({ text }) => text)),
+    lines: steps.at(-1).panels.flatMap(({ lines }) => lines.map(({ text }) => text)),
     playWith: (other?: string) => traceOfPlay(check, bundleOf(answerOf(11, other)), play),
   };
 }

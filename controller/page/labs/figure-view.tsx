@@ -31,7 +31,7 @@ function viewOf(figure: Exclude<Figure, { kind: "logs" }>) {
     case "events":
       return <Events {...figure} />;
     case "table":
-      return <Table {...figure} />;
+      return <ClusterView {...figure} />;
     case "lanes":
       return <Lanes {...figure} />;
     default:
@@ -55,13 +55,13 @@ function Events({ nodes, events }: EventsFigure) {
 }
 
 /** The logs after each line of a schedule, as in Figure 8 of the Raft paper. */
-export function AlignedLogs({ panels }: { readonly panels: readonly TraceStep[] }) {
+export function AlignedLogs({ frames }: { readonly frames: readonly TraceStep[] }) {
   return (
     <div class="panels">
       <p class="small">The logs after each line. A box is an entry with its term, and is solid once it is applied.</p>
-      {panels.map(({ text, place, cards, sides }) => (
+      {frames.map(({ text, place, panels, sides }) => (
         <figure>
-          {cards.map(
+          {panels.map(
             ({ name, log, look }) =>
               log && (
                 <p>
@@ -89,7 +89,7 @@ export function AlignedLogs({ panels }: { readonly panels: readonly TraceStep[] 
   );
 }
 
-function Table({ headings, rows }: TableFigure) {
+function ClusterView({ headings, rows }: TableFigure) {
   return (
     <table class="results">
       {headings !== null && (

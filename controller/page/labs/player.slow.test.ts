@@ -48,7 +48,7 @@ test.each([19, 23])("lab %i: random play changes leaders and commits writes, and
   const { check } = playable.find(({ number }) => number === lab);
   for (const seed of [1, 3]) {
     const { steps, problem } = playAtRandom(allChecks[check], bundleOf(answerOf(lab)), seed, 120, undefined, 12);
-    const leaders = steps.flatMap(({ cards }) => cards.filter(({ look }) => look === "strong").map(({ name }) => name));
+    const leaders = steps.flatMap(({ panels }) => panels.filter(({ look }) => look === "strong").map(({ name }) => name));
     const commits = steps.flatMap(({ messages }) => messages.filter(({ content }) => content?.includes("write_ok")));
     expect(problem).toBeUndefined();
     expect(new Set(leaders).size).toBe(3);
@@ -110,7 +110,7 @@ test("given a Raft that reads by lease, then a stale read after early timers nam
   const ids = ["n0", "n1", "n2"];
   const rules = raftRules(raftOf({ hasNoOp: true, reads: "lease" }), ids, "split");
   const playground = new Playground(rules, { ids, seed: 1, moves: [{ kind: "run" }, { kind: "run" }] });
-  const leaders = () => playground.recording.cards.filter(({ look }) => look === "strong").map(({ name }) => name);
+  const leaders = () => playground.recording.panels.filter(({ look }) => look === "strong").map(({ name }) => name);
   const take = (action) => {
     playground.take(action);
     while (playground.choices.messages.length > 0) playground.take({ kind: "next" });
@@ -136,7 +136,7 @@ test("given two data types with the same method, then a turn has the lines of th
 
 test("a long case of the first lab shows the person, and no answer to a tap", async () => {
   const { steps } = (await open(answerOf(2, "wrong/never-acknowledges.patch"), "lost", { isGraded: true })).trace();
-  expect(steps[0].cards.map(({ name }) => name)).toEqual(["phone", "shop", "person"]);
+  expect(steps[0].panels.map(({ name }) => name)).toEqual(["phone", "shop", "person"]);
   expect(JSON.stringify(steps)).not.toContain("tap_ok");
 });
 
@@ -151,7 +151,7 @@ test.each([
   ['throw new Error("not yet")', "threw", "n1 stopped with an error: not yet"],
 ])("given `%s`, then the node shows %j, and the diagnosis agrees", async (body, role, problem) => {
   const { trace } = await open(`export default (node, decide) => ({ propose() { ${body}; } });`, "paxos-one-value");
-  expect([trace().steps.at(-1).cards[0].role.text, trace().problem]).toEqual([role, problem]);
+  expect([trace().steps.at(-1).panels[0].role.text, trace().problem]).toEqual([role, problem]);
 });
 
 const pinging = `export default (node) => ({

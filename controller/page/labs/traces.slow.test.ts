@@ -16,8 +16,8 @@ function traced(source: string, check: CheckName) {
   const result = grade(allChecks, bundle, [check], null);
   if ("problem" in result) throw new Error(result.problem);
   expect(result.failure?.recording).toBeUndefined();
-  const { steps = [], panels = [], problem: shown } = traceOf(allChecks[check], bundle, result.failure) ?? {};
-  return { steps, panels, shown, problem: result.failure?.problem };
+  const { steps = [], frames = [], problem: shown } = traceOf(allChecks[check], bundle, result.failure) ?? {};
+  return { steps, frames, shown, problem: result.failure?.problem };
 }
 
 test.each(labs)("lab $number has a trace for its starting file and for its question", (lab) => {
@@ -25,8 +25,8 @@ test.each(labs)("lab $number has a trace for its starting file and for its quest
   for (const { steps, shown, problem } of [...starts, traced(lab.example, lab.question.run.check)]) {
     expect(steps.length).toBeGreaterThan(1);
     expect(shown).toBe(problem);
-    for (const { cards, messages } of steps) {
-      expect(cards.map(({ name }) => name)).toEqual(
+    for (const { panels, messages } of steps) {
+      expect(panels.map(({ name }) => name)).toEqual(
         expect.arrayContaining(messages.flatMap(({ from, to }) => [from, to])),
       );
     }
@@ -56,16 +56,16 @@ test.each([
   const [, stuck] = note.exec(opening.notes.at(-1));
   expect(failure.problem).toContain(stuck);
   expect(opening).toMatchObject({ isCause: true, turn: { node: stuck } });
-  expect(opening.cards.filter(({ role }) => role?.look === "wrong").map((card) => card.name)).toEqual([stuck]);
+  expect(opening.panels.filter(({ role }) => role?.look === "wrong").map((panel) => panel.name)).toEqual([stuck]);
 });
 
 test("a long case has its own steps, also with too many nodes to draw", () => {
   const text = tracedMistake(17, "ends-at-one.patch", "text").opening;
   expect(text.text).toContain("insert");
-  expect(text.cards[0].lines[0].text).toContain('shows "');
+  expect(text.panels[0].lines[0].text).toContain('shows "');
   const { opening, failure } = tracedMistake(14, "forwards-ten-times.patch", "best-effort");
   expect(opening.notes[0]).toMatch(/^Only 6 of the \d+ nodes/);
-  expect(failure.problem).toContain(`but ${opening.cards.find(({ role }) => role?.look === "wrong").name} never`);
+  expect(failure.problem).toContain(`but ${opening.panels.find(({ role }) => role?.look === "wrong").name} never`);
 });
 
 test("the messages of a register have the lab's words, and none of Adrift's numbers", () => {
@@ -93,10 +93,10 @@ test("a date of a given time is allowed, and the advice for a clock names what t
 });
 
 test("a schedule that passes has the logs after each line, and names the nodes that refuse a vote", () => {
-  const { panels } = traced(labs.find(({ number }) => number === 6)?.answer ?? "", "figure-8");
-  const hasA = (at: number) => panels.at(at)?.cards.filter(({ log }) => log?.some(({ text }) => text === '"A"')).length;
-  expect(panels).toHaveLength(16);
-  expect(panels[8]).toMatchObject({ place: "own.ts:16", text: expect.stringContaining("n2 refuses.") });
+  const { frames } = traced(labs.find(({ number }) => number === 6)?.answer ?? "", "figure-8");
+  const hasA = (at: number) => frames.at(at)?.panels.filter(({ log }) => log?.some(({ text }) => text === '"A"')).length;
+  expect(frames).toHaveLength(16);
+  expect(frames[8]).toMatchObject({ place: "own.ts:16", text: expect.stringContaining("n2 refuses.") });
   expect([5, 6, 12, -1].map(hasA)).toEqual([1, 2, 3, 0]);
 });
 

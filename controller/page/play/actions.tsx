@@ -3,7 +3,7 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Action, Choices, NodeChoices, PendingMessage } from "../../course/trace/play.ts";
-import type { TableProps } from "../cluster-view/cluster-view.tsx";
+import type { ClusterViewProps } from "../cluster-view/cluster-view.tsx";
 
 type OnAct = (action: Action) => void;
 
@@ -104,10 +104,10 @@ export function MessageActions({ message: { id, from, to, label, isDelayed }, al
 }
 
 /** Lets a click in the cluster view pull or plug in a cable, and crash or restart a node. */
-export function tableActions(
+export function viewActions(
   choices: Choices | undefined,
   onAct: OnAct,
-): Pick<TableProps, "cableAction" | "cardAction"> {
+): Pick<ClusterViewProps, "cableAction" | "panelAction"> {
   if (choices === undefined) return {};
   const choicesAt = (name: string) => choices.nodes.find(({ node }) => node === name);
   const offer = (label: string, action: Action) => ({ label, run: () => onAct(action) });
@@ -119,7 +119,7 @@ export function tableActions(
       if (ends.every(choicesAt)) return offer(label, { kind: look === "whole" ? "cut" : "heal", cable: name });
       return look === "cut" ? offer("Plug in all cables", { kind: "reconnect" }) : null;
     },
-    cardAction({ name }) {
+    panelAction({ name }) {
       const power = choicesAt(name)?.power;
       return power ? offer(`${verbs[power]} ${name}`, { kind: power, node: name }) : null;
     },

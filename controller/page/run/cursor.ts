@@ -23,7 +23,7 @@ export type Cursor = {
 };
 
 /** Stands in where there is no run. */
-export const noTrace: Trace = { steps: [], panels: [] };
+export const noTrace: Trace = { steps: [], frames: [] };
 
 const durationMs = { step: 800, sentence: 2_000 };
 

@@ -5,8 +5,8 @@ import { cutWordsOf } from "./cut-words.ts";
 const nodes = ["n1", "n2", "n3", "n4"];
 
 function wordsOf(sides: TraceStep["sides"], cuts: readonly string[] = []) {
-  const cards = nodes.map((name) => ({ name, kind: "board" }) as const);
-  const step: TraceStep = { text: "", place: null, isMoment: false, messages: [], cards, sides, cuts };
+  const panels = nodes.map((name) => ({ name, kind: "board" }) as const);
+  const step: TraceStep = { text: "", place: null, isMoment: false, messages: [], panels, sides, cuts };
   return nodes.map((node) => cutWordsOf(step, node) ?? "");
 }
 

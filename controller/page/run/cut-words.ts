@@ -6,8 +6,8 @@ import type { TraceStep } from "../../course/trace/trace.ts";
 const namesMax = 2;
 
 /** As in the diagram, a node is cut off if its side has no majority. Other cuts are named at both ends. `undefined` if it has none. */
-export function cutWordsOf({ cards, sides, cuts = [] }: TraceStep, node: string): string | undefined {
-  const nodes = cards.flatMap(({ kind, name }) => (kind === "board" ? name : []));
+export function cutWordsOf({ panels, sides, cuts = [] }: TraceStep, node: string): string | undefined {
+  const nodes = panels.flatMap(({ kind, name }) => (kind === "board" ? name : []));
   const side = sides.find((each) => each.includes(node)) ?? nodes;
   const others = side.filter((other) => other !== node);
   if (2 * side.length <= nodes.length) return others.length === 0 ? "cut off" : `cut off with ${namesOf(others)}`;

@@ -204,7 +204,7 @@ function withBareKeys(json: string): string {
 }
 
 /** A step in which no node ran. Below a diagram, what the step has not changed is hidden like the older items of a list. */
-function Contents({ step: { prints = [], messages, cards } }: { readonly step: TraceStep }) {
+function Contents({ step: { prints = [], messages, panels } }: { readonly step: TraceStep }) {
   return (
     <ul aria-label="Messages and states">
       {prints.map(({ node, text }) => (
@@ -218,7 +218,7 @@ function Contents({ step: { prints = [], messages, cards } }: { readonly step: T
           <Place place={place} />
         </li>
       ))}
-      {cards
+      {panels
         .filter(({ state }) => state)
         .map(({ name, state }) => (
           <li class="aside">

@@ -5,7 +5,7 @@ import type { Trace, TracedMachine, TraceStep } from "../../course/trace/trace.t
 import { Diagram } from "../diagram/diagram.tsx";
 import { reducedMotion } from "../tab/reduced-motion.ts";
 import { BoardRow } from "../cluster-view/board-row.tsx";
-import { Table, type TableProps } from "../cluster-view/cluster-view.tsx";
+import { ClusterView, type ClusterViewProps } from "../cluster-view/cluster-view.tsx";
 import { wire } from "../cluster-view/wiring.ts";
 import type { Cursor } from "./cursor.ts";
 import { cutWordsOf } from "./cut-words.ts";
@@ -17,20 +17,20 @@ const waitingShare = 0.3;
 /** A shorter run is not stretched further, so that its scale stays while it grows. */
 const diagramUnitsMin = 4;
 /** About as many entries fit on a card. */
-const cellsOfCard = 3;
+const cellsOfPanel = 3;
 
-type ClusterProps = Pick<TableProps, "cableAction" | "cardAction"> & { readonly cursor: Cursor };
+type ClusterProps = Pick<ClusterViewProps, "cableAction" | "panelAction"> & { readonly cursor: Cursor };
 
 /** The machines after the cursor's step, in one low row. The node that ran is marked. */
-export function RunBoards({ cursor: { trace, at }, cardAction = () => null }: ClusterProps) {
+export function RunBoards({ cursor: { trace, at }, panelAction = () => null }: ClusterProps) {
   const room = useMemo(() => roomOf(trace), [trace]);
   const step = trace.steps[at];
   if (step === undefined) return null;
-  const machines = machinesOf(trace, step, step.cards).map((machine) => {
+  const machines = machinesOf(trace, step, step.panels).map((machine) => {
     const badge = [machine.badge, cutWordsOf(step, machine.name)].filter(Boolean).join(", ");
     return { ...machine, badge };
   });
-  return <BoardRow machines={machines} marked={markedIn(step)} room={room} cardAction={cardAction} />;
+  return <BoardRow machines={machines} marked={markedIn(step)} room={room} panelAction={panelAction} />;
 }
 
 /** The same with switch, cables and the step's messages. The node that ran is marked. */
@@ -39,7 +39,7 @@ export function RunCluster({ cursor: { trace, at }, ...actions }: ClusterProps) 
   const step = trace.steps[at];
   if (step === undefined) return null;
   const isTravelling = progress < 1 && step.messages.some(({ isWaiting }) => !isWaiting);
-  const { cards } = (isTravelling && trace.steps[at - 1]) || step;
+  const { panels } = (isTravelling && trace.steps[at - 1]) || step;
   // The diagram has the messages of earlier turns.
   const own = step.messages.filter(
     ({ id, isWaiting }) => !isWaiting || (step.turn?.sent.some((sent) => sent.id === id) ?? true),
@@ -49,8 +49,8 @@ export function RunCluster({ cursor: { trace, at }, ...actions }: ClusterProps) 
     isReply: message.isWaiting === true,
     progress: waitingShare + (message.isWaiting ? 0 : (1 - waitingShare) * progress),
   }));
-  const wiring = wire(machinesOf(trace, step, cards), step.sides);
-  return <Table data={{ ...wiring, messages }} marked={markedIn(step)} {...actions} />;
+  const wiring = wire(machinesOf(trace, step, panels), step.sides);
+  return <ClusterView data={{ ...wiring, messages }} marked={markedIn(step)} {...actions} />;
 }
 
 type RunDiagramProps = { readonly cursor: Cursor; readonly showsAll?: boolean };
@@ -77,7 +77,7 @@ function markedIn({ turn }: TraceStep): readonly string[] {
 
 /** The most that any board shows during a run. */
 function roomOf({ steps }: Trace) {
-  const boards = steps.flatMap(({ cards }) => cards.filter(({ kind }) => kind === "board"));
+  const boards = steps.flatMap(({ panels }) => panels.filter(({ kind }) => kind === "board"));
   return {
     lines: boards.reduce((most, { lines = [] }) => Math.max(most, lines.length), 0),
     hasLog: boards.some(({ log = [] }) => log.length > 0),
@@ -85,29 +85,29 @@ function roomOf({ steps }: Trace) {
 }
 
 /** At a cause of the problem, the logs end at the entry that it names. */
-function machinesOf({ problem = "" }: Trace, { isCause }: TraceStep, cards: readonly TracedMachine[]) {
+function machinesOf({ problem = "" }: Trace, { isCause }: TraceStep, panels: readonly TracedMachine[]) {
   const disputed = isCause ? disputedEntry(problem) : undefined;
-  return cards.map((card) => titled(disputed === undefined ? card : withLogUpTo(disputed, card)));
+  return panels.map((panel) => titled(disputed === undefined ? panel : withLogUpTo(disputed, panel)));
 }
 
 /** The highest index that a problem names, and that fits on a card together with the first one that it names. */
 function disputedEntry(problem: string): number | undefined {
   const named = Array.from(problem.matchAll(/\bentry\s(\d+)/g), ([, index]) => Number(index));
   const [first] = named;
-  return first === undefined ? undefined : Math.max(...named.filter((index) => index < first + cellsOfCard));
+  return first === undefined ? undefined : Math.max(...named.filter((index) => index < first + cellsOfPanel));
 }
 
 /** A card shows the end of its log. To show an earlier entry, all that follow it share one cell. */
-function withLogUpTo(index: number, card: TracedMachine): TracedMachine {
-  const { log = [] } = card;
+function withLogUpTo(index: number, panel: TracedMachine): TracedMachine {
+  const { log = [] } = panel;
   const kept = log.filter((cell) => cell.index <= index);
   const later = log.length - kept.length;
-  if (kept.length === 0 || later < 2) return card;
-  return { ...card, log: [...kept, { index: index + 1, text: `${later} more`, state: "open" }] };
+  if (kept.length === 0 || later < 2) return panel;
+  return { ...panel, log: [...kept, { index: index + 1, text: `${later} more`, state: "open" }] };
 }
 
-function titled(card: TracedMachine) {
-  return card.look === "off" ? { ...card, title: `${card.name} is down` } : card;
+function titled(panel: TracedMachine) {
+  return panel.look === "off" ? { ...panel, title: `${panel.name} is down` } : panel;
 }
 
 /** Grows from 0 to 1 after a single step forwards, and is 1 otherwise. */

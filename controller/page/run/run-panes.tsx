@@ -2,7 +2,7 @@
 
 import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
-import { tableActions } from "../play/actions.tsx";
+import { viewActions } from "../play/actions.tsx";
 import { type Cursor, hasNodes } from "./cursor.ts";
 import { Inspector } from "./inspector.tsx";
 import { Pane } from "./pane.tsx";
@@ -30,7 +30,7 @@ export function RunPanes({ cursor, player, isStale = false, cover }: RunPanesPro
   const isTakenOver = player.isTakenOver.value;
   const isPulling = isTakenOver && wantsCables;
   const canAct = isTakenOver && at === targets.last && !isStale;
-  const actions = canAct && tableActions(trace.choices, (action) => player.act(action));
+  const actions = canAct && viewActions(trace.choices, (action) => player.act(action));
   // A run without nodes has no diagram, so only the cables show its messages.
   const Boards = isPulling || !hasNodes(trace) ? RunCluster : RunBoards;
   return (

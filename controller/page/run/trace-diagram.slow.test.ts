@@ -44,7 +44,7 @@ test("given a proposer that adopts the wrong value, then both of its promises st
 
 test("given a crowd of messages, then arrows fade, but never the one that the shown step receives", () => {
   const sent = Array.from({ length: 20 }, (_, at) => ({ id: `m${at}`, from: "a", to: "b", label: "append" }));
-  const step = { atUs: 1, cards: [{ name: "a" }, { name: "b" }], sides: [], messages: [] };
+  const step = { atUs: 1, panels: [{ name: "a" }, { name: "b" }], sides: [], messages: [] };
   const arrivals = sent.map((message) => ({ ...step, messages: [message] }));
   const steps = timeSteps([{ ...step, turn: { node: "a", sent } }, ...arrivals], []);
   const emphases = diagramOf(steps, [], 2).arrows.map(({ emphasis }) => emphasis);
@@ -53,7 +53,7 @@ test("given a crowd of messages, then arrows fade, but never the one that the sh
 
 test("given a coordinator that never sends its decision, then the turn that saves it is a cause", () => {
   const { steps, data } = runOf(22, "transfer-votes", [/waiting = new Set\(shards\);\s+send/, "send"]);
-  expect(steps.at(-1).cards[0].lines).toEqual([{ text: 'saved: "commit"' }]);
+  expect(steps.at(-1).panels[0].lines).toEqual([{ text: 'saved: "commit"' }]);
   expect(data.marks.slice(-3)).toMatchObject([
     { row: "n3", label: "locks its account" },
     { row: "n1", label: "saves, sends nothing", emphasis: "strong" },
@@ -78,7 +78,7 @@ test("given a leader that skips an entry, then the entry that it sends instead c
 
 test("given nodes that restart at the same time, then each is down until its own step", () => {
   const { steps, data } = runOf(19, "raft-restart", [/(votedFor = candidate;)\s+save\(\);/, "$1"]);
-  expect(steps.at(-1).cards.map(({ look }) => look)).toEqual(["off", "off", "plain"]);
+  expect(steps.at(-1).panels.map(({ look }) => look)).toEqual(["off", "off", "plain"]);
   expect(data.marks.at(-1)).toMatchObject({ look: "error", label: "restarts" });
 });
 

@@ -48,7 +48,7 @@ export function stepNear(steps: readonly TimedStep[], time: number): number {
 
 /** The whole run, in which the step `at` and the causes of a problem stand out. */
 export function diagramOf(steps: readonly TimedStep[], folds: readonly Span[], at: number): DiagramData {
-  const rows = steps[0]?.cards.map(({ name }) => name) ?? [];
+  const rows = steps[0]?.panels.map(({ name }) => name) ?? [];
   const emphasisOf = (step: TimedStep): Emphasis => {
     if (step === steps[at] || step.isCause) return "strong";
     return step.isRoutine || step.isFolded ? "faint" : "plain";
@@ -190,11 +190,11 @@ function deedOf({ turn, place, notes = [] }: TraceStep): string | undefined {
 
 type State = Pick<Band, "look" | "label" | "tone"> | null;
 
-function bandsOf(steps: readonly TimedStep[], row: string, stateOf: (card: TracedMachine, step: TraceStep) => State) {
+function bandsOf(steps: readonly TimedStep[], row: string, stateOf: (panel: TracedMachine, step: TraceStep) => State) {
   const changes: { readonly time: number; readonly state: State }[] = [];
   for (const step of steps) {
-    const card = step.cards.find(({ name }) => name === row);
-    const state = card === undefined ? null : stateOf(card, step);
+    const panel = step.panels.find(({ name }) => name === row);
+    const state = panel === undefined ? null : stateOf(panel, step);
     if (state?.label !== changes.at(-1)?.state?.label) changes.push({ time: step.time, state });
   }
   return changes.flatMap(({ time, state }, at): readonly Band[] =>
@@ -212,8 +212,8 @@ function roleOf({ look, role, dial, tone = 0 }: TracedMachine): State {
 }
 
 /** A node is cut off if its side has no majority. */
-function cutOf({ name }: TracedMachine, { sides, cards }: TraceStep): State {
+function cutOf({ name }: TracedMachine, { sides, panels }: TraceStep): State {
   const side = sides.find((each) => each.includes(name));
-  const nodes = cards.filter(({ kind }) => kind === "board");
+  const nodes = panels.filter(({ kind }) => kind === "board");
   return side !== undefined && 2 * side.length <= nodes.length ? { look: "cut", label: "cut off" } : null;
 }

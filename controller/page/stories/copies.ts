@@ -55,7 +55,7 @@ export const copies: Story = {
       run: "one",
       at: () => 1.9 * second,
       text: "This is pi-1, a small computer: a board. (Algorithms and labs call it a node.) It stores values for you, its client. The switch only joins the cables.",
-      show: ["table", "values", "client"],
+      show: ["cluster", "values", "client"],
       hidesRoles: true,
     },
     {
@@ -126,7 +126,7 @@ export const copies: Story = {
     {
       title: "Rule 2: a majority",
       text: "Rule 2: every decision needs more than half of the boards: a majority, or quorum. The leader counted 2 of 3 copies, so it confirmed your write.",
-      show: ["table", "values", "client", "copies"],
+      show: ["cluster", "values", "client", "copies"],
       claims: (run) => ({ "it is answered": isAnswered(run, 'write x "2"') }),
       focus: (run) => holders(run, "2"),
     },
@@ -152,7 +152,7 @@ export const copies: Story = {
       act: { prompt: `Plug the cable of ${unlucky} in again.`, button: "Plug it in" },
       at: (run) => run.when((now) => holders(now, "2").length === 3) + 5_000,
       text: `The leader sends ${unlucky} the write that it missed. Then all three copies agree again.`,
-      show: ["table", "values", "client"],
+      show: ["cluster", "values", "client"],
       hidesReplies: true,
     },
     {

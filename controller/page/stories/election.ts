@@ -53,7 +53,7 @@ export const election: Story = {
       at: () => cutUs - 400_000,
       text: `Five boards keep copies of the same values. One of them, ${old}, is the leader, and the other four follow it.`,
       claims: (run) => ({ "all follow it": run.leader === old && follow(run, old, run.boards) }),
-      show: ["table"],
+      show: ["cluster"],
     },
     {
       title: "Heartbeats",
@@ -72,7 +72,7 @@ export const election: Story = {
       title: "Timers",
       at: amidHeartbeats,
       text: "Each follower has a timer: the ring. It runs down all the time, and every heartbeat restarts it, with a random length.",
-      show: ["table", "timers"],
+      show: ["cluster", "timers"],
       messages: ["heartbeat"],
       hidesReplies: true,
     },
@@ -112,7 +112,7 @@ export const election: Story = {
       text: (run) =>
         `Each election has a number, its term, shown in the circles. ${first(run)} starts term 2 as a candidate: it votes for itself, and asks the others for their votes.`,
       claims: (run) => ({ "the old term is 1": run.board(old).term === 1 }),
-      show: ["table", "votes", "timers", "terms"],
+      show: ["cluster", "votes", "timers", "terms"],
       messages: ["vote"],
     },
     {

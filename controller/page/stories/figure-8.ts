@@ -9,8 +9,8 @@ import type { Cue, Story, StoryRun } from "./story.ts";
 
 const old = "x = 2";
 const four = ["pi-1", "pi-2", "pi-3", "pi-4"];
-const withCopies = ["table", "logs", "lastTerm", "terms", "copies"] as const;
-const withVotes = ["table", "logs", "lastTerm", "terms", "votes"] as const;
+const withCopies = ["cluster", "logs", "lastTerm", "terms", "copies"] as const;
+const withVotes = ["cluster", "logs", "lastTerm", "terms", "votes"] as const;
 
 /** Time for a board to store an entry, and for its leader to count it. */
 const storedUs = 30_000;

@@ -25,7 +25,7 @@ export const partial: Story = {
       at: () => cutUs - 1,
       text: "Here pi-2 has a cable to each of two switches. Switches pass messages on, but boards do not. pi-1 leads, in the paper's Raft, without pre-vote.",
       claims: (run) => ({ "pi-1 leads": stillLeads(run) }),
-      show: ["table", "rows", "terms"],
+      show: ["cluster", "rows", "terms"],
       focus: ["pi-2"],
     },
     {

@@ -53,7 +53,7 @@ export const preVote: Story = {
       at: () => cutUs + 200_000,
       text: `${leader} and pi-2 are a majority, and go on working. But ${follower} gets no heartbeats, and cannot know whether the leader has failed or its own cable.`,
       claims: (run) => ({ "the leader stays": stillLeads(run) }),
-      show: ["table", "rows", "votes", "terms", "timers"],
+      show: ["cluster", "rows", "votes", "terms", "timers"],
       spanUs: 500_000,
       messages: ["heartbeat"],
       hidesReplies: true,

@@ -53,7 +53,7 @@ export const pull: Story = {
       at: (run) => run.nextAct("writeAt").atUs - 1,
       text: "So far, the leader has always spoken first. It sends, or pushes, heartbeats and entries, and the followers only reply.",
       claims: (now) => ({ "pi-1 leads": now.leader === "pi-1" }),
-      show: ["table", "log", "values", "client"],
+      show: ["cluster", "log", "values", "client"],
       messages: ["heartbeat"],
       hidesReplies: true,
     },
@@ -87,7 +87,7 @@ export const pull: Story = {
     },
     {
       title: "A write",
-      show: ["table", "log", "values", "client", "fetches"],
+      show: ["cluster", "log", "values", "client", "fetches"],
       from: (now) => now.at(0).nextAct("writeAt").atUs - 1,
       act: { prompt: "Both fetches are parked. Now give the leader some news.", button: "Write x = 1" },
       at: (run) => run.when((now) => holders(now, written).length === 3),
@@ -114,7 +114,7 @@ export const pull: Story = {
       at: (run) => run.when((now) => committers(now, written).length > 0),
       text: (now) =>
         `A follower stores entry ${indexOf(now, written)}, and only then asks what comes after it. So its next fetch is the acknowledgement, and the leader counts fetches to find a majority.`,
-      show: ["table", "log", "values", "client", "fetches", "copies"],
+      show: ["cluster", "log", "values", "client", "fetches", "copies"],
       messages: ["fetch"],
     },
     {

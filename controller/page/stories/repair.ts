@@ -55,7 +55,7 @@ export const repair: Story = {
         "only pi-1 has it": are(holders(now, stale), "pi-1"),
         "it is entry 3, of term 1": hasTerms(now, "pi-1", 1, 1, 1),
       }),
-      show: ["table", "terms", "log", "entryTerm"],
+      show: ["cluster", "terms", "log", "entryTerm"],
       indexes: [3],
     },
     {

@@ -34,7 +34,7 @@ export const replace: Story = {
       at: () => 1_000_000,
       text: "Every write adds an entry to the log, and so does every new client. After a year, the log would fill the board's SD card, and a new board would need hours to apply it all.",
       claims: (now) => ({ "x is 1": boardsWithX(now, 1).length === 3, "pi-1 leads": now.leader === "pi-1" }),
-      show: ["table", "log", "values", "client"],
+      show: ["cluster", "log", "values", "client"],
     },
     {
       title: "A snapshot",
@@ -104,7 +104,7 @@ export const replace: Story = {
       act: { prompt: "Does the new pi-3 count? Switch pi-2 off, and we write x = 3.", button: "Switch it off" },
       at: (run) => run.when((now) => boardsWithX(now, 3).length === 2),
       text: "pi-1 and the new pi-3 hold 2 of 3 copies, so x = 3 is committed. In this way, all boards can be replaced one by one while the cluster serves its clients.",
-      show: ["table", "log", "values", "client", "copies"],
+      show: ["cluster", "log", "values", "client", "copies"],
       claims: (now) => ({ "these two have it": are(committers(now, "x = 3"), "pi-1", "pi-3") }),
       messages: ["append"],
       focus: ["pi-1", "pi-3"],

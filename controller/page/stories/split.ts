@@ -39,7 +39,7 @@ export const split: Story = {
       at: (run) => run.nextAct("cut").atUs - 1,
       text: "pi-1 leads, and x is 1 on all five boards. Two are plugged into one switch and three into another, with a single cable between the switches.",
       claims: (now) => ({ "pi-1 leads": now.leader === "pi-1", "x is 1": boardsWithX(now, 1).length === 5 }),
-      show: ["table", "terms", "log", "values", "client"],
+      show: ["cluster", "terms", "log", "values", "client"],
     },
     {
       title: "The split",
@@ -55,7 +55,7 @@ export const split: Story = {
       text: (now) =>
         `pi-1 adds x = 2 as entry ${indexOf(now, lost)}, and pi-2 gets a copy. The copies for the other three cannot pass the cut.`,
       claims: (now) => ({ "the two have the entry": are(holders(now, lost), ...two) }),
-      show: ["table", "terms", "log", "values", "client", "votes", "copies"],
+      show: ["cluster", "terms", "log", "values", "client", "votes", "copies"],
       focus: two,
     },
     {
@@ -183,7 +183,7 @@ export const split: Story = {
       title: "Why a committed entry stays",
       text: "Could a later leader throw x = 3 away too? No: every majority includes a board that has it, and no board votes for a log that is older than its own. The term of the last entry decides which is older, and then the length.",
       claims: (now) => ({ "a majority has x = 3": holders(now, kept).length >= 3 }),
-      show: ["table", "terms", "log", "values", "client", "lastTerm"],
+      show: ["cluster", "terms", "log", "values", "client", "lastTerm"],
     },
     {
       title: "The whole split",

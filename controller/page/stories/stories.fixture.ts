@@ -11,7 +11,7 @@ import { nodeStories } from "./nodes/all.ts";
 import type { Story } from "./story.ts";
 import { type ToldStep, tell } from "./tell.ts";
 
-export const ready = { ...readOffered(), unlisted: readUnlisted(), mutants, contained: [] };
+export const embedded = { ...readOffered(), unlisted: readUnlisted(), mutants, contained: [] };
 
 /** In the order of the course. */
 export const storyList = pathOf(readCourse()).flatMap(({ story: id, title }) =>
@@ -19,7 +19,7 @@ export const storyList = pathOf(readCourse()).flatMap(({ story: id, title }) =>
 );
 
 export function told(story: Story): Promise<readonly ToldStep[]> {
-  return tell(story, ready, filmed);
+  return tell(story, embedded, filmed);
 }
 
 export async function stepsOf(id: string) {

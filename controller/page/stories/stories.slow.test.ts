@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { cardParts, raftCard } from "../tab/bench/raft-panel.ts";
+import { panelParts, raftPanel } from "../tab/bench/raft-panel.ts";
 import { stories } from "./all.ts";
 import { nodeStories } from "./nodes/all.ts";
 import { stepsOf, storyList, told, transcriptOf } from "./stories.fixture.ts";
@@ -13,9 +13,9 @@ const ids = [...Object.keys(stories), ...Object.keys(nodeStories)];
 
 /** The counts in a step's text, such as "3 of 5 votes", that no board shows. */
 function unshownCounts({ text, branch: { film }, atUs, show, indexes }: ToldStep): readonly string[] {
-  const parts = cardParts.filter((part) => part === "roles" || show.includes(part));
+  const parts = panelParts.filter((part) => part === "roles" || show.includes(part));
   const shown = film.bench.boards
-    .flatMap(({ name }) => raftCard(film, name, atUs, parts, indexes[0]).lines ?? [])
+    .flatMap(({ name }) => raftPanel(film, name, atUs, parts, indexes[0]).lines ?? [])
     .map((line) => line.text.replace(" ", ` of ${line.tally?.of} `));
   return (text.match(/\d of \d (votes|copies)/g) ?? []).filter((count) => !shown.includes(count));
 }

@@ -3,15 +3,15 @@
 import type { Act } from "../../experiment/acts.ts";
 import type { MessageKind } from "../film/film.ts";
 import type { RunAddress } from "../tab/address.ts";
-import type { CardPart } from "../tab/bench/raft-panel.ts";
-import type { ServiceTable } from "../tab/services/service-view.ts";
+import type { PanelPart } from "../tab/bench/raft-panel.ts";
+import type { ServiceView } from "../tab/services/service-view.ts";
 import type { FilmSearch } from "./scene.ts";
 
 export type Story = {
   /** By names that only the steps use. */
   readonly runs: Readonly<Record<string, StoryRun>>;
   /** Supplies the table in place of Raft. */
-  readonly service?: ServiceTable;
+  readonly service?: ServiceView;
   readonly steps: readonly Step[];
 };
 
@@ -40,7 +40,7 @@ export type Found<Value> = Value | ((scene: FilmSearch) => Value);
  * small if it is below the table. `logs`: the aligned logs. `detail`: all lines of a service's cards. With `entryTerm`, appends
  * name their previous entry.
  */
-export type Part = "table" | Exclude<CardPart, "roles"> | "client" | "rows" | "logs" | "detail";
+export type Part = "cluster" | Exclude<PanelPart, "roles"> | "client" | "rows" | "logs" | "detail";
 
 /** One idea. A step that names no `run` or `show` keeps that of the step before. Nothing else is kept. */
 export type Step = {

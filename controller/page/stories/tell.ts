@@ -8,8 +8,8 @@ import { usualAddress } from "../tab/address.ts";
 import { benchFlights } from "../tab/bench/bench-flights.ts";
 import type { Branch } from "../tab/branch.ts";
 import { findRun } from "../tab/found-run.ts";
-import type { Ready } from "../tab/embedded.ts";
-import { type ServiceTable, sourceOf } from "../tab/services/service-view.ts";
+import type { Embedded } from "../tab/embedded.ts";
+import { type ServiceView, sourceOf } from "../tab/services/service-view.ts";
 import { boardFlights, type MessageFilter, withPreviousEntry } from "../tab/travel/board-flights.ts";
 import { clientFlights } from "../tab/travel/client-flights.ts";
 import type { Flight } from "../tab/travel/flight.ts";
@@ -26,7 +26,7 @@ export type ToldStep = StepWords & {
   readonly fromUs: number;
   readonly atUs: number;
   readonly spanUs: number;
-  readonly service: ServiceTable | undefined;
+  readonly service: ServiceView | undefined;
   readonly show: readonly Part[];
   /** What travels while the step plays. */
   readonly flights: readonly Flight[];
@@ -46,9 +46,9 @@ const spanFactor = 1.25;
 const cueRangeUs = 2_000_000;
 
 /** Runs a story. Rejects if a moment is missing or a claim is false, so that a story never states what did not happen. */
-export async function tell(story: Story, ready: Ready, simulate: Simulate): Promise<readonly ToldStep[]> {
+export async function tell(story: Story, embedded: Embedded, simulate: Simulate): Promise<readonly ToldStep[]> {
   const filmed = Object.entries(story.runs).map(async ([name, each]) => {
-    const run = await withCues(describe(each, ready), each.cues ?? [], simulate);
+    const run = await withCues(describe(each, embedded), each.cues ?? [], simulate);
     return [name, await simulate(run, each.untilUs ?? run.experiment.durationUs)] as const;
   });
   const branches = new Map(await Promise.all(filmed));
@@ -63,8 +63,8 @@ export async function tell(story: Story, ready: Ready, simulate: Simulate): Prom
   return told;
 }
 
-function describe(named: StoryRun, ready: Ready): RunDescription {
-  const { run } = findRun({ ...usualAddress, ...named }, ready);
+function describe(named: StoryRun, embedded: Embedded): RunDescription {
+  const { run } = findRun({ ...usualAddress, ...named }, embedded);
   // An address falls back to other runs, and a story must not.
   required(run.experiment.name === named.experiment || null, `experiment ${named.experiment}`);
   required(run.mutant === (named.mutant ?? null) || null, `mutant ${named.mutant}`);
@@ -134,7 +134,7 @@ function tellStep(
 }
 
 function raftFlights(film: Film, fromUs: number, toUs: number, step: Step, show: readonly Part[]): readonly Flight[] {
-  if (!show.includes("table")) return [];
+  if (!show.includes("cluster")) return [];
   const isWanted = filterOf(step, show);
   if (show.includes("entryTerm")) {
     return boardFlights(film, fromUs, toUs, isWanted).map((flight) => withPreviousEntry(film, flight));

@@ -33,7 +33,7 @@ export const write: Story = {
         "pi-1 leads": now.leader === "pi-1",
         "all boards have one entry": areLogsSettled(now) && entriesOf(now, "pi-1").length === 1,
       }),
-      show: ["table", "log", "values", "client"],
+      show: ["cluster", "log", "values", "client"],
     },
     {
       title: "The leader adds an entry",
@@ -46,7 +46,7 @@ export const write: Story = {
         "x is unchanged": boardsWithX(now, 1).length === 0,
         "the client waits": now.waiting.length === 1,
       }),
-      show: ["table", "log", "values", "client", "copies"],
+      show: ["cluster", "log", "values", "client", "copies"],
       focus: ["pi-1"],
     },
     {

@@ -9,7 +9,7 @@ import { Start } from "./start/start.tsx";
 import { StoryScreen } from "./stories/loader.tsx";
 import { Verdict } from "./verdict.tsx";
 
-export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
+export function App({ player, embedded, onOpen }: Omit<PageProps, "branch">) {
   const branch = player.branch.value;
   const failure = player.failure.value;
   const { Dialogs, Comparison, Gallery, WrongAnswer } = extras.value ?? {};
@@ -18,7 +18,7 @@ export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
   void player.revision.value;
   const screen = player.ui.screen.value;
   const Screen = screen === "gallery" ? Gallery : screen === "story" ? StoryScreen : Start;
-  if (screen !== null && Screen !== undefined) return <Screen player={player} ready={ready} />;
+  if (screen !== null && Screen !== undefined) return <Screen player={player} embedded={embedded} />;
   if (screen !== null || (branch === null && failure === null)) {
     return (
       <main class="loading">
@@ -38,16 +38,16 @@ export function App({ player, ready, onOpen }: Omit<PageProps, "branch">) {
           <Comparison player={player} runs={[branch, beside]} />
         ) : (
           <>
-            <Head player={player} branch={branch} ready={ready} onOpen={onOpen} />
+            <Head player={player} branch={branch} embedded={embedded} onOpen={onOpen} />
             <Verdict player={player} branch={branch} />
             <Stage player={player} branch={branch}>
-              {!player.isRecorded.value && <Sandbox player={player} branch={branch} ready={ready} onOpen={onOpen} />}
+              {!player.isRecorded.value && <Sandbox player={player} branch={branch} embedded={embedded} onOpen={onOpen} />}
             </Stage>
-            {WrongAnswer !== undefined && <WrongAnswer player={player} branch={branch} ready={ready} />}
+            {WrongAnswer !== undefined && <WrongAnswer player={player} branch={branch} embedded={embedded} />}
           </>
         ))}
       {branch !== null && Dialogs !== undefined && (
-        <Dialogs player={player} branch={branch} ready={ready} onOpen={onOpen} />
+        <Dialogs player={player} branch={branch} embedded={embedded} onOpen={onOpen} />
       )}
     </main>
   );

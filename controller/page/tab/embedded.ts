@@ -10,11 +10,11 @@ import type { RunDescription } from "../worker/protocol.ts";
 /** A run to show. `film` is `null` if the tab simulates it. */
 export type FoundRun = { readonly run: RunDescription; readonly film: FilmPart | null };
 
-export type Ready = {
+export type Embedded = {
   readonly benches: readonly Bench[];
   readonly experiments: readonly Experiment[];
   /** Those of the stories, which an address may name too. */
-  readonly unlisted?: Pick<Ready, "benches" | "experiments">;
+  readonly unlisted?: Pick<Embedded, "benches" | "experiments">;
   /** By the name of an experiment from a campaign: the conditions under which it runs. */
   readonly conditions?: { readonly [Name in string]?: Conditions | undefined };
   /** The rules that can be broken, and what follows from that. */
@@ -35,22 +35,22 @@ export type OpenRun = (choice: {
 }) => void;
 
 /** Reads what the page offers. Benches and experiments of contained runs come first, since an address may name them. */
-export function readReady(): Ready {
-  const ready = readOffered();
+export function readEmbedded(): Embedded {
+  const embedded = readOffered();
   const opened = [readOpened(), readJson("beside") as OpenedRun | null];
   const contained = opened.flatMap((each) => (each === null || each.kind === "live" ? [] : [{ film: null, ...each }]));
   const runs = contained.map(({ run }) => run);
   return {
-    ...ready,
-    benches: unique([...runs.map(({ bench }) => bench), ...ready.benches]),
-    experiments: unique([...runs.map(({ experiment }) => experiment), ...ready.experiments]),
+    ...embedded,
+    benches: unique([...runs.map(({ bench }) => bench), ...embedded.benches]),
+    experiments: unique([...runs.map(({ experiment }) => experiment), ...embedded.experiments]),
     contained,
   };
 }
 
 /** Reads what every page offers. */
-export function readOffered(): Omit<Ready, "contained"> {
-  return readJson("ready") as Omit<Ready, "contained">;
+export function readOffered(): Omit<Embedded, "contained"> {
+  return readJson("ready") as Omit<Embedded, "contained">;
 }
 
 /** Removes duplicates by name, keeping the first. */

@@ -15,7 +15,7 @@ import type { PageProps } from "./props.ts";
 import { withExposingExperiments } from "./rules/failing-runs.ts";
 import { Rules } from "./rules/rules.tsx";
 import { planSide } from "./sandbox/sides.ts";
-import { Panel } from "./services/panel.tsx";
+import { ServicePanels } from "./services/panel.tsx";
 import { serviceAt } from "./services/shown-service.ts";
 import { drawMessageTexts } from "./timeline/message-texts.ts";
 import { Editor } from "./tools/editor.tsx";
@@ -42,7 +42,7 @@ const program: Extras = {
   Comparison,
   LogView,
   WrongAnswer,
-  Panel,
+  ServicePanels,
   serviceAt,
   withExposingExperiments,
   pickEvent,

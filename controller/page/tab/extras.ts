@@ -37,7 +37,7 @@ export type Extras = {
   readonly Comparison: preact.FunctionComponent<ComparisonProps>;
   readonly LogView: preact.FunctionComponent<LogViewProps>;
   readonly serviceAt: typeof serviceAt;
-  readonly Panel: preact.FunctionComponent<PanelProps>;
+  readonly ServicePanels: preact.FunctionComponent<PanelProps>;
 };
 
 /** Two runs, the upper one first. */

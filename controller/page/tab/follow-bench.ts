@@ -3,7 +3,7 @@
 import type { OpenedBench } from "../film/opened.ts";
 import { LiveBench } from "./live.ts";
 import type { Player } from "./player.ts";
-import { panels } from "./services/panels.ts";
+import { servicePanels } from "./services/panels.ts";
 
 /** Shows a live bench, and keeps the page up to date with it. */
 export function followBench(player: Player, opened: OpenedBench): void {
@@ -13,7 +13,7 @@ export function followBench(player: Player, opened: OpenedBench): void {
   player.speed.value = 1_000_000;
   player.isPlaying.value = true;
   let fromUs = 0;
-  const live = new LiveBench(opened, panels, () => {
+  const live = new LiveBench(opened, servicePanels, () => {
     const { film } = live;
     if (player.branch.value?.film !== film) {
       player.branches.value = [{ run, film }];

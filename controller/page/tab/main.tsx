@@ -11,13 +11,13 @@ import { findRun, lacksExperiment } from "./found-run.ts";
 import { shownAddress } from "./frame/copy-link.tsx";
 import { pressKey } from "./frame/keys.ts";
 import { Player } from "./player.ts";
-import { type FoundRun, type OpenRun, type Ready, readOpened, readReady } from "./embedded.ts";
+import { type FoundRun, type OpenRun, type Embedded, readOpened, readEmbedded } from "./embedded.ts";
 import { reducedMotion } from "./reduced-motion.ts";
 import { followAddress } from "./start/follow-address.ts";
 import { keepNamesUnbroken } from "./unbroken-text.ts";
 
 keepNamesUnbroken();
-const ready = readReady();
+const embedded = readEmbedded();
 const root = document.getElementById("page") ?? document.body;
 const engine = new Engine(
   startWorker,
@@ -42,12 +42,12 @@ function startWorker(script: WorkerScript): Worker {
 }
 
 /** Opens the view of an address. */
-function open(address: Address, offered = ready): void {
+function open(address: Address, offered = embedded): void {
   if (address.spanUs !== null) player.showSpan(address.spanUs);
   player.showView(viewOf(address));
   player.ui.logFocus.value = address.logFocus ?? {};
   const { atUs, beside } = address;
-  const showAmong = (all: Ready): void => show(findRun(address, all), atUs, beside && findRun(beside, all));
+  const showAmong = (all: Embedded): void => show(findRun(address, all), atUs, beside && findRun(beside, all));
   if ([address, beside].some((each) => each !== null && lacksExperiment(each, offered))) {
     void withExtras(player, ({ withExposingExperiments }) => showAmong(withExposingExperiments(offered)));
   } else showAmong(offered);
@@ -78,7 +78,7 @@ effect(() => {
   if (!location.protocol.startsWith("http") || player.ui.screen.value !== null) return;
   const acts = player.branch.value?.run.acts;
   if (acts === undefined || player.live !== null || (player.isPlaying.value && acts.length === 0)) return;
-  const read = (): Address => shownAddress(player, ready);
+  const read = (): Address => shownAddress(player, embedded);
   const address = formatAddress(player.isPlaying.value ? untracked(read) : read());
   // The back button changes the address before its event arrives. That address must not be overwritten.
   const { hash } = location;
@@ -88,7 +88,7 @@ effect(() => {
 const opened = readOpened();
 const opensWithRun = opened !== null && !(opened.kind === "simulated" && opened.isOnlyOffered === true);
 if (opened?.kind === "live") void withExtras(player, ({ followBench }) => followBench(player, opened));
-else followAddress({ player, ready, opensWithRun, open, show });
+else followAddress({ player, embedded, opensWithRun, open, show });
 addEventListener("keydown", (event) => {
   const { target, key } = event;
   if (!(target instanceof Element) || event.ctrlKey || event.metaKey || event.altKey) return;
@@ -129,9 +129,9 @@ const onOpen: OpenRun = (choice) => {
   // The user may have edited the current experiment.
   const edited = player.run === null ? [] : [player.run.experiment];
   const conditions = player.run === null ? {} : { [player.run.experiment.name]: player.run.conditions };
-  const offered = { ...ready, experiments: [...edited, ...ready.experiments], conditions };
+  const offered = { ...embedded, experiments: [...edited, ...embedded.experiments], conditions };
   const atUs = player.ui.view.value === "bench" ? 0 : usual.atUs;
-  open({ ...shownAddress(player, ready), stored: null, acts: [], atUs, beside: null, ...choice }, offered);
+  open({ ...shownAddress(player, embedded), stored: null, acts: [], atUs, beside: null, ...choice }, offered);
   player.isPlaying.value = true;
 };
 draw();
@@ -143,7 +143,7 @@ function draw(): void {
   let isDrawn = false;
   effect(() => {
     if (isDrawn) later(draw);
-    else render(<App player={player} ready={ready} onOpen={onOpen} />, root);
+    else render(<App player={player} embedded={embedded} onOpen={onOpen} />, root);
     isDrawn = true;
   });
 }

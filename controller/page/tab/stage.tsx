@@ -7,7 +7,7 @@ import { Foot } from "./frame/foot.tsx";
 import { ViewChoice } from "./frame/view-choice.tsx";
 import type { RunProps } from "./props.ts";
 import { Rows } from "./rows.tsx";
-import { useSlits, useTheme } from "./timeline/hooks.ts";
+import { useDisconnections, useTheme } from "./timeline/hooks.ts";
 
 const firstHistoryUs = 3_000_000;
 
@@ -15,7 +15,7 @@ const firstHistoryUs = 3_000_000;
 export function Stage({ player, branch, children }: RunProps & { readonly children?: ComponentChildren }) {
   const { film } = branch;
   const { nowUs, spanUs, branches, current, ui } = player;
-  const { boards, slits } = useSlits(film);
+  const { boards, disconnections } = useDisconnections(film);
   const theme = useTheme(player);
   const isBench = ui.view.value === "bench";
   // The bench plays slowly, so its history begins short, and doubles whenever it is nearly full.
@@ -23,18 +23,18 @@ export function Stage({ player, branch, children }: RunProps & { readonly childr
   const untilUs =
     isBench && player.live === null && !player.isRecorded.value ? firstHistoryUs * 2 ** doublings : undefined;
   const moment = { untilUs, nowUs: nowUs.value, spanUs: isBench ? 0 : spanUs.value };
-  const { Panel, serviceAt } = extras.value ?? {};
+  const { ServicePanels, serviceAt } = extras.value ?? {};
   return (
     <>
       <div class="stage">
-        {film.services.length > 0 && Panel !== undefined && <Panel player={player} film={film} />}
-        {!isBench && <Rows {...{ player, branch, boards, slits, theme }} />}
+        {film.services.length > 0 && ServicePanels !== undefined && <ServicePanels player={player} film={film} />}
+        {!isBench && <Rows {...{ player, branch, boards, disconnections, theme }} />}
         <BenchView supply={serviceAt} {...{ player, branch }} view={ui.view.value} />
       </div>
       {children}
       <Foot
         player={player}
-        view={{ film, boards, slits, theme, ...moment, branches: branches.value, current: current.value }}
+        view={{ film, boards, disconnections, theme, ...moment, branches: branches.value, current: current.value }}
       >
         <ViewChoice player={player} />
       </Foot>

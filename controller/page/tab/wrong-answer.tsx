@@ -12,13 +12,13 @@ type Known = { readonly explanation: FailureExplanation | null; readonly isFinal
 type SentencesProps = RunProps & { readonly startsClosed?: boolean };
 
 /** The row below the picture. For the run of a rule, it shows the rule first. */
-export function WrongAnswer({ player, branch, ready }: Omit<PageProps, "onOpen">) {
-  const rule = useMemo(() => ruleOfRun(branch.run, ready), [branch.run]);
+export function WrongAnswer({ player, branch, embedded }: Omit<PageProps, "onOpen">) {
+  const rule = useMemo(() => ruleOfRun(branch.run, embedded), [branch.run]);
   const failure = <ReachedFailure key={branch.run} player={player} branch={branch} startsClosed={rule !== null} />;
   if (rule === null) return failure;
   return (
     <div class="rule-run">
-      <RuleSwitch {...{ player, branch, ready, rule }} />
+      <RuleSwitch {...{ player, branch, embedded, rule }} />
       {failure}
     </div>
   );

@@ -101,7 +101,7 @@ function runSchedule(learner: Learner, tested: Rules) {
   const byTerm = (one: string, other: string) => cluster.raft(one).term - cluster.raft(other).term;
   const problem = play(learner, scene, () => {
     const caller = new Caller(learner, "the schedule");
-    const observed = caller.observed(withPanels(bench, scene, learner));
+    const observed = caller.observed(withFrames(bench, scene, learner));
     caller.step(
       () => "starts",
       () => functionOf<(bench: Bench) => void>(learner, "default")(observed),
@@ -115,7 +115,7 @@ function runSchedule(learner: Learner, tested: Rules) {
     for (const id of scene.ids)
       while (leader !== undefined && id !== leader && append(scene, leader, id, true) !== null);
     scene.settle();
-    scene.recording?.addPanel("In the end, all cables are healed, and the leader copies its log.");
+    scene.recording?.addFrame("In the end, all cables are healed, and the leader copies its log.");
     return scene.problem;
   });
   const dropped = written.find(({ index, term }) =>
@@ -128,7 +128,7 @@ function runSchedule(learner: Learner, tested: Rules) {
 }
 
 /** In a traced run, each call leaves a panel with the logs after it. */
-function withPanels(bench: Bench, scene: RaftScene, learner: Learner): Bench {
+function withFrames(bench: Bench, scene: RaftScene, learner: Learner): Bench {
   const { recording, story } = scene;
   if (recording === undefined) return bench;
   const shown =
@@ -141,7 +141,7 @@ function withPanels(bench: Bench, scene: RaftScene, learner: Learner): Bench {
       const sentences = story.slice(before).map(({ text }) => text);
       if (scene.refusers.length > 0)
         sentences.splice(1, 0, `${listed(scene.refusers)} ${scene.refusers.length > 1 ? "refuse" : "refuses"}.`);
-      recording.addPanel(sentences.join(" "));
+      recording.addFrame(sentences.join(" "));
       recording.place = null;
     };
   const { lead, write, copy, cut, heal } = bench;

@@ -21,7 +21,7 @@ export function bankRules(learner: Learner, start: banks.Start, variation: banks
   return {
     start: hostOf((node) => (node.id === "log" ? run.startLog(node) : run.startBoard(node))),
     client: "person",
-    cardOf(world, id) {
+    panelOf(world, id) {
       const { payments = 0, ...balances } = Object(world.savedBy(id));
       if (id === "log") return lined(count(payments, "payment"), "ordered by Raft");
       return lined(count(payments, "payment"), ...Object.entries(balances).map((pair) => pair.join(": ")));

@@ -79,7 +79,7 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
     judge: (run) => judge(run, isSumChecked),
     byHand: { requestsAt, isTooEarly, judge: (run) => judge(run, isSumChecked) },
     narrator,
-    cardOf(world, id) {
+    panelOf(world, id) {
       const label = world.peek(id, { type: "view" })?.["deed"]?.label ?? "";
       return lined(/^-?\d/.test(label) ? `balance ${label}` : label);
     },

@@ -39,7 +39,7 @@ export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => string
       run.log.length > eventsMax ? "The candidates never stop sending requests while they wait." : judge(run),
     byHand: { requestsAt, judge },
     narrator,
-    cardOf(world, id) {
+    panelOf(world, id) {
       if (id === serviceName) return lined(...(world.peek(id, { type: "entries" })?.["names"] ?? []).map(excerptOf));
       const label = world.peek(id, { type: "view" })?.["deed"]?.label;
       if (label === "dies") return { look: "off", ...lined() };

@@ -46,9 +46,9 @@ export function cacheRules(learner: Learner): Rules {
     },
     client: "shop",
     labelOf,
-    cardOf(_world, id) {
+    panelOf(_world, id) {
       const node = nodes.get(id);
-      return node === undefined ? {} : cardOf(node, lossIn(terms));
+      return node === undefined ? {} : panelOf(node, lossIn(terms));
     },
     requestsAt(id) {
       const requests = nodes.get(id)?.leadership ? offeredWrites : [election];
@@ -90,7 +90,7 @@ function lossIn(terms: ReadonlyMap<number, Leadership>): Loss | null {
   return null;
 }
 
-function cardOf({ writes, leadership }: CacheNode, loss: Loss | null): Partial<TracedMachine> {
+function panelOf({ writes, leadership }: CacheNode, loss: Loss | null): Partial<TracedMachine> {
   const counters = { text: writesText(writes) };
   if (leadership === null) return { look: "plain", role: { text: "follower" }, lines: [counters] };
   const { copied, waiting } = leadership;

@@ -31,7 +31,7 @@ export function clockRules(learner: Learner, name: ClockName, { ids, given }: Pl
   return {
     start: hostOf(program),
     client: "person",
-    cardOf: (world, id) => lined("latest timestamp", stampText(Object(world.savedBy(id)).timestamp ?? "none")),
+    panelOf: (world, id) => lined("latest timestamp", stampText(Object(world.savedBy(id)).timestamp ?? "none")),
     labelOf: ({ type, to, timestamp }) => (type === "send" ? `send to ${to}` : stampText(timestamp)),
     inOwnWords: ({ id: _id, ...body }) => body,
     requestsAt: (node) => sendOffers(node, ids),

@@ -11,7 +11,7 @@ export function registerLooks(): Looks {
   const stores = new Set<number>();
   return {
     savedOf: copyIn,
-    cardOf(world, id) {
+    panelOf(world, id) {
       const { value, number, writer } = copyIn(world.savedBy(id));
       return lined(`value: ${excerptOf(value)}`, `number: ${number}`, `writer: ${excerptOf(writer)}`);
     },

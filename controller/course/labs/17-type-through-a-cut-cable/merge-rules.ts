@@ -62,7 +62,7 @@ export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given
   return {
     start: hostOf(program),
     client: "person",
-    cardOf: (_world, id) => lined(`shows ${copies.textOf(shownAt(id))}`),
+    panelOf: (_world, id) => lined(`shows ${copies.textOf(shownAt(id))}`),
     labelOf,
     inOwnWords: ({ id: _id, years: _years, ...body }) => body,
     requestsAt: (node, run) => [...sendOffers(node, ids), ...editOffers(name, shownAt(node), run)],

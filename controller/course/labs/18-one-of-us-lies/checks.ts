@@ -26,7 +26,7 @@ import {
   withLongCases,
   withUnusualTexts,
 } from "../../scenes/long-case.ts";
-import { cardOfView, worldRecordingOf } from "../../scenes/tracing.ts";
+import { panelOfView, worldRecordingOf } from "../../scenes/tracing.ts";
 import { functionOf, type Learner, withFunctions } from "../../script/learner.ts";
 import { learnersProgram } from "../../script/learners-program.ts";
 import type { Play } from "../../trace/play.ts";
@@ -131,7 +131,7 @@ function judgeViews({ request }: LyingCase, views: HonestViews, all: boolean): s
 
 function looksOf({ liar }: LyingCase): Looks {
   return {
-    cardOf: (world, id) => (id === liar ? { badge: "liar" } : cardOfView({ type: "read" })(world, id)),
+    panelOf: (world, id) => (id === liar ? { badge: "liar" } : panelOfView({ type: "read" })(world, id)),
     // A link numbers each note, and its receiver acknowledges that number.
     inOwnWords({ type, message }) {
       if (type === "received") return { type: "note arrived" };

@@ -96,7 +96,7 @@ export function decisionRules(learner: Learner): Rules {
       };
       return { ...host, turn };
     },
-    cardOf: (world, id) => ({ role: roles.get(id) ?? { text: "undecided" }, ...savedLines(world.savedBy(id)) }),
+    panelOf: (world, id) => ({ role: roles.get(id) ?? { text: "undecided" }, ...savedLines(world.savedBy(id)) }),
     labelOf,
     requestsAt: () =>
       ["A", "B"].map((value) => ({ label: `propose ${value}`, client: "client", body: { type: "propose", value } })),

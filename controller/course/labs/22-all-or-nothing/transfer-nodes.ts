@@ -84,7 +84,7 @@ export function transferProgram(
 /** The account is shown on the card, and not as a part of what the learner has saved. */
 export const transferLooks: Looks = {
   savedOf: (saved) => Object(saved).own ?? null,
-  cardOf(world, id) {
+  panelOf(world, id) {
     const { account = "untouched", own = null }: Saved = Object(world.savedBy(id));
     if (id === coordinatorId) return { role: { text: "coordinator" }, ...savedLines(own) };
     return { role: { text: "shard" }, ...lined(account) };

@@ -9,7 +9,7 @@ import type { Guide, Panel } from "./guide.ts";
 type Props = { readonly guide: Guide };
 
 /** Stands above the learner's code. */
-export function InstructionCard({ guide }: Props) {
+export function InstructionPanel({ guide }: Props) {
   const { lab, earlyNote } = guide.work;
   const { text, lookFor, tick } = guide.instruction;
   const opener = (panel: Panel, label: string, look: string) => (

@@ -17,7 +17,7 @@ type FailureDetailsProps = { readonly failure: LabFailure; readonly cursor: Curs
 /** Its sentences link to their steps, and to the learner's lines. */
 export function FailureDetails({ failure, cursor: { trace, at, go } }: FailureDetailsProps) {
   const { figures, drawing, story } = failure;
-  const { steps, panels } = trace;
+  const { steps, frames } = trace;
   const show = (step: TraceStep): void => {
     go(steps.indexOf(step));
     document.querySelector(".run-panes")?.scrollIntoView({ block: "nearest" });
@@ -42,7 +42,7 @@ export function FailureDetails({ failure, cursor: { trace, at, go } }: FailureDe
   });
   return (
     <>
-      {panels.length > 0 ? <AlignedLogs panels={panels} /> : <ol class="steps">{sentences}</ol>}
+      {frames.length > 0 ? <AlignedLogs frames={frames} /> : <ol class="steps">{sentences}</ol>}
       {cluesOf(failure).map((clue) => (
         <div key={clue.title} class="clue small">
           <b>{clue.title}</b>

@@ -8,7 +8,7 @@ import type { Attempt } from "../attempt.ts";
 import { EarlyNote } from "../earlier-steps.tsx";
 import { useGuide } from "../guide/guide.ts";
 import { HelpPanel } from "../guide/help-panel.tsx";
-import { InstructionCard } from "../guide/instruction-panel.tsx";
+import { InstructionPanel } from "../guide/instruction-panel.tsx";
 import { Markdown } from "../markdown.tsx";
 import { startOf } from "../store/code.ts";
 import type { LabEditor } from "../tools.ts";
@@ -46,7 +46,7 @@ export function Workbench({ attempt }: { readonly attempt: Attempt }) {
         {attempt.grade.value?.failure === null && !wantsSteps ? (
           <Lesson text={lab.end} onClose={() => showSteps(true)} />
         ) : (
-          <InstructionCard guide={guide} />
+          <InstructionPanel guide={guide} />
         )}
         <Pane name="the code" class="code-pane">
           <p class="files">

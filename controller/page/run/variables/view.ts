@@ -98,7 +98,7 @@ export function stateAt(steps: readonly TraceStep[], at: number, node: string): 
 /** The nodes that have variables at any step, in the order of their cards. */
 export function nodesOf(steps: readonly TraceStep[]): readonly string[] {
   const nodes = new Set(steps.flatMap(({ turn }) => (turn?.variables === undefined ? [] : turn.node)));
-  return (steps[0]?.cards ?? []).map(({ name }) => name).filter((name) => nodes.has(name));
+  return (steps[0]?.panels ?? []).map(({ name }) => name).filter((name) => nodes.has(name));
 }
 
 /** The node that a step is about: the one that acts, crashes or misses a message, or else the one that acted last. */
@@ -115,5 +115,5 @@ export function subjectOf(steps: readonly TraceStep[], at: number, nodes: readon
 
 /** Whether a node has crashed, and not restarted. */
 export function isDown(step: TraceStep | undefined, node: string): boolean {
-  return step?.cards.find(({ name }) => name === node)?.look === "off";
+  return step?.panels.find(({ name }) => name === node)?.look === "off";
 }

@@ -4,7 +4,7 @@ import type { CacheEvent } from "../../../../sim/services/cache/events.ts";
 import { count } from "../../../base/words.ts";
 import { formatWait } from "../../tab/services/answers.ts";
 import { cacheAt } from "../../tab/services/cache/state.ts";
-import { cacheTable } from "../../tab/services/cache/view.ts";
+import { cacheView } from "../../tab/services/cache/view.ts";
 import type { FilmSearch } from "../scene.ts";
 import { answersOf, eventsOf, hasFailed, isWaiting, lastOf, lostOf, nextOf } from "../services.ts";
 import type { Prediction, Step, Story, StoryRun } from "../story.ts";
@@ -29,7 +29,7 @@ const closeUp = {
 } satisfies Partial<Step>;
 
 export const cache: Story = {
-  service: cacheTable,
+  service: cacheView,
   runs: {
     fast: { ...cut, experiment: "quiet-cache-best-effort" },
     safe: { ...cut, experiment: "quiet-cache-majority" },
@@ -40,7 +40,7 @@ export const cache: Story = {
       at: (run) => run.when((now) => answersOf(now, "add").length === 3) + 5_000,
       text: "A cache answers from the memory of one board, its leader. Here three clients count visits: each request, an increment, adds 1 and is answered with the new count. The leader lists its answers.",
       claims: (now) => ({ "pi-1 leads the cache and Raft": cacheOf(now).leader === "pi-1" && now.leader === "pi-1" }),
-      show: ["table"],
+      show: ["cluster"],
     },
     {
       title: "Answer first",

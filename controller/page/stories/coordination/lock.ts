@@ -3,7 +3,7 @@
 import { shortToken } from "../../../experiment/services/coordination/holders.ts";
 import { type CoordinationEvent, stateAfter, timeLeftAt } from "../../../experiment/services/coordination/state.ts";
 import { type Contender, locksOf, writesUntil } from "../../tab/services/coordination/lock-state.ts";
-import { lockTable } from "../../tab/services/coordination/view.ts";
+import { lockView } from "../../tab/services/coordination/view.ts";
 import { type FilmSearch, required } from "../scene.ts";
 import { eventsOf } from "../services.ts";
 import type { Story, StoryRun } from "../story.ts";
@@ -19,7 +19,7 @@ const sleep: Omit<StoryRun, "experiment"> = {
 };
 
 export const lock: Story = {
-  service: lockTable,
+  service: lockView,
   runs: {
     plain: { ...sleep, experiment: "lock-without-tokens" },
     fenced: { ...sleep, experiment: "lock-with-tokens" },
@@ -34,7 +34,7 @@ export const lock: Story = {
         "c1 holds the lock": clientOf(now, "c1")?.role === "holds",
         "c2 waits": clientOf(now, "c2")?.role === "waits",
       }),
-      show: ["table"],
+      show: ["cluster"],
     },
     {
       title: "The holder works",
@@ -52,7 +52,7 @@ export const lock: Story = {
       title: "Sessions",
       text: "A holder that dies must not keep the lock. So each client keeps a session alive with heartbeats, and the boards end it after 3 s of silence. A lock that expires like this is called a lease.",
       claims: (now) => ({ "a session lasts 3 s": sessionOf(now, "c1").timeoutUs === 3_000_000 }),
-      show: ["table", "detail"],
+      show: ["cluster", "detail"],
     },
     {
       title: "The holder sleeps",

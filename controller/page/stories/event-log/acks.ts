@@ -3,7 +3,7 @@
 import type { EventLogEvent } from "../../../../sim/services/event-log/events.ts";
 import { count } from "../../../base/words.ts";
 import { EventLogState, type PartitionNow } from "../../tab/services/event-log/state.ts";
-import { eventLogTable } from "../../tab/services/event-log/view.ts";
+import { eventLogView } from "../../tab/services/event-log/view.ts";
 import { type FilmSearch, required } from "../scene.ts";
 import { answersOf, eventsOf, hasFailed, isWaiting, lastOf, lostOf, nextOf } from "../services.ts";
 import type { Prediction, Story, StoryRun } from "../story.ts";
@@ -25,14 +25,14 @@ const noticeableUs = 40_000;
 const c1 = { client: "c1" };
 
 export const acks: Story = {
-  service: eventLogTable,
+  service: eventLogView,
   runs: { one: { ...cut, experiment: "quiet-acks-one" }, all: { ...cut, experiment: "quiet-acks-all" } },
   steps: [
     {
       title: "A partition",
       at: (run) => run.when((now) => isAtRest(now) && endOf(now, "pi-1") >= 2),
       text: "An event log, such as Kafka, keeps messages, called records, in a numbered list: a partition (not to be confused with a network partition). Each box is a record. It shows its number, called the offset, and its sender.",
-      show: ["table"],
+      show: ["cluster"],
     },
     {
       title: "Replicas",
@@ -48,7 +48,7 @@ export const acks: Story = {
       text: (now) =>
         `The leader's high watermark is ${partitionOf(now).highWatermark}: all in-sync replicas have the records below this offset. Only those may be read. Their boxes are solid; any others are dashed.`,
       claims: (now) => ({ "all have the records below it": isEven(now) }),
-      show: ["table", "detail"],
+      show: ["cluster", "detail"],
     },
     {
       title: "acks=1",

@@ -14,7 +14,7 @@ const majority = { of: 3, needed: 2 };
 export function* ballots(): Iterable<NodeStep> {
   const run = createRun();
   const logAt = (id: string) =>
-    cardOf(id, run.world)
+    panelOf(id, run.world)
       .log.map(({ text }) => text)
       .join();
   const write = (value: string) => run.request("a client", "n1", { type: "write", value });
@@ -25,8 +25,8 @@ export function* ballots(): Iterable<NodeStep> {
     title: "One prepare",
     text: "A log needs a decision for each place, or slot. In Multi-Paxos, one “prepare” covers all slots. n1 gets a majority for ballot 1, and leads. In Raft's words, the ballot is a term, and a promise is a vote.",
     claims: {
-      "n2 promises 1": cardOf("n2", run.world).tone === 1,
-      "n1 leads": cardOf("n1", run.world).look === "strong",
+      "n2 promises 1": panelOf("n2", run.world).tone === 1,
+      "n1 leads": panelOf("n1", run.world).look === "strong",
     },
   });
   write("A");
@@ -34,7 +34,7 @@ export function* ballots(): Iterable<NodeStep> {
   yield step(run, {
     title: "One round trip",
     text: "Each command now needs only “accept” and its answer, like Raft's append. A is chosen for slot 1, which Raft calls committed. n3 misses it, because its cable to n1 is cut.",
-    claims: { "n2 applies A": cardOf("n2", run.world).value === "applied: A" },
+    claims: { "n2 applies A": panelOf("n2", run.world).value === "applied: A" },
   });
   write("B");
   run.lose({ from: "n1" });
@@ -57,7 +57,7 @@ export function* ballots(): Iterable<NodeStep> {
   run.wait(60_000, () => run.count() > 0);
   run.deliver({ from: "n3", to: "n2" });
   run.hold({ from: "n2" });
-  const hasPromised = cardOf("n2", run.world).tone === 3;
+  const hasPromised = panelOf("n2", run.world).tone === 3;
   yield step(run, {
     title: "An empty log",
     predict: {
@@ -82,7 +82,7 @@ export function* ballots(): Iterable<NodeStep> {
   yield step(run, {
     title: "The same idea",
     text: "Both apply C. B is gone, but it was never confirmed. So both algorithms number their leaders, and rely on majorities that overlap. Raft elects a node that has all committed entries; in Paxos, the new leader fetches them.",
-    claims: { "both apply C": ["n2", "n3"].every((id) => cardOf(id, run.world).value === "applied: A C") },
+    claims: { "both apply C": ["n2", "n3"].every((id) => panelOf(id, run.world).value === "applied: A C") },
   });
 }
 
@@ -97,7 +97,7 @@ function createRun(): Script {
       });
       return { ...handlers, write: ({ value }) => submit(value) };
     },
-    cardOf,
+    panelOf,
     labelOf({ type = "", ballot, slot, value }) {
       const label =
         slot === undefined ? `${type} ${ballot}` : `${type} ${value === null ? "skip" : (value ?? `slot ${slot}`)}`;
@@ -106,7 +106,7 @@ function createRun(): Script {
   });
 }
 
-function cardOf(id: string, world: NodeWorld) {
+function panelOf(id: string, world: NodeWorld) {
   const { promised = 0, accepted = [], snapshot = { applied: 0, state: [] } } = Object(world.savedBy(id));
   const entries: readonly Entry<string>[] = accepted;
   const log = Array.from({ length: Math.max(snapshot.applied, ...entries.map(({ slot }) => slot)) }, (_, at): Cell => {

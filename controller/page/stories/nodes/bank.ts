@@ -18,7 +18,7 @@ const variants: Readonly<Record<string, Variant>> = { commit: 5, abort: 3 };
 /** A run in which n1 moves money from n2 to n3. */
 export class Bank extends Script {
   constructor(program: Program) {
-    super({ ids: ["n1", ...shards], program, cardOf, rowOf, labelOf, byHand });
+    super({ ids: ["n1", ...shards], program, panelOf, rowOf, labelOf, byHand });
   }
 
   /** Starts the transfer, and delivers its first messages. */
@@ -61,7 +61,7 @@ function transferOf(amount: number): Body {
   return { type: "transfer", changes: { n2: -amount, n3: amount } };
 }
 
-function cardOf(id: string, world: NodeWorld): Partial<Machine> {
+function panelOf(id: string, world: NodeWorld): Partial<Machine> {
   const { balance, isLocked, outcome } = world.peek(id, { type: "read" }) ?? {};
   const { accepted } = Object(world.savedBy(id));
   const lines = [

@@ -63,7 +63,7 @@ function* counter(): Iterable<NodeStep> {
     ids,
     program: counterNode(growOnlyCounter),
     clients: { "client 1": ["n1"], "client 2": ["n3"] },
-    cardOf: (id, world) => ({ value: `likes = ${likesAt(id, world)}`, variant: variantOfNumber(likesAt(id, world)) }),
+    panelOf: (id, world) => ({ value: `likes = ${likesAt(id, world)}`, variant: variantOfNumber(likesAt(id, world)) }),
     labelOf({ type, delta, value }) {
       if (type === "merge") return "my copy";
       if (type === "add") return `add ${delta}`;

@@ -13,7 +13,7 @@ const variants: Readonly<Record<string, Variant>> = { "Lunch?": 1, "Yes!": 2, "H
 /** A run of a broadcast. The acknowledgements of its links pass unseen. */
 export class Chat extends Script {
   constructor(algorithm: Parameters<typeof asNode>[0], settings: Partial<ScriptSettings> = {}) {
-    super({ ids: ["n1", "n2", "n3"], program: asNode(algorithm), cardOf, rowOf, labelOf, ...settings });
+    super({ ids: ["n1", "n2", "n3"], program: asNode(algorithm), panelOf, rowOf, labelOf, ...settings });
   }
 
   write(node: string, message: string): void {
@@ -50,7 +50,7 @@ function rowOf(id: string, world: NodeWorld): RowState {
   return { band: held ? { label: "holds back", tone: variantOf(held) } : null, notes: deliveryNotes(id, world) };
 }
 
-function cardOf(id: string, world: NodeWorld): Partial<Machine> {
+function panelOf(id: string, world: NodeWorld): Partial<Machine> {
   const delivered = deliveredAt(id, world);
   const held = heldAt(id, world);
   const [first = "", second = ""] = delivered;

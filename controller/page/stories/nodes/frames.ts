@@ -1,19 +1,19 @@
 /** A scripted run as pictures of the table, and the movement between them. */
 
 import type { Body } from "../../../../device/node/index.ts";
-import type { Message, TableData } from "../../cluster-view/model.ts";
-import type { Timeline } from "../../cluster-view/bar-chart.ts";
+import type { Message, ClusterData } from "../../cluster-view/model.ts";
+import type { BarChart } from "../../cluster-view/bar-chart.ts";
 import type { Handover } from "./handover.ts";
 import { type Past, pastBetween } from "./past.ts";
 
 /** The table after one move of a script. */
-export type Frame = Omit<TableData, "messages"> & {
+export type Frame = Omit<ClusterData, "messages"> & {
   /** Those that arrived or were lost in this move, and those that are held. A message keeps its `id`. */
   readonly messages: readonly (Message & { readonly id: number; readonly sentMove: number })[];
   /** The number of the move, from 0. */
   readonly move: number;
   readonly calls: readonly ScriptedCall[];
-  readonly timeline?: Timeline;
+  readonly barChart?: BarChart;
   readonly past?: Past;
   /** Present if the reader can take over here. */
   readonly handover?: Handover;

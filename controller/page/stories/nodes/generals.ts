@@ -119,7 +119,7 @@ function camps(acknowledgements: number): Script {
     ids,
     program: handshake(acknowledgements),
     labelOf: ({ number }) => (number === 0 ? "the plan" : { label: `ack ${number}`, tone: 5, isReply: true }),
-    cardOf(id, world) {
+    panelOf(id, world) {
       const count = arrivalsAt(id, world, ({ type }) => type === "handshake").length;
       const of = receivers.filter((receiver) => receiver === id).length;
       const lines = [of === 0 ? { text: "" } : { text: `${count} received`, tally: { count, of } }];

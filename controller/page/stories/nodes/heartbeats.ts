@@ -17,7 +17,7 @@ export class Heartbeats {
       ids: ["n1", "n2"],
       program: detector,
       labelOf: () => "heartbeat",
-      cardOf: (id, world) => (id === "n1" ? this.#detectorCard(world) : { value: this.#isPaused ? "paused" : "" }),
+      panelOf: (id, world) => (id === "n1" ? this.#detectorPanel(world) : { value: this.#isPaused ? "paused" : "" }),
     });
     this.beat();
   }
@@ -49,7 +49,7 @@ export class Heartbeats {
     while (!this.view.suspects) this.script.wait(heartbeatMs, () => this.view.suspects);
   }
 
-  #detectorCard(world: NodeWorld): Partial<Machine> {
+  #detectorPanel(world: NodeWorld): Partial<Machine> {
     const { suspects, silenceMs, timeoutMs } = viewOf(world);
     return {
       value: suspects ? "suspects n2" : "trusts n2",

@@ -15,7 +15,7 @@ const ids = ["n1", ...honest];
 const texts = ["Tea", "Soup"];
 
 export function* liar(): Iterable<NodeStep> {
-  const chat = new Chat(bestEffort, { ids, cardOf, rowOf });
+  const chat = new Chat(bestEffort, { ids, panelOf, rowOf });
   chat.write("n1", "Tea");
   chat.forge({ to: "n4" }, (body) => ({ ...body, message: "Soup" }));
   chat.deliver();
@@ -29,7 +29,7 @@ export function* liar(): Iterable<NodeStep> {
 }
 
 function* echoing(): Iterable<NodeStep> {
-  const chat = new Chat(consistent, { ids, cardOf: countingCardOf, rowOf });
+  const chat = new Chat(consistent, { ids, panelOf: countingPanelOf, rowOf });
   const allCount = (text: string, count: number): boolean =>
     honest.every((id) => echoesAt(id, chat.world, text).count === count);
   const allShow = (text: string): boolean => honest.every((id) => chat.shownAt(id) === text);
@@ -86,19 +86,19 @@ function* echoing(): Iterable<NodeStep> {
   });
 }
 
-function cardOf(id: string, world: NodeWorld): Partial<Machine> {
+function panelOf(id: string, world: NodeWorld): Partial<Machine> {
   if (!honest.includes(id)) return { badge: "liar", role: { text: "sender" }, value: "" };
   const [value = ""] = deliveredAt(id, world);
   return { role: { text: value ? "delivered" : "waits" }, value, variant: variantOf(value) };
 }
 
-function countingCardOf(id: string, world: NodeWorld): Partial<Machine> {
+function countingPanelOf(id: string, world: NodeWorld): Partial<Machine> {
   const lines = texts.map((text) => ({
     text: `echo ${text}`,
     variant: variantOf(text),
     tally: echoesAt(id, world, text),
   }));
-  return { ...cardOf(id, world), lines: honest.includes(id) ? lines : [] };
+  return { ...panelOf(id, world), lines: honest.includes(id) ? lines : [] };
 }
 
 function rowOf(id: string, world: NodeWorld): RowState {

@@ -156,7 +156,7 @@ function asking(program: Program, initialStamp: string): Script {
   const script = new Script({
     ids: ["n1", "n2", "n3"],
     program,
-    cardOf: (id, world) => ({ role: { text: "clock" }, value: stampsAt(id, world).at(-1) ?? initialStamp }),
+    panelOf: (id, world) => ({ role: { text: "clock" }, value: stampsAt(id, world).at(-1) ?? initialStamp }),
     rowOf: (id, world) => ({ notes: stampsAt(id, world).map((stamp, at) => `${eventsAt[id]?.[at]}: ${stamp}`) }),
     labelOf: ({ stamp }) => ({ label: `Lunch? ${stampText(stamp ?? "")}`, variant: variantOf("Lunch?") }),
   });

@@ -17,7 +17,7 @@ export class Payment extends Script {
     super({
       ids: ["shop", "bank"],
       program: (node) => (node.id === "shop" ? shop(node) : bank(node)),
-      cardOf,
+      panelOf,
       rowOf,
       labelOf: ({ type }) => (type === "ack" ? { label: "ack", tone: 5, isReply: true } : request),
     });
@@ -59,7 +59,7 @@ const bank: Program = (node) => {
   };
 };
 
-function cardOf(id: string, world: NodeWorld): Partial<Machine> {
+function panelOf(id: string, world: NodeWorld): Partial<Machine> {
   const count = receivedAt(id, world);
   if (id === "shop") return { value: count > 0 ? "paid" : "waits", lines: [{ text: `acks received: ${count}` }] };
   const charged = chargedIn(world);

@@ -9,7 +9,7 @@ import type { NodeState, RowState } from "./past.ts";
 export type Pictures = {
   readonly ids: readonly string[];
   /** A running node's card. A dead node keeps its last one. */
-  readonly cardOf: (id: string, world: NodeWorld) => Partial<Machine>;
+  readonly panelOf: (id: string, world: NodeWorld) => Partial<Machine>;
   /** A running node's row in the space-time diagram. Without it, the story has no diagram. */
   readonly rowOf?: (id: string, world: NodeWorld) => RowState;
   /** `null` lets a message pass at once and unseen, as a node's messages to itself do. */
@@ -28,10 +28,10 @@ export function lookOf({ labelOf }: Pictures, body: Body): Look {
 }
 
 /** The nodes' cards. `before` has those of the previous frame. */
-export function boardsOf({ ids, cardOf }: Pictures, world: NodeWorld, before: readonly Machine[]): readonly Machine[] {
+export function boardsOf({ ids, panelOf }: Pictures, world: NodeWorld, before: readonly Machine[]): readonly Machine[] {
   return ids.map((name): Machine => {
-    if (world.isAlive(name)) return { name, kind: "board", ...cardOf(name, world) };
-    const last = before.find((card) => card.name === name) ?? { name, kind: "board" };
+    if (world.isAlive(name)) return { name, kind: "board", ...panelOf(name, world) };
+    const last = before.find((panel) => panel.name === name) ?? { name, kind: "board" };
     return last.look === "off" ? last : { ...last, look: "off", title: `${last.title ?? name} is down` };
   });
 }

@@ -17,7 +17,7 @@ export class RegisterScript extends Script {
       program: asNode((node) => quorumRegister(node, sizes)),
       clients: { reader: ["n1"], writer: [last] },
       labelOf,
-      cardOf(id, world) {
+      panelOf(id, world) {
         const saved = world.savedBy(id);
         if (!Array.isArray(saved)) return {};
         const { number, value }: Copy = saved[0][1];

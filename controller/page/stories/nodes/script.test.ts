@@ -14,7 +14,7 @@ function relay() {
       },
       copy: ({ value }) => node.save(value),
     }),
-    cardOf: (id, world) => ({ value: `${world.savedBy(id)}` }),
+    panelOf: (id, world) => ({ value: `${world.savedBy(id)}` }),
     labelOf: ({ type }) => type,
   });
   script.request("you", "n1", { type: "put", value: 7 });

@@ -272,12 +272,12 @@ export class Script {
     const { machines, cables } =
       ids.length > meshNodesMax ? wire(boards, sidesOf(ids, this.#cuts)) : { machines: boards, cables: mesh };
     return {
-      machines: [...machines, ...Object.keys(clients).map((name) => this.#clientCard(name))],
+      machines: [...machines, ...Object.keys(clients).map((name) => this.#clientPanel(name))],
       cables: [...cables, ...Object.entries(clients).flatMap(([name, nodes]) => connections(name, nodes))],
     };
   }
 
-  #clientCard(name: string): Machine {
+  #clientPanel(name: string): Machine {
     const call = this.#calls.findLast(({ client }) => client === name);
     const [request, answer] = [call?.request, call?.answer].map((body) => body && lookOf(this.#settings, body));
     const lines: readonly Line[] = [

@@ -26,7 +26,7 @@ export class Seat extends Script {
         };
         return { ...handlers, book, read: () => ({ ...view, ...Object(node.saved) }) };
       },
-      cardOf,
+      panelOf,
       rowOf,
       labelOf,
       byHand,
@@ -53,7 +53,7 @@ export class Seat extends Script {
 
   /** Whether a node shows all these texts. A tally reads like `2 promises`. */
   shows(node: string, ...texts: readonly string[]): boolean {
-    const { role, lines = [] } = cardOf(node, this.world);
+    const { role, lines = [] } = panelOf(node, this.world);
     const shown = [role?.text, ...lines.map(({ text, tally }) => (tally ? `${tally.count} ${text}` : text))];
     return texts.every((text) => shown.includes(text));
   }
@@ -99,7 +99,7 @@ export function answersAt(id: string, world: NodeWorld): Line {
   return { text: isSecondPhase ? "accepts" : "promises", tally: tallyOf(answers, { of: 3, needed: 2 }) };
 }
 
-function cardOf(id: string, world: NodeWorld): Partial<Machine> {
+function panelOf(id: string, world: NodeWorld): Partial<Machine> {
   const { wish, decision, promised, accepted } = world.peek(id, { type: "read" }) ?? {};
   const lines = [
     { text: promised ? `promised ${promised}` : "" },

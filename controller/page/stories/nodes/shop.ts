@@ -18,7 +18,7 @@ export class Shop extends Script {
       ids,
       program: asNode(algorithm),
       clients: { A: ["database"], B: ids },
-      cardOf(id, world) {
+      panelOf(id, world) {
         const stock = savedValue({ saved: world.savedBy(id) }, key);
         return { value: `${key} ${stock}`, variant: variantOf(stock) };
       },
@@ -91,7 +91,7 @@ export function withBars([...steps]: Iterable<NodeStep>): readonly NodeStep[] {
     const machines = frame.machines.map((each) =>
       each.kind === "client" ? { ...each, title: `server ${each.name}` } : each,
     );
-    return { ...frame, machines, timeline: { bars, end, row: { name: "The database's row", values } } };
+    return { ...frame, machines, barChart: { bars, end, row: { name: "The database's row", values } } };
   }
 
   return steps.map(({ clip: [first, ...rest], ...words }) => ({ ...words, clip: [drawn(first), ...rest.map(drawn)] }));

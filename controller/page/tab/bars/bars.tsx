@@ -1,8 +1,8 @@
 /** Operations as bars from request to answer, with the moments at which they take effect, and the value over time. */
 
-import type { Bar, Timeline } from "../../cluster-view/bar-chart.ts";
+import type { Bar, BarChart } from "../../cluster-view/bar-chart.ts";
 
-export function Bars({ bars, end, row }: Timeline) {
+export function Bars({ bars, end, row }: BarChart) {
   const share = (time: number): string => `${(100 * time) / end}%`;
   const span = (from: number, to = end) => ({ left: share(from), width: share(to - from) });
   const rowOf = ({ label, from, to, isOpen, moment, mark, control }: Bar, at: number) => (

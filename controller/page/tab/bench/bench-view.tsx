@@ -5,7 +5,7 @@ import { listed } from "../../../base/words.ts";
 import { splitsByBrokers } from "../../../experiment/acts.ts";
 import { type Film, outagesAt } from "../../film/film.ts";
 import { type Cable, isOut, type Machine } from "../../cluster-view/model.ts";
-import { type Action, Table } from "../../cluster-view/cluster-view.tsx";
+import { type Action, ClusterView } from "../../cluster-view/cluster-view.tsx";
 import type { Player } from "../player.ts";
 import type { RunProps } from "../props.ts";
 import { BoardMenu } from "../sandbox/board-menu.tsx";
@@ -16,8 +16,8 @@ import type { View } from "../ui-state.ts";
 import { boardAt } from "./board-state.ts";
 import { cableAt } from "./cable-state.ts";
 import { directLine, filmWiring } from "./film-view.ts";
-import type { CardPart } from "./raft-panel.ts";
-import { runCards } from "./run-panels.ts";
+import type { PanelPart } from "./raft-panel.ts";
+import { runPanels } from "./run-panels.ts";
 import { messagesAt, slowedUs, stretchUsOf } from "./traffic.ts";
 
 /**
@@ -32,7 +32,7 @@ const partsBeside = ["roles", "terms", "timers", "votes"] as const;
 
 type BenchViewProps = RunProps & {
   /** What the boards' cards show. Default: all that the run records. */
-  readonly parts?: readonly CardPart[];
+  readonly parts?: readonly PanelPart[];
   /** What stands beside the table. */
   readonly view?: View;
   /** Lets the run's service supply the table. Its code is not part of the first load. */
@@ -57,7 +57,7 @@ export function BenchView({ player, branch, parts, supply, view = "bench", allow
   });
   const hasUser = !player.isRecorded.value;
   const isNarrow = width < narrowBelow;
-  const cards = runCards(film, nowUs, {
+  const panels = runPanels(film, nowUs, {
     parts: view === "bench" ? parts : partsBeside,
     isNarrow,
     hasUser: hasUser && !allows,
@@ -65,7 +65,7 @@ export function BenchView({ player, branch, parts, supply, view = "bench", allow
   // The sandbox's benches and the course's tasks are not about brokers.
   const wiring =
     service?.wiring ??
-    filmWiring(film, nowUs, cards, live !== null || (parts === undefined && !splitsByBrokers(film.bench)));
+    filmWiring(film, nowUs, panels, live !== null || (parts === undefined && !splitsByBrokers(film.bench)));
   const outages = outagesAt(film, nowUs);
   const ofSplit = wiring.cables.filter((cable) => isOut(cable) && outages.every(({ name }) => name !== cable.name));
   const { cut = [], plugIn = [] } = ui.planned.value ?? {};
@@ -79,12 +79,12 @@ export function BenchView({ player, branch, parts, supply, view = "bench", allow
   const advice =
     ofSplit.length > 0 ? "Click the cut to heal the split." : "Click a cable to cut it, or a board for its menu.";
   const click = live?.opened.refusal == null ? advice : "";
-  const dial = !isNarrow && cards[0]?.dial ? "The number is a board's term, and the ring its timer. " : "";
+  const dial = !isNarrow && panels[0]?.dial ? "The number is a board's term, and the ring its timer. " : "";
   const legend = service ? `${service.legend} ` : dial;
   return (
     <div class="bench" ref={element}>
-      <Table
-        data={{ ...wiring, cables, messages: service?.messages ?? messagesAt(player, film, nowUs, cards, isPaced) }}
+      <ClusterView
+        data={{ ...wiring, cables, messages: service?.messages ?? messagesAt(player, film, nowUs, panels, isPaced) }}
         {...(hasUser &&
           allows !== "nothing" && {
             marked: selected === null ? [] : [selected],
@@ -94,7 +94,7 @@ export function BenchView({ player, branch, parts, supply, view = "bench", allow
                 : { at: selected, content: <BoardMenu {...{ player, branch }} name={selected} /> },
             cableAction: (cable) =>
               ofSplit.some(({ name }) => name === cable.name) ? splitAction(player) : cableAction(player, cable),
-            cardAction: (card) => (card.kind === "board" && !allows ? boardAction({ player, branch }, card) : null),
+            panelAction: (panel) => (panel.kind === "board" && !allows ? boardAction({ player, branch }, panel) : null),
           })}
       />
       {!allows && (withheldNote(film, nowUs) ?? <p>{`${legend}${hasUser ? click : ""}`}</p>)}

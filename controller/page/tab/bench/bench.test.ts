@@ -10,13 +10,13 @@ import { findRun } from "../found-run.ts";
 import { filmed } from "../rules/failing-runs.fixture.ts";
 import { ballotAt } from "./ballots.ts";
 import { benchFlights } from "./bench-flights.ts";
-import { clientCard } from "./client-panel.ts";
+import { clientPanel } from "./client-panel.ts";
 import { filmWiring, messageOf } from "./film-view.ts";
-import { raftCard } from "./raft-panel.ts";
+import { raftPanel } from "./raft-panel.ts";
 import { timerAt } from "./timer.ts";
 
-const ready = { ...readOffered(), mutants: [], contained: [] };
-const filmOf = (address: string) => filmed(findRun(parseAddress(address, usualAddress), ready).run, 3_000_000).film;
+const embedded = { ...readOffered(), mutants: [], contained: [] };
+const filmOf = (address: string) => filmed(findRun(parseAddress(address, usualAddress), embedded).run, 3_000_000).film;
 const sizes = [
   { width: 1_280, height: 340 },
   { width: 390, height: 440 },
@@ -24,13 +24,13 @@ const sizes = [
 
 function placeFilm(film, atUs, size) {
   const boards = film.bench.boards.map(({ name }) =>
-    raftCard(film, name, atUs, ["roles", "terms", "votes", "log", "values"]),
+    raftPanel(film, name, atUs, ["roles", "terms", "votes", "log", "values"]),
   );
-  const clients = ["you", "c1", "c2"].map((name) => clientCard(film, name, atUs));
+  const clients = ["you", "c1", "c2"].map((name) => clientPanel(film, name, atUs));
   return place(filmWiring(film, atUs, [...boards, ...clients], true), size);
 }
 
-test.each(ready.benches)("all machines of $name are in the picture, and none covers another", (bench) => {
+test.each(embedded.benches)("all machines of $name are in the picture, and none covers another", (bench) => {
   for (const { machines: nodes, cables, width, height } of sizes.map((size) => placeFilm(new Film(bench), 0, size))) {
     expect(nodes.filter((one) => nodes.some((other) => other !== one && overlap(one, other)))).toEqual([]);
     expect(
@@ -68,7 +68,7 @@ test.each([
   ["between only two boards", "1>3 3>1", 0],
   ["between two sides", "1>3 1>4 2>3 2>4 3>1 4>1 3>2 4>2", 2],
 ])("given messages that are withheld %s (%s), then the table has %i groups", (_, ways, groups) => {
-  const film = new Film(ready.benches.find(({ name }) => name === "boards-4"));
+  const film = new Film(embedded.benches.find(({ name }) => name === "boards-4"));
   const names = ways.replace(/\d/g, "pi-$&").split(" ");
   film.summary = { ...film.summary, outages: names.map((name) => ({ kind: "messages", name, fromUs: 0, toUs: null })) };
   expect(groupsOf(placeFilm(film, 1, sizes[0]))).toHaveLength(groups);

@@ -13,7 +13,7 @@ const noticedUs = 100_000;
 const lineLengthMax = 19;
 
 /** Shows the `count` operations that have begun or ended last. */
-export function clientCard(film: Film, name: string, nowUs: number, count = 1): Machine {
+export function clientPanel(film: Film, name: string, nowUs: number, count = 1): Machine {
   const changedUs = ({ fromUs, toUs }: FilmOperation): number => (toUs !== null && toUs <= nowUs ? toUs : fromUs);
   const own = film.operations.between(nowUs - keptUs, nowUs).filter(({ client }) => client === name);
   const shown = own.sort((one, other) => changedUs(one) - changedUs(other)).slice(-count);
@@ -28,7 +28,7 @@ export function clientCard(film: Film, name: string, nowUs: number, count = 1): 
 /** The name of the card that stands for all clients without one of their own. */
 export const otherClients = "other clients";
 
-export function clientsCard({ operations }: Film, names: readonly string[], nowUs: number): Machine {
+export function clientsPanel({ operations }: Film, names: readonly string[], nowUs: number): Machine {
   const open = operations
     .between(nowUs, nowUs)
     .filter(({ client, fromUs }) => names.includes(client) && nowUs - fromUs >= noticedUs);

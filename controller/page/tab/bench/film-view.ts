@@ -14,10 +14,10 @@ import { arrives, type Flight, type Party } from "../travel/flight.ts";
  *
  * @param hasBrokers Brokers only pass messages on, so a picture may leave out their machines until one of them fails.
  */
-export function filmWiring(film: Film, nowUs: number, cards: readonly Machine[], hasBrokers: boolean): Wiring {
+export function filmWiring(film: Film, nowUs: number, panels: readonly Machine[], hasBrokers: boolean): Wiring {
   const { bench } = film;
   const sides = withheldSidesAt(film, nowUs);
-  if (isMesh(film)) return wire(cards, sides);
+  if (isMesh(film)) return wire(panels, sides);
   const outages = outagesAt(film, nowUs);
   const isOut = (kind: string, name: string): boolean =>
     outages.some((each) => each.kind === kind && each.name === name);
@@ -35,9 +35,9 @@ export function filmWiring(film: Film, nowUs: number, cards: readonly Machine[],
   const hasFailed = (name: string): boolean =>
     isOut("node", name) || cables.some(({ ends, look }) => look === "cut" && ends.includes(name));
   const brokers = bench.brokers.filter(({ name, node }) => name === node && (hasBrokers || hasFailed(name)));
-  const machines = [...cards, ...brokers.map(({ name }) => device("device", name))];
+  const machines = [...panels, ...brokers.map(({ name }) => device("device", name))];
   if (sides.length > 0) return withOwnCables(wire(machines, sides), cables);
-  const clients = cards.filter(({ kind }) => kind === "client");
+  const clients = panels.filter(({ kind }) => kind === "client");
   return {
     machines: [...machines, ...bench.switches.map(({ name }) => device("switch", name))],
     cables: [...clients.flatMap(({ name }) => connections(name, bench.controller.switches)), ...cables],

@@ -14,7 +14,7 @@ import { type Timer, timerAt } from "./timer.ts";
  * What a card can show. Without `roles`, it only states whether the board is off, paused or cut off. `votes` and `copies` share a
  * line, which the votes have during an election.
  */
-export const cardParts = [
+export const panelParts = [
   "roles",
   "terms",
   "timers",
@@ -26,16 +26,16 @@ export const cardParts = [
   "log",
   "values",
 ] as const;
-export type CardPart = (typeof cardParts)[number];
+export type PanelPart = (typeof panelParts)[number];
 
 /** No card has room for more. */
 const entriesMax = 8;
 
 /** @param index The entry that `copies` and `entryTerm` are about. Default: the board's last one. */
-export function raftCard(film: Film, name: string, nowUs: number, parts: readonly CardPart[], index?: number): Machine {
+export function raftPanel(film: Film, name: string, nowUs: number, parts: readonly PanelPart[], index?: number): Machine {
   const board = film.placeOf(name);
   const now = boardAt(film, board, nowUs);
-  const has = (part: CardPart): boolean => parts.includes(part);
+  const has = (part: PanelPart): boolean => parts.includes(part);
   const isOff = now.state === "down";
   const leads = has("roles") && now.state === "leader";
   const role = roleWords(film, name, now, nowUs, has("votes"));

@@ -3,12 +3,12 @@
 import type { Film } from "../../film/film.ts";
 import type { Cell, Machine } from "../../cluster-view/model.ts";
 import { boardLogAt } from "../log-view/state.ts";
-import { clientCard, clientsCard } from "./client-panel.ts";
-import { type CardPart, raftCard } from "./raft-panel.ts";
+import { clientPanel, clientsPanel } from "./client-panel.ts";
+import { type PanelPart, raftPanel } from "./raft-panel.ts";
 
-export type CardChoice = {
+export type PanelChoice = {
   /** Default: all that the run records, as far as it fits. */
-  readonly parts?: readonly CardPart[] | undefined;
+  readonly parts?: readonly PanelPart[] | undefined;
   readonly isNarrow: boolean;
   /** Whether the user's client has a card even before its first request. */
   readonly hasUser: boolean;
@@ -20,28 +20,28 @@ const boardsMax = { whole: 7, terms: 10 } as const;
 const clientsMax = 3;
 const lengthsMax = { value: 9, command: 24, narrowCommand: 11 } as const;
 
-export function runCards(film: Film, nowUs: number, { parts, isNarrow, hasUser }: CardChoice): readonly Machine[] {
+export function runPanels(film: Film, nowUs: number, { parts, isNarrow, hasUser }: PanelChoice): readonly Machine[] {
   const { clients } = film.operations;
   const others = clients.filter((name) => name !== "you");
   const shown = fittingParts(film, parts).filter((part) => isRecorded(film, part));
   const boards = film.bench.boards.map(({ name }): Machine => {
-    const card = raftCard(film, name, nowUs, shown);
+    const panel = raftPanel(film, name, nowUs, shown);
     return {
-      ...card,
-      ...(card.log && { log: card.log.map((cell) => shortened(cell, isNarrow)) }),
-      ...(card.value && others.length > 0 && { value: typedValue(film, name, nowUs) }),
+      ...panel,
+      ...(panel.log && { log: panel.log.map((cell) => shortened(cell, isNarrow)) }),
+      ...(panel.value && others.length > 0 && { value: typedValue(film, name, nowUs) }),
     };
   });
   const isShared = others.length > (isNarrow ? 0 : clientsMax);
   const named = [...(hasUser || clients.includes("you") ? ["you"] : []), ...(isShared ? [] : others)];
   return [
     ...boards,
-    ...named.map((name) => clientCard(film, name, nowUs)),
-    ...(isShared ? [clientsCard(film, others, nowUs)] : []),
+    ...named.map((name) => clientPanel(film, name, nowUs)),
+    ...(isShared ? [clientsPanel(film, others, nowUs)] : []),
   ];
 }
 
-function fittingParts({ bench: { boards }, operations }: Film, wanted: CardChoice["parts"]): readonly CardPart[] {
+function fittingParts({ bench: { boards }, operations }: Film, wanted: PanelChoice["parts"]): readonly PanelPart[] {
   if (boards.length > boardsMax.terms) return ["roles"];
   if (wanted !== undefined) return wanted;
   const ofElections = ["roles", "terms", "timers", "votes"] as const;
@@ -52,7 +52,7 @@ function fittingParts({ bench: { boards }, operations }: Film, wanted: CardChoic
 }
 
 /** Learners' nodes and real servers may report neither terms nor logs. */
-function isRecorded({ summary, logs, values }: Film, part: CardPart): boolean {
+function isRecorded({ summary, logs, values }: Film, part: PanelPart): boolean {
   if (summary.messageTexts === undefined || part === "roles") return true;
   if (part === "log" || part === "values") return (part === "log" ? logs : values).some(({ length }) => length > 0);
   return summary.boards.some((spans) => spans.some(({ term }) => term > 0));

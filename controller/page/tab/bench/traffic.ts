@@ -26,18 +26,18 @@ export function messagesAt(
   player: Player,
   film: Film,
   nowUs: number,
-  cards: readonly Machine[],
+  panels: readonly Machine[],
   isPaced: boolean,
 ): readonly Message[] {
   const isPlaying = player.isPlaying.value;
   const isExact = isPaced || !isPlaying;
   const stretchUs = stretchUsOf(player, film);
-  const cardOf = (client: string): string | null =>
-    isExact && client === "you" ? null : cards.some(({ name }) => name === client) ? client : otherClients;
+  const panelOf = (client: string): string | null =>
+    isExact && client === "you" ? null : panels.some(({ name }) => name === client) ? client : otherClients;
   const isSlow = (message: FilmMessage): boolean => isExact && matters(film, message);
   const flights = [
     ...(isExact ? clientFlights(film, nowUs, nowUs) : []),
-    ...stretchedClientFlights(film, nowUs, stretchUs, cardOf),
+    ...stretchedClientFlights(film, nowUs, stretchUs, panelOf),
     ...benchFlights(film, nowUs, nowUs, { isWanted: () => true, isSlow, stretchUs }),
   ];
   // In slow motion, routine messages would stand still, and distract from those that move.

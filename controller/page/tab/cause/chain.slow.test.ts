@@ -231,7 +231,7 @@ describe("a click on the strip", () => {
     onTerms: [],
   };
   const pick = (nowUs: number, spanUs: number, atUs: number, y: number) => {
-    const view = { film, rows, slits: [], theme, nowUs, spanUs, ...size, fontSize: 16, isExplained: false };
+    const view = { film, rows, disconnections: [], theme, nowUs, spanUs, ...size, fontSize: 16, isExplained: false };
     return pickEvent(view, { x: size.width - ((nowUs - atUs) / spanUs) * size.width, y }, 10);
   };
 

@@ -3,7 +3,7 @@
 import { fillDisc, fillHead, font, strokeLine } from "../../diagram/sheet.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import type { Point } from "../../cluster-view/geometry.ts";
-import { type Drawing, fade, placeView, rowOf, type StripView } from "../timeline/drawing.ts";
+import { type Drawing, fade, placeView, rowOf, type TimelineView } from "../timeline/drawing.ts";
 import { drawChosenMessages } from "../timeline/messages.ts";
 import { clientLines } from "../timeline/operations.ts";
 import type { Chain } from "./chain.ts";
@@ -17,7 +17,7 @@ const discRadius = 6;
 
 export function drawExplanation(
   canvas: CanvasRenderingContext2D,
-  view: StripView,
+  view: TimelineView,
   { chain, notes }: Explanation,
 ): void {
   const drawing: Drawing = { ...placeView(view), canvas };

@@ -4,14 +4,14 @@ import { messageAt } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import type { Point } from "../../cluster-view/geometry.ts";
 import { commitsIn } from "../timeline/commits.ts";
-import { type PlacedView, placeView, type StripView } from "../timeline/drawing.ts";
+import { type PlacedView, placeView, type TimelineView } from "../timeline/drawing.ts";
 import type { Row } from "../timeline/layout.ts";
 import { messageNear } from "../timeline/messages.ts";
 import { clientLines, numberedOperations } from "../timeline/operations.ts";
 import { campaignOf, electionOf, type FilmEvent, requestOf, sending } from "./film-event.ts";
 
 /** @param reach How far from an event the user may click, in pixels. */
-export function pickEvent(view: StripView, point: Point, reach: number): FilmEvent | null {
+export function pickEvent(view: TimelineView, point: Point, reach: number): FilmEvent | null {
   const placed = placeView(view);
   const clients = view.rows.find(({ kind }) => kind === "clients");
   if (clients !== undefined && point.y > clients.y - clients.height / 2) {

@@ -6,7 +6,7 @@ import { Foot } from "../frame/foot.tsx";
 import { HelpButtons } from "../frame/help-buttons.tsx";
 import { Moments } from "../frame/moments.tsx";
 import { HomeLink } from "../start/screen.tsx";
-import { useSlits, useTheme } from "../timeline/hooks.ts";
+import { useDisconnections, useTheme } from "../timeline/hooks.ts";
 import { align } from "./align.ts";
 import { describeDifference } from "./difference.ts";
 import { Figures } from "./figures.tsx";
@@ -19,7 +19,7 @@ export function Comparison({ player, runs }: ComparisonProps) {
   const { zeroUs, zeroName, recoveries } = align(runs);
   const titles = titlesOf([run, lower.run]);
   const theme = useTheme(player);
-  const slits = [useSlits(film), useSlits(lower.film)] as const;
+  const disconnections = [useDisconnections(film), useDisconnections(lower.film)] as const;
   const sinceZeroUs = nowUs.value - zeroUs[0];
   const view = { theme, nowUs: nowUs.value, spanUs: spanUs.value };
   const explained = player.explained.value;
@@ -28,7 +28,7 @@ export function Comparison({ player, runs }: ComparisonProps) {
     player,
     branch: runs[place],
     title: titles[place],
-    view: { ...view, ...slits[place], nowUs: sinceZeroUs + zeroUs[place], zero: { us: zeroUs[place], name: zeroName } },
+    view: { ...view, ...disconnections[place], nowUs: sinceZeroUs + zeroUs[place], zero: { us: zeroUs[place], name: zeroName } },
   });
   return (
     <>
@@ -56,7 +56,7 @@ export function Comparison({ player, runs }: ComparisonProps) {
       <Figures runs={runs} recoveries={recoveries} />
       <Half name="A" {...half(0)} />
       <Half name="B" {...half(1)} />
-      <Foot player={player} view={{ ...view, ...slits[0], film, branches: branches.value, current: current.value }} />
+      <Foot player={player} view={{ ...view, ...disconnections[0], film, branches: branches.value, current: current.value }} />
     </>
   );
 }

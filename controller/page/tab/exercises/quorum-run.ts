@@ -30,11 +30,11 @@ export function runWithQuorums(sizes: QuorumSizes): QuorumRun {
   const text = explain(outcome, sizes, common);
   const claims = { "the write is confirmed": script.answerTo("writer") !== null };
   const { clip, ...words } = step(script, { title: outcome, text, claims });
-  const named = (card: Machine): Machine => {
-    const quorums = [written.includes(card.name) && "W", asked.includes(card.name) && "R"].filter(Boolean);
-    return quorums.length === 0 || card.look === "off"
-      ? card
-      : { ...card, title: `${card.name} in ${quorums.join(" and ")}` };
+  const named = (panel: Machine): Machine => {
+    const quorums = [written.includes(panel.name) && "W", asked.includes(panel.name) && "R"].filter(Boolean);
+    return quorums.length === 0 || panel.look === "off"
+      ? panel
+      : { ...panel, title: `${panel.name} in ${quorums.join(" and ")}` };
   };
   const withQuorums = (frame: Frame): Frame => ({ ...frame, machines: frame.machines.map(named) });
   return { ...words, clip: [clip[0], ...clip.slice(1).map(withQuorums)], outcome };

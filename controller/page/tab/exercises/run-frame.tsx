@@ -4,7 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import type { CourseStep } from "../../../course/syllabus/course.ts";
 import { frameAt } from "../../stories/nodes/frames.ts";
-import { Table } from "../../cluster-view/cluster-view.tsx";
+import { ClusterView } from "../../cluster-view/cluster-view.tsx";
 import { finishStep, stateOf } from "../progress.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 import { StepFrame } from "../step/frame.tsx";
@@ -42,7 +42,7 @@ export function RunFrame({ step, playback, text, goal, children }: RunFrameProps
           {children}
         </section>
         <div class="step-picture">
-          <Table data={end ?? frameAt(run.clip, playedMs ?? 0)} marked={end ? run.focus : []} />
+          <ClusterView data={end ?? frameAt(run.clip, playedMs ?? 0)} marked={end ? run.focus : []} />
         </div>
       </main>
     </StepFrame>

@@ -34,5 +34,5 @@ export function runWithTimeout(timeoutMs: number): TimeoutRun {
 export function beforeChoice(): NodeStep {
   const run = runWithTimeout(timeoutsMs[0]);
   const [first] = run.clip;
-  return { ...run, clip: [{ ...first, machines: first.machines.map((card) => ({ ...card, lines: [] })) }] };
+  return { ...run, clip: [{ ...first, machines: first.machines.map((panel) => ({ ...panel, lines: [] })) }] };
 }

@@ -13,14 +13,14 @@ import { HelpButtons } from "./help-buttons.tsx";
 import { Moments } from "./moments.tsx";
 import { Navigation } from "./navigation.tsx";
 
-export function Head({ player, branch, ready, onOpen }: PageProps) {
+export function Head({ player, branch, embedded, onOpen }: PageProps) {
   const [isStoryOpen, setStoryOpen] = useState(false);
   const nowUs = player.nowUs.value;
   const hint = player.ui.hint.value;
   const { atUs, text } = headlineOf(player, branch);
   return (
     <header class="head">
-      <Navigation player={player} branch={branch} ready={ready} onOpen={onOpen} />
+      <Navigation player={player} branch={branch} embedded={embedded} onOpen={onOpen} />
       <HelpButtons player={player} />
       {player.live !== null && <Task live={player.live} />}
       <h1 class={hint === null ? "" : "hint"}>

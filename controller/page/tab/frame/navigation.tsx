@@ -29,7 +29,7 @@ export function Navigation(props: PageProps) {
       {hasLinks && isSimulated && <a href={links.gallery}>experiments</a>}
       {isSimulated && <Opener player={player} dialog="rules" label="break a rule" />}
       {hasLinks && isServed && <a href="labs.html">labs</a>}
-      {player.live === null && <CopyLink hashOf={() => exactHash(player, props.ready)} />}
+      {player.live === null && <CopyLink hashOf={() => exactHash(player, props.embedded)} />}
       {isSimulated && (
         <button type="button" class="quiet fold" aria-expanded={isUnfolded} onClick={() => setUnfolded(!isUnfolded)}>
           more
@@ -48,11 +48,11 @@ function describeRun({ player: { live }, branch: { run } }: PageProps): string {
 }
 
 /** Reads as "cut-leader on five-boards". */
-function RunChoice({ branch: { run }, ready, onOpen }: PageProps) {
+function RunChoice({ branch: { run }, embedded, onOpen }: PageProps) {
   return (
     <>
       {run.experiment.name} on
-      <Choice label="Bench" value={run.bench.name} options={ready.benches} onChoose={(bench) => onOpen({ bench })} />
+      <Choice label="Bench" value={run.bench.name} options={embedded.benches} onChoose={(bench) => onOpen({ bench })} />
     </>
   );
 }

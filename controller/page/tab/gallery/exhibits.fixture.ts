@@ -6,7 +6,7 @@ import type { Film, FilmSpan } from "../../film/film.ts";
 import { readOffered } from "../../site.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
 import { filmed } from "../rules/failing-runs.fixture.ts";
-import { slitsOf } from "../timeline/disconnections.ts";
+import { disconnectionsOf } from "../timeline/disconnections.ts";
 import { boardsOf } from "../timeline/layout.ts";
 import type { Exhibit, Sketch, SketchPeriod, SketchSpan } from "./sketch.ts";
 
@@ -107,8 +107,8 @@ function sketchOf(film: Film, period: SketchPeriod): Sketch {
   return {
     ...period,
     boards: names.map((name) => ({ name, spans: joined(film.spansOf(name), period) })),
-    slits: slitsOf(bench, names, summary.outages).flatMap((slit) => {
-      return within(period, slit).map((part) => ({ ...part, after: slit.after }));
+    disconnections: disconnectionsOf(bench, names, summary.outages).flatMap((disconnection) => {
+      return within(period, disconnection).map((part) => ({ ...part, after: disconnection.after }));
     }),
     faultsMs: [...faults].filter((atMs) => atMs >= period.fromMs && atMs < period.toMs),
     answers: answersOf(film, period),

@@ -20,7 +20,7 @@ export function Gallery(props: ScreenProps) {
         colour. Red is a cut, a gap is a board that is down, and a triangle marks a fault. The grey bars at the bottom
         count the answers to clients.
       </p>
-      <KeptLink ready={props.ready} />
+      <KeptLink embedded={props.embedded} />
       {themes.map((theme) => (
         <section key={theme} aria-label={theme}>
           <h2>{theme}</h2>

@@ -10,7 +10,7 @@ export type Sketch = SketchPeriod & {
   /** In the order of the page's rows. */
   readonly boards: readonly { readonly name: string; readonly spans: readonly SketchSpan[] }[];
   /** `after` is the index of the board above the slit. */
-  readonly slits: readonly (SketchPeriod & { readonly after: number })[];
+  readonly disconnections: readonly (SketchPeriod & { readonly after: number })[];
   /** When faults began. */
   readonly faultsMs: readonly number[];
   /** A digit for each of equal parts of the period: 0 for no answers to clients, 9 for the most. */

@@ -4,7 +4,7 @@ import { useState } from "preact/hooks";
 import type { Film } from "../../film/film.ts";
 import { boardAt } from "../bench/board-state.ts";
 import { useSize } from "../size.ts";
-import { useSlits } from "../timeline/hooks.ts";
+import { useDisconnections } from "../timeline/hooks.ts";
 import type { Row } from "../timeline/layout.ts";
 import { inTerm } from "../theme.ts";
 import type { LogFocus } from "../ui-state.ts";
@@ -50,7 +50,7 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
   /** The last column, if the user has left the end. */
   const [until, setUntil] = useState<number | null>(null);
   const { boards: marked = [], indexes = [], hidesProgress } = focus;
-  const { boards: names, slits } = useSlits(film);
+  const { boards: names, disconnections } = useDisconnections(film);
   const logs = logsAt(film, nowUs, 20).toSorted((one, other) => names.indexOf(one.board) - names.indexOf(other.board));
 
   const isNarrow = rows === undefined && width < narrowBelow;
@@ -130,7 +130,7 @@ export function LogView({ film, nowUs, focus, rows, isLive = false, count }: Log
             const { board } = log;
             const now = boardAt(film, film.placeOf(board), nowUs);
             const entries = runs.flatMap(({ from, to }) => entriesAt(film, board, nowUs, from, to));
-            const isParted = slits.some(
+            const isParted = disconnections.some(
               ({ after, fromUs, toUs }) => after === at - 1 && fromUs <= nowUs && (toUs === null || toUs > nowUs),
             );
             const isFaded = marked.some((name) => names.includes(name)) && !marked.includes(board);

@@ -2,7 +2,7 @@
 
 import type { FailureKind, RunDescription } from "../../worker/protocol.ts";
 import type { Engine } from "../engine.ts";
-import type { Ready } from "../embedded.ts";
+import type { Embedded } from "../embedded.ts";
 import { type FailingStart, type Offered, runOf } from "./failing-start.ts";
 import starts from "./failing-starts.json" with { type: "json" };
 
@@ -19,10 +19,10 @@ export type Progress = { readonly tried: number; readonly isOver: boolean; reado
 export function findFailingRun(
   engine: Pick<Engine, "request">,
   start: FailingStart,
-  ready: Offered,
+  embedded: Offered,
   onProgress: (progress: Progress) => void,
 ): () => void {
-  const run = runOf(start, ready);
+  const run = runOf(start, embedded);
   const found = new Map<FailureKind, number>();
   const end = engine.request({ type: "search", run, count: seeds.all, wanted: start.shows }, (message) => {
     if (message.type !== "searched") return;
@@ -39,16 +39,16 @@ export function findFailingRun(
 }
 
 /** Adds the experiments that exist only to expose a mutant, so that an address can name them. */
-export function withExposingExperiments(ready: Ready): Ready {
+export function withExposingExperiments(embedded: Embedded): Embedded {
   const own = failingStarts.flatMap(({ experiment, conditions }) =>
     typeof experiment === "string" ? [] : [{ experiment, conditions }],
   );
   return {
-    ...ready,
-    experiments: [...ready.experiments, ...own.map(({ experiment }) => experiment)],
+    ...embedded,
+    experiments: [...embedded.experiments, ...own.map(({ experiment }) => experiment)],
     conditions: {
       ...Object.fromEntries(own.map((each) => [each.experiment.name, each.conditions])),
-      ...ready.conditions,
+      ...embedded.conditions,
     },
   };
 }

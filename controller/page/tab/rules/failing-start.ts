@@ -20,12 +20,12 @@ export type FailingStart = {
 export type Offered = { readonly benches: readonly Bench[]; readonly experiments: readonly Experiment[] };
 
 /** @throws {Error} if its bench or experiment is not among the ready ones. */
-export function runOf(start: FailingStart, ready: Offered): RunDescription {
+export function runOf(start: FailingStart, embedded: Offered): RunDescription {
   const { mutant, seed, conditions } = start;
-  const bench = ready.benches.find(({ name }) => name === start.bench);
+  const bench = embedded.benches.find(({ name }) => name === start.bench);
   const experiment =
     typeof start.experiment === "string"
-      ? ready.experiments.find(({ name }) => name === start.experiment)
+      ? embedded.experiments.find(({ name }) => name === start.experiment)
       : start.experiment;
   if (bench === undefined || experiment === undefined) throw new Error(`The page lacks the run for ${mutant}.`);
   return { bench, experiment, seed, mutant, acts: [], ...(conditions && { conditions }) };

@@ -9,7 +9,7 @@ import { filmed } from "./failing-runs.fixture.ts";
 import { type RaftRule, raftRules } from "./raft-rules.ts";
 import { endUsOf, ruleOfRun, runOfRule } from "./rule-run.ts";
 
-const ready = { ...readOffered(), unlisted: readUnlisted(), mutants, contained: [] };
+const embedded = { ...readOffered(), unlisted: readUnlisted(), mutants, contained: [] };
 
 /** What the texts state: the client's answers in the broken and in the intact run, in the order of its requests. */
 const answers: Readonly<Record<string, readonly [broken: string, intact: string]>> = {
@@ -41,7 +41,7 @@ const answers: Readonly<Record<string, readonly [broken: string, intact: string]
 
 /** The answers that have arrived at the moment that the page shows. */
 function answersOf(rule: RaftRule, isBroken: boolean): string {
-  const { film } = filmed(runOfRule(rule, isBroken, ready), endUsOf(rule));
+  const { film } = filmed(runOfRule(rule, isBroken, embedded), endUsOf(rule));
   const texts = film.operations.between(0, endUsOf(rule)).map(({ board, outcome, text }) => {
     if (board === null) return "none";
     if (outcome === "failed") return `${board} refused`;
@@ -56,7 +56,7 @@ describe.each(raftRules)("given the run for $mutant", (rule) => {
   });
 
   test("when the rule is broken, then the last read is wrong, and is traced to that rule", () => {
-    const run = runOfRule(rule, true, ready);
+    const run = runOfRule(rule, true, embedded);
     expect(filmed(run, endUsOf(rule)).film.summary.contradiction?.atUs).toBeGreaterThan(rule.acts.at(-1)?.atUs ?? 0);
     const work = explainRun(run, endUsOf(rule));
     let next = work.next();
@@ -67,16 +67,16 @@ describe.each(raftRules)("given the run for $mutant", (rule) => {
   });
 
   test("when the rule is intact, then the whole run is valid", () => {
-    expect(filmed(runOfRule(rule, false, ready)).film.summary).toMatchObject({ contradiction: null, failure: null });
+    expect(filmed(runOfRule(rule, false, embedded)).film.summary).toMatchObject({ contradiction: null, failure: null });
   });
 
   test.each([true, false])(
     "then its address leads to the rule again (broken: %s), but not with other acts",
     (isBroken) => {
-      const hash = formatAddress({ ...usualAddress, ...addressOf(runOfRule(rule, isBroken, ready), ready) });
-      const { run } = findRun(parseAddress(hash, usualAddress), ready);
-      expect(ruleOfRun(run, ready)).toBe(rule);
-      expect(ruleOfRun({ ...run, acts: run.acts.slice(0, -1) }, ready)).toBeNull();
+      const hash = formatAddress({ ...usualAddress, ...addressOf(runOfRule(rule, isBroken, embedded), embedded) });
+      const { run } = findRun(parseAddress(hash, usualAddress), embedded);
+      expect(ruleOfRun(run, embedded)).toBe(rule);
+      expect(ruleOfRun({ ...run, acts: run.acts.slice(0, -1) }, embedded)).toBeNull();
     },
   );
 });

@@ -7,7 +7,7 @@ import { openRule, stopsOf } from "./rule-run.ts";
 
 type RuleSwitchProps = Omit<PageProps, "onOpen"> & { readonly rule: RaftRule };
 
-export function RuleSwitch({ player, branch, ready, rule }: RuleSwitchProps) {
+export function RuleSwitch({ player, branch, embedded, rule }: RuleSwitchProps) {
   const nowUs = player.nowUs.value;
   const isBroken = branch.run.mutant !== null;
   const stops = stopsOf(rule, branch.film);
@@ -37,7 +37,7 @@ export function RuleSwitch({ player, branch, ready, rule }: RuleSwitchProps) {
               key={breaks}
               type="button"
               aria-pressed={breaks === isBroken}
-              onClick={() => openRule(player, rule, breaks, ready, nowUs)}
+              onClick={() => openRule(player, rule, breaks, embedded, nowUs)}
             >
               {breaks ? "Rule broken" : "Rule intact"}
             </button>

@@ -4,7 +4,7 @@ import { useEffect, useState } from "preact/hooks";
 import { count } from "../../../base/words.ts";
 import { Dialog } from "../frame/dialog.tsx";
 import type { PageProps } from "../props.ts";
-import { type Ready, readOffered } from "../embedded.ts";
+import { type Embedded, readOffered } from "../embedded.ts";
 import { failingStarts, findFailingRun, type Progress } from "./failing-runs.ts";
 import type { FailingStart } from "./failing-start.ts";
 import { type RaftRule, raftRules } from "./raft-rules.ts";
@@ -14,7 +14,7 @@ const noProgress: Progress = { tried: 0, isOver: false, run: null };
 /** How much time the strip shows before a failure. */
 const spanUs = 3_200_000;
 
-export function Rules({ player, branch, ready, onOpen }: PageProps) {
+export function Rules({ player, branch, embedded, onOpen }: PageProps) {
   const [wanted, setWanted] = useState<FailingStart | null>(null);
   const [progress, setProgress] = useState(noProgress);
   const isOpen = player.ui.shownDialog.value === "rules";
@@ -24,7 +24,7 @@ export function Rules({ player, branch, ready, onOpen }: PageProps) {
   useEffect(() => {
     if (wanted === null) return;
     setProgress(noProgress);
-    // Not `ready`, in which a stored run's experiment replaces the ready one of the same name.
+    // Not `embedded`, in which a stored run's experiment replaces the ready one of the same name.
     return findFailingRun(player.engine, wanted, readOffered(), (now) => {
       setProgress(now);
       if (now.run === null) return;
@@ -41,9 +41,9 @@ export function Rules({ player, branch, ready, onOpen }: PageProps) {
     player.ui.dialog(null);
     player.showView(rule.breach.view);
     player.ui.logFocus.value = { indexes: [rule.index], hidesProgress: true };
-    openRule(player, rule, true, ready, rule.breach.atUs);
+    openRule(player, rule, true, embedded, rule.breach.atUs);
   };
-  const itemOf = ({ name, consequence }: Ready["mutants"][number]) => {
+  const itemOf = ({ name, consequence }: Embedded["mutants"][number]) => {
     const start = failingStarts.find(({ mutant }) => mutant === name);
     if (start === undefined) return null;
     return (
@@ -59,7 +59,7 @@ export function Rules({ player, branch, ready, onOpen }: PageProps) {
       </li>
     );
   };
-  const others = ready.mutants.filter(({ name }) => raftRules.every(({ mutant }) => mutant !== name));
+  const others = embedded.mutants.filter(({ name }) => raftRules.every(({ mutant }) => mutant !== name));
   return (
     <Dialog player={player} name="rules" title="Break a rule">
       <p>Choose a rule of Raft. Three boards will break it, and you will get a wrong answer.</p>

@@ -43,7 +43,7 @@ export function toneOfClient(client = ""): Tone {
 }
 
 /** The workload's clients, each with its last answer to an operation named `op`, or its wait, and its answered writes that are lost. */
-export function clientCards(
+export function clientPanels(
   film: Film,
   nowUs: number,
   op: string,

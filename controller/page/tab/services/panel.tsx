@@ -2,16 +2,16 @@
 
 import { useErrorBoundary, useState } from "preact/hooks";
 import { messageOf } from "../../../../device/errors.ts";
-import { panels } from "./panels.ts";
+import { servicePanels } from "./panels.ts";
 import { Figures, Sections } from "./sections.tsx";
 import type { PanelProps } from "./service-panel.ts";
 import { chosenTitle, raftTitle, servicesIn, shownService } from "./shown-service.ts";
 
-export function Panel({ player, film }: PanelProps) {
+export function ServicePanels({ player, film }: PanelProps) {
   const [error] = useErrorBoundary();
   const [isOpen, setOpen] = useState(false);
   const shown = film.services.map((name) => {
-    return panels.find((panel) => panel.name === name) ?? { name, title: name, subject: name, Content: undefined };
+    return servicePanels.find((service) => service.name === name) ?? { name, title: name, subject: name, Content: undefined };
   });
   const subjects = shown.map(({ subject }) => subject).join(", ");
   if (error !== undefined) {

@@ -4,11 +4,11 @@ import type { JSX } from "preact";
 import type { AnyEvent } from "../../../experiment/services/findings.ts";
 import type { Film, Forgetting } from "../../film/film.ts";
 import type { Player } from "../player.ts";
-import type { ServiceTable } from "./service-view.ts";
+import type { ServiceView } from "./service-view.ts";
 
 /** `name` and `dropEventsBefore` are those of the controller's service. */
 export type ServicePanel<Event extends AnyEvent = AnyEvent> = Forgetting<Event> &
-  ServiceTable<Event> & {
+  ServiceView<Event> & {
     /** Names the service. */
     readonly title: string;
     /** Names its records, if they are damaged. */

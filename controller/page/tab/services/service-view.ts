@@ -1,4 +1,4 @@
-/** How a service shows itself on the table: as plain data, and only as far as the run has recorded it. */
+/** How a service shows itself on the service: as plain data, and only as far as the run has recorded it. */
 
 import { boardOfClient } from "../../../../sim/services/client.ts";
 import type { AnyEvent } from "../../../experiment/services/findings.ts";
@@ -14,7 +14,7 @@ import type { Flight } from "../travel/flight.ts";
 /** `events`: all that the film has of the service, in chronological order. */
 export type Source<Event = AnyEvent> = Branch & { readonly events: readonly Event[] };
 
-export type ServiceTable<Event extends AnyEvent = AnyEvent> = {
+export type ServiceView<Event extends AnyEvent = AnyEvent> = {
   /** That of the controller's service. */
   readonly name: string;
   /** A sentence that explains the cards. */
@@ -22,7 +22,7 @@ export type ServiceTable<Event extends AnyEvent = AnyEvent> = {
   /** Whether an event gives the cards something to show. */
   isShown(event: Event): boolean;
   /** The cards of all boards and clients. A story begins without `hasDetail`. */
-  cards(source: Source<Event>, nowUs: number, hasDetail: boolean): readonly Machine[];
+  panels(source: Source<Event>, nowUs: number, hasDetail: boolean): readonly Machine[];
   /** The requests, copies and answers of a period. Others may be among them. */
   flights(source: Source<Event>, fromUs: number, toUs: number): readonly Flight[];
 };
@@ -30,13 +30,13 @@ export type ServiceTable<Event extends AnyEvent = AnyEvent> = {
 /** More would cover the cables. */
 const clientsMax = 4;
 
-export function sourceOf({ name }: ServiceTable, branch: Branch): Source {
+export function sourceOf({ name }: ServiceView, branch: Branch): Source {
   return { ...branch, events: branch.film.serviceEvents[name] ?? [] };
 }
 
 /** A client that runs on a board is connected only to that board. Of too many clients, those with little to show are hidden. */
-export function serviceWiring(table: ServiceTable, branch: Branch, nowUs: number, hasDetail: boolean) {
-  const all = table.cards(sourceOf(table, branch), nowUs, hasDetail);
+export function serviceWiring(service: ServiceView, branch: Branch, nowUs: number, hasDetail: boolean) {
+  const all = service.panels(sourceOf(service, branch), nowUs, hasDetail);
   const isNotable = ({ name, look, lines = [] }: Machine): boolean =>
     look === "strong" ||
     lines.some((line) => line.look === "wrong") ||
@@ -45,9 +45,9 @@ export function serviceWiring(table: ServiceTable, branch: Branch, nowUs: number
     .filter(({ kind }) => kind === "client")
     .sort((one, other) => Number(isNotable(other)) - Number(isNotable(one)))
     .slice(clientsMax);
-  const cards = all.filter((card) => !hidden.includes(card));
-  const { machines, cables } = filmWiring(branch.film, nowUs, cards, false);
-  const homes = new Map(cards.map(({ name, kind }) => [name, kind === "client" ? homeOf(branch, name) : null]));
+  const panels = all.filter((panel) => !hidden.includes(panel));
+  const { machines, cables } = filmWiring(branch.film, nowUs, panels, false);
+  const homes = new Map(panels.map(({ name, kind }) => [name, kind === "client" ? homeOf(branch, name) : null]));
   return {
     hidden: hidden.length,
     machines: machines.map((each) => {
@@ -73,7 +73,7 @@ export function isOfWorkload(client: string): boolean {
 }
 
 /** A board's card. It shows the role, unless the board does not run. */
-export function boardCard(film: Film, name: string, nowUs: number, role: Line, ...lines: readonly Line[]): Machine {
+export function boardPanel(film: Film, name: string, nowUs: number, role: Line, ...lines: readonly Line[]): Machine {
   const { state, words } = boardAt(film, film.placeOf(name), nowUs);
   const first: Line = ["down", "paused", "unobserved"].includes(state) ? { text: words, look: "wrong" } : role;
   const look = state === "down" ? "off" : first.look === "strong" ? "strong" : "plain";

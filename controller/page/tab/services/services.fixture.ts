@@ -4,7 +4,7 @@ import { parseExperiment } from "../../../experiment/experiment.ts";
 import type { Film } from "../../film/film.ts";
 import type { Branch } from "../branch.ts";
 import { filmed } from "../rules/failing-runs.fixture.ts";
-import { type ServiceTable, sourceOf } from "./service-view.ts";
+import { type ServiceView, sourceOf } from "./service-view.ts";
 
 /** A ready experiment on five boards, as the tab has it after some seconds. */
 export function playedReady(
@@ -23,14 +23,14 @@ export function filmedReady(...run: Parameters<typeof playedReady>): Film {
 }
 
 /** The words on the table at any second: a line for each card, or for each message of a period. */
-export function readerOf(table: ServiceTable, branch: Branch) {
-  const source = sourceOf(table, branch);
-  const cardsAt = (second: number) =>
-    table.cards(source, 1e6 * second, true).map(({ name, value, role, lines = [], log = [] }) => {
+export function readerOf(service: ServiceView, branch: Branch) {
+  const source = sourceOf(service, branch);
+  const panelsAt = (second: number) =>
+    service.panels(source, 1e6 * second, true).map(({ name, value, role, lines = [], log = [] }) => {
       const texts = [name, value, role?.text, ...lines.map(({ text }) => text), log.at(-1)?.state];
       return texts.filter(Boolean).join(" | ");
     });
   const flightsIn = (from: number, to: number) =>
-    table.flights(source, 1e6 * from, 1e6 * to).map(({ name, detail }) => `${name} ${detail}`.trim());
-  return { at: (second: number) => cardsAt(second).join("\n"), flightsIn };
+    service.flights(source, 1e6 * from, 1e6 * to).map(({ name, detail }) => `${name} ${detail}`.trim());
+  return { at: (second: number) => panelsAt(second).join("\n"), flightsIn };
 }

@@ -6,7 +6,7 @@ import type { Film } from "../../film/film.ts";
 import { messageOf } from "../bench/film-view.ts";
 import type { Branch } from "../branch.ts";
 import { type Flight, isUnderWay, progressOf } from "../travel/flight.ts";
-import { panels } from "./panels.ts";
+import { servicePanels } from "./panels.ts";
 import type { ServicePanel } from "./service-panel.ts";
 import { serviceWiring, sourceOf } from "./service-view.ts";
 
@@ -17,7 +17,7 @@ export const chosenTitle = signal<string | null>(null);
 
 /** The services that have something to show. */
 export function servicesIn({ serviceEvents }: Film): readonly ServicePanel[] {
-  return panels.filter(({ name, isShown }) => serviceEvents[name]?.some(isShown));
+  return servicePanels.filter(({ name, isShown }) => serviceEvents[name]?.some(isShown));
 }
 
 /** By default the last one, since it may be built on the others. Only Raft's cards show the user's own writes. */

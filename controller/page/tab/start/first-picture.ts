@@ -2,11 +2,11 @@
 
 import type { Film } from "../../film/film.ts";
 import type { FilmMessage } from "../../film/film-message.ts";
-import type { Cell, Machine, TableData } from "../../cluster-view/model.ts";
+import type { Cell, Machine, ClusterData } from "../../cluster-view/model.ts";
 import { benchFlights } from "../bench/bench-flights.ts";
-import { clientCard } from "../bench/client-panel.ts";
+import { clientPanel } from "../bench/client-panel.ts";
 import { filmWiring, messageOf } from "../bench/film-view.ts";
-import { cellOf, raftCard } from "../bench/raft-panel.ts";
+import { cellOf, raftPanel } from "../bench/raft-panel.ts";
 import { entriesAt, type ShownEntry } from "../log-view/state.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 import { leaderAt } from "../sandbox/split.ts";
@@ -17,10 +17,10 @@ import { type Flight, progressOf } from "../travel/flight.ts";
 const lateUs = 10_000;
 
 /** The boards, the visitor's laptop and the messages at one moment. */
-export function firstPicture(film: Film, nowUs: number): TableData {
+export function firstPicture(film: Film, nowUs: number): ClusterData {
   const boards = film.bench.boards.map(
     ({ name }): Machine => ({
-      ...raftCard(film, name, nowUs, reducedMotion.matches ? ["roles", "terms"] : ["roles", "terms", "timers"]),
+      ...raftPanel(film, name, nowUs, reducedMotion.matches ? ["roles", "terms"] : ["roles", "terms", "timers"]),
       log: writesOf(film, name, nowUs),
     }),
   );
@@ -31,7 +31,7 @@ export function firstPicture(film: Film, nowUs: number): TableData {
     const name = flight.detail.startsWith("x = ") ? `${flight.name} ${flight.detail}` : flight.name;
     return messageOf(film.bench, { ...flight, name, detail: "" }, progressOf(flight, nowUs));
   });
-  return { ...filmWiring(film, nowUs, [...boards, clientCard(film, "you", nowUs)], false), messages };
+  return { ...filmWiring(film, nowUs, [...boards, clientPanel(film, "you", nowUs)], false), messages };
 }
 
 /** The messages that are drawn at some time between two moments. */

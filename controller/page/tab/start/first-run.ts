@@ -2,19 +2,19 @@
 
 import { useMemo, useState } from "preact/hooks";
 import type { Film } from "../../film/film.ts";
-import type { TableProps } from "../../cluster-view/cluster-view.tsx";
+import type { ClusterViewProps } from "../../cluster-view/cluster-view.tsx";
 import { usualAddress } from "../address.ts";
 import type { Engine } from "../engine.ts";
 import { findRun } from "../found-run.ts";
 import { useFrames } from "../frames.ts";
 import { Player } from "../player.ts";
-import type { Ready } from "../embedded.ts";
+import type { Embedded } from "../embedded.ts";
 import { sandboxSeed } from "../sandbox/split.ts";
 import { pacedUs } from "../travel/pace.ts";
 import { firstFlights, firstPicture } from "./first-picture.ts";
 import { narrate } from "./narration.ts";
 
-type View = TableProps & { readonly sentence: string };
+type View = ClusterViewProps & { readonly sentence: string };
 
 const firstWrites = [
   { atUs: 700_000, name: "write", target: "x=1" },
@@ -30,23 +30,23 @@ const flightMs = 1_300;
 let firstPlayer: Player | undefined;
 
 /** Plays the run. `null` until the simulator has answered. Signals are read outside rendering, so only the caller is redrawn. */
-export function useFirstTable(engine: Engine, ready: Ready): View | null {
+export function useFirstRun(engine: Engine, embedded: Embedded): View | null {
   const [view, setView] = useState<View | null>(null);
   const animation = useMemo(() => {
     const tick = (elapsedMs: number): void => {
-      firstPlayer ??= startPlayer(engine, ready);
+      firstPlayer ??= startPlayer(engine, embedded);
       firstPlayer.tick(elapsedMs);
       setView(firstPlayer.branch.value && viewOf(firstPlayer, firstPlayer.branch.value.film));
     };
     return { tick };
-  }, [engine, ready]);
+  }, [engine, embedded]);
   useFrames(animation);
   return view;
 }
 
-function startPlayer(engine: Engine, ready: Ready): Player {
+function startPlayer(engine: Engine, embedded: Embedded): Player {
   const player = new Player(engine);
-  const { run } = findRun({ ...usualAddress, bench: "boards-5", experiment: "quiet", seed: sandboxSeed }, ready);
+  const { run } = findRun({ ...usualAddress, bench: "boards-5", experiment: "quiet", seed: sandboxSeed }, embedded);
   player.open({ ...run, acts: firstWrites }, startUs);
   player.speed.value = speed;
   player.isPlaying.value = true;
@@ -82,7 +82,7 @@ function viewOf(player: Player, film: Film): View {
         if (!cut.has(name)) writeNext(player, film);
       },
     }),
-    cardAction: ({ kind }) =>
+    panelAction: ({ kind }) =>
       kind === "client" ? { label: "you: write the next value", run: () => writeNext(player, film) } : null,
   };
 }

@@ -6,13 +6,13 @@ import { type Address, parseAddress, usualAddress } from "../address.ts";
 import { withExtras } from "../extras.ts";
 import { hasRunOf } from "../found-run.ts";
 import type { Player } from "../player.ts";
-import type { FoundRun, Ready } from "../embedded.ts";
+import type { FoundRun, Embedded } from "../embedded.ts";
 import { sandboxSeed } from "../sandbox/split.ts";
 import { openStory } from "../stories/loader.tsx";
 
 export type Navigation = {
   readonly player: Player;
-  readonly ready: Ready;
+  readonly embedded: Embedded;
   /** Whether the page without an address shows its contained run instead of the first screen. */
   readonly opensWithRun: boolean;
   open(address: Address): void;
@@ -37,12 +37,12 @@ export function followAddress(navigation: Navigation): void {
 }
 
 function visit(hash: string, navigation: Navigation): void {
-  const { player, ready, opensWithRun, open, show } = navigation;
+  const { player, embedded, opensWithRun, open, show } = navigation;
   const { ui } = player;
-  const [contained, beside = null] = ready.contained;
+  const [contained, beside = null] = embedded.contained;
   const address = parseAddress(hash, usualAddress);
   // The address may be from another command that served this page before.
-  const isLacking = hash === "" || !hasRunOf(address, ready) || (hash === links.kept && contained === undefined);
+  const isLacking = hash === "" || !hasRunOf(address, embedded) || (hash === links.kept && contained === undefined);
   const wanted = !isLacking ? hash : opensWithRun ? links.kept : links.start;
   const isReturn = ui.screen.value !== null && wanted === ui.runHash;
   ui.screen.value = /^#(story|try)\//.test(wanted) ? "story" : (screens[wanted] ?? null);

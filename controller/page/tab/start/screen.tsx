@@ -5,9 +5,9 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { links, type ScreenName, startFile } from "../../links.ts";
 import { isServed, manualHref } from "../page-course.ts";
 import type { Player } from "../player.ts";
-import type { Ready } from "../embedded.ts";
+import type { Embedded } from "../embedded.ts";
 
-export type ScreenProps = { readonly player: Player; readonly ready: Ready };
+export type ScreenProps = { readonly player: Player; readonly embedded: Embedded };
 
 type FrameProps = ScreenProps & { readonly name: ScreenName; readonly children: ComponentChildren };
 
@@ -57,8 +57,8 @@ export function HomeLink({ player }: Pick<ScreenProps, "player">) {
 }
 
 /** A link to the run that the page contains, if there is one. */
-export function KeptLink({ ready }: Pick<ScreenProps, "ready">) {
-  const names = ready.contained.map(({ run }) => run.name ?? run.experiment.name);
+export function KeptLink({ embedded }: Pick<ScreenProps, "embedded">) {
+  const names = embedded.contained.map(({ run }) => run.name ?? run.experiment.name);
   if (names.length === 0) return null;
   return (
     <p class="kept">

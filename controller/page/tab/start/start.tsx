@@ -3,11 +3,11 @@
 import type { ComponentChildren } from "preact";
 import { nextStep, titleOf } from "../../../course/syllabus/course.ts";
 import { links } from "../../links.ts";
-import { Table } from "../../cluster-view/cluster-view.tsx";
+import { ClusterView } from "../../cluster-view/cluster-view.tsx";
 import { course, coursePath } from "../page-course.ts";
 import { stateOf } from "../progress.ts";
 import { Chapters } from "./chapters.tsx";
-import { useFirstTable } from "./first-run.ts";
+import { useFirstRun } from "./first-run.ts";
 import { KeptLink, Screen, type ScreenProps } from "./screen.tsx";
 
 /** The manual's site shows only the opening, in a frame. */
@@ -35,13 +35,13 @@ export function Start(props: ScreenProps) {
       <p>
         Beyond the course, each of the <a href={links.gallery}>experiments</a> answers one question with a run.
       </p>
-      <KeptLink ready={props.ready} />
+      <KeptLink embedded={props.embedded} />
     </Screen>
   );
 }
 
-function Opening({ player, ready, children }: ScreenProps & { readonly children: ComponentChildren }) {
-  const view = useFirstTable(player.engine, ready);
+function Opening({ player, embedded, children }: ScreenProps & { readonly children: ComponentChildren }) {
+  const view = useFirstRun(player.engine, embedded);
   const failure = player.failure.value;
   return (
     <div class="first-screen">
@@ -51,7 +51,7 @@ function Opening({ player, ready, children }: ScreenProps & { readonly children:
           ? (view?.sentence ?? "Starting five simulated computers…")
           : `The simulator stopped: ${failure}. Reload the page.`}
       </p>
-      {view === null ? <div class="tabletop" /> : <Table {...view} />}
+      {view === null ? <div class="cluster-view" /> : <ClusterView {...view} />}
       {children}
     </div>
   );

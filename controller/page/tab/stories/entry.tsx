@@ -13,8 +13,8 @@ import type { Engine } from "../engine.ts";
 import { exercises } from "../exercises/all.ts";
 import { coursePath } from "../page-course.ts";
 import { StepFrame } from "../step/frame.tsx";
-import { tries } from "../exercises/goals/plans.ts";
-import { TryView } from "../exercises/goals/view.tsx";
+import { exercisePlans } from "../exercises/goals/plans.ts";
+import { GoalExercise } from "../exercises/goals/view.tsx";
 import { FilmReading } from "./film-reading.ts";
 import type { StoriesProps } from "./loader.tsx";
 import { NodeReading } from "./node-reading.tsx";
@@ -26,12 +26,12 @@ const readings = signal<{ readonly [Id in string]?: Reading | string | null }>({
 
 function Stories(props: StoriesProps) {
   const [, id = "", step] = props.address.split("/");
-  const [tried, plan] = [coursePath.find(({ address }) => address === `#try/${id}`), tries[id]];
+  const [tried, plan] = [coursePath.find(({ address }) => address === `#try/${id}`), exercisePlans[id]];
   if (props.address.startsWith("#try/")) {
     const Exercise = exercises[id];
     if (tried && Exercise) return <Exercise step={tried} address={props.address} />;
     return tried && plan ? (
-      <TryView {...props} key={id} step={tried} plan={plan} />
+      <GoalExercise {...props} key={id} step={tried} plan={plan} />
     ) : (
       <Notice text={`There is no task “${id}”.`} />
     );
@@ -64,14 +64,14 @@ function Stories(props: StoriesProps) {
   );
 }
 
-async function open(id: string, story: Story | NodeStory, { player: { engine }, ready }: StoriesProps): Promise<void> {
+async function open(id: string, story: Story | NodeStory, { player: { engine }, embedded }: StoriesProps): Promise<void> {
   const note = (reading: Reading | string | null): void => {
     readings.value = { ...readings.value, [id]: reading };
   };
   note(null);
   try {
     if (typeof story === "function") note(new NodeReading([...story()]));
-    else note(new FilmReading(await tell(story, ready, simulateIn(engine)), engine));
+    else note(new FilmReading(await tell(story, embedded, simulateIn(engine)), engine));
   } catch (error) {
     note(messageOf(error));
   }

@@ -14,7 +14,7 @@ type Move = { readonly to: Period; readonly durationMs: number; readonly isGlide
 
 const glideMs = 600;
 /** Timers and rows need more time to be followed than changes of boards and logs. */
-const playMs = { withStrip: 2_800, without: 1_400 } as const;
+const playMs = { withTimeline: 2_800, without: 1_400 } as const;
 /** The time to follow one message. It is shorter in a step whose messages would take more than `travelMsMax` in all. */
 const flightMs = 1_300;
 const travelMsMax = 12_000;
@@ -56,11 +56,11 @@ export class FilmReading extends Reading<ToldStep> {
   /** Plays the step. Of a period that is longer than the strip, only the end is played slowly. */
   play(): void {
     const { fromUs, atUs, spanUs, show, flights } = this.step;
-    const hasStrip = !show.includes("table");
-    const startUs = hasStrip ? Math.max(fromUs, atUs - spanUs) : fromUs;
-    const glide = { to: { nowUs: startUs, spanUs }, durationMs: hasStrip ? glideMs : 0, isGlide: true };
+    const hasTimeline = !show.includes("cluster");
+    const startUs = hasTimeline ? Math.max(fromUs, atUs - spanUs) : fromUs;
+    const glide = { to: { nowUs: startUs, spanUs }, durationMs: hasTimeline ? glideMs : 0, isGlide: true };
     const stretches = startUs < atUs ? stretchesOf(flights, startUs, atUs) : [];
-    const usualMsPerUs = (hasStrip || show.includes("timers") ? playMs.withStrip : playMs.without) / (atUs - startUs);
+    const usualMsPerUs = (hasTimeline || show.includes("timers") ? playMs.withTimeline : playMs.without) / (atUs - startUs);
     const travelMs = stretches.map((each) => (each.flights === 0 ? pauseMs : each.flights * flightMs));
     const haste = Math.max(1, travelMs.reduce((sum, each) => sum + each, 0) / travelMsMax);
     const moves = stretches.map(({ toUs, lengthUs }, at) => ({

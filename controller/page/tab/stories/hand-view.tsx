@@ -4,13 +4,13 @@ import { signal } from "@preact/signals-core";
 import { useMemo, useState } from "preact/hooks";
 import type { Action } from "../../../course/trace/play.ts";
 import { Diagram } from "../../diagram/diagram.tsx";
-import { tableActions } from "../../play/actions.tsx";
+import { viewActions } from "../../play/actions.tsx";
 import { PlayControls } from "../../play/controls.tsx";
 import { durationMsOf, type Frame, frameAt } from "../../stories/nodes/frames.ts";
 import { playFrom } from "../../stories/nodes/hand-run.ts";
 import type { Handover } from "../../stories/nodes/handover.ts";
 import { emphasizeSince } from "../../stories/nodes/past.ts";
-import { Table } from "../../cluster-view/cluster-view.tsx";
+import { ClusterView } from "../../cluster-view/cluster-view.tsx";
 import { useFrames } from "../frames.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 
@@ -42,7 +42,7 @@ export function HandView({ from, handover }: { readonly from: Frame; readonly ha
         </p>
       </section>
       <div class="step-picture">
-        <Table data={frame} {...tableActions(choices, act)} />
+        <ClusterView data={frame} {...viewActions(choices, act)} />
         {past && (
           <Diagram
             data={emphasizeSince(clip[0].past ?? past, past)}

@@ -4,7 +4,7 @@ import { signal } from "@preact/signals-core";
 import { Diagram } from "../../diagram/diagram.tsx";
 import { durationMsOf, type Frame, frameAt } from "../../stories/nodes/frames.ts";
 import { diagramOf, type NodeStep } from "../../stories/nodes/node-story.ts";
-import { type Action, Table } from "../../cluster-view/cluster-view.tsx";
+import { type Action, ClusterView } from "../../cluster-view/cluster-view.tsx";
 import { Bars } from "../bars/bars.tsx";
 import { Reading } from "./reading.ts";
 
@@ -55,9 +55,9 @@ export function NodePicture({ reading }: { readonly reading: NodeReading }) {
       : null;
   return (
     <div class="step-picture">
-      <Table data={frame} marked={isOutcomeHidden ? [] : step.focus} cableAction={actionOf} cardAction={actionOf} />
+      <ClusterView data={frame} marked={isOutcomeHidden ? [] : step.focus} cableAction={actionOf} panelAction={actionOf} />
       {diagram && <Diagram {...diagram} />}
-      {frame.timeline && <Bars {...frame.timeline} />}
+      {frame.barChart && <Bars {...frame.barChart} />}
     </div>
   );
 }

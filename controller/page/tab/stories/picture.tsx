@@ -8,7 +8,7 @@ import type { Player } from "../player.ts";
 import { useSize } from "../size.ts";
 import type { FilmReading } from "./film-reading.ts";
 import { StepRows } from "./rows.tsx";
-import { StepTable } from "./step-cluster.tsx";
+import { StepCluster } from "./step-cluster.tsx";
 
 type PictureProps = { readonly reading: FilmReading; readonly page: Player };
 
@@ -30,7 +30,7 @@ export function Picture({ reading, page }: PictureProps) {
       {(beside === null ? [branch] : [branch, beside]).map(({ film }, at) => (
         <div key={at} class="step-run">
           {beside !== null && <h2>{titles[at]?.replace(/:.*/, "")}</h2>}
-          {has("table") && at === 0 && <StepTable {...{ reading, show }} />}
+          {has("cluster") && at === 0 && <StepCluster {...{ reading, show }} />}
           {has("rows") && <StepRows {...{ reading, page, film }} />}
           {has("logs") && (
             <LogView

@@ -1,27 +1,27 @@
 /** The run of a step on the table. The cards show what the step is about. */
 
 import type { Part } from "../../stories/story.ts";
-import { type Action, Table } from "../../cluster-view/cluster-view.tsx";
-import { clientCard } from "../bench/client-panel.ts";
+import { type Action, ClusterView } from "../../cluster-view/cluster-view.tsx";
+import { clientPanel } from "../bench/client-panel.ts";
 import { filmWiring, messageOf } from "../bench/film-view.ts";
-import { cardParts, raftCard } from "../bench/raft-panel.ts";
+import { panelParts, raftPanel } from "../bench/raft-panel.ts";
 import { serviceWiring } from "../services/service-view.ts";
 import { arrives, progressOf } from "../travel/flight.ts";
 import type { FilmReading } from "./film-reading.ts";
 
-type StepTableProps = { readonly reading: FilmReading; readonly show: readonly Part[] };
+type StepClusterProps = { readonly reading: FilmReading; readonly show: readonly Part[] };
 
-export function StepTable({ reading, show }: StepTableProps) {
+export function StepCluster({ reading, show }: StepClusterProps) {
   const { step, player, isOutcomeHidden } = reading;
   const { film } = step.branch;
   const nowUs = player.nowUs.value;
-  const parts = cardParts.filter((part) => (part === "roles" ? !step.hidesRoles : show.includes(part)));
+  const parts = panelParts.filter((part) => (part === "roles" ? !step.hidesRoles : show.includes(part)));
   const requests = film.operations.between(step.fromUs, step.atUs).length > 1 ? 2 : 1;
   // The step's own entry could give its prediction away.
   const [index] = (isOutcomeHidden ? reading.steps[reading.steps.indexOf(step) - 1] : step)?.indexes ?? [];
-  const cards = [
-    ...film.bench.boards.map(({ name }) => raftCard(film, name, nowUs, parts, index)),
-    ...(show.includes("client") ? [clientCard(film, "you", nowUs, requests)] : []),
+  const panels = [
+    ...film.bench.boards.map(({ name }) => raftPanel(film, name, nowUs, parts, index)),
+    ...(show.includes("client") ? [clientPanel(film, "you", nowUs, requests)] : []),
   ];
   const messages = reading.flights.map((flight) => {
     const detail = flight.hasIndex && !show.includes("log") && !show.includes("logs") ? "" : flight.detail;
@@ -33,16 +33,16 @@ export function StepTable({ reading, show }: StepTableProps) {
     show.includes("terms") || !each.tone ? each : { ...each, tone: 1 };
   const wiring = step.service
     ? serviceWiring(step.service, step.branch, nowUs, show.includes("detail"))
-    : filmWiring(film, nowUs, cards.map(toned), false);
+    : filmWiring(film, nowUs, panels.map(toned), false);
   const act = reading.phase.value === "act" ? step.act : null;
   const isOfCable = act?.name === "cut" || act?.name === "heal";
   const asked: Action = { isAsked: true, run: () => reading.play() };
   return (
-    <Table
+    <ClusterView
       data={{ ...wiring, messages: messages.map(toned) }}
       marked={isOutcomeHidden ? [] : step.focus}
       cableAction={({ name }) => (isOfCable && act.target === name ? { ...asked, label: `cable ${name}` } : null)}
-      cardAction={({ name }) => (!isOfCable && act?.target === name ? asked : null)}
+      panelAction={({ name }) => (!isOfCable && act?.target === name ? asked : null)}
     />
   );
 }

@@ -9,7 +9,7 @@ import { CopyLink } from "../frame/copy-link.tsx";
 import { ProjectorButton } from "../frame/help-buttons.tsx";
 import { useFrames } from "../frames.ts";
 import { finishStep } from "../progress.ts";
-import type { Ready } from "../embedded.ts";
+import type { Embedded } from "../embedded.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 import { Menu, StepFrame, wayFrom } from "../step/frame.tsx";
 import { FilmReading } from "./film-reading.ts";
@@ -23,7 +23,7 @@ import { Words } from "./words.tsx";
 /** `number` is the step that the address names, from 1. */
 type ViewProps = StoriesProps & { readonly listed: CourseStep; readonly reading: Reading; readonly number: number };
 
-export function StoryView({ player: page, ready, listed, reading, number }: ViewProps) {
+export function StoryView({ player: page, embedded, listed, reading, number }: ViewProps) {
   reading.show(number - 1);
   if (reducedMotion.matches) reading.tick(Number.POSITIVE_INFINITY);
   const { place, steps } = reading;
@@ -61,7 +61,7 @@ export function StoryView({ player: page, ready, listed, reading, number }: View
       }
       controls={
         <>
-          {reading instanceof FilmReading && <a href={takeOverLink(reading, ready)}>try it from here</a>}
+          {reading instanceof FilmReading && <a href={takeOverLink(reading, embedded)}>try it from here</a>}
           {reading instanceof NodeReading && <TryButton reading={reading} />}
           <CopyLink hashOf={() => linkTo(listed, place)} />
           {!tried && reading.isMoving && !reading.isOutcomeHidden && !reducedMotion.matches && (
@@ -129,11 +129,11 @@ function linkTo({ story = "" }: CourseStep, place: number): string {
 }
 
 /** The run at the shown moment in the whole page, without the acts that the story has yet to perform. */
-function takeOverLink({ step: { branch, show }, player }: FilmReading, ready: Ready): string {
+function takeOverLink({ step: { branch, show }, player }: FilmReading, embedded: Embedded): string {
   const atUs = player.nowUs.value;
   const acts = branch.run.acts.filter((act) => act.atUs <= atUs);
-  const view = show.includes("table") ? "bench" : "messages";
-  return formatAddress({ ...addressOf({ ...branch.run, acts }, ready), atUs, spanUs: null, beside: null, view });
+  const view = show.includes("cluster") ? "bench" : "messages";
+  return formatAddress({ ...addressOf({ ...branch.run, acts }, embedded), atUs, spanUs: null, beside: null, view });
 }
 
 function StepList({ listed, reading: { place, steps } }: Pick<ViewProps, "listed" | "reading">) {

@@ -6,7 +6,7 @@ import type { Branch } from "../branch.ts";
 import type { FilmEvent } from "../cause/film-event.ts";
 import { type Extras, extras, withExtras } from "../extras.ts";
 import type { Player } from "../player.ts";
-import type { StripView } from "./drawing.ts";
+import type { TimelineView } from "./drawing.ts";
 
 /** A pointer movement of more than this many pixels is a drag, not a click. */
 const dragFromPx = 4;
@@ -14,22 +14,22 @@ const dragFromPx = 4;
 const reachPx = { mouse: 10, finger: 24 } as const;
 
 /** What a strip shows. */
-type ShownStrip = {
-  readonly view: StripView;
+type ShownTimeline = {
+  readonly view: TimelineView;
   readonly branch: Branch;
   /** How far the player's time is ahead of the run's. Non-zero only for the lower of two compared runs. */
   readonly aheadUs: number;
 };
 
 /** Returns the strip's pointer handlers: a drag pans, and a click explains an event. Also handles its wheel. */
-export function useStripPointer(player: Player, strip: RefObject<HTMLElement | null>, present: ShownStrip) {
+export function useTimelinePointer(player: Player, timeline: RefObject<HTMLElement | null>, present: ShownTimeline) {
   const shown = useRef(present);
   shown.current = present;
-  useEffect(() => zoomByWheel(strip.current, player), [strip, player]);
-  return useMemo(() => handleStrip(player, shown), [player]);
+  useEffect(() => zoomByWheel(timeline.current, player), [timeline, player]);
+  return useMemo(() => handleTimeline(player, shown), [player]);
 }
 
-function handleStrip(player: Player, shown: { readonly current: ShownStrip }) {
+function handleTimeline(player: Player, shown: { readonly current: ShownTimeline }) {
   let firstX = 0;
   /** Where the pointer was last; `null` while it is not pressed. */
   let lastX: number | null = null;

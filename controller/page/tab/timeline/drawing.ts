@@ -3,11 +3,11 @@
 import type { Sheet } from "../../diagram/sheet.ts";
 import type { Film } from "../../film/film.ts";
 import type { Theme } from "../theme.ts";
-import type { Slit } from "./disconnections.ts";
+import type { Disconnection } from "./disconnections.ts";
 import type { Row } from "./layout.ts";
 
 /** What the strip shows. */
-export type StripView = {
+export type TimelineView = {
   readonly film: Film;
   /** The moment at the right edge, and how much time fits into the width. */
   readonly nowUs: number;
@@ -15,7 +15,7 @@ export type StripView = {
   readonly width: number;
   readonly height: number;
   readonly rows: readonly Row[];
-  readonly slits: readonly Slit[];
+  readonly disconnections: readonly Disconnection[];
   readonly theme: Theme;
   /** Whether an explanation will be drawn on top of it. */
   readonly isExplained: boolean;
@@ -28,7 +28,7 @@ export type StripView = {
 };
 
 /** A view with its board rows and its mapping from time to x. */
-export type PlacedView = StripView & Pick<Sheet, "now" | "barHeight" | "x"> & { readonly boards: readonly Row[] };
+export type PlacedView = TimelineView & Pick<Sheet, "now" | "barHeight" | "x"> & { readonly boards: readonly Row[] };
 
 /** A placed view and the canvas on which it is drawn. */
 export type Drawing = PlacedView & { readonly canvas: CanvasRenderingContext2D };
@@ -36,7 +36,7 @@ export type Drawing = PlacedView & { readonly canvas: CanvasRenderingContext2D }
 /** The greatest height of a leader's bar, in pixels and as a fraction of its row. */
 const bar = { max: 30, part: 0.6 } as const;
 
-export function placeView(view: StripView): PlacedView {
+export function placeView(view: TimelineView): PlacedView {
   const { nowUs, spanUs, width, rows } = view;
   return {
     ...view,
@@ -53,16 +53,16 @@ export function rowOf({ film, boards }: PlacedView, board: number): Row | undefi
 }
 
 /** The middle between two neighbouring boards. */
-export function slitY(boards: readonly Row[], after: number): number {
+export function disconnectionY(boards: readonly Row[], after: number): number {
   return ((boards[after]?.y ?? 0) + (boards[after + 1]?.y ?? 0)) / 2;
 }
 
 /** The greatest height of a slit, in pixels and as a fraction of a row. */
-const slitBand = { max: 13, part: 0.24 } as const;
+const disconnectionBand = { max: 13, part: 0.24 } as const;
 
 /** Half the height of a slit. */
-export function slitHalf(boards: readonly Row[]): number {
-  return Math.min(slitBand.max, slitBand.part * (boards[0]?.height ?? 0)) / 2;
+export function disconnectionHalf(boards: readonly Row[]): number {
+  return Math.min(disconnectionBand.max, disconnectionBand.part * (boards[0]?.height ?? 0)) / 2;
 }
 
 /** Fades all that was drawn so far. */

@@ -4,13 +4,13 @@ import { useMemo } from "preact/hooks";
 import type { Film } from "../../film/film.ts";
 import type { Player } from "../player.ts";
 import { readTheme, type Theme } from "../theme.ts";
-import { slitsOf } from "./disconnections.ts";
+import { disconnectionsOf } from "./disconnections.ts";
 import { boardsOf } from "./layout.ts";
 
 /** The boards of a run in the order of their rows, and the slits between them. */
-export function useSlits({ bench, summary }: Film) {
+export function useDisconnections({ bench, summary }: Film) {
   const boards = useMemo(() => boardsOf(bench), [bench]);
-  return { boards, slits: useMemo(() => slitsOf(bench, boards, summary.outages), [bench, boards, summary]) };
+  return { boards, disconnections: useMemo(() => disconnectionsOf(bench, boards, summary.outages), [bench, boards, summary]) };
 }
 
 export function useTheme({ ui }: Player): Theme {

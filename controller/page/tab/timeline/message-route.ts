@@ -3,8 +3,8 @@
 import type { Line } from "../../diagram/sheet.ts";
 import type { FilmMessage } from "../../film/film-message.ts";
 import { along } from "../../cluster-view/geometry.ts";
-import { slitsOnWay } from "./disconnections.ts";
-import { type PlacedView, slitHalf, slitY } from "./drawing.ts";
+import { disconnectionsOnWay } from "./disconnections.ts";
+import { type PlacedView, disconnectionHalf, disconnectionY } from "./drawing.ts";
 
 /** The line from the sender and, if slits interrupt the message, the line from behind them to the receiver. */
 export type Route = readonly [Line] | readonly [Line, Line];
@@ -23,25 +23,25 @@ export function routeOf(view: PlacedView, flight: Flight, isSloped: boolean): Ro
   const start = { x: xOf(sentUs), y: boards[from]?.y ?? 0 };
   const end = { x: xOf(isSloped ? endUs : sentUs), y: boards[to]?.y ?? 0 };
   const done = isSloped ? Math.min(1, (nowUs - sentUs) / Math.max(1, endUs - sentUs)) : 1;
-  const slits = slitsOnWay(view.slits, flight);
-  const [first, last] = [slits[0], slits.at(-1)];
+  const disconnections = disconnectionsOnWay(view.disconnections, flight);
+  const [first, last] = [disconnections[0], disconnections.at(-1)];
   if (first === undefined || last === undefined) return [[start, along(start, end, done)]];
 
-  const distance = slitHalf(boards) + Math.min(margin.max, margin.part * (boards[0]?.height ?? 0));
-  const beforeY = slitY(boards, first.after) - Math.sign(to - from) * distance;
-  const behindY = slitY(boards, last.after) + Math.sign(to - from) * distance;
-  const isOneSlit = first.after === last.after;
-  if (fate === "lost" || (fate === "unobserved" && isOneSlit)) {
+  const distance = disconnectionHalf(boards) + Math.min(margin.max, margin.part * (boards[0]?.height ?? 0));
+  const beforeY = disconnectionY(boards, first.after) - Math.sign(to - from) * distance;
+  const behindY = disconnectionY(boards, last.after) + Math.sign(to - from) * distance;
+  const isOneDisconnection = first.after === last.after;
+  if (fate === "lost" || (fate === "unobserved" && isOneDisconnection)) {
     return [[start, along(start, { x: end.x, y: beforeY }, done)]];
   }
-  if (slits.some((slit) => slit.fromUs <= sentUs && slit.toUs !== null && slit.toUs <= endUs)) {
+  if (disconnections.some((disconnection) => disconnection.fromUs <= sentUs && disconnection.toUs !== null && disconnection.toUs <= endUs)) {
     // The message waited at the cut, and was retransmitted after the heal.
     const waiting: Line = [start, { x: start.x, y: beforeY }];
     const arrival = { x: xOf(endUs), y: end.y };
     return endUs > nowUs ? [waiting] : [waiting, [{ x: arrival.x, y: behindY }, arrival]];
   }
   // The message passed just before the cut, or the cut stops only the other direction.
-  if (isOneSlit) return [[start, along(start, end, done)]];
+  if (isOneDisconnection) return [[start, along(start, end, done)]];
 
   // The message passes beneath the boards between the slits.
   const partAt = (y: number): number => (y - start.y) / (end.y - start.y);

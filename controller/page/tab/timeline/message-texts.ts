@@ -2,7 +2,7 @@
 
 import { type Label, writeLabels } from "../../diagram/labels.ts";
 import { messageAt } from "../../film/film-message.ts";
-import { type Drawing, placeView, rowOf, type StripView } from "./drawing.ts";
+import { type Drawing, placeView, rowOf, type TimelineView } from "./drawing.ts";
 import { drawChosenMessages, isClose } from "./messages.ts";
 
 const chosenWidth = 2.5;
@@ -11,7 +11,7 @@ const rowHeightMin = 40;
 /** The distance from a row to its texts, in pixels. */
 const textDistance = 16;
 
-export function drawMessageTexts(canvas: CanvasRenderingContext2D, view: StripView): void {
+export function drawMessageTexts(canvas: CanvasRenderingContext2D, view: TimelineView): void {
   const { film, nowUs, spanUs, isExplained } = view;
   const { messageTexts, contradiction } = film.summary;
   if (messageTexts === undefined || isExplained) return;

@@ -7,7 +7,7 @@ import { fates, type MessageKind, messageKinds } from "../../film/film.ts";
 import { type FilmMessage, isFetch, isVote } from "../../film/film-message.ts";
 import { distanceToLine, type Point } from "../../cluster-view/geometry.ts";
 import { colourOf } from "../theme.ts";
-import type { Slit } from "./disconnections.ts";
+import type { Disconnection } from "./disconnections.ts";
 import type { Drawing, PlacedView } from "./drawing.ts";
 import { drawFetches } from "./fetches.ts";
 import { routeOf } from "./message-route.ts";
@@ -186,7 +186,7 @@ function voteLabels({ boards, x, fontSize }: Drawing, messages: readonly Message
 }
 
 /** While thousands of messages are visible, only shows which boards a leader reached. */
-function drawTint({ canvas, film, boards, slits, theme, x, nowUs, spanUs }: Drawing): void {
+function drawTint({ canvas, film, boards, disconnections, theme, x, nowUs, spanUs }: Drawing): void {
   canvas.globalAlpha = 0.16;
   for (const { state, isCutOff, term, fromUs, toUs } of film.summary.boards.flat()) {
     const endUs = Math.min(toUs ?? nowUs, nowUs);
@@ -196,11 +196,11 @@ function drawTint({ canvas, film, boards, slits, theme, x, nowUs, spanUs }: Draw
   }
   canvas.globalAlpha = 1;
   /** Removes the tint from the gap below a row. */
-  const clear = (after: number, { fromUs, toUs }: Pick<Slit, "fromUs" | "toUs">): void => {
+  const clear = (after: number, { fromUs, toUs }: Pick<Disconnection, "fromUs" | "toUs">): void => {
     const [above, below] = [boards[after], boards[after + 1]];
     if (above && below) canvas.clearRect(x(fromUs), above.y, x(toUs ?? nowUs) - x(fromUs), below.y - above.y);
   };
-  for (const slit of slits) clear(slit.after, slit);
+  for (const disconnection of disconnections) clear(disconnection.after, disconnection);
   for (const [row, { name }] of boards.entries()) {
     for (const span of film.spansOf(name)) if (span.isCutOff && span.fromUs < nowUs) clear(row, span);
   }

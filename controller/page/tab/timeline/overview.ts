@@ -5,12 +5,12 @@ import type { Film, FilmSpan } from "../../film/film.ts";
 import { type Branch, partedUs } from "../branch.ts";
 import { colourOf, type Theme } from "../theme.ts";
 import { ticksOf } from "../time.ts";
-import type { Slit } from "./disconnections.ts";
+import type { Disconnection } from "./disconnections.ts";
 
 export type OverviewView = {
   readonly film: Film;
   readonly boards: readonly string[];
-  readonly slits: readonly Slit[];
+  readonly disconnections: readonly Disconnection[];
   readonly branches: readonly Branch[];
   readonly current: number;
   readonly nowUs: number;
@@ -42,7 +42,7 @@ export function overviewPeriod({
 }
 
 export function drawOverview(canvas: CanvasRenderingContext2D, view: OverviewView): void {
-  const { film, boards, slits, nowUs, spanUs, width, height, theme } = view;
+  const { film, boards, disconnections, nowUs, spanUs, width, height, theme } = view;
   const { fromUs: startUs, toUs: stopUs } = overviewPeriod(view);
   const x = (atUs: number): number => Math.max(0, ((atUs - startUs) / (stopUs - startUs)) * width);
   const step = rowsHeight / Math.max(1, boards.length);
@@ -51,7 +51,7 @@ export function drawOverview(canvas: CanvasRenderingContext2D, view: OverviewVie
     drawRow(canvas, view, film.spansOf(name), rowsTop + step * (place + 0.5), x);
   }
   canvas.fillStyle = theme.cut;
-  for (const { after, fromUs, toUs } of slits) {
+  for (const { after, fromUs, toUs } of disconnections) {
     canvas.globalAlpha = fromUs > nowUs ? futureAlpha : 1;
     const length = Math.max(2, x(toUs ?? film.summary.endUs) - x(fromUs));
     canvas.fillRect(x(fromUs), rowsTop + step * (after + 1) - 1, length, 2);

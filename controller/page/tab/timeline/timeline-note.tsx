@@ -4,7 +4,7 @@ import { withExtras } from "../extras.ts";
 import type { Player } from "../player.ts";
 import type { Row } from "./layout.ts";
 
-export function StripNote({ player, rows }: { readonly player: Player; readonly rows: readonly Row[] }) {
+export function TimelineNote({ player, rows }: { readonly player: Player; readonly rows: readonly Row[] }) {
   const clients = rows.at(-1);
   if (clients === undefined) return null;
   const spans = player.branch.value?.film.summary.boards.flat() ?? [];
@@ -13,7 +13,7 @@ export function StripNote({ player, rows }: { readonly player: Player; readonly 
   const canExplain = hasElection && (player.branch.value?.film.messages.length ?? 0) > 0;
   const explainElection = (): void => void withExtras(player, ({ explainLast }) => explainLast(player, true));
   return (
-    <p class="strip-note" style={{ top: `${clients.y - clients.height / 2}px` }}>
+    <p class="timeline-note" style={{ top: `${clients.y - clients.height / 2}px` }}>
       {player.explained.value !== null ? (
         <NoteButton label="show everything again" keyName="Esc" onPress={() => player.endExplanation()} />
       ) : (

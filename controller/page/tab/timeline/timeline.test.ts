@@ -12,11 +12,11 @@ import { causesOf } from "../cause/causes.ts";
 import { chainOf } from "../cause/chain.ts";
 import { sending } from "../cause/film-event.ts";
 import { sentenceOf } from "../cause/sentences.ts";
-import { slitsOf } from "./disconnections.ts";
-import { type Drawing, placeView, slitHalf, slitY } from "./drawing.ts";
+import { disconnectionsOf } from "./disconnections.ts";
+import { type Drawing, placeView, disconnectionHalf, disconnectionY } from "./drawing.ts";
 import { layOut } from "./layout.ts";
 import { drawMessages } from "./messages.ts";
-import { drawStrip } from "./timeline.ts";
+import { drawTimeline } from "./timeline.ts";
 
 const paper = "raft: { paper: true }";
 const [cutUs, healUs, endUs] = [2_000_000, 4_000_000, 5_000_000];
@@ -44,8 +44,8 @@ function sketch(film: Film, nowUs: number, spanUs: number, screen = laptop) {
   const { canvas, lines, texts } = listingCanvas();
   const rows = layOut(film.bench, 34, screen.height);
   const boards = rows.flatMap(({ kind, name }) => (kind === "board" ? [name] : []));
-  const slits = slitsOf(film.bench, boards, film.summary.outages);
-  const view = placeView({ film, rows, slits, theme, nowUs, spanUs, ...screen, isExplained: false });
+  const disconnections = disconnectionsOf(film.bench, boards, film.summary.outages);
+  const view = placeView({ film, rows, disconnections, theme, nowUs, spanUs, ...screen, isExplained: false });
   const drawing: Drawing = { ...view, canvas };
   return { drawing, lines, texts };
 }
@@ -67,11 +67,11 @@ describe.each([
     for (const [nowUs, spanUs] of periods) {
       const { drawing, lines } = sketch(film, nowUs, spanUs, screen);
       drawMessages(drawing);
-      const { slits, boards, x } = drawing;
+      const { disconnections, boards, x } = drawing;
       const touches = (point: Point): boolean =>
         point.x > x(cutUs + 5_000) &&
         point.x < x(healUs - 5_000) &&
-        slits.some(({ after }) => Math.abs(point.y - slitY(boards, after)) < slitHalf(boards) + 2);
+        disconnections.some(({ after }) => Math.abs(point.y - disconnectionY(boards, after)) < disconnectionHalf(boards) + 2);
       const parts = Array.from({ length: 51 }, (_, step) => step / 50);
       expect(lines).not.toEqual([]);
       expect(lines.filter(({ from, to }) => parts.some((part) => touches(along(from, to, part))))).toEqual([]);
@@ -81,7 +81,7 @@ describe.each([
   test.each([laptop, phone])("then no two labels overlap, and none is clipped, at $width px", (screen) => {
     for (const [nowUs, spanUs] of periods) {
       const { drawing, texts } = sketch(film, nowUs, spanUs, screen);
-      drawStrip(drawing.canvas, drawing);
+      drawTimeline(drawing.canvas, drawing);
       const labels = texts.filter(({ right }) => right > 0);
       expect(overlapsIn(labels)).toEqual([]);
       expect(labels.filter(({ text, left }) => left < 0 && !text.startsWith("✓"))).toEqual([]);
@@ -95,7 +95,7 @@ test.each([
 ])("given a minority that %s, then its messages lack the new leader's colour", (_, raft, colour) => {
   const { drawing, lines } = sketch(record("two-switches", "trunk", raft), healUs - 5_000, 1_500_000);
   drawMessages(drawing);
-  const above = lines.filter(({ from }) => from.x > 0 && from.y < slitY(drawing.boards, 1));
+  const above = lines.filter(({ from }) => from.x > 0 && from.y < disconnectionY(drawing.boards, 1));
   expect(new Set(above.map((line) => line.colour))).toEqual(new Set([colour]));
 });
 
@@ -106,7 +106,7 @@ describe("given a follower of the paper's Raft that is cut off", () => {
 
   test("then each term that it begins has a question mark", () => {
     const { drawing, texts } = sketch(film, healUs, healUs - cutUs);
-    drawStrip(drawing.canvas, drawing);
+    drawTimeline(drawing.canvas, drawing);
     const terms = film
       .spansOf("pi-3")
       .filter(({ state, fromUs }) => state === "candidate" && fromUs > cutUs && fromUs < healUs);

@@ -13,8 +13,8 @@ import { drawHeldMessages } from "../sandbox/held-messages.ts";
 import { textColourOn } from "../theme.ts";
 import { ticksOf } from "../time.ts";
 import { commitsIn, drawCommits } from "./commits.ts";
-import type { Slit } from "./disconnections.ts";
-import { type Drawing, placeView, type StripView, slitHalf, slitY } from "./drawing.ts";
+import type { Disconnection } from "./disconnections.ts";
+import { type Drawing, placeView, type TimelineView, disconnectionHalf, disconnectionY } from "./drawing.ts";
 import type { Row } from "./layout.ts";
 import { drawMessages } from "./messages.ts";
 import { drawContradiction, drawOperations } from "./operations.ts";
@@ -26,7 +26,7 @@ const fontSizeMin = 13;
 /** The room that the number of a commit needs on each side, in pixels. */
 const commitHalf = 26;
 
-export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): void {
+export function drawTimeline(canvas: CanvasRenderingContext2D, view: TimelineView): void {
   const { nowUs, width, height, rows } = view;
   const drawing: Drawing = { ...placeView(view), canvas };
   canvas.clearRect(0, 0, width, height);
@@ -36,7 +36,7 @@ export function drawStrip(canvas: CanvasRenderingContext2D, view: StripView): vo
   for (const row of drawing.boards) drawBoard(drawing, row, spansOf(drawing, row));
   for (const row of drawing.boards) if (row.height >= 2 * questionRadius) drawQuestions(drawing, row);
   if (view.only === undefined) drawCommits(drawing);
-  for (const slit of drawing.slits) drawSlit(drawing, slit);
+  for (const disconnection of drawing.disconnections) drawDisconnection(drawing, disconnection);
   drawHeldMessages(drawing);
   const clients = rows.find(({ kind }) => kind === "clients");
   if (clients === undefined) return;
@@ -134,14 +134,14 @@ function writeOnBar(drawing: Drawing, band: Band, span: FilmSpan): void {
 }
 
 /** Draws a slit between two rows, tapering to a point where the cut began and where it was healed. */
-function drawSlit(drawing: Drawing, slit: Slit): void {
+function drawDisconnection(drawing: Drawing, disconnection: Disconnection): void {
   const { canvas, theme, x, width, nowUs, boards } = drawing;
-  if (slit.fromUs > nowUs) return;
-  const toUs = slit.toUs === null || slit.toUs > nowUs ? null : slit.toUs;
-  const [from, to] = [x(slit.fromUs), toUs === null ? width + 40 : x(toUs)];
+  if (disconnection.fromUs > nowUs) return;
+  const toUs = disconnection.toUs === null || disconnection.toUs > nowUs ? null : disconnection.toUs;
+  const [from, to] = [x(disconnection.fromUs), toUs === null ? width + 40 : x(toUs)];
   if (to < 0) return;
-  const y = slitY(boards, slit.after);
-  const half = slitHalf(boards);
+  const y = disconnectionY(boards, disconnection.after);
+  const half = disconnectionHalf(boards);
   const point = Math.min(28, (to - from) / 2);
   const left = Math.max(from, -40);
   canvas.beginPath();
@@ -157,22 +157,22 @@ function drawSlit(drawing: Drawing, slit: Slit): void {
   canvas.strokeStyle = theme.cut;
   canvas.lineWidth = 2;
   canvas.stroke();
-  if (isFirstOfCut(drawing, slit)) drawCause(drawing, slit);
+  if (isFirstOfCut(drawing, disconnection)) drawCause(drawing, disconnection);
 }
 
 /** Writes the cause before a slit, if it fits between the bars of both rows and covers no earlier slit. */
 function drawCause(
-  { canvas, theme, x, boards, slits, fontSize, barHeight }: Drawing,
-  { after, fromUs, cause }: Slit,
+  { canvas, theme, x, boards, disconnections, fontSize, barHeight }: Drawing,
+  { after, fromUs, cause }: Disconnection,
 ): void {
   const rowHeight = boards[0]?.height ?? 0;
   const height = Math.min(1.4 * fontSize, rowHeight - barHeight);
   const size = Math.max(fontSizeMin, Math.min(fontSize - 1, height));
   canvas.font = font(size, 700);
   const { width } = canvas.measureText(cause);
-  const [left, y] = [x(fromUs) - width - 10, slitY(boards, after)];
-  const coversSlit = slits.some((each) => each.after === after && each.fromUs < fromUs && x(each.toUs ?? 0) > left - 4);
-  if (left < 4 || rowHeight < causeRowHeightMin || coversSlit) return;
+  const [left, y] = [x(fromUs) - width - 10, disconnectionY(boards, after)];
+  const coversDisconnection = disconnections.some((each) => each.after === after && each.fromUs < fromUs && x(each.toUs ?? 0) > left - 4);
+  if (left < 4 || rowHeight < causeRowHeightMin || coversDisconnection) return;
   canvas.fillStyle = theme.paper;
   canvas.fillRect(left - 4, y - height / 2, width + 8, height);
   canvas.fillStyle = theme.cut;
@@ -180,6 +180,6 @@ function drawCause(
 }
 
 /** One cut can open several slits; only the first is labelled. */
-function isFirstOfCut({ slits }: Drawing, { fromUs, after }: Slit): boolean {
-  return !slits.some((other) => other.fromUs === fromUs && other.after < after);
+function isFirstOfCut({ disconnections }: Drawing, { fromUs, after }: Disconnection): boolean {
+  return !disconnections.some((other) => other.fromUs === fromUs && other.after < after);
 }

@@ -25,20 +25,20 @@ export function clientFlights(film: Film, fromUs: number, toUs: number): readonl
 /**
  * The operations for which time does not slow down, each way drawn for `forUs`. In that time, a card sends one request.
  *
- * @param cardOf The card that stands for a client; `null` leaves the client out.
+ * @param panelOf The card that stands for a client; `null` leaves the client out.
  */
 export function stretchedClientFlights(
   film: Film,
   nowUs: number,
   forUs: number,
-  cardOf: (client: string) => string | null,
+  panelOf: (client: string) => string | null,
 ): readonly Flight[] {
   const drawn = new Set<string>();
   const all = film.operations.between(nowUs - 3 * forUs, nowUs + forUs).flatMap((operation): readonly Flight[] => {
     const { client, text, fromUs, toUs, outcome, board, entry } = operation;
-    const [card, place] = [cardOf(client), film.placeOf(board)];
-    const key = `${card} ${Math.floor(fromUs / forUs)}`;
-    if (card === null || place === -1 || toUs === null || drawn.has(key)) return [];
+    const [panel, place] = [panelOf(client), film.placeOf(board)];
+    const key = `${panel} ${Math.floor(fromUs / forUs)}`;
+    if (panel === null || place === -1 || toUs === null || drawn.has(key)) return [];
     drawn.add(key);
     const leaving = (startUs: number) =>
       ({ startUs, endUs: startUs + forUs, detail: "", term: 0, fate: "arrived", isStretched: true }) as const;
@@ -46,12 +46,12 @@ export function stretchedClientFlights(
     const answerUs = Math.max(toUs, entry === null ? 0 : fromUs + forUs);
     const request = {
       ...leaving(fromUs - forUs),
-      from: card,
+      from: panel,
       to: place,
       isReply: false,
       name: text.replace(/ .*/s, ""),
     };
-    const answer = { ...leaving(answerUs), from: place, to: card, isReply: true, name: "answer" };
+    const answer = { ...leaving(answerUs), from: place, to: panel, isReply: true, name: "answer" };
     return outcome === "unknown" ? [request] : [request, answer];
   });
   return all.filter((flight) => isUnderWay(flight, nowUs));

@@ -7,8 +7,8 @@ import { usualAddress } from "../../address.ts";
 import type { Engine } from "../../engine.ts";
 import { findRun } from "../../found-run.ts";
 import { Player } from "../../player.ts";
-import type { Ready } from "../../embedded.ts";
-import type { Choice, Goal, Try } from "./plans.ts";
+import type { Embedded } from "../../embedded.ts";
+import type { Choice, Goal, ExercisePlan } from "./plans.ts";
 
 /** `place` is the number of goals that are reached. */
 type Shown = { readonly place: number; readonly text: string; readonly choices: readonly Choice[] };
@@ -24,8 +24,8 @@ export class ExerciseRun {
   readonly shown = signal(loading);
   /** The learner's prediction, or that the last act has missed the goal. Reset by each act. */
   readonly note = signal("");
-  readonly #plan: Try;
-  readonly #ready: Ready;
+  readonly #plan: ExercisePlan;
+  readonly #embedded: Embedded;
   /** The number of acts in the run at the last tick. */
   #acts = 0;
   /** When time last stood still, or the learner last acted. */
@@ -35,9 +35,9 @@ export class ExerciseRun {
   /** Where the present goal began. */
   #outset: { readonly run: FilmSearch["branch"]["run"]; readonly atUs: number } | null = null;
 
-  constructor(plan: Try, engine: Engine, ready: Ready) {
+  constructor(plan: ExercisePlan, engine: Engine, embedded: Embedded) {
     this.#plan = plan;
-    this.#ready = ready;
+    this.#embedded = embedded;
     this.player = new Player(engine);
     this.player.showView("bench");
     if (plan.speed !== undefined) this.player.speed.value = plan.speed;
@@ -45,7 +45,7 @@ export class ExerciseRun {
   }
 
   start(): void {
-    const { run } = findRun({ ...usualAddress, ...this.#plan.run }, this.#ready);
+    const { run } = findRun({ ...usualAddress, ...this.#plan.run }, this.#embedded);
     this.#acts = run.acts.length;
     this.shown.value = loading;
     this.note.value = "";

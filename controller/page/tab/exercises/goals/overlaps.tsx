@@ -2,11 +2,11 @@
 
 import type { FilmOperation } from "../../../film/operation-list.ts";
 import type { Machine } from "../../../cluster-view/model.ts";
-import { Table } from "../../../cluster-view/cluster-view.tsx";
+import { ClusterView } from "../../../cluster-view/cluster-view.tsx";
 import type { Bar } from "../../../cluster-view/bar-chart.ts";
 import { Bars } from "../../bars/bars.tsx";
 import { filmWiring } from "../../bench/film-view.ts";
-import { raftCard } from "../../bench/raft-panel.ts";
+import { raftPanel } from "../../bench/raft-panel.ts";
 import type { RunProps } from "../../props.ts";
 
 const clients = Object.entries({ writer: "write", reader: "read" });
@@ -28,16 +28,16 @@ export function Overlaps({ player, branch: { film }, startUs }: RunProps & { rea
     );
     return { label, from, to, mark: toUs === nowUs ? "chosen" : undefined, control };
   });
-  const cards = clients.map(([name, verb]): Machine => {
+  const panels = clients.map(([name, verb]): Machine => {
     const last = all.findLast(({ text, fromUs }) => text.startsWith(verb) && fromUs <= nowUs);
     const texts =
       last === undefined ? ["a client", ""] : last.toUs > nowUs ? [`${verb}s x`, "waits"] : [wordsOf(last), "done"];
     return { name, kind: "client", lines: texts.map((text) => ({ text })) };
   });
-  const wiring = filmWiring(film, nowUs, [raftCard(film, "pi-1", nowUs, ["values"]), ...cards], false);
+  const wiring = filmWiring(film, nowUs, [raftPanel(film, "pi-1", nowUs, ["values"]), ...panels], false);
   return (
     <div class="overlaps">
-      <Table data={{ ...wiring, messages: [] }} />
+      <ClusterView data={{ ...wiring, messages: [] }} />
       <Bars bars={bars} end={Math.max(...bars.map(({ to }) => to))} />
     </div>
   );

@@ -2,20 +2,20 @@ import { expect, test } from "vitest";
 import { pathOf } from "../../../../course/syllabus/course.ts";
 import { readCourse } from "../../../../course/syllabus/read-course.ts";
 import { FilmSearch } from "../../../stories/scene.ts";
-import { ready } from "../../../stories/stories.fixture.ts";
+import { embedded } from "../../../stories/stories.fixture.ts";
 import { usualAddress } from "../../address.ts";
 import { findRun } from "../../found-run.ts";
 import { filmed } from "../../rules/failing-runs.fixture.ts";
 import { solutions } from "./solutions.fixture.ts";
-import { tries } from "./plans.ts";
+import { exercisePlans } from "./plans.ts";
 
 const names = pathOf(readCourse()).flatMap(({ address }) => /^#try\/(.+)/.exec(address)?.[1] ?? []);
 
-test.each(names.filter((name) => name !== "overlap" && name in tries))(
+test.each(names.filter((name) => name !== "overlap" && name in exercisePlans))(
   "each goal of %s is open until the learner acts",
   (name) => {
-    const { goals, speed = 62_500, ...plan } = tries[name];
-    let { run } = findRun({ ...usualAddress, ...plan.run }, ready);
+    const { goals, speed = 62_500, ...plan } = exercisePlans[name];
+    let { run } = findRun({ ...usualAddress, ...plan.run }, embedded);
     let now = new FilmSearch(filmed(run, plan.atUs), plan.atUs);
     for (const [place, { isReached, choices }] of goals.entries()) {
       const atUs = now.nowUs;
@@ -47,8 +47,8 @@ test.each(names.filter((name) => name !== "overlap" && name in tries))(
 );
 
 test("of the overlapping operations, exactly one reaches each goal", () => {
-  const { run, atUs, goals } = tries.overlap;
-  const start = new FilmSearch(filmed(findRun({ ...usualAddress, ...run }, ready).run, 2 * atUs), atUs);
+  const { run, atUs, goals } = exercisePlans.overlap;
+  const start = new FilmSearch(filmed(findRun({ ...usualAddress, ...run }, embedded).run, 2 * atUs), atUs);
   const bars = start.film.operations.between(atUs, 2 * atUs);
   expect(goals[0].isReached(start)).toBe(false);
   const right = goals.map(({ isReached }) => bars.filter(({ toUs }) => isReached(start.at(toUs))));

@@ -3,7 +3,7 @@
 import type { Act } from "../../../../experiment/acts.ts";
 import type { FilmSearch } from "../../../stories/scene.ts";
 import type { RunAddress } from "../../address.ts";
-import type { CardPart } from "../../bench/raft-panel.ts";
+import type { PanelPart } from "../../bench/raft-panel.ts";
 
 /** A button that starts time. Before that, it performs an act, or repeats the last one with a broken rule. */
 export type Choice = { readonly label: string; readonly act?: Omit<Act, "atUs">; readonly mutant?: string };
@@ -19,12 +19,12 @@ export type Goal = {
   isReached(now: FilmSearch): boolean;
 };
 
-export type Try = {
+export type ExercisePlan = {
   readonly run: Partial<RunAddress>;
   readonly atUs: number;
   /** Microseconds of the run for each real second. */
   readonly speed?: number;
-  readonly parts?: readonly CardPart[];
+  readonly parts?: readonly PanelPart[];
   /** The learner does not change the run, but chooses among its operations. */
   readonly hasBars?: true;
   readonly goals: readonly Goal[];
@@ -46,7 +46,7 @@ const read = ({ leader }: FilmSearch): readonly Choice[] => [
   { label: `Read x at ${leader}`, act: { name: "readAt", target: `${leader}.x` } },
 ];
 
-export const tries: { readonly [Name in string]?: Try } = {
+export const exercisePlans: { readonly [Name in string]?: ExercisePlan } = {
   overlap: {
     run: {
       bench: "one-board",

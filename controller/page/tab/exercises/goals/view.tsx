@@ -12,10 +12,10 @@ import type { ScreenProps } from "../../start/screen.tsx";
 import { StepFrame } from "../../step/frame.tsx";
 import { Overlaps } from "./overlaps.tsx";
 import { ExerciseRun } from "./exercise-run.ts";
-import type { Try } from "./plans.ts";
+import type { ExercisePlan } from "./plans.ts";
 
-export function TryView({ step, plan, ...page }: ScreenProps & { readonly step: CourseStep; readonly plan: Try }) {
-  const run = useMemo(() => new ExerciseRun(plan, page.player.engine, page.ready), [plan]);
+export function GoalExercise({ step, plan, ...page }: ScreenProps & { readonly step: CourseStep; readonly plan: ExercisePlan }) {
+  const run = useMemo(() => new ExerciseRun(plan, page.player.engine, page.embedded), [plan]);
   const { player } = run;
   const { place, text, choices } = run.shown.value;
   const isDone = place === plan.goals.length;
@@ -35,7 +35,7 @@ export function TryView({ step, plan, ...page }: ScreenProps & { readonly step: 
       <button type="button" class="quiet" onClick={() => run.start()}>
         start again
       </button>
-      {isDone && !plan.hasBars && <a href={formatAddress(shownAddress(player, page.ready))}>go on in the playground</a>}
+      {isDone && !plan.hasBars && <a href={formatAddress(shownAddress(player, page.embedded))}>go on in the playground</a>}
     </>
   );
   return (

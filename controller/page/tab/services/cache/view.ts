@@ -7,20 +7,20 @@ import { boardAt } from "../../bench/board-state.ts";
 import { cutOffWords } from "../../bench/raft-panel.ts";
 import { entriesAt } from "../../log-view/state.ts";
 import { type LoggedEntry, logAt } from "../../logs.ts";
-import { clientCards, resultOf, toneOfClient } from "../answers.ts";
+import { clientPanels, resultOf, toneOfClient } from "../answers.ts";
 import { copyFlights, exchangeFlights } from "../flights.ts";
-import { boardCard, type ServiceTable } from "../service-view.ts";
+import { boardPanel, type ServiceView } from "../service-view.ts";
 import { cacheAt, type Increment } from "./state.ts";
 
 const cellsMax = 6;
 /** How far from the end of a log its last copy is looked for. */
 const entriesMax = 40;
 
-export const cacheTable: ServiceTable<CacheEvent> = {
+export const cacheView: ServiceView<CacheEvent> = {
   name: "cache",
   legend: "The boxes are the counts that a board has answered.",
   isShown: () => true,
-  cards({ film, events }, nowUs) {
+  panels({ film, events }, nowUs) {
     const { leader, increments } = cacheAt(film, events, nowUs);
     const boards = film.bench.boards.map(({ name }, place) => {
       const own = increments.filter(({ board }) => board === name).slice(-cellsMax);
@@ -33,12 +33,12 @@ export const cacheTable: ServiceTable<CacheEvent> = {
       const isAhead = last && (copy > 0 ? copyAt(film, place, last.toUs) === copy : isCutOff || name === leader);
       const count = isAhead ? Math.max(copy, last.result) : copy;
       return {
-        ...boardCard(film, name, nowUs, name === leader ? { text: "cache leader", look: "strong" } : replica),
+        ...boardPanel(film, name, nowUs, name === leader ? { text: "cache leader", look: "strong" } : replica),
         value: count === 0 || state === "down" ? "" : `count: ${count}`,
         log: own.map(cellOf),
       };
     });
-    return [...boards, ...clientCards(film, nowUs, "add", (result) => `got ${result}`, true)];
+    return [...boards, ...clientPanels(film, nowUs, "add", (result) => `got ${result}`, true)];
   },
   flights(source, fromUs, toUs) {
     const adds = source.film.operations.between(fromUs, toUs).filter(({ text }) => text.startsWith("add "));

@@ -6,12 +6,12 @@ import { logAt } from "../../logs.ts";
 import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { Replay } from "./replay.ts";
 import { Sessions } from "./sessions.tsx";
-import { lockTable } from "./view.ts";
+import { lockView } from "./view.ts";
 import { Tree } from "./tree.tsx";
 import { Watches } from "./watches.tsx";
 
 export const coordinationPanel: ServicePanel<CoordinationEvent> = {
-  ...lockTable,
+  ...lockView,
   title: "Coordination service",
   subject: "locks, sessions and tree",
   Content,

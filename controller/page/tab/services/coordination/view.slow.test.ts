@@ -6,11 +6,11 @@ import {
 } from "../../../../experiment/services/coordination/state.ts";
 import { playedReady, readerOf } from "../services.fixture.ts";
 import { locksOf } from "./lock-state.ts";
-import { lockTable } from "./view.ts";
+import { lockView } from "./view.ts";
 
 test("given a holder that sleeps, then its session runs down, it only believes, and its write is refused", () => {
   const branch = playedReady("lock-holder-sleeps", 14);
-  const { at, flightsIn } = readerOf(lockTable, branch);
+  const { at, flightsIn } = readerOf(lockView, branch);
   expect(at(5).match(/(holds the lock|waits for c\d).*session alive/g)).toHaveLength(3);
   expect(at(7)).toMatch(/holds the lock \| sleeps.*session: 1\.\d s/);
   const [, client, value, token] =
@@ -28,14 +28,14 @@ test("given a holder that sleeps, then its session runs down, it only believes, 
 test("given no tokens, then the late write is shown as overwriting a greater number", () => {
   const branch = playedReady("lock-holder-sleeps", 14, (text) => text.replace("tokens: true", "tokens: false"));
   expect(
-    readerOf(lockTable, branch)
+    readerOf(lockView, branch)
       .at(13.1)
       .match(/overwrote|token/g),
   ).toEqual(["overwrote"]);
 });
 
 test("given a holder that is cut off, then it doubts, and never do two believe that they hold the lock", () => {
-  const { at } = readerOf(lockTable, playedReady("lock-holder-cut", 14));
+  const { at } = readerOf(lockView, playedReady("lock-holder-cut", 14));
   const all = Array.from({ length: 80 }, (_, tenth) => at(6 + tenth / 10)).join();
   expect(all).toContain("stops, in doubt");
   expect(all).not.toContain("thinks it holds");

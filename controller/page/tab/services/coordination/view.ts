@@ -16,7 +16,7 @@ import { logAt } from "../../logs.ts";
 import { leaderAt } from "../../sandbox/split.ts";
 import { resultOf } from "../answers.ts";
 import { copyFlights, exchangeFlights } from "../flights.ts";
-import { boardCard, isOfWorkload, type ServiceTable, type Source } from "../service-view.ts";
+import { boardPanel, isOfWorkload, type ServiceView, type Source } from "../service-view.ts";
 import { type Contender, contenderPath, locksOf, type ProtectedWrite, writesUntil } from "./lock-state.ts";
 import { Replay } from "./replay.ts";
 
@@ -28,11 +28,11 @@ const promptUs = 300_000;
 const latest = new Replay();
 const onBoards: Replay[] = [];
 
-export const lockTable: ServiceTable<CoordinationEvent> = {
+export const lockView: ServiceView<CoordinationEvent> = {
   name: "coordination",
   legend: "Each board shows its own copy of the lock and of the protected number.",
   isShown: (event) => event.kind === "lock" || (event.kind === "tree" && contenderPath.test(event.path)),
-  cards(source, nowUs, hasDetail) {
+  panels(source, nowUs, hasDetail) {
     const { film, events } = source;
     const state = latest.to(events, nowUs);
     const contenders = locksOf(state)[0] ?? [];
@@ -52,7 +52,7 @@ export const lockTable: ServiceTable<CoordinationEvent> = {
       ];
       return { name, kind: "client", look: isAway ? "off" : contender?.role === "holds" ? "strong" : "plain", lines };
     });
-    return [...film.bench.boards.map(({ name }, place) => storeCard(source, name, place, nowUs)), ...clients];
+    return [...film.bench.boards.map(({ name }, place) => storePanel(source, name, place, nowUs)), ...clients];
   },
   flights(source, fromUs, toUs) {
     const { film, events } = source;
@@ -76,7 +76,7 @@ export const lockTable: ServiceTable<CoordinationEvent> = {
   },
 };
 
-function storeCard({ film, events }: LockSource, name: string, place: number, nowUs: number): Machine {
+function storePanel({ film, events }: LockSource, name: string, place: number, nowUs: number): Machine {
   const { committed, values } = boardLogAt(film, name, nowUs, 0);
   onBoards[place] ??= new Replay();
   const state = onBoards[place].to(events, nowUs, committed);
@@ -97,7 +97,7 @@ function storeCard({ film, events }: LockSource, name: string, place: number, no
     : undefined;
   const [, number = written] = [...values].find(([key]) => lock !== undefined && key.endsWith(lock)) ?? [];
   return {
-    ...boardCard(film, name, nowUs, role, {
+    ...boardPanel(film, name, nowUs, role, {
       text: `lock: ${state.lost === null ? holder : "not recorded"}`,
       look: isBehind ? "plain" : "strong",
     }),

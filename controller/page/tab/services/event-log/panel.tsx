@@ -9,10 +9,10 @@ import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { Group } from "./group.tsx";
 import { Partition } from "./partition.tsx";
 import { EventLogState } from "./state.ts";
-import { eventLogTable } from "./view.ts";
+import { eventLogView } from "./view.ts";
 
 export const eventLogPanel: ServicePanel<EventLogEvent> = {
-  ...eventLogTable,
+  ...eventLogView,
   title: "Event log",
   subject: "partitions and groups",
   Content,

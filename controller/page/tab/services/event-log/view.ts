@@ -7,9 +7,9 @@ import { showName } from "../../../../check/history/history.ts";
 import type { Film } from "../../../film/film.ts";
 import type { Cell, Line } from "../../../cluster-view/model.ts";
 import { type Flight, usualFlightUs } from "../../travel/flight.ts";
-import { type Answer, answersUntil, clientCards, recentUs, resultOf, toneOfClient } from "../answers.ts";
+import { type Answer, answersUntil, clientPanels, recentUs, resultOf, toneOfClient } from "../answers.ts";
 import { exchangeFlights } from "../flights.ts";
-import { boardCard, type ServiceTable } from "../service-view.ts";
+import { boardPanel, type ServiceView } from "../service-view.ts";
 import { roleOf } from "./sentences.ts";
 import { EventLogState, isAcksAll, nameOf, type PartitionNow } from "./state.ts";
 
@@ -19,33 +19,33 @@ const answerUs = 5_000;
 /** Resumes from the last frame. */
 const state = new EventLogState();
 
-export const eventLogTable: ServiceTable<EventLogEvent> = {
+export const eventLogView: ServiceView<EventLogEvent> = {
   name: "event-log",
   legend: "Each box is a record of partition 0, with its offset. It is solid below the high watermark.",
   isShown: ({ kind }) => kind === "partition",
-  cards({ film, events }, nowUs, hasDetail) {
+  panels({ film, events }, nowUs, hasDetail) {
     const { key, send } = shownAt(events, nowUs);
     const partition = state.moveTo(events, nowUs, film).partitions.get(key);
     const answers = answersUntil(film, nowUs + answerUs, send);
     const boards = film.bench.boards.map(({ name }) => {
       if (!partition?.roles.replicas.includes(name))
-        return { ...boardCard(film, name, nowUs, { text: "has no replica" }, { text: "" }), log: [] };
+        return { ...boardPanel(film, name, nowUs, { text: "has no replica" }, { text: "" }), log: [] };
       const [text, log] = [roleOf(partition, name), partition.logs.get(name)];
       const look = name === partition.roles.leader ? "strong" : partition.roles.isr.includes(name) ? "plain" : "wrong";
-      const card = boardCard(
+      const panel = boardPanel(
         film,
         name,
         nowUs,
         { text, look },
         log && hasDetail ? noteOf(partition, log, nowUs) : { text: "" },
       );
-      return { ...card, log: log ? cellsOf(partition, log, answers, film, nowUs) : [] };
+      return { ...panel, log: log ? cellsOf(partition, log, answers, film, nowUs) : [] };
     });
     // Until a replica deletes them, its own card counts the records that will be lost.
     const isDeleted = [...(partition?.logs.values() ?? [])].every(
       (log) => partition?.sharedEndOf(log) === log.endOffset,
     );
-    return [...boards, ...clientCards(film, nowUs, send, (offset) => `stored at ${offset}`, isDeleted)];
+    return [...boards, ...clientPanels(film, nowUs, send, (offset) => `stored at ${offset}`, isDeleted)];
   },
   flights(source, fromUs, toUs) {
     const { film, events } = source;
