@@ -2,7 +2,7 @@
 
 import { isCount, isList, isText, objectOr } from "./json.ts";
 
-/** The identity of one founding of a cluster. */
+/** The identity that a cluster gets when it is bootstrapped. */
 export type ClusterIdentity = {
   /** Random hexadecimal digits. */
   readonly id: string;

@@ -85,7 +85,7 @@ describe("a short file", () => {
   });
 });
 
-describe("the ready benches", () => {
+describe("the built-in benches", () => {
   const folder = new URL("benches/", import.meta.url);
   const files = readdirSync(folder).filter((name) => name.endsWith(".yaml"));
 

@@ -1,4 +1,4 @@
-/** Mutants of the rules by which boards trust each other's cards. Only runs with a bad card can catch them. */
+/** Mutants of the rules by which boards trust each other's data directories. Only runs with a bad disk can catch them. */
 
 import { memberRules } from "../device/replica/members.ts";
 import { lawful, type Mutant } from "./laws.ts";

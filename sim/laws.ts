@@ -1,11 +1,11 @@
 /** The replaceable rules of a board. A mutant replaces one of them. */
 
 import type { RestoreRules } from "../device/backup/rules.ts";
-import type { RemovalRules } from "../device/removal/rules.ts";
 import { createFirstMachines } from "../device/machine/first-machines.ts";
 import type { Machine } from "../device/machine/machine.ts";
 import type { SessionRules } from "../device/machine/sessions.ts";
 import type { Rules } from "../device/raft/index.ts";
+import type { RemovalRules } from "../device/removal/rules.ts";
 import type { MemberRules } from "../device/replica/members.ts";
 import { correctRules } from "../device/replica/settings.ts";
 import type { UpkeepRules } from "../device/replica/upkeep.ts";

@@ -1,4 +1,4 @@
-/** Cards that are damaged, mixed up, restored or copied, under `adrift up`. Each test starts from a backup of one cluster. */
+/** Data directories that are damaged, mixed up, restored or copied, under `adrift up`. Each test starts from a backup of one cluster. */
 
 import { spawn } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -117,7 +117,7 @@ describe.skipIf(lacks("kcat"))("given a cluster of three boards", () => {
     await followAdvice();
   });
 
-  test("when one board has the card of another founding, then status, doctor and its log name it", async () => {
+  test("when one board has the directory of another cluster, then status, doctor and its log name it", async () => {
     replace("data/pi-1", "foreign/pi-1");
     await up();
     await expect
@@ -144,7 +144,7 @@ describe.skipIf(lacks("kcat"))("given a cluster of three boards", () => {
     await expectWhole("value-old", "value-new");
   });
 
-  test("when a copy of a card starts beside it, then the copy stops, and doctor names both", async () => {
+  test("when a copy of a directory starts beside it, then the copy stops, and doctor names both", async () => {
     replace("copy", "data/pi-1");
     await up();
     await expectWhole("value-old", "value-new");

@@ -6,14 +6,14 @@ import type { Origin } from "../../hardware/yaml-file.ts";
 /** The text of a file, and its name for messages. */
 export type TextFile = Origin & { readonly name: string; readonly text: string };
 
-/** The ready bench for users who name none. */
+/** The built-in bench for users who name none. */
 export const defaultBench = "five-boards";
 
 const experimentFolder = new URL("../experiment/built-in/", import.meta.url);
 const simulatedFolder = new URL("../experiment/simulated/", import.meta.url);
 const benchFolder = new URL("../../hardware/benches/", import.meta.url);
 
-/** The names of the ready experiments for every kind of bench, sorted. */
+/** The names of the built-in experiments for every kind of bench, sorted. */
 export function builtInExperimentNames(): readonly string[] {
   return namesIn(experimentFolder);
 }
@@ -23,12 +23,12 @@ export function simulatedExperimentNames(): readonly string[] {
   return namesIn(simulatedFolder);
 }
 
-/** The names of the ready benches, sorted. */
+/** The names of the built-in benches, sorted. */
 export function builtInBenchNames(): readonly string[] {
   return namesIn(benchFolder);
 }
 
-/** A ready experiment of either kind; `null` if the name is unknown. */
+/** A built-in experiment of either kind; `null` if the name is unknown. */
 export function builtInExperiment(name: string): TextFile | null {
   return (
     builtInFile(experimentFolder, builtInExperimentNames(), name) ??
@@ -36,7 +36,7 @@ export function builtInExperiment(name: string): TextFile | null {
   );
 }
 
-/** A ready bench; `null` if the name is unknown. */
+/** A built-in bench; `null` if the name is unknown. */
 export function builtInBench(name: string): TextFile | null {
   return builtInFile(benchFolder, builtInBenchNames(), name);
 }

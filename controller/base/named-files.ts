@@ -1,4 +1,4 @@
-/** Finds the experiment or bench that an argument names: a file, or a ready one. */
+/** Finds the experiment or bench that an argument names: a file, or a built-in one. */
 
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -8,11 +8,11 @@ import { characterAdvice, findWord } from "../../device/spelling/words.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
 import { type BenchKind, realKinds } from "./bench.ts";
 import {
-  defaultBench,
   builtInBench,
   builtInBenchNames,
   builtInExperiment,
   builtInExperimentNames,
+  defaultBench,
   simulatedExperimentNames,
   type TextFile,
 } from "./built-in.ts";
@@ -22,7 +22,7 @@ import { capitalized } from "./words.ts";
 /** The value of `--bench`: the kind of bench, and the bench if one is named. */
 export type BenchChoice = { readonly kind: BenchKind; readonly bench: string | null };
 
-/** The ready bench for users who name none. Emulated boards need much processor time, so there are fewer. */
+/** The built-in bench for users who name none. Emulated boards need much processor time, so there are fewer. */
 export function defaultBenchOf(kind: BenchKind): string {
   return kind === "qemu" ? "three-boards" : defaultBench;
 }

@@ -1,5 +1,5 @@
 /**
- * Carries out the faults of an experiment or a trial on a real bench, and checks their effect. A device confirms a command long before
+ * Carries out the faults of an experiment or a test run on a real bench, and checks their effect. A device confirms a command long before
  * its link has negotiated or its board has booted, and also if it is wired to another cable or board.
  */
 

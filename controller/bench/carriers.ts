@@ -37,7 +37,7 @@ export class Carriers {
     cluster.watch({
       record: (board, { boot, number }) => {
         const last = this.#readings.get(board)?.last ?? null;
-        // A new card numbers its records from the start.
+        // A new data directory numbers its records from the start.
         if (last !== null && boot !== last.boot && number <= last.number) this.#readings.delete(board);
       },
     });

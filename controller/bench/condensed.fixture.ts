@@ -1,4 +1,4 @@
-/** Ready experiments for tests in real time: the same faults and promises in a third of the time. */
+/** Built-in experiments for tests in real time: the same faults and promises in a third of the time. */
 
 import { builtInExperiment } from "../base/built-in.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
@@ -9,7 +9,7 @@ import { planExperiment } from "../experiment/schedule.ts";
 /** The time before the first fault, and after the last one. */
 const pauseUs = 2_000_000;
 
-/** The text of a ready experiment in which each fault occurs only once. How long faults last and overlap does not change. */
+/** The text of a built-in experiment in which each fault occurs only once. How long faults last and overlap does not change. */
 export function condensedExperiment(name: string): string {
   const experiment = parseExperiment(builtInExperiment(name)?.text ?? "", name);
   const [first] = planExperiment(experiment);

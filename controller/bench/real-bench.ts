@@ -56,7 +56,7 @@ export type BenchSettings = {
   readonly raft: RaftSettings;
   /** The ports that the run needs. A rack must have them already; other benches open them. Default: none. */
   readonly protocols?: NeededProtocols;
-  /** Whether the run cuts the power of boards, for which a netns bench gives them cards. */
+  /** Whether the run cuts the power of boards, for which a netns bench gives them disks. */
   readonly cutsPower?: boolean;
   /** Pulls the cables whose cutter is `hand`. */
   readonly person: Person;

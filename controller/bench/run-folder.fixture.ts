@@ -6,7 +6,7 @@ import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { builtInExperimentNames } from "../base/built-in.ts";
 import { condensedExperiment } from "./condensed.fixture.ts";
 
-/** Creates a folder with these files, and each ready experiment condensed as `NAME.yaml`. It is removed after the tests. */
+/** Creates a folder with these files, and each built-in experiment condensed as `NAME.yaml`. It is removed after the tests. */
 export function useRunFolder(files: Readonly<Record<string, string>> = {}): string {
   const folder = useTemporaryFolder();
   for (const name of builtInExperimentNames()) writeFileSync(join(folder, `${name}.yaml`), condensedExperiment(name));

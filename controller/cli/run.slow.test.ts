@@ -116,7 +116,7 @@ describe("adrift run", () => {
     expect(record).toMatchObject({ interrupted: true, seed: 7 });
   });
 
-  it("given --list, then it prints a line for every ready experiment", async () => {
+  it("given --list, then it prints a line for every built-in experiment", async () => {
     const { status, out } = await adrift(["run", "--list"]);
     expect(status).toBe(0);
     expect(out).toMatch(/^cut-leader +\S.*\.$/m);

@@ -5,10 +5,10 @@ import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Mutant } from "../../sim/laws.ts";
 import type { RealKind } from "../base/bench.ts";
+import { builtInExperiment, builtInExperimentNames, defaultBench, simulatedExperimentNames } from "../base/built-in.ts";
 import { adrift } from "../base/invocation.ts";
 import { chooseBench, defaultBenchOf, findBench, findExperiment } from "../base/named-files.ts";
 import { painter } from "../base/paint.ts";
-import { defaultBench, builtInExperiment, builtInExperimentNames, simulatedExperimentNames } from "../base/built-in.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
 import { asOneLine } from "../base/terminal.ts";
 import { enterNamespace, placeOfPage } from "../bench/netns/namespace.ts";
@@ -22,18 +22,18 @@ import { wrapped } from "../experiment/report/text.ts";
 import { verdictDocument } from "../experiment/report/verdict-document.ts";
 import { JunitFile } from "../runs/junit-file.ts";
 import { experimentSuite } from "../runs/junit-suites.ts";
-import type { FinishedRun } from "../runs/store.ts";
 import { findDamage, findMutant, requireRule } from "../runs/mutant.ts";
 import { prepare } from "../runs/prepare.ts";
 import { runAndStore, type ShownRun } from "../runs/real-time.ts";
 import { addPageToReport } from "../runs/report-page.ts";
 import { simulateAndStore } from "../runs/simulated.ts";
+import type { FinishedRun } from "../runs/store.ts";
 import { pagePort, type RunOptions } from "./options.ts";
 import { statusOf } from "./status.ts";
 
 const randomSeedMax = 1_000_000;
 
-/** Runs an experiment and prints what happened; or lists the ready experiments. */
+/** Runs an experiment and prints what happened; or lists the built-in experiments. */
 export async function run(shell: Shell, given: string | undefined, options: RunOptions): Promise<ExitStatus> {
   if (options.list === true) return list(shell, options);
   const junit = JunitFile.open(shell.folder, options.junit);
@@ -92,7 +92,7 @@ async function shownRun(kind: RealKind, { open }: RunOptions, { err }: Shell): P
   return { place: await placeOfPage(kind, pagePort), onServed };
 }
 
-/** The ready experiment that shows what a mutant does to clients. @throws {UserError} if there is none. */
+/** The built-in experiment that shows what a mutant does to clients. @throws {UserError} if there is none. */
 function experimentFor(mutant: Mutant | undefined): string {
   const damage = mutant === undefined ? null : damageOf(mutant.name);
   if (damage !== null) return damage.experiment;

@@ -76,7 +76,7 @@ export type Failure = {
   readonly figures?: readonly Figure[];
   /** The same diagram with the messages added, if the page can draw it. */
   readonly drawing?: Drawing;
-  /** The run for the table. Present only if `traceOf` repeats it. */
+  /** The run for the cluster view. Present only if `traceOf` repeats it. */
   readonly recording?: Recording | undefined;
   /** In place of `recording`: the moves that repeat the run under the rules for playing. */
   readonly play?: Play | undefined;

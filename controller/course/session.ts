@@ -119,7 +119,10 @@ export class LabSession {
   }
 
   /** The verdict stands whatever happens to the step checks: if they hang or throw, the failure has no findings. */
-  async #withFindings<Found extends Grade | SeedsResult>(found: Found | Mistake, bundle: Bundle): Promise<Found | Mistake> {
+  async #withFindings<Found extends Grade | SeedsResult>(
+    found: Found | Mistake,
+    bundle: Bundle,
+  ): Promise<Found | Mistake> {
     if ("problem" in found || found.failure === null) return found;
     const { failure } = found;
     const first = this.#instructions.findIndex(({ check }) => check === failure.check);

@@ -1,8 +1,8 @@
-/** For each mutant, the ready experiment in which a client observes the damage. */
+/** For each mutant, the built-in experiment in which a client observes the damage. */
 
 /** How a broken rule affects a client. */
 export type Damage = {
-  /** The ready experiment that shows the damage. */
+  /** The built-in experiment that shows the damage. */
   readonly experiment: string;
   /** What the client observes, as one sentence. */
   readonly observed: string;
@@ -83,7 +83,7 @@ const damages: Readonly<Record<string, Damage>> = {
   },
 };
 
-/** The damage of a mutant; `null` if no ready experiment shows any. */
+/** The damage of a mutant; `null` if no built-in experiment shows any. */
 export function damageOf(mutant: string): Damage | null {
   return damages[mutant] ?? null;
 }

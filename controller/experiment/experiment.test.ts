@@ -136,7 +136,7 @@ describe("an experiment", () => {
   });
 });
 
-describe("the ready experiments", () => {
+describe("the built-in experiments", () => {
   const filesIn = (folder: string) =>
     readdirSync(new URL(folder, import.meta.url)).map((file) => ({
       file,

@@ -121,7 +121,7 @@ describe("the fault injector", () => {
     ]);
   });
 
-  it("given a wiped card, then the board restarts immediately; given a replaced board, then after the fault", () => {
+  it("given a wiped disk, then the board restarts immediately; given a replaced board, then after the fault", () => {
     expect(perform(["fault: wipe, target: pi-1, at: 1s"])).toEqual(["1s powerOff pi-1, eraseCard pi-1, start pi-1"]);
     expect(perform(["fault: replace, target: pi-1, at: 1s, for: 2s"])).toEqual([
       "1s powerOff pi-1, eraseCard pi-1",

@@ -9,10 +9,10 @@ import type { RoleName } from "./services/services.ts";
 /** A workload, faults and expectations. It runs unchanged on every kind of bench. */
 export type Experiment = {
   readonly name: string;
-  /** What it answers, in one sentence for beginners. Every ready experiment has one. */
+  /** What it answers, in one sentence for beginners. Every built-in experiment has one. */
   readonly question?: string;
   readonly description: string;
-  /** The ready bench that it needs, if any. */
+  /** The built-in bench that it needs, if any. */
   readonly bench: string | null;
   /** How long clients work. All remaining faults are healed afterwards. */
   readonly durationUs: number;
@@ -142,11 +142,11 @@ export type Fault =
   | { readonly kind: "disk-full"; readonly target: Target }
   /** Flips one stored bit. The board detects it when it next reads the data. */
   | { readonly kind: "bit-rot"; readonly target: Target }
-  /** Kills the process, and erases the last 512 bytes that the card reported as written. */
+  /** Kills the process, and erases the last 512 bytes that the disk reported as written. */
   | { readonly kind: "lost-flush"; readonly target: Target }
-  /** The board restarts immediately with an empty card. */
+  /** The board restarts immediately with an empty disk. */
   | { readonly kind: "wipe"; readonly target: Target }
-  /** The board loses its power, and returns with an empty card. */
+  /** The board loses its power, and returns with an empty disk. */
   | { readonly kind: "replace"; readonly target: Target }
   /** The clock runs too fast (above 0) or too slow. */
   | { readonly kind: "clock-drift"; readonly target: Target; readonly driftPpm: number }

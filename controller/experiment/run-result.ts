@@ -232,5 +232,5 @@ export type RunSource =
 /** The versions used. Others may produce another run from the same seed. */
 export type Versions = { readonly adrift: string; readonly node: string };
 
-/** A period in which the machine stood still or was overloaded. It may be short, since a trial's clock may skip lost time. */
+/** A period in which the machine stood still or was overloaded. It may be short, since a test run's clock may skip lost time. */
 export type MachineStall = { readonly fromUs: number; readonly toUs: number; readonly lostUs: number };

@@ -150,7 +150,7 @@ export function setCondition(disk: SimDisk, condition: DiskCondition): void {
   else disk.resume();
 }
 
-/** A card with input/output errors, which only campaigns have, often loses a file before the next start. */
+/** A disk with input/output errors, which only campaigns have, often loses a file before the next start. */
 function damageBadDisk(world: World, name: string): void {
   if (world.board(name).disk.hasErrors && world.random.chance(1, 2) && world.mayLose(name)) world.damageFile(name);
 }

@@ -75,7 +75,7 @@ describe("the acts of the sandbox", () => {
     ["x", "null"],
     ["a b", "1"],
     ["x", "1 → 2"],
-  ])("given the key %j and the value %j, then the table shows both as typed", (key, value) => {
+  ])("given the key %j and the value %j, then the cluster view shows both as typed", (key, value) => {
     const written: Written[] = [
       [2, "write", `${key}=${value}`],
       [2.5, "read", key],

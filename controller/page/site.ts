@@ -71,7 +71,7 @@ function htmlFile(content: string): SiteFile {
   return { type: "text/html; charset=utf-8", content };
 }
 
-/** The texts of the ready experiments, for the editor. */
+/** The texts of the built-in experiments, for the editor. */
 function experimentFiles(): readonly (readonly [string, SiteFile])[] {
   const free = { name: "free.yaml", text: readFileSync(freeFile, "utf8") };
   const ready = [...builtInExperimentNames(), ...simulatedExperimentNames()].flatMap(

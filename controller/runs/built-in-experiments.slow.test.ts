@@ -1,9 +1,9 @@
 import { describe, expect, inject, test } from "vitest";
 import {
-  defaultBench,
   builtInBench,
   builtInExperiment,
   builtInExperimentNames,
+  defaultBench,
   simulatedExperimentNames,
 } from "../base/built-in.ts";
 import { simulateAndConclude } from "../experiment/analysis/whole-run.ts";

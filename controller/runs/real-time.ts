@@ -29,9 +29,9 @@ import type { LinkEvent, RealRun, StepEvent } from "../experiment/run-result.ts"
 import { PagePerson } from "../page/live/page-person.ts";
 import type { WatchedRun } from "../page/live/watched-run.ts";
 import { watchMachine } from "../tester/machine-watch.ts";
-import { type FinishedRun, storeRun, openJournal, openRunFolder } from "./store.ts";
 import type { Prepared } from "./prepare.ts";
 import type { RunFolder } from "./run-folder.ts";
+import { type FinishedRun, openJournal, openRunFolder, storeRun } from "./store.ts";
 
 /** An experiment for a bench in real time. */
 export type RealTimeRun = Prepared & { readonly kind: RealKind; readonly seed: number };

@@ -20,8 +20,8 @@ import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 import { platform } from "../../device/board/platform.ts";
 import { errorCode } from "../../device/errors.ts";
 import { stringifyExact } from "../../device/node/exact-json.ts";
-import { orElse, removePath } from "../base/file-system.ts";
 import type { TextFile } from "../base/built-in.ts";
+import { orElse, removePath } from "../base/file-system.ts";
 import { replaceFile, unfinishedPath } from "../base/whole-file.ts";
 
 /** The files of a run's folder. */

@@ -40,7 +40,7 @@ const testRunRecord = anyRecord.extend({
   fingerprint: z.string().nullable(),
 });
 
-/** The content of `run.json` for a trial. */
+/** The content of `run.json` for a test run. */
 export type TestRunRecord = Readonly<z.infer<typeof testRunRecord>>;
 
 const experimentRecord = anyRecord.loose().extend({
@@ -62,7 +62,7 @@ export const recordSchema = z.discriminatedUnion("kind", [
   }),
 ]);
 
-/** What commands need of a trial's `verdict.json`. */
+/** What commands need of a test run's `verdict.json`. */
 export const testVerdictSchema = z.object({
   verdict: z.literal(["valid", "invalid", "unknown"]),
   promises: z.array(z.object({ name: z.string(), verdict: z.string(), reason: z.string() })),

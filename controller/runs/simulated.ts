@@ -10,8 +10,8 @@ import type { RunEvent, SimulatedRun } from "../experiment/run-result.ts";
 import { services } from "../experiment/services/services.ts";
 import type { SimulationSettings } from "../experiment/session.ts";
 import { simulateBySeconds } from "../experiment/simulate.ts";
-import { type FinishedRun, storeRun, openRunFolder } from "./store.ts";
 import type { Prepared } from "./prepare.ts";
+import { type FinishedRun, openRunFolder, storeRun } from "./store.ts";
 
 /** An experiment to simulate. With a mutant, the run continues until a client observes a wrong answer. */
 export type Simulation = Prepared & {

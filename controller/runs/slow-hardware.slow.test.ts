@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, inject, it } from "vitest";
 import { type Bench, parseBench } from "../../hardware/bench.ts";
-import { painter } from "../base/paint.ts";
 import { builtInExperiment, builtInExperimentNames } from "../base/built-in.ts";
+import { painter } from "../base/paint.ts";
 import { simulateAndConclude } from "../experiment/analysis/whole-run.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { problems, settingsProblem } from "../experiment/feasibility/problems.ts";

@@ -6,8 +6,8 @@ import { runInRealTime } from "../bench/run.ts";
 import { createStandIn } from "../bench/stand-in-bench.fixture.ts";
 import { concludeFromEvents } from "../experiment/analysis/whole-run.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
-import { storeRun, type RunInputs } from "./store.ts";
 import { RunFolder } from "./run-folder.ts";
+import { type RunInputs, storeRun } from "./store.ts";
 
 /** @param folder The folder that contains `runs/`. */
 export async function storeStandInRun({ benchFile, experimentFile }: RunInputs, folder: string) {

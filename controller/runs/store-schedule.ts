@@ -4,8 +4,8 @@ import type { Schedule } from "../../sim/hostile/steps.ts";
 import type { Transcript } from "../../sim/hostile/transcript.ts";
 import type { Shell } from "../base/shell.ts";
 import { renderScheduleReport } from "../experiment/report/schedule-html.ts";
-import { finishFolder, openFolder, originOf } from "./store.ts";
 import { jsonText, runFiles } from "./run-folder.ts";
+import { finishFolder, openFolder, originOf } from "./store.ts";
 
 /** A schedule, the seed that drew it, and the mutant that it runs. */
 type FoundSchedule = { readonly seed: number; readonly mutant: string | null; readonly schedule: Schedule };

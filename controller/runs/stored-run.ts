@@ -8,9 +8,9 @@ import { errorCode, messageOf } from "../../device/errors.ts";
 import { isObject } from "../../device/json.ts";
 import { parseExact } from "../../device/node/exact-json.ts";
 import type { Schedule } from "../../sim/hostile/steps.ts";
+import type { TextFile } from "../base/built-in.ts";
 import { orElse } from "../base/file-system.ts";
 import { adrift } from "../base/invocation.ts";
-import type { TextFile } from "../base/built-in.ts";
 import { UserError } from "../base/shell.ts";
 import type { RealRecord, RunRecord } from "../experiment/run-result.ts";
 import { latestName, runFiles } from "./run-folder.ts";
@@ -26,7 +26,7 @@ export type StoredExperiment<Record extends RunRecord = RunRecord> = Recorded & 
   readonly experiment: TextFile;
 };
 
-/** A trial of a learner's nodes or of servers. */
+/** A test run of a learner's nodes or of servers. */
 export type StoredTestRun = Recorded & {
   readonly kind: "program";
   readonly record: TestRunRecord;

@@ -1,4 +1,4 @@
-/** Advances the time of a trial: from event to event in virtual time, or in real time without the stalls of the machine. */
+/** Advances the time of a test run: from event to event in virtual time, or in real time without the stalls of the machine. */
 
 import { getHeapStatistics } from "node:v8";
 import type { Host, HostStart } from "../../sim/nodes/node-host.ts";
@@ -8,10 +8,10 @@ import type { MachineStall } from "../experiment/run-result.ts";
 import type { NodeDirectories } from "./disk/node-directory.ts";
 import { type Guard, Interrupted } from "./guarded.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
-import { TestRun } from "./test-run.ts";
 import { EndlessTurn, type HostListener, type TestSettings } from "./settings.ts";
+import { TestRun } from "./test-run.ts";
 
-/** How the caller follows and stops a trial. */
+/** How the caller follows and stops a test run. */
 export type Watcher = {
   /** Called several times a second, with the time since the clients started. */
   onProgress(doneUs: number): void;
@@ -24,18 +24,18 @@ export type StartHost = (start: HostStart, listener: HostListener) => Host;
 const watchEveryMs = 50;
 /** A timer takes at least 1 ms, ten times as long as a message to a client or a service. Shorter waits use none. */
 const shortWaitUs = 100;
-/** The virtual time between two checks of the trial by the driver. */
+/** The virtual time between two checks of the test run by the driver. */
 const sliceUs = 20_000;
 const guardedSliceUs = 200_000;
-/** The share of this process's memory that a trial may fill. */
+/** The share of this process's memory that a test run may fill. */
 const heapShareMax = 0.75;
-/** In virtual time, a trial may take this many times as long as it lasts, or `usMin` if that is more. */
+/** In virtual time, a test run may take this many times as long as it lasts, or `usMin` if that is more. */
 const slowness = { factorMax: 50, usMin: 30_000_000 } as const;
 
-/** Thrown if a trial would take too much memory or time. The program may still be right. */
+/** Thrown if a test run would take too much memory or time. The program may still be right. */
 export class Abandoned extends Error {}
 
-/** Runs one trial. */
+/** Runs one test run. */
 export class TestDriver {
   readonly testRun: TestRun;
   interrupted = false;
@@ -198,7 +198,7 @@ export class TestDriver {
   }
 }
 
-/** Advances a trial whose program runs in this process. Returns `false` after Ctrl-C. @throws {Runaway} if that does not end */
+/** Advances a test run whose program runs in this process. Returns `false` after Ctrl-C. @throws {Runaway} if that does not end */
 export function runGuarded(guard: Guard, testRun: TestRun, advance: () => void): boolean {
   try {
     guard(advance);

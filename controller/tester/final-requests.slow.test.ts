@@ -1,4 +1,4 @@
-/** What the end of a trial finds, and how long it waits. */
+/** What the end of a test run finds, and how long it waits. */
 
 import { expect, test } from "vitest";
 import { createRandom } from "../../device/random.ts";
@@ -73,7 +73,7 @@ test("given a store that never recovers, then it is unknown, or invalid if any a
   expect(judgeTestRun(result, { ...noFaults, workload: linearizableStore, availability: 0.1 }).verdict).toBe("invalid");
 });
 
-/** The end of a trial of servers that answer after `delayUs` with `answerOf(node, nowUs)`, or not at all after `null`. */
+/** The end of a test run of servers that answer after `delayUs` with `answerOf(node, nowUs)`, or not at all after `null`. */
 function endWith(name, answerOf, { calls = [], delayUs = 0, ...conditions } = {}) {
   const queue = new EventQueue();
   const receivers = new Map();

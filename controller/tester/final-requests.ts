@@ -1,4 +1,4 @@
-/** The end of a trial: after the last fault, waits until the nodes answer again, and reads their data. */
+/** The end of a test run: after the last fault, waits until the nodes answer again, and reads their data. */
 
 import { keyOf } from "../../device/node/exact-json.ts";
 import { type Body, errorCodes } from "../../device/node/message.ts";
@@ -57,7 +57,7 @@ const rereadUs = 1_000_000;
 /** Without a network, each timeout lengthens the next one, up to this many times the usual. */
 const patiencesMax = 5;
 
-/** The final requests of one trial. */
+/** The final requests of one test run. */
 export class FinalRequests {
   readonly #settings: TestSettings;
   readonly #parts: FinalParts;
@@ -68,11 +68,7 @@ export class FinalRequests {
   readonly #mustAllServe: boolean;
   readonly #onEnd: (calls: readonly Call[], recovery?: Recovery) => void;
 
-  constructor(
-    settings: TestSettings,
-    parts: FinalParts,
-    onEnd: (calls: readonly Call[], recovery?: Recovery) => void,
-  ) {
+  constructor(settings: TestSettings, parts: FinalParts, onEnd: (calls: readonly Call[], recovery?: Recovery) => void) {
     this.#settings = settings;
     this.#parts = parts;
     this.#nodes = settings.bench.boards.map(({ name }) => name);
@@ -220,7 +216,7 @@ export class FinalRequests {
     return Math.min(repeatUs, Math.ceil((1_000_000 * this.#nodes.length) / this.#settings.requestsPerSecond));
   }
 
-  /** However great the load of the machine is, a trial must end. */
+  /** However great the load of the machine is, a test run must end. */
   #stalledUs(sinceUs: number): number {
     return Math.min(this.#parts.boards?.stalledUs(sinceUs) ?? 0, recoveryUsMin);
   }

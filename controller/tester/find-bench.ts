@@ -3,8 +3,8 @@
 import { parseBench } from "../../hardware/bench.ts";
 import type { Bench } from "../../hardware/model.ts";
 import type { RealKind } from "../base/bench.ts";
-import { chooseBench, findBench } from "../base/named-files.ts";
 import type { TextFile } from "../base/built-in.ts";
+import { chooseBench, findBench } from "../base/named-files.ts";
 import { UserError } from "../base/shell.ts";
 import { meshBench, nodeBench } from "./node-bench.ts";
 

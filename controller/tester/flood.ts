@@ -1,4 +1,4 @@
-/** Ends a trial whose nodes send without end. It counts messages in the trial's time, so the machine's speed does not matter. */
+/** Ends a test run whose nodes send without end. It counts messages in the test run's time, so the machine's speed does not matter. */
 
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Message } from "../../device/node/message.ts";
@@ -29,7 +29,7 @@ export class AmplifiedFlood extends Flood {}
 /** For this long after a duplicate, a burst between nodes may be its effect. */
 const amplifiedUs = secondUs;
 
-/** Counts everything that the nodes of one trial send. */
+/** Counts everything that the nodes of one test run send. */
 export class FloodWatch {
   readonly #nodes: readonly string[];
   readonly #limits: { readonly [Kind in "nodes" | "bouncing" | "services" | "clients" | "reports"]: RateLimit };

@@ -1,4 +1,4 @@
-/** The load of a trial: requests at random times while faults happen, and final requests to all nodes afterwards. */
+/** The load of a test run: requests at random times while faults happen, and final requests to all nodes afterwards. */
 
 import type { Random } from "../../device/random.ts";
 import { formatDurationUs, parseDurationUs } from "../../sim/kernel/duration.ts";
@@ -20,14 +20,14 @@ const pollEveryUs = 10_000;
 /** After the final requests, the interval between checks whether a request still hangs. */
 const hangPollUs = 1_000_000;
 
-/** The parts of a trial that its load uses. */
+/** The parts of a test run that its load uses. */
 export type LoadParts = {
   readonly world: Pick<NodeWorld, "queue" | "nowUs">;
   readonly clients: Clients;
   readonly requests: Requests;
   readonly liars: Liars;
   readonly random: Random;
-  /** What the trial has recorded so far. */
+  /** What the test run has recorded so far. */
   readonly records: () => Pick<Records, "events" | "faults">;
   /** On a rack: whether a cut separates a node from these clients. */
   readonly isOutOfReach?: (node: string) => boolean;

@@ -1,4 +1,4 @@
-/** Starts a program once before its trials, to find out whether it acts in turns, and so can run in virtual time. */
+/** Starts a program once before its test runs, to find out whether it acts in turns, and so can run in virtual time. */
 
 import { join } from "node:path";
 import { isReport } from "../../device/node/raft-reports.ts";
@@ -10,9 +10,9 @@ import { parseMessage } from "./parse-message.ts";
 import { initiator } from "./process-host.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
 import { inVirtualTime, type TestTools, withSimulatedNetwork } from "./run-test.ts";
+import { EndlessTurn, NodeFailure, OutsideWorld, Runaway, type TestSettings } from "./settings.ts";
 import { namedAddresses } from "./sockets/addresses.ts";
 import { type Allowance, forStart, lateStart, lateTurn } from "./time-limit.ts";
-import { EndlessTurn, NodeFailure, OutsideWorld, Runaway, type TestSettings } from "./settings.ts";
 
 /** For a second start, if the first has used up its own time. */
 const forSecondStart: Allowance = { computing: 5, working: 5, waiting: 5 };

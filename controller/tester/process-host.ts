@@ -14,9 +14,9 @@ import type { OutsideFiles } from "./disk/outside-files.ts";
 import { findBypasses } from "./open-resources.ts";
 import { parseMessage } from "./parse-message.ts";
 import { type ProgramCommand, ProgramProcess } from "./program-process.ts";
+import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./settings.ts";
 import { type Allowance, forStart, forTurn, lateServer, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
 import type { Transcript } from "./transcript.ts";
-import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "./settings.ts";
 import type { BypassWay } from "./workload/test-result.ts";
 
 /** The dependencies of a process host. */
@@ -304,7 +304,7 @@ export class ProcessHost implements Host {
     try {
       turn?.done(outcome);
     } catch (error) {
-      // Handling the program's output failed, which ends the trial.
+      // Handling the program's output failed, which ends the test run.
       this.#listener.onFailure(error instanceof Error ? error : new Error(String(error)));
     }
     this.#listener.onAnswer();

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { ProgramProcess } from "./program-process.ts";
-import type { Allowance } from "./time-limit.ts";
 import { NodeFailure } from "./settings.ts";
+import type { Allowance } from "./time-limit.ts";
 
 const never = 1_000;
 

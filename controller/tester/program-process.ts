@@ -13,9 +13,9 @@ import { messagesIn, missingLineBreak } from "./line-break.ts";
 import { familyOf, ProcessMeter } from "./process-meter.ts";
 import { messageDescriptor } from "./program/compiled.ts";
 import { goHeadline, goReportLines, readGoReport } from "./program/go-report.ts";
+import { NodeFailure, Runaway } from "./settings.ts";
 import { splitOutput } from "./shared-output.ts";
 import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
-import { NodeFailure, Runaway } from "./settings.ts";
 
 /** How to start a program. */
 export type ProgramCommand = {

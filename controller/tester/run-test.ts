@@ -1,4 +1,4 @@
-/** Runs a trial with processes or with a program in this process, and returns what it recorded. */
+/** Runs a test run with processes or with a program in this process, and returns what it recorded. */
 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -17,9 +17,9 @@ import { messageIds } from "./message-ids.ts";
 import { ProcessHost } from "./process-host.ts";
 import { withoutCertificates } from "./program/launcher.ts";
 import type { ProgramCommand } from "./program-process.ts";
+import { NodeFailure, predates, type TestSettings } from "./settings.ts";
 import { addressVariables, type NodeAddress, namedAddresses, simulatedVariables } from "./sockets/addresses.ts";
 import type { Transcript } from "./transcript.ts";
-import { NodeFailure, predates, type TestSettings } from "./settings.ts";
 import type { TestResult } from "./workload/test-result.ts";
 
 /** What runs on every node: a command, or a program that was loaded into this process. */
@@ -35,7 +35,7 @@ export type NodeProgram =
     }
   | { readonly kind: "module"; readonly program: Program };
 
-/** The dependencies of a trial. */
+/** The dependencies of a test run. */
 export type TestTools = {
   readonly cleanup: CleanupProcess;
   /** Where each node's standard error goes: `n0.log` and so on. */
@@ -53,7 +53,7 @@ export type TestJournal = (records: Pick<TestResult, "calls" | "events" | "fault
 /** Loaded into Node.js programs, so that they keep virtual time. */
 export const preload = fileURLToPath(new URL("../../device/program/virtual-time/preload.cjs", import.meta.url));
 
-/** Runs a trial. @throws {OutsideWorld} if a program cannot keep virtual time */
+/** Runs a test run. @throws {OutsideWorld} if a program cannot keep virtual time */
 export function runTest(settings: TestSettings, program: NodeProgram, tools: TestTools): Promise<TestResult> {
   const data = new DataDirectories(
     tools.cleanup,
@@ -72,7 +72,7 @@ export function runTest(settings: TestSettings, program: NodeProgram, tools: Tes
   return program.kind === "module" ? withGuard(record) : record(null).finally(() => data.remove());
 }
 
-/** Runs a trial to its end. An error of the program is part of the result. */
+/** Runs a test run to its end. An error of the program is part of the result. */
 export async function recordTestRun(driver: TestDriver): Promise<TestResult> {
   let failure: NodeFailure | null = null;
   try {

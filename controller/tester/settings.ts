@@ -1,4 +1,4 @@
-/** The settings of a trial: a workload on nodes that a learner wrote. */
+/** The settings of a test run: a workload on nodes that a learner wrote. */
 
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Message } from "../../device/node/message.ts";
@@ -16,7 +16,7 @@ import type { StageCase } from "./workload/stages/schedule.ts";
 import type { Bypass, NodeFaultKind } from "./workload/test-result.ts";
 import type { Workload, WorkloadSettings } from "./workload/workload.ts";
 
-/** The workload, bench and faults of a trial. */
+/** The workload, bench and faults of a test run. */
 export type TestSettings = {
   readonly workload: Workload;
   readonly workloadSettings: WorkloadSettings;
@@ -59,7 +59,7 @@ export type TestSettings = {
   readonly network?: ServerSettings | undefined;
 };
 
-/** Whether the trial replays a run that was stored before this format. */
+/** Whether the test run replays a run that was stored before this format. */
 export function predates(format: number, { storedFormat = format }: Pick<TestSettings, "storedFormat">): boolean {
   return storedFormat < format;
 }
@@ -70,7 +70,7 @@ export type Latency = { readonly meanMs: number; readonly distribution: LatencyD
 /** How travel times vary. */
 export type LatencyDistribution = (typeof latencyDistributions)[number];
 
-/** What the programs of a trial report, besides the results of their turns. */
+/** What the programs of a test run report, besides the results of their turns. */
 export type HostListener = {
   /** The program was sent `init`, or has replied to it. These messages do not pass through the world. */
   onHandshake?(message: Message): void;
@@ -94,7 +94,7 @@ export type HostListener = {
   onAnswer(): void;
 };
 
-/** An error of a learner's program, which ends the trial. The message states what happened, where, and what to try. */
+/** An error of a learner's program, which ends the test run. The message states what happened, where, and what to try. */
 export class NodeFailure extends Error {
   override readonly name = "NodeFailure";
   /** The last lines that the program wrote to standard error, or where it threw an error. Its process adds them. */
@@ -106,7 +106,7 @@ export class NodeFailure extends Error {
   }
 }
 
-/** The failure of a program that would never let its trial end. */
+/** The failure of a program that would never let its test run end. */
 export class Runaway extends NodeFailure {}
 
 /** The failure of a node that does not end a turn. */

@@ -1,4 +1,4 @@
-/** Runs trials for tests. */
+/** Runs test runs for tests. */
 
 import type { Program } from "../../device/node/index.ts";
 import type { ConsistencyModel } from "../check/isolation/levels.ts";
@@ -18,7 +18,7 @@ export type Options = Partial<Omit<TestSettings, "workload">> & {
   readonly promise?: BroadcastPromise;
 };
 
-/** For the demands of a trial that is judged without being run. */
+/** For the demands of a test run that is judged without being run. */
 export const noFaults = { bench: meshBench(1), durationUs: 1, faults: [], faultIntervalUs: 0, scheduled: [] };
 
 /** Runs a program on three nodes in virtual time. */
@@ -26,7 +26,7 @@ export function tryProgram(name: WorkloadName, program: Program, options: Option
   return tryHosts(name, startInProcess(program), options);
 }
 
-/** Runs and judges a trial. */
+/** Runs and judges a test run. */
 export async function tryHosts(
   name: WorkloadName,
   start: StartHost,

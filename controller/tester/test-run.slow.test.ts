@@ -145,7 +145,7 @@ test("a finite exchange that noise multiplies is given up, without blame", async
 });
 
 test("a run whose virtual time hardly passes is given up, without blame", async () => {
-  // Without its ticks, the watch does not slow the trial's clock on a busy machine.
+  // Without its ticks, the watch does not slow the test run's clock on a busy machine.
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   onTestFinished(() => void vi.useRealTimers());
   let nowMs = 0;

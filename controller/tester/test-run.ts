@@ -1,4 +1,4 @@
-/** A trial: clients send requests to a learner's nodes, faults happen, and everything is recorded. */
+/** A test run: clients send requests to a learner's nodes, faults happen, and everything is recorded. */
 
 import { messageOf } from "../../device/errors.ts";
 import { stringifyExact } from "../../device/node/exact-json.ts";
@@ -21,9 +21,6 @@ import { Flood, FloodWatch } from "./flood.ts";
 import { travelUs } from "./latency.ts";
 import { Liars } from "./liars.ts";
 import { Load } from "./load.ts";
-import { hasServers, RunSockets } from "./sockets/run-sockets.ts";
-import { Director } from "./stages/director.ts";
-import { scheduledNoise, Traffic } from "./traffic.ts";
 import {
   NodeFailure,
   OutsideWorld,
@@ -33,6 +30,9 @@ import {
   type TestSettings,
   unknownReceiver,
 } from "./settings.ts";
+import { hasServers, RunSockets } from "./sockets/run-sockets.ts";
+import { Director } from "./stages/director.ts";
+import { scheduledNoise, Traffic } from "./traffic.ts";
 import type { Bypass, NodeFault, TestResult } from "./workload/test-result.ts";
 
 /** How long a node may take to start. */
@@ -40,7 +40,7 @@ const startUsMax = 30_000_000;
 /** A process takes seconds for a run with more events than this. */
 const cheapEventsMax = 50_000;
 
-/** One trial. The caller advances the time of its world. */
+/** One test run. The caller advances the time of its world. */
 export class TestRun {
   readonly nodes: readonly string[];
   readonly world: NodeWorld;
@@ -60,11 +60,11 @@ export class TestRun {
   readonly #clients: Clients;
   readonly #faults: SimulatedFaults;
   readonly #startUps = new StartUps();
-  /** `null` unless the trial replays a run of an earlier release. */
+  /** `null` unless the test run replays a run of an earlier release. */
   readonly #former: FormerFaults | null;
   /** The node that has last reported that it leads. */
   #leader: string | null = null;
-  /** `null` unless the trial is a run of a stage. */
+  /** `null` unless the test run is a run of a stage. */
   readonly #director: Director | null;
   /** How many events of the world were examined. */
   #examined = 0;
@@ -202,13 +202,13 @@ export class TestRun {
     }
   }
 
-  /** Ends the trial early. The open requests are recorded, since they may have had an effect. */
+  /** Ends the test run early. The open requests are recorded, since they may have had an effect. */
   giveUp(): void {
     this.load.stop();
     this.#clients.giveUpAll();
   }
 
-  /** What was recorded, if the trial has not been interrupted and has not lagged. */
+  /** What was recorded, if the test run has not been interrupted and has not lagged. */
   result(failure: NodeFailure | null): TestResult {
     const { nodes, beganAtUs, load, faults, world, disks } = this;
     const { idle, drawn } = this.#faults.plan;

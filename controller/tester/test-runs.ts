@@ -1,4 +1,4 @@
-/** Runs trials of a learner's nodes with one seed after the other, until one fails. */
+/** Runs test runs of a learner's nodes with one seed after the other, until one fails. */
 
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -8,8 +8,8 @@ import type { Program } from "../../device/node/index.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
-import { judgeTestRun, type TestDemands } from "./analysis/judge.ts";
 import { measureTestRun } from "./analysis/costs.ts";
+import { judgeTestRun, type TestDemands } from "./analysis/judge.ts";
 import { withUndeliveredFailed } from "./analysis/undelivered.ts";
 import type { Watcher } from "./drive.ts";
 import { withAdapter } from "./http/adapter.ts";
@@ -19,13 +19,13 @@ import { findWhetherItKeepsTurns } from "./probe.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./program/function-file.ts";
 import { loadProgram } from "./program/load-program.ts";
 import type { ProgramCommand } from "./program-process.ts";
-import { readLogs, restoreLogs } from "./report/node-logs.ts";
 import type { ReportedTestRun } from "./report/figures.ts";
+import { readLogs, restoreLogs } from "./report/node-logs.ts";
 import { type NodeProgram, runTest, type TestJournal, type TestTools } from "./run-test.ts";
+import { NodeFailure, OutsideWorld, predates, type TestSettings } from "./settings.ts";
 import { type RunSize, sizeOf, type VariantRun } from "./shrink/variant.ts";
 import { smallestFailure } from "./shrink/variant-runs.ts";
 import { runStage, type StagePlan } from "./stages/stage-runs.ts";
-import { NodeFailure, OutsideWorld, predates, type TestSettings } from "./settings.ts";
 import type { TestResult } from "./workload/test-result.ts";
 
 /** What to run. */
@@ -43,7 +43,7 @@ export type TestPlan = {
   readonly mayShrink?: boolean;
 };
 
-/** Runs one trial. */
+/** Runs one test run. */
 export type RunTest = (settings: TestSettings, tools: TestTools) => Promise<TestResult>;
 
 /** A program for the boards of a bench in real time. */
@@ -81,7 +81,7 @@ export type TestWatcher = Watcher & {
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
 };
 
-/** Runs trials, and returns the last one. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
+/** Runs test runs, and returns the last one. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
 export async function runTests(plan: TestPlan, watcher: TestWatcher, logFolder?: string): Promise<ReportedTestRun> {
   const cleanup = new CleanupProcess();
   const folder = logFolder ?? mkdtempSync(join(tmpdir(), "adrift-test-run-"));
@@ -254,7 +254,7 @@ function firstDifference(one: TestResult, other: TestResult): ReportedTestRun["d
   }
 }
 
-/** A trial that has recorded nothing. */
+/** A test run that has recorded nothing. */
 function withoutRecords(demands: TestDemands, seed: number, ending: Partial<TestResult>): ReportedTestRun {
   const result: TestResult = {
     nodes: [],

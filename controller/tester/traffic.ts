@@ -17,7 +17,7 @@ export type Noise = {
   readonly lateUsMax: number;
 };
 
-/** What affects the messages of a trial. */
+/** What affects the messages of a test run. */
 export type TrafficConditions = {
   readonly random: Random;
   readonly liars: Liars;
@@ -28,7 +28,7 @@ export type TrafficConditions = {
   onDuplicate(): void;
 };
 
-/** Sends the messages of one trial on their way. */
+/** Sends the messages of one test run on their way. */
 export class Traffic {
   readonly #world: NodeWorld;
   readonly #nodes: readonly string[];

@@ -1,4 +1,4 @@
-/** The data of a cluster apart from its boards, and the cluster that is founded from it. See decision 0053. */
+/** The data of a cluster apart from its boards, and the cluster that is bootstrapped from it. See decision 0053. */
 
 import type { ClusterIdentity, Lineage } from "../cluster-identity.ts";
 import type { MachineHost } from "../machine/host.ts";
@@ -6,7 +6,7 @@ import type { LogIndex, Term } from "../raft/index.ts";
 import type { Disk, SegmentDisk } from "../storage/index.ts";
 import type { Task } from "../storage/task.ts";
 
-/** The data of all services, from a file or from cards. */
+/** The data of all services, from a file or from data directories. */
 export type Backup = {
   readonly origin: Origin;
   readonly machines: MachineHost;
@@ -37,22 +37,22 @@ export type Origin = {
 /** The next batches of a partition, possibly none, and its first offset when they were read. */
 export type Records = { readonly log: string; readonly startOffset: number; readonly batches: Uint8Array };
 
-/** The folders of a card: Raft's log, and the partitions if the board has a disk for them. */
+/** The folders of a data directory: Raft's log, and the partitions if the board has a disk for them. */
 export type DirectoryDisks = { readonly log: Disk; readonly records: SegmentDisk | null };
 
-/** The choices for a new cluster. All its founders must get the same. */
+/** The choices for a new cluster. All its initial members must get the same. */
 export type NewCluster = {
   readonly cluster: string;
   /** See `restoreRules.identityOf`. */
   readonly founding: string;
-  /** What it replaces. Left out if a founder runs a release that cannot store that. */
+  /** What it replaces. Left out if an initial member runs a release that cannot store that. */
   readonly lineage?: Lineage | undefined;
   /** The entry of its first snapshot: see `restoreRules.firstIndex`. */
   readonly index: LogIndex;
   readonly term: Term;
-  /** The boards that get a card, and a vote. */
+  /** The boards that get a data directory, and a vote. */
   readonly founders: readonly string[];
-  /** Boards that may join later with empty cards. They then get the replicas for which the founders are too few. */
+  /** Boards that may join later with empty data directories. They then get the replicas for which the initial members are too few. */
   readonly absent: readonly string[];
 };
 

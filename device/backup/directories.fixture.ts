@@ -1,4 +1,4 @@
-/** For tests: cards in memory. */
+/** For tests: data directories in memory. */
 
 import { createMachineHost } from "../machine/host.ts";
 import { createMachines } from "../machine/machines.ts";
@@ -6,7 +6,14 @@ import { batchesIn } from "../partitions/batch/index.ts";
 import type { DiskResult } from "../storage/index.ts";
 import { MemoryDisk } from "../storage/memory-disk.fixture.ts";
 import { run, type Task } from "../storage/task.ts";
-import { type Backup, backupOfDirectories, type DirectoryDisks, chooseSurvivor, inspectDirectory, type NewCluster } from "./index.ts";
+import {
+  type Backup,
+  backupOfDirectories,
+  chooseSurvivor,
+  type DirectoryDisks,
+  inspectDirectory,
+  type NewCluster,
+} from "./index.ts";
 
 /** A cluster of one board. */
 export const next: NewCluster = { cluster: "new", founding: "abc", index: 5e9, term: 9, founders: ["a"], absent: [] };
@@ -16,7 +23,7 @@ export const machines = () => createMachineHost({ machines: createMachines });
 
 const disks: MemoryDisk[] = [];
 
-/** Creates a card whose operations `finish` completes. */
+/** Creates a data directory whose operations `finish` completes. */
 export function emptyDisks() {
   const directory = { log: new MemoryDisk(), records: new MemoryDisk() };
   disks.push(directory.log, directory.records);
@@ -32,9 +39,11 @@ export function finish<Value>(task: Task<Value>): Value {
   throw new Error(results[0]?.error.message ?? "The task does not end.");
 }
 
-/** The data of the best of these cards. */
+/** The data of the best of these directories. */
 export function backupOf(directories: readonly DirectoryDisks[]): Backup {
-  const survivors = chooseSurvivor(directories.map((directory, place) => finish(inspectDirectory(String(place), directory))));
+  const survivors = chooseSurvivor(
+    directories.map((directory, place) => finish(inspectDirectory(String(place), directory))),
+  );
   if (survivors.kind !== "chosen") throw new Error(survivors.kind);
   return finish(backupOfDirectories(survivors.best, survivors.directories, machines()));
 }

@@ -1,4 +1,4 @@
-/** The event log's records: verified, and written to a founder's disk. */
+/** The event log's records: verified, and written to an initial member's disk. */
 
 import { batchesIn, hasValidChecksum } from "../partitions/batch/index.ts";
 import { encodeCheckpoint, type SavedMark } from "../partitions/log/checkpoint.ts";
@@ -22,7 +22,7 @@ export function endOf({ log, startOffset, batches }: Records): number {
   return last === undefined ? startOffset : last.lastOffset + 1;
 }
 
-/** Writes the replicas of a board to an empty disk, whose id becomes that of the founding. */
+/** Writes the replicas of a board to an empty disk, whose id becomes that of the cluster. */
 export function* writeReplicas(disk: SegmentDisk, board: string, founding: string, state: Backup): Task<void> {
   const own = new Set(partitionsOf(state.machines).flatMap(({ log, boards }) => (boards.includes(board) ? [log] : [])));
   const flushing: Done<null>[] = [];

@@ -1,4 +1,4 @@
-/** The event log's metadata in a backup, and in the cluster that is founded from it. */
+/** The event log's metadata in a backup, and in the cluster that is bootstrapped from it. */
 
 import { type Json, type JsonObject, objectOr } from "../json.ts";
 import { isTopic } from "../machine/groups/command.ts";
@@ -84,12 +84,12 @@ export function eventLogRenewals({ ends }: Backup, next: NewCluster, leap: numbe
   };
 }
 
-/** The format that `eventLogRenewals` adds, or 0. A topic with too few founders stores its replication factor. */
+/** The format that `eventLogRenewals` adds, or 0. A topic with too few initial members stores its replication factor. */
 export function formatOfRenewals({ machines }: Backup, memberCount: number): number {
   return partitionsOf(machines).some(({ replicationFactor }) => replicationFactor > memberCount) ? drainFormat : 0;
 }
 
-/** The boards as after a power cut. One that registers with another disk than its new card's counts as empty. */
+/** The boards as after a power cut. One that registers with another disk than its new data directory's counts as empty. */
 function fencedBoards({ founders, absent, founding: disk, index: epoch }: NewCluster): readonly Board[] {
   const common = { epoch, isFenced: true, boot: "", disk, timeoutMs: boardTimeoutMsMax };
   return [...founders, ...absent].sort().map((name, place) => ({ name, number: place + 1, ...common }));

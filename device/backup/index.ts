@@ -1,6 +1,6 @@
 /**
- * Founds a cluster from the data of another: `inspectDirectory`, `chooseSurvivor` and `backupOfDirectories`, then `renew`, and
- * `writeDirectory` for each founder. `run` of `storage/task.ts` starts the steps that use a disk.
+ * Bootstraps a cluster from the data of another: `inspectDirectory`, `chooseSurvivor` and `backupOfDirectories`, then `renew`, and
+ * `writeDirectory` for each initial member. `run` of `storage/task.ts` starts the steps that use a disk.
  */
 
 export type { Backup, DirectoryDisks, Loss, NewCluster, Origin, Records } from "./backup.ts";
@@ -10,7 +10,13 @@ export { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
 export { checkNoLeader, checkRecovery } from "./lost-majority.ts";
 export { checkNoSecondCluster, chooseCluster } from "./new-cluster.ts";
 export { isOlderCopy, readProgress } from "./older-copies.ts";
-export { backupOfDirectories, type InspectedDirectory, inspectDirectory, inspectFormatted, type UsedDirectory } from "./read-directory.ts";
+export {
+  backupOfDirectories,
+  type InspectedDirectory,
+  inspectDirectory,
+  inspectFormatted,
+  type UsedDirectory,
+} from "./read-directory.ts";
 export { renew } from "./renew.ts";
 export { firstIndexMax, type RestoreRules, restoreRules } from "./rules.ts";
 export type { Refusal, RunningBoard, Survey } from "./survey.ts";

@@ -59,7 +59,11 @@ export function chooseCluster(
   const lastIndex = Math.max(usedIndex, ...[...running, ...stopped].map((each) => each.lastIndex));
   const index = rules.firstIndex(origin.index, lastIndex, origin.timeMs === 0 ? 0 : nowMs - origin.timeMs);
   if (index > firstIndexMax) return null;
-  const lastTerm = Math.max(origin.term, ...running.map(({ term }) => term), ...stopped.map((directory) => directory.lastTerm));
+  const lastTerm = Math.max(
+    origin.term,
+    ...running.map(({ term }) => term),
+    ...stopped.map((directory) => directory.lastTerm),
+  );
   const lineage = lineageOf(index, [origin.founding ?? null, ...presentIdentities(running, stopped, absent)]);
   return { cluster, founding, lineage, index, term: lastTerm + 1, founders, absent };
 }

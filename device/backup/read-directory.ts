@@ -1,4 +1,4 @@
-/** Reads the cards of stopped boards, without changing them. */
+/** Reads the data directories of stopped boards, without changing them. */
 
 import { type ClusterIdentity, settledIdOf } from "../cluster-identity.ts";
 import { isCount, objectOr, parseJson } from "../json.ts";
@@ -13,10 +13,10 @@ import { type MergeRules, mergeRules } from "./event-log-merge.ts";
 import { readReplicas } from "./event-log-replicas.ts";
 import { readOnly } from "./read-only.ts";
 
-/** What a card holds. `name` is the caller's, for messages. */
+/** What a data directory holds. `name` is the caller's, for messages. */
 export type InspectedDirectory = UsedDirectory | (Place & ({ readonly kind: "blank" } | Unreadable));
 
-/** A card with an intact log. */
+/** A data directory with an intact log. */
 export type UsedDirectory = Place & {
   readonly kind: "used";
   readonly boot: BootRecord;
@@ -36,7 +36,7 @@ type Place = { readonly name: string; readonly disks: DirectoryDisks };
 /** `refused`: it may be intact, as with a newer format or a failed read. */
 type Unreadable = { readonly kind: "damaged" | "refused"; readonly reason: string; readonly boot: BootRecord | null };
 
-/** Verifies a card's log and snapshot, and describes them. */
+/** Verifies a data directory's log and snapshot, and describes them. */
 export function* inspectDirectory(name: string, disks: DirectoryDisks): Task<InspectedDirectory> {
   const directory = yield* inspectFormatted(name, disks);
   return directory.kind === "used" && directory.lastIndex === 0 ? { name, disks, kind: "blank" } : directory;
@@ -66,7 +66,7 @@ export function* inspectFormatted(name: string, disks: DirectoryDisks): Task<Ins
 }
 
 /**
- * Applies the whole log of `best` to empty `machines`: a card does not show which of its last entries were committed.
+ * Applies the whole log of `best` to empty `machines`: a directory does not show which of its last entries were committed.
  * Merges each partition from its replicas on `directories`.
  */
 export function* backupOfDirectories(

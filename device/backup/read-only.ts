@@ -1,4 +1,4 @@
-/** A view of a disk that discards all changes, so that a recovery reads a card without repairing it. */
+/** A view of a disk that discards all changes, so that a recovery reads a data directory without repairing it. */
 
 import { type Done, orElse, type SegmentDisk, success } from "../storage/disk.ts";
 

@@ -76,7 +76,7 @@ test("a group gets a later generation, and no offset beyond the records", () => 
   expect(value.generation).toBeGreaterThan(1e6);
 });
 
-test("given too few founders, then a topic keeps its replication factor for later", () => {
+test("given too few initial members, then a topic keeps its replication factor for later", () => {
   const state = renew(sample(), { ...next, founders: ["c", "d"], absent: ["a", "b"] }, machines());
   expect(partitionsOf(state.machines)[0]?.boards).toEqual(["c", "d"]);
   expect([...state.machines.machines.get("topics").topics()]).toMatchObject([{ replicationFactor: 3 }]);
@@ -95,18 +95,23 @@ test.each([
 test("the state comes from the latest term, and a partition from all its replicas", () => {
   const damaged = directoryOf(sample([0, 2, 4, 6]), { index: next.index + 9 });
   for (const [name, bytes] of damaged.records.files) if (name.endsWith(".batches")) bytes.fill(1, 150, 160);
-  const backup = backupOf([damaged, directoryOf(sample([0]), { term: 10 }), directoryOf(sample([0, 2, 4])), emptyDisks()]);
+  const backup = backupOf([
+    damaged,
+    directoryOf(sample([0]), { term: 10 }),
+    directoryOf(sample([0, 2, 4])),
+    emptyDisks(),
+  ]);
   expect([backup.origin.term, recordsOf(backup)]).toEqual([10, recordsOf(sample([0, 2, 4, 6]))]);
 });
 
-test("between two foundings, only the operator chooses", () => {
+test("between two clusters, only the operator chooses", () => {
   const directories = [directoryOf(sample()), directoryOf(sample(), { founding: "f", term: 99 })];
   const found = directories.map((directory, place) => finish(inspectDirectory(String(place), directory)));
   expect(chooseSurvivor(found)).toEqual({ kind: "ambiguous" });
   expect(chooseSurvivor(found, "0")).toMatchObject({ best: { name: "0" }, directories: [{ name: "0" }] });
 });
 
-test("a card is empty until the last step of its writing", () => {
+test("a directory is empty until the last step of its writing", () => {
   const directory = emptyDisks();
   let isDone = false;
   const copies: ReturnType<typeof emptyDisks>[] = [];

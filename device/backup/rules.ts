@@ -7,7 +7,7 @@ import type { Refusal, RunningBoard } from "./survey.ts";
 /** A new cluster starts below this index. A zxid is exact for 2^37 entries, of which this leaves an eighth. */
 export const firstIndexMax = 7 * 0x4_0000_0000;
 
-/** For the entries of the former cluster that no card shows: a month at 100 entries a second. */
+/** For the entries of the former cluster that no data directory shows: a month at 100 entries a second. */
 const unseenEntries = 0x1000_0000;
 const msPerEntry = 10;
 /** Limits what a wrong clock can use up. */
@@ -21,14 +21,14 @@ type LogEnd = { readonly lastIndex: LogIndex; readonly lastTerm: Term };
 export const restoreRules = {
   ...mergeRules,
 
-  /** The new cluster has a random identity, so that cards from before stay out. */
+  /** The new cluster has a random identity, so that data directories from before stay out. */
   identityOf(drawn: string, _former: string | null): string {
     return drawn;
   },
 
   /**
    * Tokens, zxids, versions and ids derive from an entry's index, so the new log starts above all that clients may have
-   * seen. `usedIndex` is the highest that is known from elsewhere, such as the cards that are replaced.
+   * seen. `usedIndex` is the highest that is known from elsewhere, such as the directories that are replaced.
    */
   firstIndex(backupIndex: LogIndex, usedIndex: LogIndex, backupAgeMs: number): LogIndex {
     const byClock = Math.min(Math.floor(Math.max(0, backupAgeMs) / msPerEntry), entriesByClockMax);

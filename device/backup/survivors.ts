@@ -1,4 +1,4 @@
-/** Chooses the card from which a cluster continues. */
+/** Chooses the data directory from which a cluster continues. */
 
 import { settledIdOf } from "../cluster-identity.ts";
 import { isQuorum } from "../raft/configuration.ts";
@@ -11,10 +11,10 @@ export type Survivors =
   /** `directories`: those of the best one's cluster. A damaged one among them may still have partitions. */
   | { readonly kind: "chosen"; readonly best: UsedDirectory; readonly directories: readonly InspectedDirectory[] }
   | { readonly kind: "none" }
-  /** The cards belong to several foundings, whose logs cannot be compared. The operator must name one. */
+  /** The data directories belong to several clusters, whose logs cannot be compared. The operator must name one. */
   | { readonly kind: "ambiguous" };
 
-/** Finds the best card; with `from`, the best of the founding to which the card of that name belongs. */
+/** Finds the best data directory; with `from`, the best of the cluster to which the directory of that name belongs. */
 export function chooseSurvivor(
   all: readonly InspectedDirectory[],
   from?: string,
@@ -22,11 +22,14 @@ export function chooseSurvivor(
 ): Survivors {
   const used = all.filter((directory) => directory.kind === "used");
   const named = used.find(({ name }) => name === from);
-  const rivals = from === undefined ? used : used.filter((directory) => named !== undefined && isSameCluster(directory, named));
+  const rivals =
+    from === undefined ? used : used.filter((directory) => named !== undefined && isSameCluster(directory, named));
   const [best] = rivals.toSorted((one, other) => rules.compareLogs(other, one));
   if (best === undefined) return { kind: "none" };
   if (!rivals.every((one) => rivals.every((other) => isSameCluster(one, other)))) return { kind: "ambiguous" };
-  const damaged = all.filter((directory) => directory.kind === "damaged" && directory.boot?.cluster === best.boot.cluster);
+  const damaged = all.filter(
+    (directory) => directory.kind === "damaged" && directory.boot?.cluster === best.boot.cluster,
+  );
   return { kind: "chosen", best, directories: [...rivals, ...damaged] };
 }
 
@@ -38,7 +41,7 @@ export function hasMajority(configuration: Configuration, members: readonly Memb
 function isSameCluster(one: UsedDirectory, other: UsedDirectory): boolean {
   if (one.boot.cluster !== other.boot.cluster) return false;
   if (one.founding?.id === other.founding?.id) return true;
-  // Only a cluster that is older than its identity has cards without it.
+  // Only a cluster that is older than its identity has directories without it.
   const both = [one.founding, other.founding];
   return both.some((each) => settledIdOf(each) === null) && both.every((each) => each === null || each.isInherited);
 }

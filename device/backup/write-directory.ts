@@ -1,4 +1,4 @@
-/** Writes the card of a new cluster's founder. */
+/** Writes the data directory of a new cluster's initial member. */
 
 import { formatOfIdentity, identityFormat } from "../cluster-identity.ts";
 import { contentLabels } from "../machine/labels.ts";
@@ -14,10 +14,15 @@ import { writeReplicas } from "./event-log-records.ts";
 import { formatOfRenewals } from "./event-log-state.ts";
 
 /**
- * Replaces all files of a card with `state`, the result of `renew`. After an interruption the card opens as empty.
- * The caller sets former data aside first, and never writes a card again for a founder that has run.
+ * Replaces all files of a data directory with `state`, the result of `renew`. After an interruption the directory opens as empty.
+ * The caller sets former data aside first, and never writes a directory again for an initial member that has run.
  */
-export function* writeDirectory({ log, records }: DirectoryDisks, board: string, next: NewCluster, state: Backup): Task<void> {
+export function* writeDirectory(
+  { log, records }: DirectoryDisks,
+  board: string,
+  next: NewCluster,
+  state: Backup,
+): Task<void> {
   const { cluster, founding, lineage, index, term, founders } = next;
   const owner = { cluster, board, member: board };
   yield* wait((done) => log.replace(bootFile, encodeBootRecord(owner, "formatting"), done));
@@ -40,12 +45,12 @@ export function* writeDirectory({ log, records }: DirectoryDisks, board: string,
   yield* wait((done) => log.replace(bootFile, encodeBootRecord(owner, "formatted", label), done));
 }
 
-/** The format that this many founders must read to open what `renew` makes of a backup. */
+/** The format that this many initial members must read to open what `renew` makes of a backup. */
 export function labelAfterRenewal(backup: Backup, memberCount: number): number {
   return Math.max(labelOf(backup), formatOfRenewals(backup, memberCount));
 }
 
-/** The format that a board must read to open a card with this state. */
+/** The format that a board must read to open a data directory with this state. */
 function labelOf({ machines }: Backup): number {
   return Math.max(identityFormat, contentLabels.ofSnapshot(machines.snapshot(1).next().value?.data ?? ""));
 }

@@ -26,7 +26,7 @@ export function usableHeapBytes({ memoryBytes, heapLimitBytes, nodeOptions }: Me
 /** The heap that a board needs for its code, its connections and the payloads on their way. */
 const baseBytes = 32_000_000;
 
-/** Fewer snapshots of a small state leave more time for clients and spare the card, but a start must read this much log. */
+/** Fewer snapshots of a small state leave more time for clients and spare the disk, but a start must read this much log. */
 const snapshotAfterBytesMax = 8 * 2 ** 20;
 
 /**

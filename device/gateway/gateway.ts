@@ -142,7 +142,7 @@ export type GatewayHost = {
   readonly whyNotUsable?: (machine: string, command?: Json) => string | null;
   /** The newest format that all members read: see `Machine.formatOf`. Absent if they all have this version. */
   readonly membersFormat?: () => number;
-  /** The id of the cluster's founding; `null` until this board has stored it. */
+  /** The id of the cluster; `null` until this board has stored it. */
   readonly founding?: () => string | null;
   /** The boards that an operator has removed. Clients must not be sent to them. */
   readonly removedBoards?: () => readonly string[];

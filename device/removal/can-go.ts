@@ -38,11 +38,7 @@ export type Tolerance = {
 export type WeakTopic = Pick<Copies, "topic" | "copies" | "missing">;
 
 /** What happens if these boards stop now, while they are still members. Without boards, it gives the present margins. */
-export function canGo(
-  cluster: ClusterState,
-  boards: readonly string[],
-  rules: RemovalRules = removalRules,
-): Removal {
+export function canGo(cluster: ClusterState, boards: readonly string[], rules: RemovalRules = removalRules): Removal {
   const up = cluster.up.filter((board) => !boards.includes(board));
   const spareVoters = spareVotersOf(cluster.voters, up);
   const partitions = copiesOn(cluster.topics, up, rules);

@@ -17,11 +17,7 @@ export function inheritanceOf(
 }
 
 /** The partitions that no other registered board has. Raft's majority has admitted this board, so its voters do not matter. */
-export function onlyCopiesOf(
-  topics: Metadata,
-  board: string,
-  rules: RemovalRules = removalRules,
-): readonly Copies[] {
+export function onlyCopiesOf(topics: Metadata, board: string, rules: RemovalRules = removalRules): readonly Copies[] {
   const up = topics.boards.filter(({ isFenced }) => !isFenced).map(({ name }) => name);
   return canGo({ voters: [], up, topics }, [board], rules).onlyCopies;
 }

@@ -3,10 +3,10 @@
 export {
   type ClusterState,
   canGo,
-  type Removal,
   failuresSurvived,
   forecast,
   type Margins,
+  type Removal,
   type Tolerance,
 } from "./can-go.ts";
 export { type Copies, type Metadata, metadataFrom, metadataIn, metadataQuestion } from "./event-log-copies.ts";

@@ -57,11 +57,7 @@ export function planRemoval(
 }
 
 /** The next step of a plan that the operator has confirmed. A refusal may end when a board returns. */
-export function nextRemovalStep(
-  state: RemovalState,
-  plan: Confirmed,
-  rules: RemovalRules = removalRules,
-): RemovalStep {
+export function nextRemovalStep(state: RemovalState, plan: Confirmed, rules: RemovalRules = removalRules): RemovalStep {
   const { topics, up } = state;
   const leaving = plan.boards.filter((board) => state.members.includes(board));
   // A board that still sends heartbeats may only have missed the operator's question.

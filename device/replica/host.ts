@@ -73,9 +73,9 @@ export type Observer = {
   /** `applied` is `null` for entries that are not commands. */
   applied(entry: Entry, applied: Applied | null): void;
   compacted(snapshot: Snapshot): void;
-  /** A board has turned out to belong to another founding of the cluster. */
+  /** A board has turned out to belong to another cluster of the same name. */
   stranger?(board: BoardId): void;
-  /** The board begins to wait, because another one claims that its card has lost a later state. */
+  /** The board begins to wait, because another one claims that its data directory has lost a later state. */
   doubted?(detail: string): void;
   /** As the leader, this board counts from now on how long a session is silent. It was silent for `silentUs` by then. */
   sessionActive?(session: number, silentUs: number): void;

@@ -22,7 +22,7 @@ export function onWake({ settings, raft, joining, upkeep, guard }: Running): voi
 /** A message with its sender's stamp: see `Replica.receive`. */
 type Stamped = { readonly message: PeerMessage; readonly stamp: Stamp | null };
 
-/** Checks the card of a message's sender, and then handles the message. */
+/** Checks the data directory of a message's sender, and then handles the message. */
 export function onStampedMessage(running: Running, { message, stamp }: Stamped): void {
   const { raft, guard } = running;
   // Two restored boards would otherwise answer each other's notices for ever.

@@ -10,13 +10,13 @@ import type { ReplicaSettings } from "./settings.ts";
 
 /** One board's knowledge of the members' formats. */
 export type MemberFormats = {
-  /** The newest format on this card. Its further use shuts out no member that could follow so far. */
+  /** The newest format in this data directory. Its further use shuts out no member that could follow so far. */
   inUse(): number;
   /** The newest format that every member is known to read, or has to read already. */
   common(): number;
 };
 
-/** Combines the card's label with what the members have reported during this boot. */
+/** Combines the data directory's label with what the members have reported during this boot. */
 export function memberFormatsOf(
   raft: Raft,
   storage: Storage,
@@ -24,7 +24,7 @@ export function memberFormatsOf(
   { board, wire, memberRules }: ReplicaSettings,
 ): MemberFormats {
   const inUse = (): number => {
-    // The first leader founds the cluster with its own release, even on a card that an earlier one has prepared.
+    // The first leader bootstraps the cluster with its own release, even in a directory that an earlier one has prepared.
     if (raft.role === "leader" && raft.lastIndex === 1) return Math.max(storage.label, identityFormat);
     // Format 2, which added the tree, has no label of its own.
     const tree = machines.machines.get("tree");

@@ -121,12 +121,12 @@ export class Replica {
     return this.#running === null ? null : this.#machines;
   }
 
-  /** This board's stamp, and the boards of other foundings; `null` until the disk is open. */
+  /** This board's stamp, and the boards of other clusters; `null` until the disk is open. */
   get guard(): { readonly stamp: Stamp; readonly strangers: ReadonlySet<BoardId> } | null {
     return this.#running?.guard ?? this.#damaged;
   }
 
-  /** The fields of a status that show why this board waits with its card. */
+  /** The fields of a status that show why this board waits with its data directory. */
   get waiting(): Pick<BoardStatus, "doubtedBy" | "damage" | "replacedBy" | "isRemoved"> {
     if (this.#damaged !== null) return { damage: this.#damaged.damage };
     if (this.#running === null) return {};
@@ -148,7 +148,7 @@ export class Replica {
     return this.#running?.formats ?? null;
   }
 
-  /** The id of the cluster's founding; `null` until it is settled and on this disk. */
+  /** The id of the cluster; `null` until it is settled and on this disk. */
   get founding(): string | null {
     return settledIdOf(this.#running?.storage.founding ?? null);
   }

@@ -5,11 +5,11 @@ import { sessionsIn } from "../machine/interest.ts";
 import { type MemberId, Raft, simpleConfiguration } from "../raft/index.ts";
 import type { BootRecord, Recovered, Storage } from "../storage/index.ts";
 import { boardOf } from "../transport/message-codec.ts";
+import { CommitNotices } from "./commit-notices.ts";
+import { Compaction } from "./compaction.ts";
 import { DirectoryGuard } from "./data-directory/directory-guard.ts";
 import type { Doubts } from "./data-directory/doubts.ts";
 import type { Witness } from "./data-directory/witness.ts";
-import { CommitNotices } from "./commit-notices.ts";
-import { Compaction } from "./compaction.ts";
 import { Forwarding, isForwarded } from "./forwarding.ts";
 import { Handover } from "./handover.ts";
 import type { BoardId } from "./identity.ts";
@@ -132,13 +132,13 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
   };
 }
 
-/** A card of an earlier release lacks the founders. But only they have no incarnation, so it can complete a shortened list. */
+/** A data directory of an earlier release lacks the initial members. But only they have no incarnation, so it can complete a shortened list. */
 function initialMembersOf(
   { founders, memberRules }: ReplicaSettings,
   { boot, storage, witness }: Opened,
 ): readonly MemberId[] {
   const witnessed = storage.founding === null ? [] : [...witness.sightingsIn(storage.founding.id).keys()];
-  return memberRules.initialMembersOf(boot.founders, [
+  return memberRules.foundersOf(boot.founders, [
     ...founders,
     ...witnessed.filter((member) => boardOf(member) === member),
   ]);

@@ -18,7 +18,7 @@ export const correctRules = { rules, sessionRules, memberRules, upkeepRules } as
 export type ReplicaSettings = typeof correctRules & {
   readonly board: BoardId;
   readonly cluster: string;
-  /** The boards with which the cluster was created. They count only while the card names no voters. */
+  /** The boards with which the cluster was created. They count only while the data directory names no voters. */
   readonly founders: readonly BoardId[];
   /** All boards of the bench, to which this one may send requests to join. */
   readonly boards: readonly BoardId[];

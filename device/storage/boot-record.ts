@@ -13,7 +13,7 @@ export type BootRecord = {
   readonly board: string;
   /** The board's identity in consensus: its name, or `<board>.<incarnation>` after it lost a disk. */
   readonly member: MemberId;
-  /** The first voters of the cluster. Only on their own cards, from format 7 on. */
+  /** The first voters of the cluster. Only in their own data directories, from format 7 on. */
   readonly founders?: readonly MemberId[];
 };
 

@@ -1,4 +1,4 @@
-/** Recovery after power cuts and after damage by a failing card. */
+/** Recovery after power cuts and after damage by a failing disk. */
 
 import fc from "fast-check";
 import { describe, expect, inject, test } from "vitest";
@@ -246,7 +246,7 @@ describe("a flipped bit in flushed data", () => {
   });
 });
 
-describe("a card loses data that it had reported as written", () => {
+describe("a disk loses data that it had reported as written", () => {
   function acknowledged(): MemoryDisk {
     const disk = formattedDisk();
     const { storage } = openReady(disk);

@@ -12,7 +12,7 @@ import {
 
 /**
  * A file with marks that record how far the last segment was flushed. It is not flushed itself, so it costs little. If
- * a card loses the end of the log after it reported a successful flush, the marks often survive and reveal the loss.
+ * a disk loses the end of the log after it reported a successful flush, the marks often survive and reveal the loss.
  */
 export const marksFile = "marks";
 

@@ -16,8 +16,8 @@
  */
 
 import { viewOf } from "../bytes.ts";
-import { crc32c } from "../crc32c.ts";
 import { type ClusterIdentity, parseIdentity } from "../cluster-identity.ts";
+import { crc32c } from "../crc32c.ts";
 import { parseJson, toAsciiJson } from "../json.ts";
 import type { Entry, HardState, LogIndex, Term } from "../raft/types.ts";
 import { readAscii, writeAscii } from "./ascii.ts";

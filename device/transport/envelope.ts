@@ -13,7 +13,7 @@ import type { Stamp } from "./stamp.ts";
 /** The sender of a payload, its boot and the payload's sequence number. */
 export type Origin = {
   readonly from: string;
-  /** Increases with every start of the sender's process. With another card it may be lower, or the same. */
+  /** Increases with every start of the sender's process. With another data directory it may be lower, or the same. */
   readonly boot: number;
   /** Increases with every payload of this boot. */
   readonly seq: number;
@@ -156,13 +156,13 @@ export type BoardStatus = {
   readonly learners: readonly string[];
   /** Boards that an operator has demoted or removed. Omitted if there are none. */
   readonly pinned?: readonly string[];
-  /** The id of the cluster's founding. Omitted until it is settled. */
+  /** The id of the cluster. Omitted until it is settled. */
   readonly founding?: string;
-  /** The online boards whose cards belong to another founding. Omitted if there are none. */
+  /** The online boards whose data directories belong to another cluster. Omitted if there are none. */
   readonly strangers?: readonly string[];
   /** The boards that its `board.yaml` lists. It drops the payloads of all others. Omitted before format 7. */
   readonly boards?: readonly string[];
-  /** The boards that claim to have seen a later state of its card. It takes no part while there are any. */
+  /** The boards that claim to have seen a later state of its data directory. It takes no part while there are any. */
   readonly doubtedBy?: readonly string[];
   /** A board of the cluster that has replaced its own. It takes no part while there is one. */
   readonly replacedBy?: string;

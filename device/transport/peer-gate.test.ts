@@ -43,10 +43,13 @@ describe("given a board with an accepted payload", () => {
     expect(gate.accept(sent({ from: "pi-2", boot: 1, connection: 1, seq: 1 }), 3)).toBe(null);
   });
 
-  test.each([1, 5])("when a status shows a new card with the boot number %i, then it is accepted at once", (boot) => {
-    gate.expect("pi-1", boot, true);
-    expect(gate.accept(sent({ boot, connection: 1, seq: 1 }), 5_000)).toBe(null);
-  });
+  test.each([1, 5])(
+    "when a status shows a new directory with the boot number %i, then it is accepted at once",
+    (boot) => {
+      gate.expect("pi-1", boot, true);
+      expect(gate.accept(sent({ boot, connection: 1, seq: 1 }), 5_000)).toBe(null);
+    },
+  );
 
   test("when a large payload takes as long as two slow links need, then it is not stale", () => {
     expect(gate.accept(sent({ boot: 5, connection: 3, seq: 101 }), 2_400, 1_500_000)).toBe(null);

@@ -30,7 +30,7 @@ export class PeerGate {
     this.#forgetAfterMs = forgetAfterMs;
   }
 
-  /** Call with each status of a running board. With another card, its numbers may be below those that it had before. */
+  /** Call with each status of a running board. With another data directory, its numbers may be below those that it had before. */
   expect(board: string, boot: number, isNewProcess: boolean): void {
     const sender = this.#senders.get(board);
     if (!sender?.latest) return;

@@ -75,7 +75,7 @@ export type JoinOffer = {
 /** An offer to join: the leader's term, commit index and monotonic clock in microseconds when it was made. */
 export type Offer = { readonly term: Term; readonly index: LogIndex; readonly atUs: TimeUs };
 
-/** The sender has seen a later state of the card with which the process `life` has started. */
+/** The sender has seen a later state of the data directory with which the process `life` has started. */
 export type WentBack = {
   readonly type: "wentBack";
   readonly from: MemberId;

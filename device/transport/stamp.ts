@@ -1,21 +1,21 @@
-/** What a board states about its card with each status, and with each payload to another board: see decision 0048. */
+/** What a board states about its data directory with each status, and with each payload to another board: see decision 0048. */
 
 import { type ClusterIdentity, parseIdentity } from "../cluster-identity.ts";
 import type { LogIndex, MemberId, Term } from "../raft/types.ts";
 import type { Fields } from "./fields.ts";
 
-/** The state of a board's card. */
+/** The state of a board's data directory. */
 export type Stamp = {
   readonly member: MemberId;
-  /** A random number of this process. Unlike the boot number, it differs between copies of a card. */
+  /** A random number of this process. Unlike the boot number, it differs between copies of a data directory. */
   readonly life: number;
   readonly founding: ClusterIdentity | null;
-  /** The card's progress at the start of this process, and now. Each is 0 without a settled identity on the card. */
+  /** The data directory's progress at the start of this process, and now. Each is 0 without a settled identity in the directory. */
   readonly started: number;
   readonly saved: number;
   /** Present while the log is empty. */
   readonly isBlank?: true;
-  /** Present while the log is empty, if the card stores the founders. */
+  /** Present while the log is empty, if the data directory stores the initial members. */
   readonly isNewFounder?: true;
   /** Only with an inherited identity: the members that the sender has seen with it. */
   readonly witnessed?: readonly MemberId[];

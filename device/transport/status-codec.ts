@@ -81,7 +81,7 @@ export function decodeStatus(text: string, expected: { readonly board: string })
 /**
  * Whether a status is from an earlier connection of the board than `latest`, which the same broker delivered before.
  * Within one connection the order of arrival counts, not `seq`, because the will is encoded when the connection starts.
- * A new card may have a lower boot number, so a running process is believed whatever its number is.
+ * A new data directory may have a lower boot number, so a running process is believed whatever its number is.
  */
 export function isOutdated(status: StatusEnvelope, latest: StatusEnvelope): boolean {
   if (isSameProcess(status, latest)) return status.connection < latest.connection;

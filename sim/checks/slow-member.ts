@@ -1,5 +1,5 @@
 /**
- * Liveness under load: a client keeps working, and one member's card is steadily slower than the others.
+ * Liveness under load: a client keeps working, and one member's disk is steadily slower than the others.
  *
  * A cluster at rest hides every wait for a moving target, such as the leader's commit index or the start of its log. So
  * the load never pauses while the slow member gets a snapshot, completes a bare majority, joins anew and takes over.
@@ -12,9 +12,9 @@ import type { World } from "../cluster/world.ts";
 import { demandAgreement, describe } from "./liveness.ts";
 import type { LivenessFailure } from "./violation.ts";
 
-/** A card and a load with which a correct cluster meets the demands. Plain data. */
+/** A disk and a load with which a correct cluster meets the demands. Plain data. */
 export type SlowMember = {
-  /** Added to each write to the card. */
+  /** Added to each write to the disk. */
   readonly delayUs: number;
   readonly writeEveryUs: number;
   /** A member keeps up if it has applied all that was committed this long ago. */
@@ -100,7 +100,7 @@ class SlowMemberCheck {
     return { demand: "the members change under load" };
   }
 
-  /** The board gets an empty card. The others commit without it, and compact their logs meanwhile. */
+  /** The board gets an empty disk. The others commit without it, and compact their logs meanwhile. */
   replaceDisk(): Unmet {
     const world = this.#world;
     const slow = this.#slow;

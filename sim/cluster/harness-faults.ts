@@ -175,7 +175,7 @@ export class BreakableBench {
     this.expectLawful();
   }
 
-  /** Cuts the power and inserts an empty card. */
+  /** Cuts the power and inserts an empty disk. */
   wipe(board: string): void {
     this.world.wipe(board);
   }

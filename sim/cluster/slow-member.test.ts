@@ -7,7 +7,7 @@ describe.each(replicationKinds)("with %s and a client that writes without a paus
     { delay: "5ms", promotionLagEntriesMax: 64 },
     { delay: "40ms", promotionLagEntriesMax: 1 },
   ])(
-    "given a new card that is $delay slower, and a limit of $promotionLagEntriesMax entries, then its board becomes a voter",
+    "given a new disk that is $delay slower, and a limit of $promotionLagEntriesMax entries, then its board becomes a voter",
     ({ delay, promotionLagEntriesMax }) => {
       const bench = simulate({ boards: 3, seed: 1, clients: 1, raft: { replication, promotionLagEntriesMax } });
       const { board: leader } = bench.expectReady();

@@ -50,7 +50,7 @@ export type WorldSettings = {
   readonly diskErrorPpm?: number;
   /** How long a board collects inputs to handle them as one batch. Default: 0, it handles each alone. */
   readonly turnUs?: number;
-  /** The id of the founding with which the disks are formatted. `null`: the first leader draws one, as on real boards. */
+  /** The cluster id with which the disks are formatted. `null`: the first leader draws one, as on real boards. */
   readonly founding?: string | null;
   /** With `founding: null`, no leader draws an identity, as in releases before format 6. */
   readonly predatesIdentities?: boolean;
@@ -78,10 +78,10 @@ export type AllDisks = { readonly bench: Bench; readonly boards: readonly SimBoa
 /** Inspects a board's disk. */
 export type DiskCheck = (board: SimBoard, world: AllDisks) => BrokenInvariant | null;
 
-/** The founding of cards that a fault brings in from another world. The invariants ignore a board with such a card. */
+/** The cluster id of data directories that a fault brings in from another world. The invariants ignore a board with such a directory. */
 export const foreignIdentity = "f";
 
-/** Whether a board runs with such a card, or with a used one that has no identity. */
+/** Whether a board runs with such a data directory, or with a used one that has no identity. */
 export function hasForeignData({ replica }: SimBoard): boolean {
   if (replica?.founding !== null) return replica?.founding === foreignIdentity;
   const stamp = replica.guard?.stamp;

@@ -142,7 +142,7 @@ export class World {
     return this.#spareClient;
   }
 
-  /** Another founding on a bench of its own, with the same names and workload. Its power is off. */
+  /** Another cluster on a bench of its own, with the same names and workload. Its power is off. */
   createForeignWorld(predatesIdentities = false): World {
     const { bench, seed, replica, workload, services = [] } = this.#settings;
     const founding = predatesIdentities ? null : foreignIdentity;
@@ -255,7 +255,7 @@ export class World {
     this.noteFault(`${name} loses its power`, true);
   }
 
-  /** Cuts the power and replaces the card with an empty one. */
+  /** Cuts the power and replaces the disk with an empty one. */
   wipe(name: string): void {
     this.powerCut(name);
     this.lostDisks.add(this.invariants.memberOf(this.board(name)));

@@ -1,6 +1,6 @@
 /**
  * The end of each schedule: the scheduler becomes fair. Whatever state the schedule has left, the cluster must come to
- * rest, serve requests, and then pass one more trial.
+ * rest, serve requests, and then go through one of several endings.
  */
 
 import type { Message } from "../../device/raft/index.ts";

@@ -21,7 +21,7 @@ export type Setup = {
 /** What a cluster must achieve after it has recovered from a schedule (`recovery.ts`). */
 export const endingNames = ["transfer", "changeMembers", "isolate", "cutIncoming", "cutFollowers", "stall"] as const;
 
-/** The name of a trial. */
+/** The name of an ending. */
 export type HostileEndingName = (typeof endingNames)[number];
 
 /** An input for one board. With `isBatched`, its effects are drained only with those of the board's next input. */

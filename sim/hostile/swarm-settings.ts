@@ -6,7 +6,7 @@
 import { defaultRaftOptions, type RaftOptions } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
 import type { Replication } from "../../hardware/model.ts";
-import { type Setup, endingNames } from "./steps.ts";
+import { endingNames, type Setup } from "./steps.ts";
 
 /** What the scheduler can do besides delivering, flushing and letting time pass. */
 export const moves = [

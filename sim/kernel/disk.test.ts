@@ -112,7 +112,7 @@ describe("a boot ends", () => {
     expect(disk.durableContent().size).toBe(0);
   });
 
-  test("given a wiped card, then it is empty", () => {
+  test("given a wiped disk, then it is empty", () => {
     const { disk, settle } = simulated("wipe");
     disk.mount().replace("boot", filled(10), () => {});
     settle();
@@ -236,7 +236,7 @@ describe("the disk has a fault", () => {
   });
 });
 
-describe("a bad card", () => {
+describe("a bad disk", () => {
   test("given errors, then each kind of operation fails now and then; after their end none does", () => {
     const { disk, settle } = simulated("errors");
     const process = disk.mount();

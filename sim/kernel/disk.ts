@@ -1,7 +1,7 @@
 /**
- * The simulated disk: a board's card and the operating system's page cache.
+ * The simulated disk: a board's disk and the operating system's page cache.
  *
- * Appended bytes are in the cache immediately and on the card only after a flush. A crash of the process keeps the
+ * Appended bytes are in the cache immediately and on the disk only after a flush. A crash of the process keeps the
  * cache; a power cut keeps a random part of it. The random generator and the schedule are injected.
  */
 
@@ -53,11 +53,11 @@ export class SimDisk {
   #stalled = false;
   /** Completions held back while the disk is stalled. */
   #held: (() => void)[] = [];
-  /** Added to the duration of each write to the card. */
+  /** Added to the duration of each write to the disk. */
   #writeDelayUs = 0;
   #full = false;
   #errorPpm = 0;
-  /** Whether errors are frequent at present. A bad card fails in spells, often from its start. */
+  /** Whether errors are frequent at present. A bad disk fails in spells, often from its start. */
   #isInSpell = false;
   #corruptsNextRead = false;
   #flushes = 0;
@@ -90,7 +90,7 @@ export class SimDisk {
     };
   }
 
-  /** Another folder of this card, empty at first. It shares the power and the faults, but only `overwrite` damages its files. */
+  /** Another folder of this disk, empty at first. It shares the power and the faults, but only `overwrite` damages its files. */
   folder(name: string): SimDisk {
     const folder =
       this.#folders.get(name) ??
@@ -132,7 +132,7 @@ export class SimDisk {
     if (newest !== undefined) this.#files.get(newest)?.loseTail();
   }
 
-  /** A new, empty card. */
+  /** A new, empty disk. */
   wipe(): void {
     this.crashProcess();
     this.#files.clear();

@@ -1,11 +1,11 @@
-/** What an owner does to a running cluster, rightly or by mistake. Each action starts and ends with a settled one. */
+/** What an operator does to a running cluster, rightly or by mistake. Each action starts and ends with a settled one. */
 
 import { shuffled } from "../../device/random.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import { witnessUs } from "../checks/bad-disk/bad-disk.ts";
-import { completeRemoval, awaitRemovalPlan } from "./membership.ts";
-import type { RackOperator } from "./rack-operator.ts";
+import { awaitRemovalPlan, completeRemoval } from "./membership.ts";
 import { places, type RackDirectory, second, statusesUs } from "./rack.ts";
+import type { RackOperator } from "./rack-operator.ts";
 import { settle } from "./settle.ts";
 
 /** Updates a cluster of the older release. Between two boards all are switched off, and one of them starts late. */
@@ -26,7 +26,7 @@ export function update(operator: RackOperator): void {
   operator.until(() => rack.directories.every(({ board }) => typeof board.replica?.founding === "string"));
 }
 
-/** Edits the list in each `board.yaml` while one board is behind, and prepares the added boards as founders. */
+/** Edits the list in each `board.yaml` while one board is behind, and prepares the added boards as initial members. */
 export function editList(operator: RackOperator): void {
   const { rack, random } = operator;
   const { directories } = rack;
@@ -37,22 +37,22 @@ export function editList(operator: RackOperator): void {
   rack.takeOutAll();
   const edit = (names: string[], next: readonly string[]) => names.splice(0, Infinity, ...next);
   for (const { founders, boards } of directories) for (const names of [founders, boards]) edit(names, list);
-  // New founders that are a majority of their list may found a cluster while all others are off.
+  // New initial members that are a majority of their list may bootstrap a cluster while all others are off.
   const added = list === places ? places.filter((place) => !operator.used.has(place)) : [];
   operator.start([...directories, ...added.map((place) => rack.provision(place, list))]);
   rack.runFor(second);
-  // Boards drop the messages of those that they do not list, so the owner has to list all again.
+  // Boards drop the messages of those that they do not list, so the operator has to list all again.
   const running = rack.takeOutAll();
   for (const { boards } of running) edit(boards, places);
   operator.start(running);
 }
 
-/** Tries a card from the drawer for a while, and waits until the cluster has settled. */
+/** Tries a data directory from the drawer for a while, and waits until the cluster has settled. */
 export function tryFormerDirectory(operator: RackOperator): void {
   if (operator.drawer.length === 0) return;
   tryDirectory(operator, operator.random.pick(operator.drawer));
   settle(operator);
-  // An empty card in a free place joins as a new voter. Unless the owner removes that, the next lost card may cost the majority.
+  // An empty directory in a free place joins as a new voter. Unless the operator removes that, the next lost directory may cost the majority.
   const voters = operator.leader?.board.replica?.raft?.configuration.voters ?? [];
   if (voters.length <= operator.members.length) return;
   // A removed board cannot join by itself again, so its place is no longer new.
@@ -67,7 +67,7 @@ export function tryFormerDirectory(operator: RackOperator): void {
   settle(operator);
 }
 
-/** Takes all cards back to copies of them, without a new identity. Then tries one that has seen the later state. */
+/** Takes all data directories back to copies of them, without a new identity. Then tries one that has seen the later state. */
 export function copyBack(operator: RackOperator): void {
   const { rack, ledger, records } = operator;
   operator.story.push("puts copies of all disks back");

@@ -3,8 +3,8 @@
 import {
   type Backup,
   backupOfDirectories,
-  type DirectoryDisks,
   chooseSurvivor,
+  type DirectoryDisks,
   type InspectedDirectory,
   inspectDirectory,
   partitionsOf,
@@ -16,8 +16,8 @@ import { createMachineHost, type MachineHost } from "../../device/machine/host.t
 import { shuffled } from "../../device/random.ts";
 import type { GuaranteedRecord } from "./event-log-ledger.ts";
 import { damageRecord, valuesInBackup, valuesOn } from "./event-log-records.ts";
-import type { Acknowledged, RackOperator } from "./rack-operator.ts";
 import type { RackDirectory } from "./rack.ts";
+import type { Acknowledged, RackOperator } from "./rack-operator.ts";
 
 /** A backup, and the keys and records that a restore of it must have. */
 export type Saved = Acknowledged & { readonly backup: Backup };
@@ -61,7 +61,9 @@ export function readBackup(
   sources: readonly RackDirectory[],
   { promised, guaranteed }: Acknowledged,
 ): Saved {
-  const backup = operator.rack.complete(backupOfDirectories(best, directories, emptyMachines(operator), operator.laws.restoreRules));
+  const backup = operator.rack.complete(
+    backupOfDirectories(best, directories, emptyMachines(operator), operator.laws.restoreRules),
+  );
   const titles = new Map(partitionsOf(backup.machines).map(({ log, title }) => [log, title]));
   const isNamed = ({ partition, offset }: GuaranteedRecord): boolean =>
     backup.losses.some(

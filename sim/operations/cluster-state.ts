@@ -1,12 +1,12 @@
 /** What the operator's commands find out about the rack, as the input of their pure decisions. */
 
 import type { RunningBoard, Survey } from "../../device/backup/index.ts";
-import type { RemovalState } from "../../device/removal/index.ts";
 import { isMember } from "../../device/raft/index.ts";
+import type { RemovalState } from "../../device/removal/index.ts";
 import { boardOf, boardsOf } from "../../device/transport/message-codec.ts";
 import { metadataOf } from "./event-log-boards.ts";
-import type { RackOperator } from "./rack-operator.ts";
 import { clusterName, places, type Rack, type RackDirectory } from "./rack.ts";
+import type { RackOperator } from "./rack-operator.ts";
 
 /** The cluster from the leader's side of any cut. `null` during a membership change, or if no leader could answer a query. */
 export function clusterStateOf({ rack, leader, configuration }: RackOperator): RemovalState | null {
@@ -24,7 +24,7 @@ export function clusterStateOf({ rack, leader, configuration }: RackOperator): R
   };
 }
 
-/** The rack from the side of `founders`. The operator vouches only for the places without a card. */
+/** The rack from the side of `founders`. The operator vouches only for the places without a directory. */
 export function surveyOf(rack: Rack, founders: readonly string[]): Survey {
   const absent = places.filter((place) => !founders.includes(place));
   const statuses = new Map<string, RunningBoard>();

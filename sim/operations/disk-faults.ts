@@ -1,15 +1,15 @@
 /** Disks that die or are damaged while a majority works. */
 
-import { type Copies, canGo, failuresSurvived } from "../../device/removal/index.ts";
 import { shuffled } from "../../device/random.ts";
+import { type Copies, canGo, failuresSurvived } from "../../device/removal/index.ts";
 import { bootFile } from "../../device/storage/boot-record.ts";
 import { clusterStateOf } from "./cluster-state.ts";
 import { metadataOf } from "./event-log-boards.ts";
 import { drawVictim, electUncleanly, handoversTo, hasWeakTopic, pairOf } from "./event-log-topics.ts";
-import type { RackOperator } from "./rack-operator.ts";
 import { type RackDirectory, second } from "./rack.ts";
+import type { RackOperator } from "./rack-operator.ts";
 
-/** Harms one disk. In most trials with the event log, a cut has just left the other replica of a partition behind. */
+/** Harms one disk. In most scenarios with the event log, a cut has just left the other replica of a partition behind. */
 export function harmAnyDisk(operator: RackOperator): void {
   const { rack, random } = operator;
   const [ahead, behind] = random.chance(2, 3) ? shuffled(pairOf(operator), random) : [];
@@ -26,7 +26,7 @@ export function harmDisk(operator: RackOperator, directory: RackDirectory): void
   operator.random.pick([replaceDisk, rejoinAfterDamage])(operator, directory);
 }
 
-/** Gives a board an empty card, or by mistake a founder's. */
+/** Gives a board an empty data directory, or by mistake an initial member's. */
 function replaceDisk(operator: RackOperator, former: RackDirectory): void {
   const { rack, random, members } = operator;
   const { name } = former.board;

@@ -1,7 +1,6 @@
 /** The event log on the rack's boards: the production gateway, with one folder on each disk as on a real board. */
 
 import { recordsFolder } from "../../device/backup/event-log-records.ts";
-import { type RemovalRules, removalRules, metadataIn } from "../../device/removal/index.ts";
 import type { StoringHost } from "../../device/gateway/gateway.ts";
 import { KafkaGateway } from "../../device/gateway/kafka/gateway.ts";
 import { kafka } from "../../device/gateway/kafka/protocol.ts";
@@ -10,6 +9,7 @@ import { GroupsMachine } from "../../device/machine/groups/index.ts";
 import type { Machine } from "../../device/machine/machine.ts";
 import { TopicsMachine, type TopicsView } from "../../device/machine/topics/index.ts";
 import { BoardPartitions, defaultReplicationSettings } from "../../device/partitions/index.ts";
+import { metadataIn, type RemovalRules, removalRules } from "../../device/removal/index.ts";
 import type { SetAside } from "../../device/storage/disk.ts";
 import { claimFolder } from "../../device/storage/owner-file.ts";
 import { run } from "../../device/storage/task.ts";
@@ -25,7 +25,7 @@ const claimPauseUs = 100_000;
 export class EventLogBoards implements RackService {
   readonly #rules: EventLogRules;
   readonly #removalRules: RemovalRules;
-  /** The gateway of each card's latest process. */
+  /** The gateway of each data directory's latest process. */
   readonly #gateways = new Map<RackDirectory, KafkaGateway>();
 
   constructor(laws: Laws) {

@@ -1,4 +1,4 @@
-/** The producers of a trial, and the records that the cluster has guaranteed to them. */
+/** The producers of a scenario, and the records that the cluster has guaranteed to them. */
 
 import { Producer, type ProducerHost, type Response } from "./event-log-producer.ts";
 import { type LoggedRecord, recordValue, setAsideFolder, valuesOn } from "./event-log-records.ts";
@@ -16,7 +16,7 @@ export class RecordLedger implements ProducerHost {
   #isFaultless = false;
   readonly #rack: Rack;
   readonly #ledger: Ledger;
-  /** Empty in a trial without the event log. */
+  /** Empty in a scenario without the event log. */
   #producers: readonly Producer[] = [];
   #values = 0;
 
@@ -96,12 +96,17 @@ export class RecordLedger implements ProducerHost {
   }
 
   /** Checks that a replica, whose values are given by offset, has these records. */
-  checkReplica(directory: RackDirectory, values: ReadonlyMap<number, string>, records: readonly GuaranteedRecord[]): void {
+  checkReplica(
+    directory: RackDirectory,
+    values: ReadonlyMap<number, string>,
+    records: readonly GuaranteedRecord[],
+  ): void {
     const lost = records.filter(({ offset, value }) => values.get(offset) !== value);
     const [first] = lost;
     if (first === undefined) return;
     const detail = `it lacks ${lost.length} of ${records.length} records of ${first.partition}, from offset ${first.offset}`;
-    if (lost.every(({ acks }) => acks === 1)) this.#ledger.report("a drain without faults loses nothing", directory, detail);
+    if (lost.every(({ acks }) => acks === 1))
+      this.#ledger.report("a drain without faults loses nothing", directory, detail);
     else this.#ledger.report("records are lost only as a plan has named", directory, detail);
   }
 }

@@ -1,8 +1,8 @@
 /** Mutants by which an operator's command loses records of the event log. */
 
 import { type RestoreRules, restoreRules } from "../../device/backup/rules.ts";
-import { type RemovalRules, removalRules } from "../../device/removal/rules.ts";
 import { originalReplicas } from "../../device/machine/topics/state.ts";
+import { type RemovalRules, removalRules } from "../../device/removal/rules.ts";
 import { type Laws, lawful, type Mutant } from "../laws.ts";
 import { type EventLogRules, eventLogRules } from "../services/event-log/rules.ts";
 

@@ -1,4 +1,4 @@
-/** The records of a trial. Each has a value of its own, by which the checks find it on a disk without the boards' code. */
+/** The records of a scenario. Each has a value of its own, by which the checks find it on a disk without the boards' code. */
 
 import { type Backup, recordsFolder } from "../../device/backup/index.ts";
 import { batchesIn, writeBatch } from "../../device/partitions/batch/index.ts";

@@ -1,4 +1,4 @@
-/** The topics of a trial, and their checks after each action. */
+/** The topics of a scenario, and their checks after each action. */
 
 import { type Partition, type TopicsCommand, targetReplicas } from "../../device/machine/topics/index.ts";
 import { nameOf } from "../../device/partitions/index.ts";
@@ -6,8 +6,8 @@ import type { Log, Read } from "../../device/partitions/log/index.ts";
 import { type Task, wait } from "../../device/storage/task.ts";
 import { metadataOf } from "./event-log-boards.ts";
 import { recordsOf, valuesOn } from "./event-log-records.ts";
-import type { RackOperator } from "./rack-operator.ts";
 import type { RackDirectory } from "./rack.ts";
+import type { RackOperator } from "./rack-operator.ts";
 
 const topics = [
   { name: "single", replicas: 1, partitions: 2 },
@@ -15,7 +15,7 @@ const topics = [
   { name: "triple", replicas: 3, partitions: 1 },
 ];
 
-/** A partition as Raft's leader has it. `inSync`: the cards in the rack that its ISR names. */
+/** A partition as Raft's leader has it. `inSync`: the directories in the rack that its ISR names. */
 type Placed = Partition & {
   readonly id: { readonly topic: number; readonly partition: number };
   readonly title: string;
@@ -46,8 +46,11 @@ export function hasWeakTopic({ leader }: RackOperator): boolean {
   );
 }
 
-/** Draws one of these cards. If some have the only copy of a partition, it is usually one of those. */
-export function drawVictim(operator: RackOperator, directories: readonly RackDirectory[] = operator.rack.directories): RackDirectory {
+/** Draws one of these data directories. If some have the only copy of a partition, it is usually one of those. */
+export function drawVictim(
+  operator: RackOperator,
+  directories: readonly RackDirectory[] = operator.rack.directories,
+): RackDirectory {
   const soleHolders = partitionsOf(operator).flatMap(({ inSync }) => (inSync.length === 1 ? inSync : []));
   const preferred = directories.filter((directory) => soleHolders.includes(directory));
   return operator.random.pick(preferred.length > 0 && operator.random.chance(3, 4) ? preferred : directories);
@@ -114,7 +117,8 @@ export function settleTopics(operator: RackOperator): void {
 /** Checks that no partition has fewer replicas in sync than its replication factor. */
 export function checkCopies(operator: RackOperator): void {
   const weak = partitionsOf(operator).find(({ inSync, factor }) => inSync.length < factor);
-  if (weak !== undefined) operator.fail({ invariant: "a drain adds a copy before it drops one", detail: describe(weak) });
+  if (weak !== undefined)
+    operator.fail({ invariant: "a drain adds a copy before it drops one", detail: describe(weak) });
 }
 
 function partitionsOf({ leader, rack }: RackOperator): readonly Placed[] {

@@ -1,4 +1,4 @@
-/** A client that writes through all that the owner does, and the checks of what it was promised. */
+/** A client that writes through all that the operator does, and the checks of what it was promised. */
 
 import { identityFormat } from "../../device/cluster-identity.ts";
 import { hasSameItems } from "../../device/lists.ts";
@@ -13,9 +13,9 @@ export class Ledger implements RackListener {
   promised: string[] = [];
   /** The first invariant that is broken. */
   broken: (BrokenInvariant & { readonly board: string }) | null = null;
-  /** The cluster that the owner has founded last; `null` while two restores compete, when no write is guaranteed. */
+  /** The cluster that the operator has bootstrapped last; `null` while two restores compete, when no write is guaranteed. */
   era: Era | null = null;
-  /** The cards that have answered a client of any service since the last `probe`. */
+  /** The data directories that have answered a client of any service since the last `probe`. */
   readonly serving = new Set<RackDirectory>();
   #requests = 0;
   /** Open sessions that have not written yet. */
@@ -23,10 +23,10 @@ export class Ledger implements RackListener {
   /** The highest session of all, and of earlier eras. Like a fencing token, it is the index of an entry. */
   #highestToken = 0;
   #formerToken = 0;
-  /** The doubted or damaged cards since whose wait no board has committed anything. */
+  /** The doubted or damaged data directories since whose wait no board has committed anything. */
   readonly #needed = new Set<RackDirectory>();
 
-  /** Notes a founding, and the keys that it starts with. */
+  /** Notes a bootstrap, and the keys that it starts with. */
   begin(era: Era, promised: readonly string[]): void {
     this.era = era;
     this.promised = [...promised];
@@ -74,9 +74,10 @@ export class Ledger implements RackListener {
     const leader = directory.board.replica?.raft?.leader;
     if (!leader || leader !== sender.board.replica?.raft?.id || sender.board.replica.raft.role !== "leader") return;
     directory.era ??= sender.era;
-    // A card without entries has nothing to mix with the leader's.
+    // A directory without entries has nothing to mix with the leader's.
     if (directory.board.replica?.raft?.lastIndex === 0) directory.era = sender.era;
-    if (directory.era !== sender.era) this.report("cards from before a restore stay out", directory, `it follows ${leader}`);
+    if (directory.era !== sender.era)
+      this.report("cards from before a restore stay out", directory, `it follows ${leader}`);
   }
 
   readonly event: RackListener["event"] = (directory, event) => {
@@ -110,7 +111,7 @@ export class Ledger implements RackListener {
     const raft = directory.board.replica?.raft;
     const founders = directory.era?.founders;
     if (raft?.configurationIndex !== 0 || !founders?.includes(raft.id)) return;
-    // A card that was provisioned by mistake has its own list until it stores an entry, even if it has met the leader.
+    // A directory that was provisioned by mistake has its own list until it stores an entry, even if it has met the leader.
     if (raft.lastIndex === 0) return;
     const { voters } = raft.configuration;
     if (!hasSameItems(voters, founders))

@@ -1,5 +1,7 @@
 /** Membership changes, by the steps that `adrift members` takes. */
 
+import { hasSameItems } from "../../device/lists.ts";
+import { shuffled } from "../../device/random.ts";
 import {
   cancelDrain,
   nextRemovalStep,
@@ -7,14 +9,12 @@ import {
   type RemovalPlan,
   type RemovalStep,
 } from "../../device/removal/index.ts";
-import { hasSameItems } from "../../device/lists.ts";
-import { shuffled } from "../../device/random.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import { clusterStateOf } from "./cluster-state.ts";
 import { harmDisk, titleOf } from "./disk-faults.ts";
 import { checkCopies, drawVictim, electUncleanly, hasWeakTopic, submit } from "./event-log-topics.ts";
-import type { RackOperator } from "./rack-operator.ts";
 import { places, type RackDirectory, second, statusesUs } from "./rack.ts";
+import type { RackOperator } from "./rack-operator.ts";
 import { settle } from "./settle.ts";
 
 /** Grows the cluster to five boards, and then removes one or two of its former ones. */
@@ -52,7 +52,7 @@ export function removeDeadBoard(operator: RackOperator): void {
   records.checkNotDeleted(directory, givenUp);
 }
 
-/** Gives each of these places that has no card an empty one, and a vote. */
+/** Gives each of these places that has no data directory an empty one, and a vote. */
 function addBoards(operator: RackOperator, wanted: readonly string[]): void {
   const added = wanted.filter((place) => !operator.members.includes(place));
   if (added.length === 0) return;
@@ -87,7 +87,10 @@ export function completeRemoval(operator: RackOperator, plan: RemovalPlan, check
       check?.();
       return takeStep(operator, plan)?.kind === "done";
     },
-    () => ({ invariant: "a removal completes", detail: `its next step is ${JSON.stringify(nextStep(operator, plan))}` }),
+    () => ({
+      invariant: "a removal completes",
+      detail: `its next step is ${JSON.stringify(nextStep(operator, plan))}`,
+    }),
   );
 }
 
@@ -158,7 +161,7 @@ function takeStep(operator: RackOperator, plan: RemovalPlan): RemovalStep | null
   return step;
 }
 
-/** Puts the cards of removed boards into the drawer. */
+/** Puts the data directories of removed boards into the drawer. */
 function retire(operator: RackOperator, directories: readonly RackDirectory[]): void {
   const present = namesOf(directories).flatMap((place) => operator.rack.directoryAt(place) ?? []);
   checkRemoved(operator, present);

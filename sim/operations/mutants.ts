@@ -1,4 +1,4 @@
-/** Mutants that only an owner's actions expose. */
+/** Mutants that only an operator's actions expose. */
 
 import { restoreRules } from "../../device/backup/rules.ts";
 import { memberRules } from "../../device/replica/members.ts";

@@ -1,4 +1,4 @@
-/** The owner of a rack, and the steps that all its actions share. */
+/** The operator of a rack, and the steps that all its actions share. */
 
 import { type Configuration, isJoint } from "../../device/raft/index.ts";
 import { type Random, shuffled } from "../../device/random.ts";
@@ -10,7 +10,7 @@ import { type GuaranteedRecord, RecordLedger } from "./event-log-ledger.ts";
 import { Ledger } from "./ledger.ts";
 import { places, Rack, type RackDirectory, second } from "./rack.ts";
 
-/** Ends a trial at its first broken invariant, which the ledger has. */
+/** Ends a scenario at its first broken invariant, which the ledger has. */
 export class ScenarioEnded extends Error {}
 
 /** The keys and records that a cluster must have. */
@@ -18,7 +18,7 @@ export type Acknowledged = { readonly promised: readonly string[]; readonly guar
 
 const settleWithinUs = 20 * second;
 
-/** One rack over one trial. */
+/** One rack over one scenario. */
 export class RackOperator {
   readonly random: Random;
   readonly laws: Laws;
@@ -26,11 +26,11 @@ export class RackOperator {
   readonly records: RecordLedger;
   readonly boards: EventLogBoards;
   readonly rack: Rack;
-  /** The former cards. Any of them may return. */
+  /** The former data directories. Any of them may return. */
   readonly drawer: RackDirectory[] = [];
-  /** The places that have had a card since the last founding. */
+  /** The places that have had a data directory since the last bootstrap. */
   readonly used = new Set<string>();
-  /** What the owner has done, for the message of a failure. */
+  /** What the operator has done, for the message of a failure. */
   readonly story: string[] = [];
   /** The first index of the latest restore, which the commands keep in a file. */
   usedIndex = 0;
@@ -45,7 +45,7 @@ export class RackOperator {
     this.rack.every(second / 5, () => this.ledger.work(this.rack.directories));
   }
 
-  /** The places with a card. Between two actions, these are the voters. */
+  /** The places with a data directory. Between two actions, these are the voters. */
   get members(): readonly string[] {
     return places.filter((place) => this.rack.directoryAt(place) !== undefined);
   }
@@ -70,7 +70,7 @@ export class RackOperator {
     return shuffled(places, this.random, this.random.pick([3, 3, 4, 5])).toSorted();
   }
 
-  /** Makes the cluster of these founders the one whose answers count. */
+  /** Makes the cluster of these initial members the one whose answers count. */
   begin(directories: readonly RackDirectory[], { promised, guaranteed }: Acknowledged): void {
     const era = { founders: directories.map(({ board }) => board.name) };
     for (const directory of directories) directory.era = era;
@@ -80,7 +80,7 @@ export class RackOperator {
     for (const place of era.founders) this.used.add(place);
   }
 
-  /** Starts cards in a random order, with pauses. */
+  /** Starts data directories in a random order, with pauses. */
   start(directories: readonly RackDirectory[]): void {
     for (const directory of shuffled(directories, this.random)) {
       this.used.add(directory.board.name);
@@ -115,7 +115,8 @@ export class RackOperator {
     const { rack, ledger } = this;
     this.until(() => !rack.isCut);
     const before = ledger.promised.length;
-    const votes = ({ board }: RackDirectory) => this.configuration?.voters.includes(board.replica?.raft?.id ?? "") === true;
+    const votes = ({ board }: RackDirectory) =>
+      this.configuration?.voters.includes(board.replica?.raft?.id ?? "") === true;
     this.until(() => ledger.promised.length > before && rack.directories.every(votes));
   }
 
@@ -133,7 +134,7 @@ export class RackOperator {
     return find() ?? this.fail(this.#standstill());
   }
 
-  /** Ends the trial with an invariant that concerns the whole cluster. */
+  /** Ends the scenario with an invariant that concerns the whole cluster. */
   fail(broken: BrokenInvariant): never {
     this.ledger.broken ??= { ...broken, board: this.members[0] ?? "pi-1" };
     throw new ScenarioEnded();
@@ -152,7 +153,10 @@ export class RackOperator {
   }
 
   #standstill(): BrokenInvariant {
-    return { invariant: "a cluster outlasts its owner's actions", detail: this.rack.directories.map(describe).join(", ") };
+    return {
+      invariant: "a cluster outlasts its owner's actions",
+      detail: this.rack.directories.map(describe).join(", "),
+    };
   }
 }
 

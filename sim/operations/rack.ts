@@ -1,5 +1,5 @@
 /**
- * Five places for boards, whose cards an owner exchanges. A `World` checks one log with fixed founders. Here one cluster follows
+ * Five places for boards, whose data directories an operator exchanges. A `World` checks one log with fixed initial members. Here one cluster follows
  * another, and boards run two releases.
  */
 
@@ -32,10 +32,10 @@ export const second = 1_000_000;
 /** The time in which each board receives a status of every other one. */
 export const statusesUs = 1.2 * second;
 
-/** One founding, as the owner knows it. */
+/** One cluster, as the operator knows it. */
 export type Era = { readonly founders: readonly string[] };
 
-/** A card with its program and its `board.yaml`. */
+/** A data directory with its program and its `board.yaml`. */
 export type RackDirectory = {
   readonly board: SimBoard;
   /** The lists in `board.yaml`. They change only while it is off. */
@@ -49,7 +49,7 @@ export type RackDirectory = {
   era: Era | null;
 };
 
-/** Observes the cards. */
+/** Observes the data directories. */
 export type RackListener = {
   event(directory: RackDirectory, event: ReplicaEvent | { readonly type: "doubted" }): void;
   received(directory: RackDirectory, sender: RackDirectory): void;
@@ -73,7 +73,7 @@ const portName = "service";
 const operatorName = "operator";
 const ignore = (): void => undefined;
 
-/** The cards in their places, and the network between them. */
+/** The data directories in their places, and the network between them. */
 export class Rack {
   readonly queue = new EventQueue();
   readonly #inserted = new Map<string, RackDirectory>();
@@ -117,7 +117,7 @@ export class Rack {
     return this.#inserted.get(place);
   }
 
-  /** An empty card, which is in no place yet. */
+  /** An empty data directory, which is in no place yet. */
   createDirectory(name: string, founders: readonly string[]): RackDirectory {
     const { queue } = this;
     this.#created += 1;
@@ -156,7 +156,7 @@ export class Rack {
     return directory;
   }
 
-  /** A founder's card, as `--provision` of this or the older release prepares it. */
+  /** An initial member's data directory, as `--provision` of this or the older release prepares it. */
   provision(name: string, founders: readonly string[], isOlder = false): RackDirectory {
     const directory = this.createDirectory(name, founders);
     directory.isOlder = isOlder;
@@ -166,7 +166,7 @@ export class Rack {
     return directory;
   }
 
-  /** A card with the files that another one has now. */
+  /** A data directory with the files that another one has now. */
   copy({ board, founders, era }: RackDirectory): RackDirectory {
     const copy = this.createDirectory(board.name, founders);
     copy.era = era;
@@ -175,7 +175,7 @@ export class Rack {
     return copy;
   }
 
-  /** Starts a card in its place. Returns the card that was there. */
+  /** Starts a data directory in its place. Returns the directory that was there. */
   insert(directory: RackDirectory): RackDirectory | undefined {
     const former = this.takeOut(directory.board.name);
     this.#inserted.set(directory.board.name, directory);
@@ -185,7 +185,7 @@ export class Rack {
     return former;
   }
 
-  /** Cuts the power of a place, and takes its card out. */
+  /** Cuts the power of a place, and takes its data directory out. */
   takeOut(place: string): RackDirectory | undefined {
     const directory = this.#inserted.get(place);
     if (directory === undefined) return undefined;
@@ -214,7 +214,7 @@ export class Rack {
     return !this.isCut || side.includes(from) === side.includes(to);
   }
 
-  /** Connects a client to the service's port in a place, which must have a card. */
+  /** Connects a client to the service's port in a place, which must have a data directory. */
   connect(place: string, client: ClientEnd): Stream {
     const board = this.directoryAt(place)?.board;
     if (board === undefined) throw new Error(`A client connects to ${place}, which has no disk.`);
@@ -353,5 +353,5 @@ function copyFiles(from: SimDisk, to: SimDisk): void {
 }
 
 function stampOf({ board, isOlder }: RackDirectory): Stamp | null | undefined {
-  return isOlder ? null : board.replica?.directories?.stamp;
+  return isOlder ? null : board.replica?.guard?.stamp;
 }

@@ -6,16 +6,17 @@ import { type Chosen, choose, flipBits, inspect, readBackup } from "./backups.ts
 import { surveyOf } from "./cluster-state.ts";
 import { damageLog } from "./disk-faults.ts";
 import { hasKey } from "./ledger.ts";
-import type { RackOperator } from "./rack-operator.ts";
 import { type RackDirectory, second, statusesUs } from "./rack.ts";
+import type { RackOperator } from "./rack-operator.ts";
 import { restore } from "./restores.ts";
 
-/** A majority of the cards dies, while one survivor is behind. The operator tries new cards, and then recovers. */
+/** A majority of the data directories dies, while one survivor is behind. The operator tries new directories, and then recovers. */
 export function recover(operator: RackOperator): void {
   const { rack, random, ledger, records, members } = operator;
   const [first, ...others] = shuffled(rack.directories, random);
   if (first === undefined) return;
-  const behind = others.length < 3 ? [] : [others.find((directory) => directory === operator.leader) ?? random.pick(others)];
+  const behind =
+    others.length < 3 ? [] : [others.find((directory) => directory === operator.leader) ?? random.pick(others)];
   const survivors = [first, ...behind];
   const dead = others.filter((directory) => !behind.includes(directory));
   operator.story.push(`loses the disks of all boards but ${survivors.map(({ board }) => board.name).join(" ")}`);
@@ -60,7 +61,10 @@ export function recoverByMistake(operator: RackOperator): void {
 }
 
 /** Stops these boards, and runs the command's checks on their data directories. */
-function decide(operator: RackOperator, directories: readonly RackDirectory[]): Chosen & { readonly refusal: Refusal | null } {
+function decide(
+  operator: RackOperator,
+  directories: readonly RackDirectory[],
+): Chosen & { readonly refusal: Refusal | null } {
   const { rack } = operator;
   const rules = operator.laws.restoreRules;
   const survey = surveyOf(
@@ -77,8 +81,12 @@ function decide(operator: RackOperator, directories: readonly RackDirectory[]): 
   return { ...chosen, refusal };
 }
 
-/** The dead cards with damaged logs, or else empty cards, or those of founders. */
-function replacementsFor(operator: RackOperator, dead: readonly RackDirectory[], members: readonly string[]): readonly RackDirectory[] {
+/** The dead data directories with damaged logs, or else empty directories, or those of initial members. */
+function replacementsFor(
+  operator: RackOperator,
+  dead: readonly RackDirectory[],
+  members: readonly string[],
+): readonly RackDirectory[] {
   const { rack, random } = operator;
   const kind = random.pick(["damaged", "empty", "founder"]);
   if (kind === "damaged") {
@@ -91,7 +99,7 @@ function replacementsFor(operator: RackOperator, dead: readonly RackDirectory[],
   );
 }
 
-/** Takes a card out. A leader first logs many entries behind a cut, so that its log is the longest and yet outdated. */
+/** Takes a data directory out. A leader first logs many entries behind a cut, so that its log is the longest and yet outdated. */
 function leaveBehind({ rack, ledger }: RackOperator, directory: RackDirectory): void {
   rack.cut([directory.board.name], second);
   for (let entries = 0; entries < 100; entries += 1) ledger.work([directory]);

@@ -15,8 +15,8 @@ import { run } from "../../device/storage/task.ts";
 import { disksOf, emptyMachines, inspect, type Saved } from "./backups.ts";
 import { surveyOf } from "./cluster-state.ts";
 import { growToThree } from "./membership.ts";
-import type { RackOperator } from "./rack-operator.ts";
 import { places, type RackDirectory, second, statusesUs } from "./rack.ts";
+import type { RackOperator } from "./rack-operator.ts";
 
 /** Restores onto one to five boards, possibly behind a cut. The former cluster's other boards stop only if the command insists. */
 export function restore(operator: RackOperator, saved: Saved): void {
@@ -35,7 +35,7 @@ export function restore(operator: RackOperator, saved: Saved): void {
     operator.usedIndex = next.index;
     return writeDirectories(operator, saved, next, durationUs);
   };
-  // The cards of an interrupted attempt go into the drawer too.
+  // The directories of an interrupted attempt go into the drawer too.
   if (random.chance(1, 2)) drawer.push(...write(random.between(0, 20_000)));
   const directories = write(second);
   operator.begin(directories, saved);
@@ -71,7 +71,7 @@ export function interruptRestore(operator: RackOperator, saved: Saved): void {
   operator.start(settlementOf(steps, operator.laws.restoreRules) === "complete" ? restored : former);
 }
 
-/** Two operators restore one backup on both sides of a cut. After it has healed, the trial goes on with the one that serves. */
+/** Two operators restore one backup on both sides of a cut. After it has healed, the scenario goes on with the one that serves. */
 export function restoreTwice(operator: RackOperator, saved: Saved): void {
   const { rack, random, ledger } = operator;
   const side = shuffled(places, random, random.between(1, 3));
@@ -114,7 +114,8 @@ function meetSuccessor(operator: RackOperator, directories: readonly RackDirecto
         ledger.report("a successor serves among former boards", directory, "it answers no client");
       continue;
     }
-    if (serving.includes(directory)) ledger.report("a replaced cluster serves no client", directory, "it has answered one");
+    if (serving.includes(directory))
+      ledger.report("a replaced cluster serves no client", directory, "it has answered one");
     if (directory.era === null) ledger.report("a replaced cluster keeps its data", directory, "it has started over");
     rack.takeOut(directory.board.name);
   }
@@ -138,8 +139,13 @@ function planCluster(
   return next;
 }
 
-/** Writes the founders' cards, and cuts their power after `durationUs`. */
-function writeDirectories(operator: RackOperator, { backup }: Saved, next: NewCluster, durationUs: number): readonly RackDirectory[] {
+/** Writes the initial members' data directories, and cuts their power after `durationUs`. */
+function writeDirectories(
+  operator: RackOperator,
+  { backup }: Saved,
+  next: NewCluster,
+  durationUs: number,
+): readonly RackDirectory[] {
   const { rack } = operator;
   const { founders } = next;
   const state = renew(backup, next, emptyMachines(operator), operator.laws.restoreRules);

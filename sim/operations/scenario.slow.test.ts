@@ -3,18 +3,18 @@ import { operatorMutants } from "./mutants.ts";
 import { runOperatorScenario } from "./scenario.ts";
 
 test.each(["push", "pull"] as const)(
-  "given %s replication, then a cluster survives its owner",
+  "given %s replication, then a cluster survives its operator",
   { timeout: 120_000 },
   (replication) => {
     expect([1, 2, 3, 4].map((seed) => runOperatorScenario(seed, replication))).toEqual([null, null, null, null]);
   },
 );
 
-test("given a card that was provisioned by mistake and restarts before its first entry, then no check blames its voters", () => {
+test("given a directory that was provisioned by mistake and restarts before its first entry, then no check blames its voters", () => {
   expect(runOperatorScenario(189, "pull")).toBeNull();
 });
 
-test("given an empty card that has joined while it was tried, then the owner removes it before going on", () => {
+test("given an empty directory that has joined while it was tried, then the operator removes it before going on", () => {
   expect(runOperatorScenario(429, "pull")).toBeNull();
 });
 
@@ -48,7 +48,7 @@ test.each([
   ["restores-from-one-replica", "a restore keeps every intact record", 23],
   ["stops-at-a-damaged-batch", "a restore keeps every intact record", 14],
   ["hides-its-losses", "records are lost only as a plan has named", 14],
-])("given the mutant %s, then a trial breaks: %s", { timeout: 120_000 }, (name, invariant, knownSeed) => {
+])("given the mutant %s, then a scenario breaks: %s", { timeout: 120_000 }, (name, invariant, knownSeed) => {
   const { laws } = operatorMutants.find((mutant) => mutant.name === name);
   const seeds = [knownSeed, ...Array.from({ length: 60 }, (_, seed) => seed)];
   expect(seeds.some((seed) => runOperatorScenario(seed, "push", laws)?.invariant === invariant)).toBe(true);

@@ -1,4 +1,4 @@
-/** A trial in which an owner founds a cluster, and then carries out random actions on it while a client writes. */
+/** A scenario in which an operator bootstraps a cluster, and then carries out random actions on it while a client writes. */
 
 import type { ReplicationKind } from "../../device/raft/index.ts";
 import { createRandom } from "../../device/random.ts";
@@ -18,7 +18,7 @@ import { settle } from "./settle.ts";
 /** Starts with a settled cluster. `anyBackup` returns a new backup or an earlier one. */
 type Action = (operator: RackOperator, anyBackup: () => Saved) => void;
 
-/** The weights of each action in trials without the event log, and with it. */
+/** The weights of each action in scenarios without the event log, and with it. */
 const actions: readonly { readonly plain: number; readonly eventLog: number; readonly action: Action }[] = [
   { plain: 1, eventLog: 6, action: changeMembers },
   { plain: 1, eventLog: 3, action: removeDeadBoard },
@@ -32,7 +32,7 @@ const actions: readonly { readonly plain: number; readonly eventLog: number; rea
   { plain: 1, eventLog: 1, action: (operator, anyBackup) => interruptRestore(operator, anyBackup()) },
 ];
 
-/** Trials with the event log are shorter, since each of their seconds costs more. */
+/** Scenarios with the event log are shorter, since each of their seconds costs more. */
 const actionsPerScenario = { plain: 5, eventLog: 4 };
 
 /** Returns the first broken invariant, or `null`. Of `laws`, the rules of consensus, sessions and machines do not apply. */
@@ -60,7 +60,9 @@ export function runOperatorScenario(seed: number, replication: ReplicationKind, 
     if (!(error instanceof ScenarioEnded)) throw error;
   }
   const { broken } = operator.ledger;
-  return broken && { ...broken, detail: `${broken.detail}, on a second rack whose operator ${operator.story.join(", ")}` };
+  return (
+    broken && { ...broken, detail: `${broken.detail}, on a second rack whose operator ${operator.story.join(", ")}` }
+  );
 }
 
 function bootstrap(operator: RackOperator): void {

@@ -1,8 +1,8 @@
 /** The checks between two actions. */
 
 import { settleTopics } from "./event-log-topics.ts";
-import type { RackOperator } from "./rack-operator.ts";
 import { statusesUs } from "./rack.ts";
+import type { RackOperator } from "./rack-operator.ts";
 
 /** Waits until the boards in the rack are the voters, have all writes and records, and have seen each other's statuses. */
 export function settle(operator: RackOperator): void {

@@ -186,7 +186,7 @@ test("given a client that only writes, then its session ends one timeout after i
   until(() => !exists(), 350_000);
 });
 
-test("given a leader whose card has stalled, then a follower still answers its client's write at once", () => {
+test("given a leader whose disk has stalled, then a follower still answers its client's write at once", () => {
   const { world, zooKeeper, follower } = start();
   const client = zooKeeper(follower);
   world.leader?.disk.stall();

@@ -42,7 +42,7 @@ export type Drawn<Settings> = {
   readonly leader?: string;
   /** The target of a follower, if that leader replicates data outside Raft's log. This calls for other faults. */
   readonly follower?: string;
-  /** Its files on a card, if these settings promise to survive any harm to those of one board. */
+  /** Its files on a disk, if these settings promise to survive any harm to those of one board. */
   readonly files?: readonly FileSet[];
   /** The nearest workload that an experiment's file can name. */
   readonly workload?: Partial<Workload>;
@@ -92,7 +92,7 @@ export type ServicePart = {
   readonly needsAllBoards?: boolean;
   /** Whether its clients rightly get no answer from a healed bench, since the faults have destroyed too much. */
   isLost?(): boolean;
-  /** A fault has changed the files of a board's card. */
+  /** A fault has changed the files of a board's disk. */
   harmed?(board: SimBoard): void;
   /** Whether all copies of its data outside Raft's log are complete. */
   isInSync?(): boolean;

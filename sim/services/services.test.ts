@@ -178,7 +178,7 @@ test("no shared file of the simulator or the campaign imports a service's folder
         /^import (?!type )[^;]*\/services\/[\w-]+\//m.test(readFileSync(new URL(file, folder), "utf8")),
       );
   });
-  // Like backups, the operator's trials have files of their own for the only service with data outside Raft's log.
+  // Like backups, the operator's scenarios have files of their own for the only service with data outside Raft's log.
   const ofEventLog = ["boards", "mutants", "producer"].map((part) => `operations/event-log-${part}.ts`);
   expect(importers.sort()).toEqual(["cluster/harness-former.ts", ...ofEventLog]);
 });

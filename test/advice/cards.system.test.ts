@@ -113,7 +113,7 @@ describe.skipIf(lacks("mcopy"))("given a card that was written as init advises",
     expect([boot(), user.read(data)]).toEqual(["", "entries"]);
   });
 
-  test("when its first boot fails before the cluster has run, then the advised option makes it a founder", async () => {
+  test("when its first boot fails before the cluster has run, then the advised option makes it an initial member", async () => {
     user.remove(`${files}/board.mjs`);
     const message = boot();
     const [, option = "", replaced = ""] = /(--\w+) instead of (--\w+)/.exec(message) ?? [];

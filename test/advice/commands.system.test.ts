@@ -119,7 +119,7 @@ test("after a local run without a leader, the advised commands show its boards [
   await user.start(commandsIn(message, "watch").join(), "solo");
 });
 
-test("from a board's log, advice leads to the card of another founding, and lets it join [device/board/board.ts]", async () => {
+test("from a board's log, advice leads to the card of another cluster, and lets it join [device/board/board.ts]", async () => {
   const up = "up --bench three-boards --data";
   for (const data of ["foreign", "own"]) {
     await user.start(`${up} ${data}`);

@@ -69,7 +69,7 @@ describe.skipIf(lacksBrowser)("the course", () => {
     await page.getByText("Read the report ✓ done").waitFor();
   });
 
-  test("a story can be skipped, and a try notices a miss and its end", async () => {
+  test("a story can be skipped, and an exercise notices a miss and its end", async () => {
     const page = await open("#story/generals/1", calm);
     await link(page, "skip story").click();
     await page.waitForURL(/labs.html#2$/);
@@ -85,7 +85,7 @@ describe.skipIf(lacksBrowser)("the course", () => {
     await page.getByText("task 1 of 2").waitFor();
   });
 
-  test("a try explains and undoes a wrong cut, and connects the learner to the board that they ask", async () => {
+  test("an exercise explains and undoes a wrong cut, and connects the learner to the board that they ask", async () => {
     const page = await open("#try/lost-cable", calm);
     await page.getByRole("link", { name: "Skip to: Two generals" }).waitFor();
     await button(page, "Cut cable pi-2").press("Enter");

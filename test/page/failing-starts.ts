@@ -1,6 +1,6 @@
 /**
  * Renews the runs that "break a rule" opens: `npm run page:failing-starts [-- MUTANT...]`. Keeps a start if one of its next
- * seeds still fails, which takes seconds. Otherwise, and for the named mutants, searches the ready experiments and then
+ * seeds still fails, which takes seconds. Otherwise, and for the named mutants, searches the built-in experiments and then
  * the campaign, which can take minutes.
  */
 
@@ -54,7 +54,7 @@ function firstFailing(start: FailingStart, count: number): FailingStart | null {
 }
 
 function inBuiltInExperiments({ name: mutant, service, replication }: Mutant): FailingStart | null {
-  // The ready experiments run with push.
+  // The built-in experiments run with push.
   if (replication === "pull") return null;
   const damage = damageOf(mutant);
   const startIn = ({ name, bench }: Experiment): FailingStart => {

@@ -3,8 +3,8 @@ import { describe, expect, test } from "vitest";
 import { readCourse } from "../../controller/course/syllabus/read-course.ts";
 import { storyLink } from "../../controller/page/links.ts";
 import { storyList } from "../../controller/page/stories/stories.fixture.ts";
-import { raftRules } from "../../controller/page/tab/rules/raft-rules.ts";
 import { solutions } from "../../controller/page/tab/exercises/goals/solutions.fixture.ts";
+import { raftRules } from "../../controller/page/tab/rules/raft-rules.ts";
 import { button, lacksBrowser } from "../browser.fixture.ts";
 import { usePage } from "./page.fixture.ts";
 import { reachStep, solve, walk } from "./story-walk.ts";
@@ -31,7 +31,7 @@ describe.skipIf(lacksBrowser)("no text overlaps or is cut off", () => {
       });
     });
 
-    test.each(Object.entries(solutions))("at any goal of the try %s", async (name, solution) => {
+    test.each(Object.entries(solutions))("at any goal of the exercise %s", async (name, solution) => {
       const page = await openAt(`#try/${name}`, viewport);
       await page.locator(".step-text:not(:empty)").waitFor();
       await solve(page, solution, async () => expect.soft(await findTextFlaws(page)).toEqual([]));

@@ -76,7 +76,7 @@ async function responses(page: Page): Promise<readonly Measured[]> {
   ];
 }
 
-/** The frames while a user drags the strip, and zooms from milliseconds to the whole run and back. */
+/** The frames while a user drags the timeline, and zooms from milliseconds to the whole run and back. */
 async function movements(page: Page): Promise<readonly Measured[]> {
   const timeline = page.locator(".timeline-view");
   const measure = async (what: string, move: (part: number) => Promise<void>): Promise<Measured> => {

@@ -131,7 +131,7 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
     await page.getByRole("heading", { name: "Passed" }).waitFor();
   });
 
-  test("given a failure with logs, then they are on the table; and typing over all lines breaks no security policy", async () => {
+  test("given a failure with logs, then they are in the cluster view; and typing over all lines breaks no security policy", async () => {
     const page = await open("labs.html#5");
     await button(page, "n1 leads, and the committed entry is lost").click();
     await page.locator("[data-machine=n1]").getByTitle("3: term 1").waitFor();

@@ -72,7 +72,7 @@ describe.skipIf(lacksBrowser)("the layout of the page", () => {
     await expectNoFlaws(page, "a projector");
   });
 
-  test("given the table, then a menu opens at its board, and a projector leaves it most of the window", async () => {
+  test("given the cluster view, then a menu opens at its board, and a projector leaves it most of the window", async () => {
     const page = await open("#boards-5/quiet?seed=4&at=2");
     await button(page, /^pi-2 /).click();
     await page.locator(".board-menu:near([data-machine=pi-2], 12)").waitFor();
@@ -100,9 +100,13 @@ describe.skipIf(lacksBrowser)("the layout of the page", () => {
     expect(await page.locator("h1 time").textContent()).toBe("2.00 s");
   });
 
-  test("given a phone, then the button that explains an election covers neither the strip nor the table", async () => {
+  test("given a phone, then the button that explains an election covers neither the timeline nor the cluster view", async () => {
     const page = await open("#five-boards/cut-leader?seed=6&at=6.5&for=3.2", { viewport: phone });
-    const parts = [page.locator(".timeline-view canvas"), button(page, "explain the last election"), page.locator(".bench")];
+    const parts = [
+      page.locator(".timeline-view canvas"),
+      button(page, "explain the last election"),
+      page.locator(".bench"),
+    ];
     await parts[1]?.waitFor();
     const boxes = await Promise.all(parts.map((part) => part.boundingBox()));
     const edges = boxes.flatMap((box) => (box === null ? [] : [Math.round(box.y), Math.round(box.y + box.height)]));

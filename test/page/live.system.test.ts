@@ -59,7 +59,7 @@ describe.skipIf(lacksBrowser)("the page of a bench that runs now", () => {
     return page;
   }
 
-  test("given a new page, then real boards on the table show their own deadlines, a written value, their votes and the tally", async () => {
+  test("given a new page, then real boards in the cluster view show their own deadlines, a written value, their votes and the tally", async () => {
     writeFileSync(
       join(folder, "slow.yaml"),
       "boards: 3\ntiming: { heartbeatMs: 200, electionMinMs: 4000, electionMaxMs: 8000 }",

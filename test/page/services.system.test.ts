@@ -36,7 +36,7 @@ describe.skipIf(lacksBrowser)("the services on the page", () => {
     ["cache", 10, [/(count: 13.*){3}/]],
     ["acks", 6, ["stored at 5", "high watermark 5"]],
   ] as const)(
-    "the story %s has the service on the table, with the right numbers in step %i",
+    "the story %s has the service in the cluster view, with the right numbers in step %i",
     async (id, decisive, words) => {
       const page = await open(storyLink(id));
       await walk(page, id, async ({ step, phase }) => {

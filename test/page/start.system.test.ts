@@ -37,7 +37,7 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
     }
   });
 
-  test("when cables are cut and plugged in, then the sentence follows, and agrees with the cards", async () => {
+  test("when cables are cut and plugged in, then the sentence follows, and agrees with the panels", async () => {
     const page = await open("");
     const sentence = (text: string) => page.getByRole("status").filter({ hasText: text }).innerText();
     await sentence("led by pi-1");

@@ -20,7 +20,7 @@ describe.skipIf(lacksBrowser)("steps that tick by themselves", () => {
     return page;
   }
 
-  test("given pasted code, then the card shows its first open step, and stays there through a syntax error", async () => {
+  test("given pasted code, then the panel shows its first open step, and stays there through a syntax error", async () => {
     const page = await openLab(19);
     await replaceCode(page, raftBefore("raft-handle-replies"));
     await headingOf(page, "Stage 2 · Step 5 of 7: handle the replies").waitFor();
@@ -45,7 +45,7 @@ describe.skipIf(lacksBrowser)("steps that tick by themselves", () => {
     await headingOf(page, "send heartbeats").waitFor();
   });
 
-  test("given a whole stage with a bug, then the card names what is lacking, and the failure is not excused", async () => {
+  test("given a whole stage with a bug, then the panel names what is lacking, and the failure is not excused", async () => {
     const page = await openLab(19);
     const offByOne = raftBefore("raft-save")
       .replace("log[index - 1]?.term", "log[index]?.term")
@@ -57,7 +57,7 @@ describe.skipIf(lacksBrowser)("steps that tick by themselves", () => {
     expect(await resultOf(page).textContent()).toMatch(/Broken: "clients are answered".*Check this rule/);
   });
 
-  test("given a Paxos that uses a ballot again, then the card describes that bug, and no other", async () => {
+  test("given a Paxos that uses a ballot again, then the panel describes that bug, and no other", async () => {
     const page = await openLab(21);
     await replaceCode(page, readProgram(findLab("21"), "wrong/forgets-its-round.patch"));
     await headingOf(page, "Step 7 of 8: survive a restart").waitFor();

@@ -25,7 +25,7 @@ describe.skipIf(lacksBrowser)("messages that travel", () => {
     },
   );
 
-  test("given other clients, then their operations travel too, and the headline and all cards show the user's write", async () => {
+  test("given other clients, then their operations travel too, and the headline and all panels show the user's write", async () => {
     const page = await open("#boards-5/free?seed=4&at=2");
     await page.evaluate(recordLabels);
     await button(page, "Write").click();

@@ -1,4 +1,4 @@
-/** A rack with keys, flashed cards, SSH and `systemctl`, and the steps that its owner repeats. Each board runs its own inbox. */
+/** A rack with keys, flashed cards, SSH and `systemctl`, and the steps that its operator repeats. Each board runs its own inbox. */
 
 import { once } from "node:events";
 import { expect, vi } from "vitest";

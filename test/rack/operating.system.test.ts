@@ -28,7 +28,7 @@ function next(heading: string): string {
 }
 
 // The tests are the steps of one rack's life, in their order.
-describe.skipIf(lacks(...parts))("an owner follows docs/guide/operating.md", () => {
+describe.skipIf(lacks(...parts))("an operator follows docs/guide/operating.md", () => {
   let rack: OperatedRack;
   beforeAll(async () => {
     rack = await OperatedRack.create(five);
@@ -58,7 +58,7 @@ describe.skipIf(lacks(...parts))("an owner follows docs/guide/operating.md", () 
     await rack.room.discardCard("pi-1");
   }
 
-  test("three boards found the cluster, and show its state", async () => {
+  test("three boards bootstrap the cluster, and show its state", async () => {
     await rack.describe(founders);
     await rack.type("npx adrift init");
     for (const board of founders) await rack.type(replacement.replace("pi-2", board).replace(" --join", ""));
@@ -88,7 +88,7 @@ describe.skipIf(lacks(...parts))("an owner follows docs/guide/operating.md", () 
     }
   });
 
-  test("the owner takes a backup, which other users cannot read", async () => {
+  test("the operator takes a backup, which other users cannot read", async () => {
     expect(await follow("Take a backup")).toContain("verified");
     expect(await rack.type("stat -c %a monday.backup")).toBe("600\n");
   });
@@ -193,7 +193,7 @@ describe.skipIf(lacks(...parts))("an owner follows docs/guide/operating.md", () 
     await rack.expectWords(words);
   });
 
-  test("it shrinks to three without a founder and a dead board, whose partitions move", async () => {
+  test("it shrinks to three without an initial member and a dead board, whose partitions move", async () => {
     await rack.adrift("topics create spread --partitions 5 --replicas 3 --timeout 1m");
     await rack.room.board("pi-5").cutPower();
     await follow("Remove boards");

@@ -1,4 +1,4 @@
-/** Runs a command among the ready adapters and the servers of this folder. */
+/** Runs a command among the built-in adapters and the servers of this folder. */
 
 import { spawn } from "node:child_process";
 import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

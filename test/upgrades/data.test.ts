@@ -29,7 +29,7 @@ const servicesContent: readonly (readonly [since: ReleaseName, texts: readonly s
 
 type Opened = { readonly storage: Storage; readonly recovered: Recovered; readonly machines: MachineHost };
 
-/** A board's card with the log that a release left on it. */
+/** A board's data directory with the log that a release left on it. */
 class ReleasedDirectory {
   readonly queue = new EventQueue();
   readonly disk: SimDisk;
@@ -45,7 +45,7 @@ class ReleasedDirectory {
     while (this.queue.step());
   }
 
-  /** Starts to open the card as a board with `rejoinAfterDamage` does. Then applies the whole log, which is committed. */
+  /** Starts to open the data directory as a board with `rejoinAfterDamage` does. Then applies the whole log, which is committed. */
   startOpening(then: (opened: Opened) => void): void {
     const machines = createMachineHost({ machines: createMachines });
     let restore: RestorePart | null = null;
@@ -165,7 +165,7 @@ describe.each(releases)("given the data folders of %s", (release) => {
     });
   });
 
-  test.runIf(hasFormat6)("then pi-1 still has the progress of the other cards", () => {
+  test.runIf(hasFormat6)("then pi-1 still has the progress of the other directories", () => {
     const witness = new ReleasedDirectory(release, "pi-1").witness();
     const [, founding = ""] =
       /"founding":"(\w+)"/.exec(String(readStored(release, "data/pi-1/log").get("peers"))) ?? [];

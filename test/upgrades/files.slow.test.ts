@@ -80,7 +80,7 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     expect([same, status]).toEqual(fingerprints.kept === fingerprints.now ? [true, 0] : [false, 1]);
   });
 
-  // The seed that 877193d6 stored also has faults during the founding in this version.
+  // The seed that 877193d6 stored also has faults during the bootstrap in this version.
   const isDrawnToday = isSince(release, "d469036") && release !== "877193d6";
 
   test.runIf(isDrawnToday)(
@@ -120,7 +120,7 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     },
   );
 
-  test("then its ready benches load, and its ready experiments can run on them", () => {
+  test("then its built-in benches load, and its built-in experiments can run on them", () => {
     const yamlIn = (name: string) =>
       Array.from(readStored(release, name), ([name, text]) => ({ name, text: String(text) })).filter(({ name }) =>
         name.endsWith(".yaml"),

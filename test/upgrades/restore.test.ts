@@ -1,4 +1,4 @@
-/** Clusters that are founded from the data folders and backups of the releases. */
+/** Clusters that are bootstrapped from the data folders and backups of the releases. */
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,7 +24,7 @@ function restored(release: ReleaseName, folder: string) {
 }
 
 describe.each(releases)("given a data folder of %s", (release) => {
-  test("then a founder's card has its values, a new identity and the new voters", () => {
+  test("then an initial member's directory has its values, a new identity and the new voters", () => {
     const { directory, after } = restored(release, "data/pi-1");
     expect(finish(inspectDirectory("a", directory))).toMatchObject({
       founding: { id: next.founding },
@@ -48,7 +48,9 @@ describe.each(releases)("given a data folder of %s", (release) => {
     "given that %s was restored before, then it names the cluster that it replaced, and is restored again",
     (board) => {
       const { old, before, after } = restored(release, `restored/${board}`);
-      expect(finish(inspectDirectory(board, old))).toMatchObject({ founding: { lineage: { roots: [expect.any(String)] } } });
+      expect(finish(inspectDirectory(board, old))).toMatchObject({
+        founding: { lineage: { roots: [expect.any(String)] } },
+      });
       expect(recordsOf(before)).toHaveLength(1);
       expect(recordsOf(after)).toEqual(recordsOf(before));
     },
@@ -56,13 +58,15 @@ describe.each(releases)("given a data folder of %s", (release) => {
 });
 
 test.each(releases.filter((release) => isSince(release, "979afcb1")))(
-  "given a backup's file of %s, then a founder's card has the data of all services",
+  "given a backup's file of %s, then an initial member's directory has the data of all services",
   (release) => {
     const folder = mkdtempSync(join(tmpdir(), "adrift-backup-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     unpack(readStored(release, "backups"), folder);
     const directory = emptyDisks();
-    finish(writeDirectory(directory, "a", next, renew(readBackupFile(join(folder, "services.backup")), next, machines())));
+    finish(
+      writeDirectory(directory, "a", next, renew(readBackupFile(join(folder, "services.backup")), next, machines())),
+    );
     const after = backupOf([directory]);
     const state = after.machines.snapshot(Number.POSITIVE_INFINITY).next().value?.data;
     for (const text of ["/node", '"greeting","hello"', '"return 42"', '"shop"']) expect(state).toContain(text);

@@ -107,7 +107,7 @@ describe("the table of boards", () => {
   });
 });
 
-it("given statuses that a broker has retained from the boards' earlier cards, then their new reports replace them", () => {
+it("given statuses that a broker has retained from the boards' earlier directories, then their new reports replace them", () => {
   const origin = { brokerUrl: "mqtt://left", isRetained: true };
   for (const from of ["pi-1", "pi-2"]) {
     onStatus({ from, boot: 900, connection: 1, seq: 7, online: true, status: status(from, 57) }, origin);

@@ -142,7 +142,7 @@ export class BoardTable {
     const entry = this.#entry(from);
     this.#reached.get(brokerUrl)?.connected.set(from, online);
     const latest = entry.envelope ?? envelope;
-    // A new card may have lower boot numbers, so they decide only against a retained status.
+    // A new data directory may have lower boot numbers, so they decide only against a retained status.
     const isOld = isSameProcess(envelope, latest) ? seq < latest.seq : isRetained && boot < latest.boot;
     // A broker that the board did not reach before it stopped has only an earlier will.
     if (!isOld && (online || envelope.failure !== undefined)) entry.failure = envelope.failure;
@@ -157,7 +157,7 @@ export class BoardTable {
   #take(entry: Entry, status: BoardStatus): void {
     entry.status = status;
     for (const voter of status.voters) this.#entry(boardOf(voter));
-    // Terms begin anew when all boards get new cards.
+    // Terms begin anew when all boards get new data directories.
     const leaderTerm = this.#leader?.term ?? 0;
     const isOutdated = [...this.#entries.values()].every((each) => (each.status?.term ?? 0) < leaderTerm);
     const { leader, term } = status;

@@ -4,13 +4,13 @@ import { dataProblems } from "./misplaced-data.ts";
 const row = (board: string, status = {}, presence = "online") => ({ board, presence, status });
 const blamed = (...rows) => dataProblems(rows).map(({ board }) => board);
 
-test("given one board of another founding, then only that one is named, whichever side has noticed it", () => {
+test("given one board of another cluster, then only that one is named, whichever side has noticed it", () => {
   expect(blamed(row("pi-1", { strangers: ["pi-2", "pi-3"] }), row("pi-2"), row("pi-3"))).toEqual(["pi-1"]);
   const strangers = ["pi-1"];
   expect(blamed(row("pi-1"), row("pi-2", { strangers }), row("pi-3", { strangers }))).toEqual(["pi-1"]);
 });
 
-test("given as many running boards of each founding, then both sides are named", () => {
+test("given as many running boards of each cluster, then both sides are named", () => {
   const strangers = ["pi-1"];
   expect(blamed(row("pi-1"), row("pi-2", { strangers }), row("pi-3", { strangers }, "offline"))).toEqual([
     "pi-1",

@@ -1,4 +1,4 @@
-/** Which running boards have a card that does not belong on the bench, according to their statuses. */
+/** Which running boards have a data directory that does not belong on the bench, according to their statuses. */
 
 import { type Obstacle, strangersOf } from "../../../device/replica/data-directory/obstacles.ts";
 import { benchCommand } from "../../base/advice.ts";
@@ -6,7 +6,7 @@ import { listed } from "../../base/words.ts";
 import type { BoardStatuses } from "./agreement.ts";
 import type { BoardRow } from "./board-table.ts";
 
-/** What is wrong with a board's card, and the remedy. */
+/** What is wrong with a board's data directory, and the remedy. */
 export type DataProblem = Omit<Obstacle, "kind"> & { readonly kind: "foreign" | "copied" };
 
 type Rows = readonly Pick<BoardRow, "board" | "presence" | "status">[];
@@ -18,7 +18,7 @@ export function onlineStatuses(rows: Rows): BoardStatuses {
   );
 }
 
-/** Finds the boards of another founding, and those that run twice. */
+/** Finds the boards of another cluster, and those that run twice. */
 export function dataProblems(rows: Rows): readonly DataProblem[] {
   const statuses = onlineStatuses(rows);
   return [...statuses].flatMap(([board, { copies }]) => [
@@ -27,7 +27,7 @@ export function dataProblems(rows: Rows): readonly DataProblem[] {
   ]);
 }
 
-/** Of two foundings, the one with fewer boards is reported, or both. It may still be the one with the wanted data. */
+/** Of two clusters, the one with fewer boards is reported, or both. It may still be the one with the wanted data. */
 function foreignData(board: string, statuses: BoardStatuses): readonly DataProblem[] {
   // A replaced board has an obstacle of its own, and does not count against its successor.
   const isReplaced = (name: string): boolean => statuses.get(name)?.replacedBy !== undefined;

@@ -31,7 +31,7 @@ export function problemsOf(
 ): readonly Problem[] {
   const statuses = onlineStatuses(rows);
   const obstacles = obstaclesOf(statuses, (...words) => (words[0] === "members" ? spell : benchCommand)(...words));
-  // An earlier release cannot show which founding its card belongs to.
+  // An earlier release cannot show which cluster its data belongs to.
   const current = rows.filter((row) => !obstacles.some(({ board, kind }) => board === row.board && kind === "tooOld"));
   const closings = [...statuses].flatMap(([board, { closed }]): Problem[] => {
     if (closed === undefined) return [];

@@ -1,5 +1,6 @@
 /** Collects what `canGo` needs from a running cluster, and puts its answers into words. */
 
+import { groupBy } from "../../../device/lists.ts";
 import {
   type ClusterState,
   canGo,
@@ -9,7 +10,6 @@ import {
   metadataQuestion,
   type Tolerance,
 } from "../../../device/removal/index.ts";
-import { groupBy } from "../../../device/lists.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../hardware/bench.ts";
 import { count, listed } from "../../base/words.ts";

@@ -1,4 +1,4 @@
-/** Reads the cards of stopped boards from folders on this machine. */
+/** Reads the data directories of stopped boards on this machine. */
 
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -10,12 +10,12 @@ import { unfinishedSuffix } from "../../../device/board/disk/folder.ts";
 import type { Done, SegmentDisk } from "../../../device/storage/index.ts";
 import { namesIn, readBytes } from "../../base/file-system.ts";
 
-/** Where the parts of a card are, relative to its data folder. */
+/** The relative paths of a data directory's parts. */
 type Layout = { readonly log: string; readonly records: string };
 
 const inPlace: Layout = { log: "log", records: recordsFolder };
 
-/** Reads the card in a data folder, which may be missing or on a read-only medium. */
+/** Reads a data directory, which may be missing or on a read-only medium. */
 export function readDirectory(name: string, folder: string, layout: Layout = inPlace): Promise<InspectedDirectory> {
   const records = join(folder, layout.records);
   const disks = {

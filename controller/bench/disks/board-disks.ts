@@ -1,4 +1,4 @@
-/** Cards for Raft's own boards on this machine, so that a power cut takes what they have not flushed. */
+/** Disks for Raft's own boards on this machine, so that a power cut takes what they have not flushed. */
 
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -10,13 +10,13 @@ import { MountSpace } from "./mount-space.ts";
 
 const sizeMib = 4_096;
 
-/** The cards of one bench. */
+/** The disks of one bench. */
 export class BoardDisks {
   readonly #space = new MountSpace();
   readonly #disks = new Map<string, LoopDisk>();
   readonly #random = createRandom(Date.now());
 
-  /** Creates an empty card for each board in a temporary folder. Returns `null` if this machine or user cannot have them. */
+  /** Creates an empty disk for each board in a temporary folder. Returns `null` if this machine or user cannot have them. */
   static create(folder: string, boards: readonly string[]): BoardDisks | null {
     const created = new BoardDisks();
     try {
@@ -29,7 +29,7 @@ export class BoardDisks {
     }
   }
 
-  /** Moves each board's data folder within `folder` onto its card, and leaves a link in its place. */
+  /** Moves each board's data folder within `folder` onto its disk, and leaves a link in its place. */
   async insert(folder: string): Promise<void> {
     for (const [board, disk] of this.#disks) {
       const [plain, moved] = [join(folder, board), join(disk.path, "data")];

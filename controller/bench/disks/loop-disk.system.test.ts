@@ -11,7 +11,7 @@ import { LoopDisk } from "./loop-disk.ts";
 import { MountSpace } from "./mount-space.ts";
 
 test.skipIf(lacks("root", "/dev/loop-control", "mkfs.ext4", "perl"))(
-  "given a /dev without files for the free loop devices, as in a container, then a card survives a power cut",
+  "given a /dev without files for the free loop devices, as in a container, then a disk survives a power cut",
   async () => {
     const folder = temporaryFolder();
     const space = new MountSpace();

@@ -12,7 +12,7 @@ import { type FileLoss, tearWrites } from "./torn-writes.ts";
 
 /**
  * A container's `/dev` lacks the loop devices that the kernel adds after the container's start, so this creates their files. Another
- * card may take the new device first.
+ * disk may take the new device first.
  */
 const defineMountLoop = `
 mount_loop() {
@@ -27,8 +27,8 @@ mount_loop() {
 }`;
 
 /**
- * The card is ext4 in a file on a second ext4, which can be frozen. That stops the card's flushes, but not its writes. Both files are
- * sparse. Small blocks leave little room at the ends of files when the card is full.
+ * The disk is ext4 in a file on a second ext4, which can be frozen. That stops the disk's flushes, but not its writes. Both files are
+ * sparse. Small blocks leave little room at the ends of files when the disk is full.
  */
 const create = `
 rm -rf "$1"; mkdir -p "$1/device" "$1/card"; cd "$1"
@@ -59,7 +59,7 @@ for size in 32 4 1; do number=0; while fallocate -l \${size}K filler-$size-$numb
 /**
  * Stops flushes at once. At the first byte of its input, it copies the frozen device, which lacks every flush that hangs. Node has no
  * `ioctl`. A freeze would stop the machine's own file system just as well, so each folder must be the root of one on a loop device.
- * The caller may itself be blocked by the card, so flushes continue after 5 s without input, until the byte comes.
+ * The caller may itself be blocked by the disk, so flushes continue after 5 s without input, until the byte comes.
  */
 const cut = `
 use constant { FREEZE => 0xC0045877, THAW => 0xC0045878 };
@@ -79,13 +79,13 @@ my $is_copied = sysread(STDIN, my $killed, 1)
 ioctl($device, THAW, 0);
 $is_copied or die "the disk could not be copied\\n";`;
 
-/** The old card lasts until its last user ends. A rename over the old file would make the machine flush the copy. */
+/** The old disk lasts until its last user ends. A rename over the old file would make the machine flush the copy. */
 const switchToCopy = 'cd "$1"; umount -n -l card device; rm device.img; mv flushed.img device.img';
 
 /** The times of files come from a clock that advances only with the kernel's ticks. */
 const fileTimeLagMs = 100;
 
-/** One card. Its methods must not overlap. */
+/** One disk. Its methods must not overlap. */
 export class LoopDisk {
   /** Where it is mounted in its `MountSpace`. */
   readonly path: string;
@@ -95,7 +95,7 @@ export class LoopDisk {
   #flushedAtMs = Date.now();
 
   /**
-   * @param sizeMib `null` opens the card that is in the folder.
+   * @param sizeMib `null` opens the disk that is in the folder.
    * @throws {Error} without root, loop devices, `mkfs.ext4` or `perl`
    */
   constructor(space: MountSpace, folder: string, sizeMib: number | null) {
@@ -112,7 +112,7 @@ export class LoopDisk {
   /**
    * Stops all flushes, awaits `kill`, and then loses or tears what was not flushed.
    *
-   * @param kill Must send SIGKILL to all users of the card. One that went on after its flush would write in an impossible order.
+   * @param kill Must send SIGKILL to all users of the disk. One that went on after its flush would write in an impossible order.
    * @param ended Resolves when they have ended, which they cannot while their flushes hang.
    */
   async cutPower(kill: () => Promise<void>, random: Random, ended?: () => Promise<void>): Promise<readonly FileLoss[]> {
@@ -159,7 +159,7 @@ export class LoopDisk {
     return this.#space.run('sync -f "$1"', this.path);
   }
 
-  /** Leaves the card in its folder, so that it survives a real power cut. */
+  /** Leaves the disk in its folder, so that it survives a real power cut. */
   async close(): Promise<void> {
     await this.#space.run(unmountDisk, this.#folder);
     await this.#space.run('cd "$1"; sync -f device; umount -n -l device; sync -f .', this.#folder);

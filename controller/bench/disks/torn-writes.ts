@@ -16,7 +16,7 @@ const chunkBytes = 1 << 18;
 /** A torn append usually ends this early. More would give back whole records, whose loss a run must show. */
 const tornBytesMax = 128;
 
-/** What a power cut has done to a file, whose path is relative to the card. */
+/** What a power cut has done to a file, whose path is relative to the disk. */
 export type FileLoss = { readonly path: string; readonly text: string };
 
 /** The offsets of the unflushed sectors that survive, and the size of the file afterwards. */

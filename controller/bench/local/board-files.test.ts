@@ -25,7 +25,7 @@ describe("a flipped bit", () => {
   });
 });
 
-test("a new card is empty", () => {
+test("a new disk is empty", () => {
   writeFileSync(join(folder, "log"), "entries");
   mkdirSync(join(folder, "snapshots"));
   empty(folder);

@@ -1,4 +1,4 @@
-/** The files of a local bench's boards: their configuration, and faults of their cards. */
+/** The files of a local bench's boards: their configuration, and faults of their disks. */
 
 import { randomInt } from "node:crypto";
 import {
@@ -25,7 +25,7 @@ export function writeConfiguration(folder: string, configuration: BoardConfigura
   return path;
 }
 
-/** Empties a folder, as for a new card. */
+/** Empties a folder, as for a new disk. */
 export function empty(folder: string): void {
   for (const name of readdirSync(folder)) removePath(join(folder, name));
 }
@@ -52,7 +52,7 @@ export function flipBit(folder: string, draw: (below: number) => number = random
   return null;
 }
 
-/** Zeros the last 512 bytes written to the newest segment of a log, as after a flush that the card had falsely confirmed. */
+/** Zeros the last 512 bytes written to the newest segment of a log, as after a flush that the disk had falsely confirmed. */
 export function loseFlush(folder: string): void {
   const newest = readdirSync(folder)
     .filter((name) => name.startsWith("log-"))

@@ -20,7 +20,7 @@ export type BoardSettings = Omit<ProcessSettings, "channel"> & {
 export class BoardProcess extends SupervisedProcess {
   readonly name: string;
   readonly configuration: string;
-  /** Ordered faults persist through restarts, as on real hardware: a bad card stays bad. */
+  /** Ordered faults persist through restarts, as on real hardware: a bad disk stays bad. */
   #disk: DiskCondition = { kind: "healthy" };
   #driftPpm = 0;
   #brokerIsStopped = false;

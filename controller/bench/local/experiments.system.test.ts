@@ -14,7 +14,7 @@ const folder = useRunFolder({
   "long-cut.yaml": "duration: 1000s\nfaults: [{ fault: cut, target: leader, at: 1s, for: 900s }]\n",
 });
 
-describe.concurrent("the ready experiments on local benches", () => {
+describe.concurrent("the built-in experiments on local benches", () => {
   it.each([
     // A complete one, as the documents show it.
     ["cut-leader", "local"] as const,

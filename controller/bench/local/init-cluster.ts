@@ -19,8 +19,8 @@ import { DataFolderError } from "../../../device/board/disk/data-folder-error.ts
 import { Folder } from "../../../device/board/disk/folder.ts";
 import { retryWhileBusy } from "../../../device/board/disk/while-busy.mjs";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
-import type { Copies } from "../../../device/removal/index.ts";
 import { parseJson } from "../../../device/json.ts";
+import type { Copies } from "../../../device/removal/index.ts";
 import type { Bench, NodeName } from "../../../hardware/bench.ts";
 import { benchCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";

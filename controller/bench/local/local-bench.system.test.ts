@@ -77,7 +77,7 @@ describe("five boards as processes", () => {
     expect(events.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["cut", "healed"]));
   });
 
-  test("given that the leader loses its power and returns with an empty card, then it votes again with a new identity", async () => {
+  test("given that the leader loses its power and returns with an empty disk, then it votes again with a new identity", async () => {
     const { local, client, statuses, leader } = await start("five-boards");
     const { board, term } = await leader();
     await client.write("x", 1);

@@ -11,8 +11,8 @@ import type { Advertised, ListenAddress } from "../../../device/board/configurat
 import { folderError } from "../../../device/board/disk/data-folder-error.ts";
 import { makeFolder } from "../../../device/board/disk/folder.ts";
 import { type FolderLock, takeFolderLock } from "../../../device/board/disk/folder-lock.ts";
-import type { Copies } from "../../../device/removal/index.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
+import type { Copies } from "../../../device/removal/index.ts";
 import type { Bench, Board, Broker, NodeName } from "../../../hardware/bench.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";

@@ -7,7 +7,7 @@ import { expect } from "vitest";
 import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { type JudgedRun, validRun } from "../stalls.fixture.ts";
 
-/** The ready experiments that `promises.system.test.ts` runs. `experiments.system.test.ts` runs the others. */
+/** The built-in experiments that `promises.system.test.ts` runs. `experiments.system.test.ts` runs the others. */
 export const experimentsOfPromises = [
   "power-cut-all",
   "lock-holder-cut",

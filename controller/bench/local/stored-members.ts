@@ -10,11 +10,11 @@ import {
   restoreRules,
 } from "../../../device/backup/index.ts";
 import { finishTask } from "../../../device/board/disk/finish-task.ts";
-import { canGo, type Removal, metadataIn } from "../../../device/removal/index.ts";
 import { settledIdOf } from "../../../device/cluster-identity.ts";
 import { createMachineHost } from "../../../device/machine/host.ts";
 import { createMachines } from "../../../device/machine/machines.ts";
 import { type Configuration, simpleConfiguration } from "../../../device/raft/index.ts";
+import { canGo, metadataIn, type Removal } from "../../../device/removal/index.ts";
 import { boardOf, boardsOf } from "../../../device/transport/message-codec.ts";
 import { viewOf } from "../cluster/stopped-directories.ts";
 
@@ -23,7 +23,7 @@ export type StoredMembers = {
   readonly members: readonly string[];
   /** The boards that an operator has removed. */
   readonly removed: readonly string[];
-  /** What the other boards' folders have without these. Damaged logs, older copies and other foundings have no vote. */
+  /** What the other boards' folders have without these. Damaged logs, older copies and other clusters have no vote. */
   without(boards: readonly string[]): Promise<Pick<Removal, "hasMajority" | "onlyCopies">>;
 };
 
@@ -65,7 +65,7 @@ function isMajority(logs: readonly StoredLog[], configuration: Configuration): b
   return hasMajority(configuration, members);
 }
 
-/** A log without a settled identity may belong to any founding. */
+/** A log without a settled identity may belong to any cluster. */
 function ofCommonestCluster(logs: readonly StoredLog[]): readonly StoredLog[] {
   const groups = logs.map((log) => logs.filter(({ founding }) => founding === null || founding === log.founding));
   return groups.toSorted((one, other) => other.length - one.length)[0] ?? [];
@@ -73,7 +73,9 @@ function ofCommonestCluster(logs: readonly StoredLog[]): readonly StoredLog[] {
 
 /** Returns `null` for a log that its board cannot use. The board reports why when it starts. */
 async function readLog(folder: string, { cluster, founders }: Cluster, board: string) {
-  const directory = await finishTask(inspectFormatted(board, { log: viewOf(join(folder, board, "log")), records: null }));
+  const directory = await finishTask(
+    inspectFormatted(board, { log: viewOf(join(folder, board, "log")), records: null }),
+  );
   if (directory.kind !== "used" || directory.isIncomplete) return null;
   if (directory.boot.cluster !== cluster || directory.boot.board !== board) return null;
   const configuration = directory.configuration ?? simpleConfiguration(founders);

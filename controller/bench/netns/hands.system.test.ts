@@ -7,7 +7,7 @@ import { type Person, TableInTerminal } from "./person.fixture.ts";
 import { netnsParts } from "./requirements.fixture.ts";
 
 /**
- * Complete runs with a person who pulls the cables. `ADRIFT_HANDS=all` also runs every ready experiment that a person can carry
+ * Complete runs with a person who pulls the cables. `ADRIFT_HANDS=all` also runs every built-in experiment that a person can carry
  * out.
  */
 const isSkipped = lacks(...netnsParts, "script");
@@ -107,7 +107,7 @@ describe.skipIf(isSkipped)("a person who pulls cables", () => {
   });
 
   describe.skipIf(process.env["ADRIFT_HANDS"] !== "all")(
-    "with every ready experiment that a person can carry out",
+    "with every built-in experiment that a person can carry out",
     () => {
       it.each([
         ["cut-leader", "rack-hands"],

@@ -20,7 +20,7 @@ const isSkipped = lacks(...netnsParts, "snmpget");
 const covered = ["cut-leader", "cut-follower", "clock-drift-lease", "double-fault-election"];
 
 /**
- * The ready experiments that cut cables. The others affect machines, which netns benches share with local ones, where all ready
+ * The built-in experiments that cut cables. The others affect machines, which netns benches share with local ones, where all ready
  * experiments run: here `machine-faults.yaml` has one fault of each kind.
  */
 const condensed = builtInExperimentNames().filter((name) => {
@@ -94,7 +94,7 @@ function watch(args: readonly string[], environment?: NodeJS.ProcessEnv): Watche
 }
 
 describe.skipIf(isSkipped)("a bench of network namespaces", () => {
-  describe.concurrent("the ready experiments", () => {
+  describe.concurrent("the built-in experiments", () => {
     it.each([
       ...condensed.map((name) => [`${name}.yaml`, "netns"] as const),
       ["machine-faults.yaml", "netns"] as const,

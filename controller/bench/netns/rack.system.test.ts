@@ -12,7 +12,7 @@ import { type NetnsRack, netnsRackParts, startNetnsRack } from "./rack.fixture.t
 import type { Document } from "./run.fixture.ts";
 
 /**
- * A day with a rack: ready experiments one after the other on the same running boards, with the delays of real hardware.
+ * A day with a rack: built-in experiments one after the other on the same running boards, with the delays of real hardware.
  * `ADRIFT_RACK=all` runs every one that a rack accepts, which takes about twenty minutes.
  */
 const isAll = process.env["ADRIFT_RACK"] === "all";
@@ -69,7 +69,7 @@ describe.skipIf(lacks(...netnsRackParts))("a rack whose boards keep running", ()
     return text.split("\n").map((line) => JSON.parse(line));
   }
 
-  it("accepts these ready experiments", () => {
+  it("accepts these built-in experiments", () => {
     const isAccepted = (name: string): boolean => {
       const experiment = parseExperiment(builtInExperiment(name)?.text ?? "", name);
       return settingsProblem(experiment, "rack") === null && problems(experiment, rack.bench, "rack").length === 0;

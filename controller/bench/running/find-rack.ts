@@ -4,9 +4,9 @@ import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import type { Bench } from "../../../hardware/bench.ts";
+import type { TextFile } from "../../base/built-in.ts";
 import { orElse } from "../../base/file-system.ts";
 import { chooseBench, findBench } from "../../base/named-files.ts";
-import type { TextFile } from "../../base/built-in.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { readUpFile, upFilePath } from "../local/up-file.ts";
 

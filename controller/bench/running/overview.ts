@@ -1,9 +1,9 @@
 /** Asks the boards of a running cluster for their status, once. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import type { Metadata } from "../../../device/removal/index.ts";
 import type { ConnectedClient } from "../../../device/mqtt/client.ts";
 import { namesResolved } from "../../../device/mqtt/host-names.ts";
+import type { Metadata } from "../../../device/removal/index.ts";
 import { patient } from "../../base/patience.ts";
 import type { RunningCluster } from "../cluster/access.ts";
 import { type BoardRow, BoardTable, isLeading } from "../cluster/board-table.ts";

@@ -7,10 +7,10 @@ import { Budget, type CheckLimits, checkLimits } from "./budget.ts";
 import { outcomeOf } from "./search.ts";
 import { believing, endOf, farthestFirst, type Relaxed, searchRelaxed, windowMax, windowOf } from "./window.ts";
 
-/** The work limits of a single trial and of all trials, in configurations, so that the result is reproducible. */
+/** The work limits of a single candidate and of all candidates, in configurations, so that the result is reproducible. */
 const candidateLimits: CheckLimits = { ...checkLimits, configurationsMax: 100_000, frontierMax: 2_000 };
 const configurationsMax = 1_500_000;
-/** The limit of a trial once the contradiction is small. */
+/** The limit of a candidate once the contradiction is small. */
 const finishConfigurationsMax = 5_000;
 
 /**

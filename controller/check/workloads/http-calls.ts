@@ -1,4 +1,4 @@
-/** HTTP requests and responses, as the bodies of a trial's messages and as a user's model sees them. */
+/** HTTP requests and responses, as the bodies of a test run's messages and as a user's model sees them. */
 
 import type { Body } from "../../../device/node/message.ts";
 

@@ -44,7 +44,7 @@ export async function backup(shell: Shell, file: string, options: BackupOptions)
       ...missing,
     ];
     shell.out.write(`${options.json ? json : lines.join("\n")}\n`);
-    // `--partial` accepts boards that are away, but must not hide a failing card from a nightly script.
+    // `--partial` accepts boards that are away, but must not hide a failing disk from a nightly script.
     if (missing.length === 0 || (options.partial && damaged.length === 0)) return exitStatus.done;
     shell.err.write(`${file} lacks records. Keep it, since it has all others, and keep your earlier backups too.\n`);
     return exitStatus.failed;

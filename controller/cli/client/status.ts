@@ -1,7 +1,7 @@
 /** `adrift status`: prints the status of the boards of a running cluster. */
 
-import { drainingBoards } from "../../../device/removal/index.ts";
 import { appendTo } from "../../../device/lists.ts";
+import { drainingBoards } from "../../../device/removal/index.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../bench/cluster/access.ts";

@@ -70,7 +70,7 @@ test("given Ctrl-C, then a run is undecided, and neither it nor a stopped repeti
   expect((await adrift(["open", "latest"])).err).toContain("it has no events.jsonl");
 });
 
-test("given a node that returns with an empty card, then what it had saved is missing", async () => {
+test("given a node that returns with an empty disk, then what it had saved is missing", async () => {
   const { status, out } = await adrift(["run", "wiped.yaml", "--seed", "1"]);
   expect(out).toContain("n0 restarts with an empty disk.");
   expect(status).toBe(1);

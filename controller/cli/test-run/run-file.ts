@@ -3,9 +3,9 @@
 import { randomInt } from "node:crypto";
 import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
+import type { TextFile } from "../../base/built-in.ts";
 import { adrift } from "../../base/invocation.ts";
 import { painter } from "../../base/paint.ts";
-import type { TextFile } from "../../base/built-in.ts";
 import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { asOneLine } from "../../base/terminal.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";

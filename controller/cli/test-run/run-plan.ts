@@ -1,4 +1,4 @@
-/** Runs trials as planned, stores the last one, and prints the verdict. */
+/** Runs test runs as planned, stores the last one, and prints the verdict. */
 
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -11,12 +11,12 @@ import type { JunitFile } from "../../runs/junit-file.ts";
 import { testRunSuite } from "../../runs/junit-suites.ts";
 import { addPageToReport } from "../../runs/report-page.ts";
 import { storeFaults } from "../../runs/test-run/faults-file.ts";
-import { storeTestRun, openTestFolder, openTestJournal, type TestInputs } from "../../runs/test-run/store.ts";
 import { repetitionOf } from "../../runs/test-run/stage.ts";
+import { openTestFolder, openTestJournal, storeTestRun, type TestInputs } from "../../runs/test-run/store.ts";
 import { meshBench } from "../../tester/node-bench.ts";
-import { reportedText } from "../../tester/report/reported-text.ts";
 import { testDocument } from "../../tester/report/document.ts";
 import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import { reportedText } from "../../tester/report/reported-text.ts";
 import { testText } from "../../tester/report/text.ts";
 import { sizeText } from "../../tester/shrink/variant.ts";
 import { runTests, type TestPlan, type TestWatcher } from "../../tester/test-runs.ts";
@@ -52,7 +52,8 @@ export async function runPlan(
       `${(atUs / 1_000_000).toFixed(4).padStart(9)} s  ${step}  ${stringifyExact({ src, dest, body })}\n`,
     );
   };
-  const addSuite = junit && ((testRun: ReportedTestRun) => junit.add(testRunSuite(testRun, inputs.name, shell.commandLine)));
+  const addSuite =
+    junit && ((testRun: ReportedTestRun) => junit.add(testRunSuite(testRun, inputs.name, shell.commandLine)));
   const watcher: TestWatcher = {
     onPassed: addSuite,
     openJournal: (testRun) => openTestJournal(folder, testRun, { ...inputs, startedAt }, shell),

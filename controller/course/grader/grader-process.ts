@@ -109,7 +109,12 @@ function startJudge({ judgeFile, scratch, view }: GraderTask, nodeOptions: reado
 async function gradeProgram(words: readonly string[], task: GraderTask): Promise<Result> {
   const command = await prepareCommand(words, task);
   return gradeChecks(task.lab, "stage", async (check) => {
-    const { result, testRun } = await gradeCommand(command, check, { firstSeed: task.seed, runs: commandRuns }, follower);
+    const { result, testRun } = await gradeCommand(
+      command,
+      check,
+      { firstSeed: task.seed, runs: commandRuns },
+      follower,
+    );
     const { failure } = testRun.result;
     const cause = failure && machineFaultIn(failure, words[0] ?? "", task.path);
     if (cause !== null) throw new MachineFault(cause);

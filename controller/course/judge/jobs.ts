@@ -42,7 +42,13 @@ type StepsJob = { readonly kind: "steps"; readonly bundle: Bundle; readonly name
 export type Job = GradeJob | SeedsJob | TraceJob | PlayJob | StepsJob;
 
 type Traced = { readonly trace: Trace | null };
-type Answers = { grade: Grade; seeds: SeedsResult; trace: Traced; play: Traced; steps: { readonly findings: Findings } };
+type Answers = {
+  grade: Grade;
+  seeds: SeedsResult;
+  trace: Traced;
+  play: Traced;
+  steps: { readonly findings: Findings };
+};
 
 /** The answer to a job: its result, or the mistake that stopped the code early. */
 export type AnswerTo<Given extends Job> = Answers[Given["kind"]] | Mistake;

@@ -1,4 +1,4 @@
-/** Records Raft for the table: Adrift's own with a learner's rules, or a learner's from its reports. */
+/** Records Raft for the cluster view: Adrift's own with a learner's rules, or a learner's from its reports. */
 
 import type { Json } from "../../../device/json.ts";
 import type { Body } from "../../../device/node/index.ts";
@@ -21,7 +21,11 @@ type RaftState = { role: string; term: number; votedFor: string | null; commitIn
 const cellsMax = 12;
 
 /** An entry without a text shows its term. */
-function panelOf(state: RaftState, terms: readonly number[], textAt: (index: number) => string): Partial<TracedMachine> {
+function panelOf(
+  state: RaftState,
+  terms: readonly number[],
+  textAt: (index: number) => string,
+): Partial<TracedMachine> {
   const { role, term, votedFor, commitIndex } = state;
   const log = terms.slice(-cellsMax).map((tone, at, shown) => {
     const index = terms.length - shown.length + at + 1;
@@ -39,7 +43,7 @@ function panelOf(state: RaftState, terms: readonly number[], textAt: (index: num
   };
 }
 
-/** The card of a node that runs Adrift's Raft. */
+/** The panel of a node that runs Adrift's Raft. */
 export function panelOfRaft(raft: Raft, commitIndex = raft.commitIndex): Partial<TracedMachine> {
   const terms = Array.from({ length: raft.lastIndex }, (_, at) => raft.termAt(at + 1) ?? 0);
   return panelOf({ role: raft.role, term: raft.term, votedFor: raft.votedFor, commitIndex }, terms, (index) => {
@@ -116,7 +120,7 @@ type Reported = Omit<RaftState, "commitIndex"> & {
   reply?: Flight | undefined;
 };
 
-/** The cards and hints of one run of a learner's Raft, from its reports. */
+/** The panels and hints of one run of a learner's Raft, from its reports. */
 export function reportedLooks(ids: readonly string[]): Looks {
   const nodes = new Map<string, Reported>();
   let read = 0;

@@ -36,7 +36,7 @@ export type SurpriseSetting = {
   /** A run that fails is judged again with this much time for timers, which would slow all others. Default: it is not. */
   readonly patienceMs?: number;
   readonly narrator: Narrator;
-  /** A node's card on the table. Default: what its clients see. */
+  /** A node's panel in the cluster view. Default: what its clients see. */
   readonly panelOf?: WorldRecordingSettings["panelOf"];
   readonly client?: WorldRecordingSettings["client"];
   readonly hidesAnswers?: boolean;

@@ -16,7 +16,7 @@ import type { Trace, TracedMachine } from "../trace/trace.ts";
 import { type Looks, WorldRecording, type WorldRecordingSettings } from "../trace/world-recording.ts";
 import { withProbes } from "../variables/probes.ts";
 
-/** More do not fit on the table. */
+/** More do not fit in the cluster view. */
 const nodesMax = 13;
 const searchedMovesMax = 300;
 
@@ -144,7 +144,7 @@ export function worldRecordingOf(learner: Learner, settings: WorldRecordingSetti
   return ifTraced(learner, () => new WorldRecording({ ...linesOf(learner), ...settings, ...learner.looks, ...limit }));
 }
 
-/** Cards that show what the nodes answer to `request`. */
+/** Panels that show what the nodes answer to `request`. */
 export function panelOfView(request: Body | null | undefined) {
   return (world: NodeWorld, id: string): Partial<TracedMachine> => {
     const { messages, ...view } = (request && world.peek(id, request)) ?? {};

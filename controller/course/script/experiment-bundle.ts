@@ -6,7 +6,7 @@ import { FileTooLargeError, readTextFile } from "../../../device/board/text-file
 import { parseBench, YamlFileError } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
-import { defaultBench, builtInBench, builtInBenchNames } from "../../base/built-in.ts";
+import { builtInBench, builtInBenchNames, defaultBench } from "../../base/built-in.ts";
 import { capitalized } from "../../base/words.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import { problems } from "../../experiment/feasibility/problems.ts";

@@ -157,7 +157,12 @@ export const chapters: readonly PlannedChapter[] = [
   {
     title: "Coordination",
     question: "Is a lock enough?",
-    steps: [story("lock", "A lock whose holder sleeps", 3), 9, 10, inClusterView("lock", "Cut off the holder of a lock", 5)],
+    steps: [
+      story("lock", "A lock whose holder sleeps", 3),
+      9,
+      10,
+      inClusterView("lock", "Cut off the holder of a lock", 5),
+    ],
     optional: [
       inGuide("coordination", "Coordination", "coordination.md", 15),
       paper("chubby", "Chubby", 40),

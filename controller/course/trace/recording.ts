@@ -42,16 +42,17 @@ export class Recording {
     return false;
   }
 
-  /** Changes a card for the following steps. An unknown name is a client's. */
+  /** Changes a panel for the following steps. An unknown name is a client's. */
   set(name: string, change: Partial<TracedMachine> = {}): void {
     if (!this.#panels.some((panel) => panel.name === name)) this.#panels = [...this.#panels, { name, kind: "client" }];
     this.#panels = changed(this.#panels, name, change);
   }
 
-  /** Changes a card from the step on that has caused the change. */
+  /** Changes a panel from the step on that has caused the change. */
   amend(name: string, change: Partial<TracedMachine>, cause: TraceStep): void {
     this.set(name, change);
-    for (const step of this.steps.slice(this.steps.lastIndexOf(cause))) step.panels = changed(step.panels, name, change);
+    for (const step of this.steps.slice(this.steps.lastIndexOf(cause)))
+      step.panels = changed(step.panels, name, change);
   }
 
   /** Adds what the learner's code did to the turn of the latest step, if it has one. */
@@ -119,7 +120,7 @@ export class Recording {
     return this.traceOf(this.steps);
   }
 
-  /** Gives the cards room from the start for all that they will show. */
+  /** Gives the panels room from the start for all that they will show. */
   protected traceOf(steps: readonly TraceStep[]): Trace {
     const rooms = this.#panels.map(({ name, kind }, at) => {
       return { name, kind, length: Math.max(0, ...steps.map(({ panels }) => panels[at]?.lines?.length ?? 0)) };
@@ -162,7 +163,7 @@ export class Recording {
   }
 }
 
-/** The same cards, with a change to the one that has this name. */
+/** The same panels, with a change to the one that has this name. */
 function changed(
   panels: readonly TracedMachine[],
   name: string,
@@ -171,7 +172,7 @@ function changed(
   return panels.map((panel) => (panel.name === name ? { ...panel, ...change } : panel));
 }
 
-/** The part of a card that shows these lines. */
+/** The part of a panel that shows these lines. */
 export function lined(...texts: readonly string[]): Partial<TracedMachine> {
   return { lines: texts.slice(0, 5).map((text) => ({ text: shortened(text, lengthMax.line) })) };
 }

@@ -24,7 +24,7 @@ import type { Trace, TracedMachine, TracedMessage, TracedTurn, TraceStep } from 
 
 /** How a protocol's nodes, clients and messages are shown. */
 export type Looks = {
-  /** What a running node's card shows after a turn or, in real time, after this many events of the log. */
+  /** What a running node's panel shows after a turn or, in real time, after this many events of the log. */
   readonly panelOf?: (world: NodeWorld, id: string, events?: number) => Partial<TracedMachine>;
   /** A turn's `mismatch`. Called after `panelOf`. */
   readonly mismatchOf?: (id: string, saved: Json) => string | undefined;
@@ -38,9 +38,9 @@ export type Looks = {
   readonly summarize?: Summarize;
   /** What a message says, and the line that has just sent it. Default: its body, and no line. */
   readonly sendingOf?: (message: Message) => { readonly body: Body; readonly place: string | null };
-  /** Whether c1, c2 and so on each get a card. Default: they share one. */
+  /** Whether c1, c2 and so on each get a panel. Default: they share one. */
   readonly separatesClients?: boolean;
-  /** The name of the shared card. Default: `client`. */
+  /** The name of the shared panel. Default: `client`. */
   readonly client?: string | undefined;
   /** Whether to leave out the answers to clients, because they come from the lab and say nothing. Default: no. */
   readonly hidesAnswers?: boolean | undefined;

@@ -35,12 +35,12 @@ describe("the flight recorders of all boards", () => {
     expect(summaryOf([record("pi-1", 7, 10, committed(1)), record("pi-1", 7, 10, committed(1))])).toHaveLength(1);
   });
 
-  it("given a board with an erased card, whose record numbers restart, then old and new records are distinguished", () => {
+  it("given a board with an erased disk, whose record numbers restart, then old and new records are distinguished", () => {
     const records = [record("pi-1", 1, 50, committed(2), 2), record("pi-1", 1, 10, committed(1), 1)];
     expect(summaryOf(records)).toEqual(["10 pi-1 1", "50 pi-1 2"]);
   });
 
-  it("given a new card with a lower boot number, then its events keep their times", () => {
+  it("given a new disk with a lower boot number, then its events keep their times", () => {
     const records = [record("pi-1", 1, 0, committed(1), 900), record("pi-1", 1, 0, committed(2), 5)];
     const place: PlaceMoment = (_board, { boot }) => ({ atUs: boot === 5 ? 550 : 510, uncertaintyUs: 0 });
     expect(flightEvents(records, { ...time, place }).map(({ atUs }) => atUs)).toEqual([10, 50]);

@@ -65,7 +65,7 @@ function byBoard(records: readonly BoardRecord[]): ReadonlyMap<string, readonly 
   return new Map(boards);
 }
 
-/** A new card may have lower boot numbers than the old one. So clock samples order the boots, where they leave no doubt. */
+/** A new disk may have lower boot numbers than the old one. So clock samples order the boots, where they leave no doubt. */
 function inOrderOfBoots(board: string, records: readonly FlightRecord[], { place }: RunTime): readonly FlightRecord[] {
   const boots = Array.from(groupBy(records, ({ boot }) => boot).values(), (own) => {
     return { own, start: (own[0] && place?.(board, own[0])) ?? null };

@@ -14,7 +14,7 @@ function comparable({ faults, raft, ...rest }: Experiment) {
 
 describe("formatting an experiment", () => {
   it.each(builtInExperimentNames())(
-    "given the ready experiment %s, then parsing it again gives the same experiment",
+    "given the built-in experiment %s, then parsing it again gives the same experiment",
     (name) => {
       const experiment = parseExperiment(builtInExperiment(name)?.text ?? "", `${name}.yaml`);
       expect(comparable(parseExperiment(formatExperiment(experiment), "again.yaml"))).toEqual(comparable(experiment));

@@ -1,4 +1,4 @@
-/** Draws the bad card with which a scenario ends, and its slow links. */
+/** Draws the bad disk with which a scenario ends, and its slow links. */
 
 import { type Random, shuffled } from "../../../device/random.ts";
 import type { Bench } from "../../../hardware/model.ts";
@@ -7,7 +7,7 @@ import { harms, raftFiles } from "../../../sim/checks/bad-disk/harms.ts";
 import { defaultNetworkOptions, type NetworkOptions } from "../../../sim/network/network-types.ts";
 import type { Drawn } from "../../../sim/services/service.ts";
 
-/** The order in which a bad card does the most harm. */
+/** The order in which a bad disk does the most harm. */
 const worstOrder = ["bad", "behind", "intact"] as const;
 
 /** `null` for most seeds. Most harms fail a checksum, so two draws in three take one that does not. */

@@ -24,7 +24,7 @@ type Task =
 /** The answer to the job of the same kind. */
 export type Answer = SeedSummary | ShrunkFailure | HuntResult | ProbeResult;
 
-/** Sent before each run of a job, so that the pool can attribute a crash. `shrinks` is the failure that a trial run shrinks. */
+/** Sent before each run of a job, so that the pool can attribute a crash. `shrinks` is the failure that the run tries to shrink. */
 export type Progress = { readonly kind: "progress"; readonly seed: number; readonly shrinks: Failure | null };
 
 /** Sent instead of an answer by a worker that cannot go on. */

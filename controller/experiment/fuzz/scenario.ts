@@ -46,7 +46,7 @@ export type Scenario = Omit<Settings, "workload" | "written"> & {
   readonly badDisk: BadDisk | null;
   /** The machines with a slow link. */
   readonly slowLinks: readonly string[] | null;
-  /** Whether a trial of `sim/operations` follows. Never with slow links, which have their own ending. */
+  /** Whether a scenario of `sim/operations` follows. Never with slow links, which have their own ending. */
   readonly hasOperator: boolean;
 };
 

@@ -17,7 +17,7 @@ test("given a SET that is repeated after its key has expired, then the earlier n
   expect(runSeed(831_552_467, { replication: "push" }).failure).toBeNull();
 });
 
-test("given recipes that write without a pause, then boards that keep up count as recovered from a bad card", () => {
+test("given recipes that write without a pause, then boards that keep up count as recovered from a bad disk", () => {
   const { scenario, failure } = runSeed(151_281_075);
   expect([scenario.service?.name, scenario.badDisk?.harm, failure]).toEqual([
     "coordination",
@@ -26,7 +26,7 @@ test("given recipes that write without a pause, then boards that keep up count a
   ]);
 });
 
-test("given a card with damage that no start has found yet, then it is replaced before another one goes bad", () => {
+test("given a disk with damage that no start has found yet, then it is replaced before another one goes bad", () => {
   const { scenario, run, failure } = runSeed(598_896_521);
   expect([run.faults["bit-rot"], scenario.badDisk?.harm, failure]).toEqual([expect.any(Number), "deleted", null]);
 });
@@ -36,7 +36,7 @@ test("given gateways whose reports overlap on a slow network, then these do not 
   expect([scenario.service?.name, scenario.network.hopUsMax, failure]).toEqual(["cache", 25_000, null]);
 });
 
-test("given one entry in each slow round trip, then a new card gets the time to catch up", () => {
+test("given one entry in each slow round trip, then a new disk gets the time to catch up", () => {
   const { scenario, failure } = runSeed(413_549_765, { replication: "pull" });
   expect([scenario.raft.appendEntriesMax, scenario.network.hopUsMax, failure]).toEqual([1, 25_000, null]);
 });
@@ -61,7 +61,7 @@ test("given a log that commits 15 entries a second, then clients that ask for se
   expect([scenario.service?.name, scenario.raft.appendEntriesMax, failure]).toEqual(["coordination", 1, null]);
 });
 
-test("given cards that are damaged before the first election, then the empty ones of their cluster still elect a leader", () => {
+test("given disks that are damaged before the first election, then the empty ones of their cluster still elect a leader", () => {
   expect(runSeed(89_997_693, { replication: "pull" }).failure).toBeNull();
 });
 

@@ -56,7 +56,9 @@ export function settingsOfSeed(seed: number, scenario: Scenario): SimulationSett
   const checkDisk: DiskCheck = (board, world) => checkOpens(board, world) ?? tryChanges(board);
   const checks = { checkDisk, checkDurable: createDurableChecks(seed, scenario.drawsIdentity), watchLimits };
   const demandMore: SimulationSettings["demandMore"] = (world, laws) => {
-    const broken = scenario.hasOperator ? runOperatorScenario(seed, scenario.experiment.raft.replication ?? "push", laws) : null;
+    const broken = scenario.hasOperator
+      ? runOperatorScenario(seed, scenario.experiment.raft.replication ?? "push", laws)
+      : null;
     if (broken === null) return demandRepairOfLoss(world);
     world.invariants.report(broken.invariant, broken.board, broken.detail);
     return null;

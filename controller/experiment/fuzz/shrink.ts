@@ -23,7 +23,7 @@ export type Shrunk = {
 /** How the caller follows and stops a series of runs. */
 export type Supervision = {
   readonly shouldContinue?: () => boolean;
-  /** Called before each run. `shrinks` is the failure that a trial run shrinks. */
+  /** Called before each run. `shrinks` is the failure that the run tries to shrink. */
   readonly onRun?: (seed: number, shrinks: Failure | null) => void;
 };
 
@@ -35,7 +35,7 @@ type Shrinkable = {
   /** The numbers of all faults, and of those that began before the failure. */
   readonly numbers: readonly number[];
   readonly begun: readonly number[];
-  /** The limit on trial runs. */
+  /** The limit on runs. */
   readonly runsMax: number;
   readonly run: (numbers: readonly number[]) => Failure | null;
   readonly describe: (numbers: readonly number[]) => readonly string[];
@@ -101,7 +101,7 @@ function shrinkableSchedule(seed: number, { laws, replication }: Boards): Shrink
   return {
     numbers,
     begun: numbers,
-    // A trial takes about a millisecond.
+    // A run takes about a millisecond.
     runsMax: 20_000,
     run: (kept) => failureOf(runSchedule(withSteps(schedule, kept), laws.rules)),
     describe: (kept) => transcribe(withSteps(schedule, kept), laws.rules).inputs,

@@ -1,4 +1,4 @@
-/** What the bars below a table show. */
+/** What the bars below a cluster view show. */
 
 import type { ComponentChildren } from "preact";
 

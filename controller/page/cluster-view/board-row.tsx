@@ -1,13 +1,13 @@
-/** The cluster as one low row of cards, without switch and cables. Its text never shrinks, and a cut is a tag on the cards. */
+/** The cluster as one low row of panels, without switch and cables. Its text never shrinks, and a cut is a tag on the panels. */
 
 import { useSize } from "../tab/size.ts";
 import { inTerm } from "../tab/theme.ts";
-import { LogCell, Marks } from "./panel.tsx";
+import type { ClusterViewProps } from "./cluster-view.tsx";
 import { placeCells } from "./log-columns.ts";
 import type { Cell, Line, Machine } from "./model.ts";
-import type { ClusterViewProps } from "./cluster-view.tsx";
+import { LogCell, Marks } from "./panel.tsx";
 
-/** The text of a log in `board-row.css`, as a share of its size on a full card. */
+/** The text of a log in `board-row.css`, as a share of its size on a full panel. */
 const logScale = 0.9;
 
 type BoardRowProps = Pick<ClusterViewProps, "marked" | "panelAction"> & {

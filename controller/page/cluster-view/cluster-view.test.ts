@@ -17,7 +17,7 @@ const sizes = [laptop, ...low, { width: 640, height: 400 }, { width: 390, height
 const named = (kind, count) =>
   Array.from({ length: count }, (_, at) => ({ kind, name: `${kind[0]}${at + 1}`, lines: [{ text: "" }], log: [] }));
 
-test("the table imports nothing of Raft, of a service or of a film", () => {
+test("the cluster view imports nothing of Raft, of a service or of a film", () => {
   const sources = readdirSync(import.meta.dirname).filter((name) => /(?<!\.test)\.tsx?$/.test(name));
   const imports = sources.flatMap(
     (name) => readFileSync(`${import.meta.dirname}/${name}`, "utf8").match(/(?<=from ")\.\.[^"]+/g) ?? [],

@@ -5,18 +5,18 @@ import { useSize } from "../tab/size.ts";
 import { inTerm } from "../tab/theme.ts";
 import { CableShape } from "./cable.tsx";
 import { targetWidthsOf } from "./cabling.ts";
-import { MachinePanel } from "./panel.tsx";
 import { around, type Box, overlap, pathOf, rectOf } from "./geometry.ts";
 import { Hardware } from "./hardware.tsx";
 import { type Note, placeLabels } from "./labels.ts";
-import type { Cable, Machine, ClusterData } from "./model.ts";
+import type { Cable, ClusterData, Machine } from "./model.ts";
+import { MachinePanel } from "./panel.tsx";
 import { Parcels } from "./parcels.tsx";
 import { frameOf, type Places, place } from "./places.ts";
 import { groupsOf } from "./wiring.ts";
 
-/** Makes a cable or a card a button. */
+/** Makes a cable or a panel a button. */
 export type Action = {
-  /** For screen readers. By default, a card is named by the words on it. */
+  /** For screen readers. By default, a panel is named by the words on it. */
   readonly label?: string;
   readonly isDisabled?: boolean;
   /** Whether the user is asked to click it, so that it draws attention. */
@@ -32,7 +32,7 @@ export type ClusterViewProps = {
   readonly marked?: readonly string[];
   readonly cableAction?: (cable: Cable) => Action | null;
   readonly panelAction?: (machine: Machine) => Action | null;
-  /** Shown beside a machine's card, such as its menu. */
+  /** Shown beside a machine's panel, such as its menu. */
   readonly popup?: { readonly at: string; readonly content: ComponentChildren } | null;
 };
 
@@ -110,7 +110,7 @@ function Placed({
           >
             <MachinePanel machine={machine} width={machine.width - frame.width} logs={logs} />
             {badge && <b class="panel-badge">{badge}</b>}
-            {/* A label on the card itself would hide its words from screen readers. */}
+            {/* A label on the panel itself would hide its words from screen readers. */}
             {action?.label && <div class="panel-button" {...buttonOf(action)} />}
           </div>,
           popup?.at === name && (

@@ -15,7 +15,7 @@ type HardwareProps = {
 
 const pinStep = 7.5;
 
-/** A machine without its card, which lies on top of it. */
+/** A machine without its panel, which lies on top of it. */
 export function Hardware({ machine, ports, isUpright, isMarked }: HardwareProps) {
   const kind = machine.isSoftware ? "software" : machine.kind;
   const { name, title = name, tone = 0, look = "plain", x, y } = machine;

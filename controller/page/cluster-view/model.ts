@@ -21,13 +21,13 @@ export type Tone = number;
 export type Variant = number;
 
 /**
- * A machine and its card. The card has room for each part that is present, even an empty one, so a supplier that always gives the
+ * A machine and its panel. The panel has room for each part that is present, even an empty one, so a supplier that always gives the
  * same parts gets a picture that stands still. About 22 characters fit into a line; longer text shrinks.
  */
 export type Machine = {
-  /** Unique on the table. */
+  /** Unique in the cluster view. */
   readonly name: string;
-  /** Only a switch passes messages on. A device has no card, only its title. */
+  /** Only a switch passes messages on. A device has no panel, only its title. */
   readonly kind: "board" | "client" | "switch" | "device";
   /** A part of a program, such as a thread, takes the place of its kind, but is drawn as a plain box. */
   readonly isSoftware?: boolean;
@@ -36,7 +36,7 @@ export type Machine = {
   /** Default: its name. */
   readonly title?: string;
   readonly tone?: Tone;
-  /** `strong` fills the card's head with its tone, as for a leader. `off` is dark. `failed` has a red frame, as after an exception. */
+  /** `strong` fills the panel's head with its tone, as for a leader. `off` is dark. `failed` has a red frame, as after an exception. */
   readonly look?: "plain" | "strong" | "off" | "failed";
   /** A red tag on the upper edge, such as `liar`. */
   readonly badge?: string;
@@ -48,7 +48,7 @@ export type Machine = {
   /** That of `value`. */
   readonly variant?: Variant;
   readonly lines?: readonly Line[];
-  /** All cards show the same indexes: as many of the last as fit. */
+  /** All panels show the same indexes: as many of the last as fit. */
   readonly log?: readonly Cell[];
 };
 

@@ -1,4 +1,4 @@
-/** The card of a board or a client: what is written on it. */
+/** The panel of a board or a client: what is written on it. */
 
 import { inTerm } from "../tab/theme.ts";
 import { cellWidth, isStacked, type PlacedCell, placeCells } from "./log-columns.ts";
@@ -10,7 +10,7 @@ import { symbolWidth, VariantSymbol } from "./variant.tsx";
 const heights = { title: 26, head: 43, value: 26, line: 19, log: 28, foot: 3 } as const;
 const widths = { padding: 12, dial: 40, timer: 48, mark: 15 } as const;
 
-/** The height of a card, without the hardware around it. */
+/** The height of a panel, without the hardware around it. */
 export function panelHeightOf(machine: Machine): number {
   const { dial, role, lines = [], log } = machine;
   const body = (hasValueRow(machine) ? heights.value : 0) + heights.line * lines.length + (log ? heights.log : 0);

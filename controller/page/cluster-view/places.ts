@@ -8,9 +8,9 @@
 
 import type { Size } from "../tab/size.ts";
 import { type PlacedCable, type Port, placeCables, portStep } from "./cabling.ts";
-import { panelHeightOf } from "./panel.tsx";
 import { type Curve, mean, type Point, sum } from "./geometry.ts";
 import type { Cable, Machine } from "./model.ts";
+import { panelHeightOf } from "./panel.tsx";
 import { type PlacedMachine, type Seating, seatingsOf } from "./seating.ts";
 import { textWidth } from "./text-width.ts";
 import { neighboursOf, type Wiring } from "./wiring.ts";
@@ -55,7 +55,7 @@ const usualLines = [{ text: "" }, { text: "" }];
 export function place(wiring: Wiring, size: Size): Places {
   const plan = choosePlan(wiring, size);
   const { isUpright } = plan;
-  // The scale exceeds 1 only once cards and cables have ample room.
+  // The scale exceeds 1 only once panels and cables have ample room.
   const scale = Math.min(scaleMax, scaleOf(plan, size, 0, 0), Math.max(1, scaleOf(plan, size, 0.5, 0.5)));
   const picture = { width: size.width / scale, height: size.height / scale };
   const room = turnedSize({ width: picture.width - 2 * margin, height: picture.height - 2 * margin }, isUpright);
@@ -65,7 +65,7 @@ export function place(wiring: Wiring, size: Size): Places {
   return isUpright ? mirrored(places) : places;
 }
 
-/** What the hardware adds to the size of a card. */
+/** What the hardware adds to the size of a panel. */
 export function frameOf({ kind, isSoftware }: Machine, isUpright: boolean): Size {
   if (isSoftware) return { width: 6, height: 6 };
   return kind === "client" ? { width: 6, height: 9 } : turnedSize({ width: isUpright ? 8 : 12, height: 34 }, isUpright);
@@ -77,7 +77,7 @@ export function turnedSize({ width, height }: Size, isTurned: boolean): Size {
 }
 
 function choosePlan(wiring: Wiring, size: Size): Plan {
-  // A client's card grows with its requests, which must not rearrange the picture.
+  // A client's panel grows with its requests, which must not rearrange the picture.
   const steady = (row: readonly Machine[]) =>
     row.map((each) => (each.kind === "client" ? { ...each, lines: usualLines } : each));
   // Below their clients, boards must stand side by side, for which a narrow picture has no room.

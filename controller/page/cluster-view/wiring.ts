@@ -1,8 +1,8 @@
-/** Cables for machines that have no bench, and the groups into which cuts divide a table. */
+/** Cables for machines that have no bench, and the groups into which cuts divide a cluster view. */
 
-import { type Cable, isOut, type Machine, type ClusterData } from "./model.ts";
+import { type Cable, type ClusterData, isOut, type Machine } from "./model.ts";
 
-/** A table without its messages. */
+/** A cluster view without its messages. */
 export type Wiring = Omit<ClusterData, "messages">;
 
 /** The names of the cut cables between the sides of a split begin with this. */

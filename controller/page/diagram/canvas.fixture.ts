@@ -1,7 +1,7 @@
 /** A canvas for tests without a browser. */
 
-import type { Size } from "../tab/size.ts";
 import type { Point } from "../cluster-view/geometry.ts";
+import type { Size } from "../tab/size.ts";
 import { drawDiagram } from "./draw.ts";
 import { layOut, scrollFor } from "./layout.ts";
 import type { DiagramData } from "./model.ts";

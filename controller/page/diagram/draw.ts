@@ -1,7 +1,7 @@
 /** Draws all that a diagram's data has up to the present, with as many labels as fit. */
 
-import { colourOf } from "../tab/theme.ts";
 import { along, type Box } from "../cluster-view/geometry.ts";
+import { colourOf } from "../tab/theme.ts";
 import { arcStartOf, fateAt, lineOf, spotsAlong } from "./arrows.ts";
 import { type Label, type Spot, writeLabels } from "./labels.ts";
 import type { Arrow, Band, DiagramData, Emphasis, Fold, Mark } from "./model.ts";

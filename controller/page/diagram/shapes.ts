@@ -1,7 +1,7 @@
 /** Draws the bands, marks and arrows of a diagram, without their labels. */
 
-import { colourOf, textColourOn } from "../tab/theme.ts";
 import type { Point } from "../cluster-view/geometry.ts";
+import { colourOf, textColourOn } from "../tab/theme.ts";
 import type { Band, Mark } from "./model.ts";
 import { fillDisc, fillHead, font, type Line, type Sheet, strokeCurve, strokeLine, yOf } from "./sheet.ts";
 

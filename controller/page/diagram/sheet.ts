@@ -1,8 +1,8 @@
 /** The canvas of a diagram with its rows and its time axis, and the simplest strokes. */
 
+import type { Point } from "../cluster-view/geometry.ts";
 import type { Size } from "../tab/size.ts";
 import type { Theme } from "../tab/theme.ts";
-import type { Point } from "../cluster-view/geometry.ts";
 
 /** Lengths are in pixels. */
 export type Sheet = Size & {

@@ -1,5 +1,5 @@
 /**
- * Builds the film of a trial: a run of a learner's own nodes. Nodes that send the reports of a Raft are shown as our boards
+ * Builds the film of a test run: a run of a learner's own nodes. Nodes that send the reports of a Raft are shown as our boards
  * are. Others have no roles, but a numeric `term` in their messages gives them a colour.
  */
 
@@ -11,11 +11,11 @@ import { listed } from "../../base/words.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { Judged } from "../../check/workloads/calls.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
-import { hasReports, nodeLanesOf, termOf } from "../../tester/analysis/node-lanes.ts";
 import { lossReasons } from "../../tester/analysis/judge.ts";
+import { hasReports, nodeLanesOf, termOf } from "../../tester/analysis/node-lanes.ts";
 import { bodyText, flightRemark } from "../../tester/report/body-text.ts";
-import { faultLines, reportedStoryOf } from "../../tester/report/reported-story.ts";
 import type { testDocument } from "../../tester/report/document.ts";
+import { faultLines, reportedStoryOf } from "../../tester/report/reported-story.ts";
 import { Columns } from "./columns.ts";
 import {
   type FilmContradiction,
@@ -30,7 +30,7 @@ import type { FilmOperation } from "./operation-list.ts";
 import { Outages } from "./outages.ts";
 import { reportedLogs, voteMessages } from "./reported.ts";
 
-/** What was stored of a trial. All times are microseconds since its start. */
+/** What was stored of a test run. All times are microseconds since its start. */
 export type TestRecording = {
   /** The names of its boards are those of the nodes. */
   readonly bench: Bench;

@@ -20,7 +20,7 @@ export function Picture({ children }: { readonly children: ComponentChildren }) 
 export function Figures({ figures = [] }: { readonly figures: readonly Figure[] | undefined }) {
   return (
     <>
-      {/* The cards on the table show the logs. */}
+      {/* The panels in the cluster view show the logs. */}
       {figures.map((figure, at) => figure.kind !== "logs" && <Picture key={at}>{viewOf(figure)}</Picture>)}
     </>
   );

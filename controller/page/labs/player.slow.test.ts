@@ -48,7 +48,9 @@ test.each([19, 23])("lab %i: random play changes leaders and commits writes, and
   const { check } = playable.find(({ number }) => number === lab);
   for (const seed of [1, 3]) {
     const { steps, problem } = playAtRandom(allChecks[check], bundleOf(answerOf(lab)), seed, 120, undefined, 12);
-    const leaders = steps.flatMap(({ panels }) => panels.filter(({ look }) => look === "strong").map(({ name }) => name));
+    const leaders = steps.flatMap(({ panels }) =>
+      panels.filter(({ look }) => look === "strong").map(({ name }) => name),
+    );
     const commits = steps.flatMap(({ messages }) => messages.filter(({ content }) => content?.includes("write_ok")));
     expect(problem).toBeUndefined();
     expect(new Set(leaders).size).toBe(3);

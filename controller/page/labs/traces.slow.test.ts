@@ -94,7 +94,8 @@ test("a date of a given time is allowed, and the advice for a clock names what t
 
 test("a schedule that passes has the logs after each line, and names the nodes that refuse a vote", () => {
   const { frames } = traced(labs.find(({ number }) => number === 6)?.answer ?? "", "figure-8");
-  const hasA = (at: number) => frames.at(at)?.panels.filter(({ log }) => log?.some(({ text }) => text === '"A"')).length;
+  const hasA = (at: number) =>
+    frames.at(at)?.panels.filter(({ log }) => log?.some(({ text }) => text === '"A"')).length;
   expect(frames).toHaveLength(16);
   expect(frames[8]).toMatchObject({ place: "own.ts:16", text: expect.stringContaining("n2 refuses.") });
   expect([5, 6, 12, -1].map(hasA)).toEqual([1, 2, 3, 0]);

@@ -2,11 +2,11 @@
 
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { Trace, TracedMachine, TraceStep } from "../../course/trace/trace.ts";
-import { Diagram } from "../diagram/diagram.tsx";
-import { reducedMotion } from "../tab/reduced-motion.ts";
 import { BoardRow } from "../cluster-view/board-row.tsx";
 import { ClusterView, type ClusterViewProps } from "../cluster-view/cluster-view.tsx";
 import { wire } from "../cluster-view/wiring.ts";
+import { Diagram } from "../diagram/diagram.tsx";
+import { reducedMotion } from "../tab/reduced-motion.ts";
 import type { Cursor } from "./cursor.ts";
 import { cutWordsOf } from "./cut-words.ts";
 import { diagramOf, stepNear, timeSteps } from "./trace-diagram.ts";
@@ -16,7 +16,7 @@ const travelMs = 400;
 const waitingShare = 0.3;
 /** A shorter run is not stretched further, so that its scale stays while it grows. */
 const diagramUnitsMin = 4;
-/** About as many entries fit on a card. */
+/** About as many entries fit on a panel. */
 const cellsOfPanel = 3;
 
 type ClusterProps = Pick<ClusterViewProps, "cableAction" | "panelAction"> & { readonly cursor: Cursor };
@@ -90,14 +90,14 @@ function machinesOf({ problem = "" }: Trace, { isCause }: TraceStep, panels: rea
   return panels.map((panel) => titled(disputed === undefined ? panel : withLogUpTo(disputed, panel)));
 }
 
-/** The highest index that a problem names, and that fits on a card together with the first one that it names. */
+/** The highest index that a problem names, and that fits on a panel together with the first one that it names. */
 function disputedEntry(problem: string): number | undefined {
   const named = Array.from(problem.matchAll(/\bentry\s(\d+)/g), ([, index]) => Number(index));
   const [first] = named;
   return first === undefined ? undefined : Math.max(...named.filter((index) => index < first + cellsOfPanel));
 }
 
-/** A card shows the end of its log. To show an earlier entry, all that follow it share one cell. */
+/** A panel shows the end of its log. To show an earlier entry, all that follow it share one cell. */
 function withLogUpTo(index: number, panel: TracedMachine): TracedMachine {
   const { log = [] } = panel;
   const kept = log.filter((cell) => cell.index <= index);

@@ -10,13 +10,13 @@ import type { FilmSearch } from "./scene.ts";
 export type Story = {
   /** By names that only the steps use. */
   readonly runs: Readonly<Record<string, StoryRun>>;
-  /** Supplies the table in place of Raft. */
+  /** Supplies the cluster view in place of Raft. */
   readonly service?: ServiceView;
   readonly steps: readonly Step[];
 };
 
 /**
- * A run, named as in the page's address. Bench and experiment are ready ones, or files in `benches` and `experiments` beside
+ * A run, named as in the page's address. Bench and experiment are built-in ones, or files in `benches` and `experiments` beside
  * this one. It is simulated until `untilUs`, by default for the duration of the experiment.
  */
 export type StoryRun = Pick<RunAddress, "bench" | "experiment" | "seed"> &
@@ -36,8 +36,8 @@ export type Cue = {
 export type Found<Value> = Value | ((scene: FilmSearch) => Value);
 
 /**
- * What a picture can show. `table`: the present, with the named parts on its cards. `client` puts the reader on it. `rows`: the past,
- * small if it is below the table. `logs`: the aligned logs. `detail`: all lines of a service's cards. With `entryTerm`, appends
+ * What a picture can show. `cluster`: the present, with the named parts on its panels. `client` puts the reader on it. `rows`: the past,
+ * small if it is below the cluster view. `logs`: the aligned logs. `detail`: all lines of a service's panels. With `entryTerm`, appends
  * name their previous entry.
  */
 export type Part = "cluster" | Exclude<PanelPart, "roles"> | "client" | "rows" | "logs" | "detail";
@@ -74,7 +74,7 @@ export type Step = {
   readonly hidesRoles?: boolean;
   /** The boards that matter. */
   readonly focus?: Found<readonly string[]>;
-  /** The entries that matter. The aligned logs mark them, and the cards describe the first one. */
+  /** The entries that matter. The aligned logs mark them, and the panels describe the first one. */
   readonly indexes?: Found<readonly number[]>;
   /** Asked before the step plays. */
   readonly predict?: Prediction;

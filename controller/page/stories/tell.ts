@@ -7,8 +7,8 @@ import { isVote } from "../film/film-message.ts";
 import { usualAddress } from "../tab/address.ts";
 import { benchFlights } from "../tab/bench/bench-flights.ts";
 import type { Branch } from "../tab/branch.ts";
-import { findRun } from "../tab/found-run.ts";
 import type { Embedded } from "../tab/embedded.ts";
+import { findRun } from "../tab/found-run.ts";
 import { type ServiceView, sourceOf } from "../tab/services/service-view.ts";
 import { boardFlights, type MessageFilter, withPreviousEntry } from "../tab/travel/board-flights.ts";
 import { clientFlights } from "../tab/travel/client-flights.ts";
@@ -38,7 +38,7 @@ export type ToldStep = StepWords & {
 /** Simulates a run until a moment. */
 export type Simulate = (run: RunDescription, untilUs: number) => Branch | Promise<Branch>;
 
-/** The strip's span if nothing plays, and the room that it leaves before what does. */
+/** The timeline's span if nothing plays, and the room that it leaves before what does. */
 const usualSpanUs = 1_000_000;
 const spanFactor = 1.25;
 

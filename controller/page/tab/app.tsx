@@ -41,7 +41,9 @@ export function App({ player, embedded, onOpen }: Omit<PageProps, "branch">) {
             <Head player={player} branch={branch} embedded={embedded} onOpen={onOpen} />
             <Verdict player={player} branch={branch} />
             <Stage player={player} branch={branch}>
-              {!player.isRecorded.value && <Sandbox player={player} branch={branch} embedded={embedded} onOpen={onOpen} />}
+              {!player.isRecorded.value && (
+                <Sandbox player={player} branch={branch} embedded={embedded} onOpen={onOpen} />
+              )}
             </Stage>
             {WrongAnswer !== undefined && <WrongAnswer player={player} branch={branch} embedded={embedded} />}
           </>

@@ -1,4 +1,4 @@
-/** The JSON embedded in the page: the ready benches and experiments, and the run that it opens with. */
+/** The JSON embedded in the page: the built-in benches and experiments, and the run that it opens with. */
 
 import type { Bench, Replication } from "../../../hardware/model.ts";
 import type { Experiment } from "../../experiment/model.ts";

@@ -4,7 +4,7 @@ import { withPaper } from "../../experiment/paper.ts";
 import { withReplication } from "../../experiment/replication.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import type { RunAddress } from "./address.ts";
-import type { FoundRun, Embedded } from "./embedded.ts";
+import type { Embedded, FoundRun } from "./embedded.ts";
 import { withElectionTimeout } from "./tools/election-timeout.ts";
 
 /** Whether the page has the run that an address names: a new one, or a stored one that the page contains. */
@@ -33,7 +33,10 @@ export function findRun(address: RunAddress, embedded: Embedded): FoundRun {
   return { run: { bench: timed, experiment, seed, mutant, acts, ...(conditions && { conditions }) }, film: null };
 }
 
-export function addressOf({ bench, experiment, name, seed, mutant, acts }: RunDescription, embedded: Embedded): RunAddress {
+export function addressOf(
+  { bench, experiment, name, seed, mutant, acts }: RunDescription,
+  embedded: Embedded,
+): RunAddress {
   const { electionMinMs } = bench.timing;
   const isOwn = withUnlisted(embedded).benches.some(
     (each) => each.name === bench.name && each.timing.electionMinMs === electionMinMs,
@@ -53,5 +56,9 @@ export function addressOf({ bench, experiment, name, seed, mutant, acts }: RunDe
 
 function withUnlisted(embedded: Embedded): Embedded {
   const { benches = [], experiments = [] } = embedded.unlisted ?? {};
-  return { ...embedded, benches: [...embedded.benches, ...benches], experiments: [...embedded.experiments, ...experiments] };
+  return {
+    ...embedded,
+    benches: [...embedded.benches, ...benches],
+    experiments: [...embedded.experiments, ...experiments],
+  };
 }

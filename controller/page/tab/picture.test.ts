@@ -7,9 +7,9 @@ import { formatAddress, parseAddress, viewOf } from "./address.ts";
 import { findRun, hasRunOf } from "./found-run.ts";
 import { previewCuts } from "./sandbox/preview.ts";
 import { planSide } from "./sandbox/sides.ts";
+import { formatMoment, formatSpeed, ticksOf } from "./time.ts";
 import { disconnectionsOf } from "./timeline/disconnections.ts";
 import { layOut } from "./timeline/layout.ts";
-import { formatMoment, formatSpeed, ticksOf } from "./time.ts";
 
 const embedded = (name: string) => parseBench(builtInBench(name)?.text ?? "", `${name}.yaml`);
 
@@ -35,7 +35,7 @@ describe("the layout", () => {
   });
 });
 
-describe("slits", () => {
+describe("disconnections", () => {
   const outage = (kind: "cable" | "node", name: string, fromUs: number, toUs: number | null): FilmOutage => {
     return { kind, name, fromUs, toUs, loses: "both", leaseEndsUs: null };
   };
@@ -49,7 +49,7 @@ describe("slits", () => {
     ]);
   });
 
-  test("given overlapping cuts, then a slit stays open until the last one is healed", () => {
+  test("given overlapping cuts, then a disconnection stays open until the last one is healed", () => {
     const disconnections = disconnectionsOf(embedded("five-boards"), boards, [
       outage("cable", "pi-2", 1, 4),
       outage("cable", "pi-3", 2, null),
@@ -60,7 +60,9 @@ describe("slits", () => {
 
   test("given a cable and a broker that fail together, then the cause does not call both cables", () => {
     const outages = [outage("cable", "pi-3", 1, null), outage("node", "broker", 1, null)];
-    expect(disconnectionsOf(embedded("five-boards"), boards, outages)[0]?.cause).toBe("2 parts of the network are down");
+    expect(disconnectionsOf(embedded("five-boards"), boards, outages)[0]?.cause).toBe(
+      "2 parts of the network are down",
+    );
   });
 
   test("given a broker that is down, then no board reaches another", () => {
@@ -82,7 +84,7 @@ test("the preview of a cut says who would be alone, and whether a majority remai
   );
 });
 
-describe("the plan for a board's side of the table", () => {
+describe("the plan for a board's side of the cluster view", () => {
   const bench = embedded("two-switches");
 
   test("given one board, then its cable is cut", () => {

@@ -43,13 +43,13 @@ export class Player {
   readonly isPlaying = signal(false);
   /** Microseconds of the run for each real second. */
   readonly speed = signal<number>(speeds.rows);
-  /** How much time the strip shows. */
+  /** How much time the timeline shows. */
   readonly spanUs = signal(3_200_000);
   /** The event whose causes and effects are shown. */
   readonly explained = signal<Explanation | null>(null);
   /** Whether the user has found out that events can be explained. */
   hasExplained = false;
-  /** How long the strip's animation to another period takes. 0 for users who prefer less motion. */
+  /** How long the timeline's animation to another period takes. 0 for users who prefer less motion. */
   glideMs = 0;
   /** Finds the moment that a frame reaches. Set while a view slows time for its travelling messages. */
   pace: ((frame: Frame) => number) | null = null;
@@ -248,7 +248,7 @@ export class Player {
     if (this.live !== null) this.live.isPresent.value = true;
   }
 
-  /** Moves the strip. Explained events stay marked. */
+  /** Moves the timeline. Explained events stay marked. */
   pan(byUs: number): void {
     this.#glide = null;
     this.#moveTo(this.nowUs.value + byUs);
@@ -317,7 +317,7 @@ export class Player {
     this.showSpan(this.spanUs.value * factor);
   }
 
-  /** Shows this much time in the strip, within the limits of the zoom. */
+  /** Shows this much time in the timeline, within the limits of the zoom. */
   showSpan(us: number): void {
     this.spanUs.value = Math.min(spansUs.max, Math.max(spansUs.min, us));
   }

@@ -69,7 +69,7 @@ export function Rows({ player, branch, boards, disconnections, theme }: RowsProp
   );
 }
 
-/** For reduced motion: the strip stands still while it fills up, then jumps by half its width. */
+/** For reduced motion: the timeline stands still while it fills up, then jumps by half its width. */
 function stillPaper<View extends Period>(view: View, { width, height }: Size): View & Size {
   const { nowUs, spanUs } = view;
   const emptyUs = spanUs / 2 - (nowUs % (spanUs / 2));

@@ -7,7 +7,7 @@ import type { SidePlan } from "./sandbox/sides.ts";
 /** The dialogs of the page. */
 export type DialogName = "compare" | "legend" | "rules" | "seeds" | "search" | "editor";
 
-/** The table by itself, or what is shown beside it. */
+/** The cluster view by itself, or what is shown beside it. */
 export const views = ["bench", "messages", "logs", "both"] as const;
 export type View = (typeof views)[number];
 

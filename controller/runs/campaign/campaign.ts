@@ -12,8 +12,8 @@ import { cheapSeedsFirst, replicationOfMutant, replicationOfSeed } from "../../e
 import type { Failure } from "../../experiment/fuzz/seed-run.ts";
 import { isWorthMeasuring, measureStrength } from "../../experiment/fuzz/strength.ts";
 import { Tally } from "../../experiment/fuzz/totals.ts";
-import { storeSeed } from "./store.ts";
 import type { Campaign, FailedSeed, FailureReport, SeedResults } from "./results.ts";
+import { storeSeed } from "./store.ts";
 
 /** The seeds of a campaign. It ends after `seedsMax` seeds or after `durationMs`, whichever comes first. */
 export type CampaignSettings = {

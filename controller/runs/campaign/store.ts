@@ -16,10 +16,10 @@ import { runSeed, settingsOfSeed } from "../../experiment/fuzz/seed-run.ts";
 import type { RunSource } from "../../experiment/run-result.ts";
 import { services } from "../../experiment/services/services.ts";
 import { writtenExperiment } from "../drawn-run.ts";
-import { storeRun, openRunFolder } from "../store.ts";
-import { storeSchedule } from "../store-schedule.ts";
 import { addPageToReport } from "../report-page.ts";
 import { withBrokenRule } from "../simulated.ts";
+import { openRunFolder, storeRun } from "../store.ts";
+import { storeSchedule } from "../store-schedule.ts";
 
 /** Repeats the run of a seed and stores it. Returns the folder, or `null` if it cannot be stored. */
 export async function storeSeed(

@@ -105,7 +105,9 @@ function judgeCalls(
   };
   const judge = (some: readonly Call[]) => workloads[name].judge(some, settings);
   const losses = testRun?.hasLost ? workloads[name].losses?.(calls) : undefined;
-  const promises = losses?.count ? judgeWithLosses(calls, judge, losses, testRun?.allowsLosses === true) : [judge(calls)];
+  const promises = losses?.count
+    ? judgeWithLosses(calls, judge, losses, testRun?.allowsLosses === true)
+    : [judge(calls)];
   const fair = promises.map((each) => (each.isOverdue && testRun?.isExcused(each.name) ? doubted(each) : each));
   const guess = `Without its ${runFiles.record}, the history was judged as one of the workload ${name}, not with the run's options.`;
   return verdictOf(fair, calls, testRun === undefined ? [guess] : []);

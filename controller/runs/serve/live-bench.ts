@@ -3,8 +3,8 @@
 import { resolve } from "node:path";
 import type { Bench } from "../../../hardware/bench.ts";
 import type { RealKind } from "../../base/bench.ts";
-import { untilInterrupted } from "../../base/interruption.ts";
 import type { TextFile } from "../../base/built-in.ts";
+import { untilInterrupted } from "../../base/interruption.ts";
 import type { Shell } from "../../base/shell.ts";
 import { personAt, personAtAny } from "../../bench/cutters/person.ts";
 import type { CableEvent } from "../../bench/local/cabling.ts";

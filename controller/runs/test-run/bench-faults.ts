@@ -1,4 +1,4 @@
-/** The faults that a trial on boards may ask of its bench, so that they can be checked beforehand. */
+/** The faults that a test run on boards may ask of its bench, so that they can be checked beforehand. */
 
 import { type Bench, trunksOf } from "../../../hardware/bench.ts";
 import type { Fault, Target } from "../../experiment/model.ts";

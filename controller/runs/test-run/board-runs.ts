@@ -1,4 +1,4 @@
-/** Starts a bench for trials of a learner's nodes on its boards. */
+/** Starts a bench for test runs of a learner's nodes on its boards. */
 
 import { dirname, resolve } from "node:path";
 import type { Bench } from "../../../hardware/model.ts";

@@ -1,4 +1,4 @@
-/** Plans the trial of an experiment with a learner's own nodes. */
+/** Plans the test run of an experiment with a learner's own nodes. */
 
 import { YamlFileError } from "../../../hardware/bench.ts";
 import type { TextFile } from "../../base/built-in.ts";

@@ -1,4 +1,4 @@
-/** Prepares a stored trial of a learner's nodes for the page, which shows its records. */
+/** Prepares a stored test run of a learner's nodes for the page, which shows its records. */
 
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";
@@ -33,7 +33,9 @@ export function openedTestRunOf(testRun: StoredTestRun): Extract<OpenedRun, { re
     throw new UserError(`In ${path}, the program did not start as a node, so there is nothing to show.`);
   }
   const bench =
-    testRun.bench === null ? meshBench(nodes) : nodeBench(parseBench(testRun.bench.text, testRun.bench.name, testRun.bench));
+    testRun.bench === null
+      ? meshBench(nodes)
+      : nodeBench(parseBench(testRun.bench.text, testRun.bench.name, testRun.bench));
   const heartbeatMs = Math.max(heartbeatMsMin, messageLengths * meanTravelMs(events));
   const timed = { ...bench, timing: { ...bench.timing, heartbeatMs } };
   const film = filmOfTestRun({

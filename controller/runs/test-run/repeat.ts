@@ -1,4 +1,4 @@
-/** Repeats a stored trial from its seed, or one of its nodes alone. */
+/** Repeats a stored test run from its seed, or one of its nodes alone. */
 
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,8 +16,8 @@ import { parseProgramExperiment } from "../../experiment/programs/program-experi
 import { isOfSocket } from "../../tester/analysis/socket-traffic.ts";
 import { DataDirectories } from "../../tester/disk/data-directories.ts";
 import { findCommand, isModule } from "../../tester/program/find-program.ts";
-import { settingsOfVariant, type Variant } from "../../tester/shrink/variant.ts";
 import { predates } from "../../tester/settings.ts";
+import { settingsOfVariant, type Variant } from "../../tester/shrink/variant.ts";
 import { runTests, type TestPlan } from "../../tester/test-runs.ts";
 import { workloads } from "../../tester/workload/index.ts";
 import { scriptedWorkload } from "../../tester/workload/own-model.ts";
@@ -32,14 +32,14 @@ import { findProgram, planOf } from "./plan.ts";
 import { type NodeReplay, replayNode } from "./replay-node.ts";
 import type { TestOptions } from "./test-options.ts";
 
-/** A repeated trial. `isSame` is `null` if it was interrupted. */
+/** A repeated test run. `isSame` is `null` if it was interrupted. */
 export type RepeatedTestRun = {
   readonly result: TestResult;
   readonly differences: readonly Difference[];
   readonly isSame: boolean | null;
 };
 
-/** Runs the trial again, and compares it with the stored one. */
+/** Runs the test run again, and compares it with the stored one. */
 export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promise<RepeatedTestRun> {
   requireRepeatable(testRun);
   const { fingerprint } = testRun.record;
@@ -140,7 +140,7 @@ function compare({ events }: StoredTestRun, result: TestResult): readonly Differ
   return comparison.finish();
 }
 
-/** Rebuilds the plan of a stored trial. */
+/** Rebuilds the plan of a stored test run. */
 function planOfStored(shell: Shell, testRun: StoredTestRun): TestPlan {
   const { record, experiment, bench } = testRun;
   // A model file may have changed or moved, so it is never loaded.

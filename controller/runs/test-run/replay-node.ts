@@ -1,4 +1,4 @@
-/** Repeats one node of a stored trial alone: it receives the same messages, and what it prints is compared. */
+/** Repeats one node of a stored test run alone: it receives the same messages, and what it prints is compared. */
 
 import type { Message, Turn } from "../../../device/node/index.ts";
 import { isReport } from "../../../device/node/raft-reports.ts";

@@ -1,4 +1,4 @@
-/** Converts the options of `adrift test` to the settings of a trial. */
+/** Converts the options of `adrift test` to the settings of a test run. */
 
 import type { TextFile } from "../../base/built-in.ts";
 import { UserError } from "../../base/shell.ts";
@@ -9,7 +9,7 @@ import type { Latency, TestSettings } from "../../tester/settings.ts";
 import type { Workload, WorkloadSettings } from "../../tester/workload/workload.ts";
 import type { TestOptions } from "./test-options.ts";
 
-/** The settings of a trial, except for its seed. */
+/** The settings of a test run, except for its seed. */
 export function settingsOf(
   workload: Workload,
   options: TestOptions,

@@ -1,7 +1,7 @@
-/** Stores a trial of a learner's nodes in a folder under `runs/`, beside the runs of experiments. */
+/** Stores a test run of a learner's nodes in a folder under `runs/`, beside the runs of experiments. */
 
-import { orElse } from "../../base/file-system.ts";
 import type { TextFile } from "../../base/built-in.ts";
+import { orElse } from "../../base/file-system.ts";
 import type { Shell } from "../../base/shell.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { testDocument } from "../../tester/report/document.ts";
@@ -9,11 +9,11 @@ import type { ReportedTestRun } from "../../tester/report/figures.ts";
 import { renderTestReport } from "../../tester/report/html.ts";
 import type { TestJournal } from "../../tester/run-test.ts";
 import { registerHistory } from "../../tester/workload/registers.ts";
-import { finishFolder, openFolder, originOf } from "../store.ts";
 import { type RunFolder, type RunJournal, runFiles } from "../run-folder.ts";
 import type { TestRunRecord } from "../schemas.ts";
+import { finishFolder, openFolder, originOf } from "../store.ts";
 
-/** The inputs of a trial. */
+/** The inputs of a test run. */
 export type TestInputs = Pick<TestRunRecord, "workload" | "words" | "options"> & {
   /** The part of the folder's name after the timestamp. */
   readonly name: string;
@@ -24,7 +24,7 @@ export type TestInputs = Pick<TestRunRecord, "workload" | "words" | "options"> &
   readonly bench: TextFile | null;
 };
 
-/** Creates the folder of a trial before it runs, as `openFolder` does. The nodes' logs are written straight into it. */
+/** Creates the folder of a test run before it runs, as `openFolder` does. The nodes' logs are written straight into it. */
 export function openTestFolder({ name, startedAt, experiment, bench }: TestInputs, shell: Shell): RunFolder | null {
   return openFolder({ name, startedAt, bench, experiment: experiment?.file ?? null }, shell);
 }
@@ -57,7 +57,7 @@ export function testJournal(journal: RunJournal, workload: string, verdict: obje
   };
 }
 
-/** Stores a trial that has ended, as `finishFolder` does. */
+/** Stores a test run that has ended, as `finishFolder` does. */
 export function storeTestRun(
   folder: RunFolder,
   finished: ReportedTestRun,

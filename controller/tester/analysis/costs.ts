@@ -1,10 +1,10 @@
-/** The messages and latencies of a trial, with Maelstrom's definitions, by which the Gossip Glomers are graded. */
+/** The messages and latencies of a test run, with Maelstrom's definitions, by which the Gossip Glomers are graded. */
 
 import type { TestResult } from "../workload/test-result.ts";
 import type { Workload } from "../workload/workload.ts";
 import { type StableElement, stableElements } from "./stable-latency.ts";
 
-/** What a trial's operations cost. */
+/** What a test run's operations cost. */
 export type TestCosts = {
   /** The messages of nodes and services, also lost ones: Maelstrom's `:servers`. */
   readonly serverMessages: number;
@@ -16,7 +16,7 @@ export type TestCosts = {
   readonly stable: readonly StableElement[];
 };
 
-/** Measures a trial. */
+/** Measures a test run. */
 export function measureTestRun({ calls, events }: TestResult, workload: Workload): TestCosts {
   const messages = events.filter((event) => event.kind === "message");
   // As in Maelstrom, a request that a node forwards under the client's name counts as the client's.

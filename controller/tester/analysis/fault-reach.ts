@@ -1,5 +1,5 @@
 /**
- * Whether the faults of a trial have reached the program, on any bench.
+ * Whether the faults of a test run have reached the program, on any bench.
  *
  * A fault counts unless the program has a way around it: a bench cuts only the messages that it carries, and loses only the writes
  * that it sees. A program that has nothing to send or to flush needs no such way, and has passed the fault.

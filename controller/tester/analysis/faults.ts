@@ -1,4 +1,4 @@
-/** Whether a trial of a learner's nodes had the faults that it was asked for. */
+/** Whether a test run of a learner's nodes had the faults that it was asked for. */
 
 import { type Judged, kept } from "../../check/workloads/calls.ts";
 import type { IdleFault, NodeFaultKind, TestResult } from "../workload/test-result.ts";

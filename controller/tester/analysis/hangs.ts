@@ -17,7 +17,7 @@ import type { TestResult } from "../workload/test-result.ts";
 import type { Workload } from "../workload/workload.ts";
 import { isClient } from "./costs.ts";
 
-/** What a trial has recorded, so far or in the end. */
+/** What a test run has recorded, so far or in the end. */
 export type Records = Pick<TestResult, "nodes" | "events" | "faults"> & {
   readonly isVirtualTime?: boolean;
   readonly hasNetwork?: boolean;
@@ -118,7 +118,7 @@ function untouchedAt(node: string, open: readonly Flight[], records: Records): r
   return faults.every(({ toUs }) => toUs < firstUs) ? ofThisBoot : [];
 }
 
-/** Boards can also restart or lose a message without a fault of the trial. Their programs end one after the other. */
+/** Boards can also restart or lose a message without a fault of the test run. Their programs end one after the other. */
 function isUndisturbed({ nodes, events, faults }: Records): boolean {
   const starts = events.filter(({ kind }) => kind === "starts").length;
   const hasLost = events.some((event) => event.kind === "message" && (event.lost === "cut" || event.lost === "noise"));

@@ -40,7 +40,7 @@ function verdictOn(interrupted: boolean): string {
   return judgeTestRun(result, { ...noFaults, workload: echo, workloadSettings, availability: null }).verdict;
 }
 
-test("given no answer to any request, then the trial is invalid; if it was stopped early, it is undecided", () => {
+test("given no answer to any request, then the test run is invalid; if it was stopped early, it is undecided", () => {
   expect(verdictOn(false)).toBe("invalid");
   expect(verdictOn(true)).toBe("unknown");
 });

@@ -1,4 +1,4 @@
-/** Judges a trial of a learner's nodes, and finds the messages that explain what went wrong. */
+/** Judges a test run of a learner's nodes, and finds the messages that explain what went wrong. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
@@ -18,14 +18,14 @@ import { linearizableStore } from "../workload/registers.ts";
 import { isLaterStage, stageNames } from "../workload/stages/names.ts";
 import type { ProgramFailure, TestResult } from "../workload/test-result.ts";
 import { extraField, settleUs, type Workload, type WorkloadSettings } from "../workload/workload.ts";
+import { type AskedFaults, judgeFaults } from "./faults.ts";
 import { judgeHangs } from "./hangs.ts";
 import { judgeRoutes } from "./http-routes.ts";
+import { judgeWithLosses } from "./losses.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
 import { type Exchange, isOfSocket, trafficDuring } from "./socket-traffic.ts";
-import { type AskedFaults, judgeFaults } from "./faults.ts";
-import { judgeWithLosses } from "./losses.ts";
 
-/** The requirements that a trial must meet. */
+/** The requirements that a test run must meet. */
 export type TestDemands = AskedFaults & {
   readonly workload: Workload;
   readonly workloadSettings: WorkloadSettings;
@@ -34,7 +34,7 @@ export type TestDemands = AskedFaults & {
   readonly network?: ServerSettings | undefined;
 };
 
-/** The judgement of a trial. */
+/** The judgement of a test run. */
 export type JudgedTestRun = {
   readonly verdict: VerdictName;
   readonly promises: readonly Judged[];
@@ -53,7 +53,7 @@ export type JudgedTestRun = {
 /** A stage waits at least this long for progress. */
 const progressUs = 20_000_000;
 
-/** Judges all calls and reports of a trial. */
+/** Judges all calls and reports of a test run. */
 export function judgeTestRun(result: TestResult, demands: TestDemands): JudgedTestRun {
   const { nodes, events, failure, calls, interrupted, stage, benchFailure } = result;
   if (benchFailure !== undefined) {
@@ -198,7 +198,7 @@ function errorText(answer: Body | null, { http }: Workload): string {
   return answer.type === "error" ? `"${answer["text"]}"` : bodyText(answer, 200);
 }
 
-/** Checks that each type of request succeeded at least once. If one did not, a trial that may have been too short is undecided. */
+/** Checks that each type of request succeeded at least once. If one did not, a test run that may have been too short is undecided. */
 function judgeAnswers(calls: readonly Call[], workload: Workload, mayLackTime: boolean, stalls: MachineStalls): Judged {
   const requested = new Set(calls.map(({ request }) => request.type ?? ""));
   for (const type of requested) {

@@ -84,7 +84,7 @@ test.each<[string, WorkloadName, Partial<TestResult>]>([
   expect(verdictOn(name, result, stall(0, 40))).toBe("invalid");
 });
 
-test("a stall that the trial's clock has skipped leaves the nodes their quiet time, but a steady loss does not", () => {
+test("a stall that the test run's clock has skipped leaves the nodes their quiet time, but a steady loss does not", () => {
   const lost = endingWith({ value: [] }, { value: [] });
   expect(verdictOn("g-set", lost, stall(25, 25, 7))).toBe("invalid");
   expect(verdictOn("g-set", lost, ...[21, 23, 25, 27].map((at) => stall(at, at, 0.1)))).toBe("invalid");

@@ -1,5 +1,5 @@
 /**
- * The clients and services of a trial on boards. They run on the controller, so one clock times their calls. While a node of a
+ * The clients and services of a test run on boards. They run on the controller, so one clock times their calls. While a node of a
  * rack is cut off, a client on its board sends requests that were drawn in advance.
  */
 
@@ -18,7 +18,7 @@ import type { OwnCall } from "./protocol.ts";
 import type { Recording } from "./recording.ts";
 import type { RemoteNode } from "./remote-node.ts";
 
-/** What the clients need of their trial. */
+/** What the clients need of their test run. */
 export type BoardClientParts = {
   readonly nodes: readonly RemoteNode[];
   readonly recording: Recording;
@@ -34,7 +34,7 @@ const stockSize = 12;
 /** Workloads move on to other keys, so a stock is replaced after this many calls. */
 const callsPerStock = 60;
 
-/** The load of one trial. Its caller advances `queue` to the present before every other call. */
+/** The load of one test run. Its caller advances `queue` to the present before every other call. */
 export class BoardClients {
   readonly queue = new EventQueue();
   readonly load: Load;

@@ -39,7 +39,7 @@ const observationLagUs = 3_000_000;
 const handOverUsMax = 30_000_000;
 const relaunchEveryUs = 1_000_000;
 
-/** The faults of one trial. */
+/** The faults of one test run. */
 export class BoardFaults {
   /** `begin` replaces it by one that knows the adapters' faults. */
   plan: FaultPlan;

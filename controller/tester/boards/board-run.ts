@@ -1,4 +1,4 @@
-/** A trial of a learner's nodes on the boards of a bench: in real time, with real cuts. */
+/** A test run of a learner's nodes on the boards of a bench: in real time, with real cuts. */
 
 import { BenchFailure, type ExperimentBench, type Sites } from "../../base/bench.ts";
 import { patient } from "../../base/patience.ts";
@@ -38,7 +38,7 @@ export type Boards = {
 const reportUsMax = 3_000_000;
 const adapterEndUsMax = 60_000_000;
 
-/** Runs a trial. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
+/** Runs a test run. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
 export async function runOnBoards(settings: TestSettings, boards: Boards, tools: TestTools): Promise<TestResult> {
   const { kind, bench, pulledByHand } = boards.bench;
   const networkOf = settings.network === undefined ? () => null : await planNodeNetwork(kind, bench, settings.network);
@@ -143,7 +143,7 @@ class BoardRun {
 
   async run(): Promise<TestResult> {
     const ticker = setInterval(() => this.#act(() => this.#tick()), tickMs);
-    // Boards have clocks of their own, so this trial's time cannot skip a stall.
+    // Boards have clocks of their own, so this test run's time cannot skip a stall.
     const machine = watchMachine(this.#waiting.nowUs);
     this.#stalls = machine.watch.stalls;
     try {

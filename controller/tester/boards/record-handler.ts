@@ -1,4 +1,4 @@
-/** Passes the records of the boards' agents to the parts of a trial, and tracks each program's state and log. */
+/** Passes the records of the boards' agents to the parts of a test run, and tracks each program's state and log. */
 
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
@@ -29,7 +29,7 @@ export type RecordHandlerParts = {
   onDisturbance(): void;
 };
 
-/** The record handler of one trial. */
+/** The record handler of one test run. */
 export class RecordHandler {
   readonly startUps = new StartUps();
   readonly logLines: LogLine[] = [];

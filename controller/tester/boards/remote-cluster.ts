@@ -1,4 +1,4 @@
-/** Launches the agents on all boards of a trial, waits for their connections, and ends them. */
+/** Launches the agents on all boards of a test run, waits for their connections, and ends them. */
 
 import { randomBytes, randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -15,7 +15,7 @@ import type { NetworkSetup, Shipment } from "./protocol.ts";
 import { RemoteNode, type RemoteParts } from "./remote-node.ts";
 import type { Waiting } from "./waiting.ts";
 
-/** What the cluster needs of its trial. */
+/** What the cluster needs of its test run. */
 export type RemoteClusterParts = Waiting &
   RemoteParts & {
     readonly bench: ExperimentBench;
@@ -31,7 +31,7 @@ const connectUsMax = 30_000_000;
 /** How long boards may take to send their records after an early end. A link negotiates for up to 5 s. */
 const collectUsMax = 10_000_000;
 
-/** The nodes of one trial, one on each board. */
+/** The nodes of one test run, one on each board. */
 export class RemoteCluster {
   readonly names: readonly string[];
   readonly nodes: readonly RemoteNode[];

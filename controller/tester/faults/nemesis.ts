@@ -25,12 +25,12 @@ type PlannedChange = {
 const awaitedAt: Partial<Record<Moment, Awaited>> = { ending: "service", election: "election", service: "answer" };
 const pollEveryUs = 50_000;
 
-/** The kinds of faults that a trial is asked to draw. */
+/** The kinds of faults that a test run is asked to draw. */
 export function drawnKinds({ faults, hasAllFaults, offeredFaults = [] }: TestSettings): readonly NodeFaultKind[] {
   return [...new Set([...faults, ...(hasAllFaults === true ? [...survivableFaultKinds, ...offeredFaults] : [])])];
 }
 
-/** The kinds of all faults that a trial may have, drawn or from an experiment. */
+/** The kinds of all faults that a test run may have, drawn or from an experiment. */
 export function plannedKinds(settings: TestSettings): readonly string[] {
   const stops = settings.recorded?.stops ?? [];
   return [
@@ -166,7 +166,12 @@ export class Nemesis implements FaultPlan {
   }
 
   /** @param castAtBegin Chooses the nodes, which may depend on an election within the scene. */
-  #add(shape: Shape, beginUs: number, endUs: number, castAtBegin: (view: TestRunView, atUs: number) => CastFault): void {
+  #add(
+    shape: Shape,
+    beginUs: number,
+    endUs: number,
+    castAtBegin: (view: TestRunView, atUs: number) => CastFault,
+  ): void {
     const { kind, moment, awaitsFailover, writesFrom } = shape;
     const id = ++this.#ids;
     const occurrenceOf = (fault: Fault): Occurrence => ({ id: ++this.#ids, fault, times: 0, beginUs, endUs, line: 0 });

@@ -56,11 +56,7 @@ export function* scenesInOrder(
 }
 
 /** With all faults, the fixed scenes repeat their power cut. A crash loop follows the first repetition, and a further fault each other. */
-function* opening(
-  settings: TestSettings,
-  kinds: readonly NodeFaultKind[],
-  drawingOf: DrawingOf,
-): Iterable<FaultGroup> {
+function* opening(settings: TestSettings, kinds: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<FaultGroup> {
   let isLoopDue = !predates(8, settings);
   for (const scene of fixedScenes(settings, kinds)) {
     const drawing = drawingOf(kinds.filter((kind) => kind !== "lie"));

@@ -1,4 +1,4 @@
-/** Carries out the faults of a trial in the simulator's world. */
+/** Carries out the faults of a test run in the simulator's world. */
 
 import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";

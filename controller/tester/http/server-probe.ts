@@ -1,12 +1,12 @@
-/** Starts an HTTP server once before its trials, to find out whether it can run in virtual time. */
+/** Starts an HTTP server once before its test runs, to find out whether it can run in virtual time. */
 
 import { join } from "node:path";
 import { LogFile } from "../../bench/local/log-file.ts";
 import { DataDirectories } from "../disk/data-directories.ts";
 import { type ProgramCommand, ProgramProcess } from "../program-process.ts";
 import { inVirtualTime, type TestTools, withSimulatedNetwork } from "../run-test.ts";
-import { forStart, lateServer } from "../time-limit.ts";
 import type { TestSettings } from "../settings.ts";
+import { forStart, lateServer } from "../time-limit.ts";
 import { isListening, localAddresses } from "./local-ports.ts";
 
 const pollEveryMs = 50;

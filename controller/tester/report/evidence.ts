@@ -1,4 +1,4 @@
-/** What the verdict on a trial rests on: its faults, the answers during and after them, and the final reads. */
+/** What the verdict on a test run rests on: its faults, the answers during and after them, and the final reads. */
 
 import { groupBy } from "../../../device/lists.ts";
 import { count, grouped, listed } from "../../base/words.ts";
@@ -23,7 +23,7 @@ export type TestEvidence = {
   readonly finalReads: { readonly ok: number; readonly nodes: readonly string[] } | null;
 };
 
-/** Counts the evidence of a trial. */
+/** Counts the evidence of a test run. */
 export function testEvidence(result: TestResult): TestEvidence {
   const { calls, recovery } = result;
   const faults = reachedFaults(result);

@@ -1,4 +1,4 @@
-/** The statistics of a trial, and the caveats about its result. */
+/** The statistics of a test run, and the caveats about its result. */
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { quantilesOf } from "../../base/quantiles.ts";
@@ -6,10 +6,10 @@ import { count, grouped, shortened } from "../../base/words.ts";
 import { countOutcomes } from "../../check/history/operations.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
-import { faultEffects, unreachedKinds } from "../analysis/fault-reach.ts";
-import type { JudgedTestRun } from "../analysis/judge.ts";
 import type { TestCosts } from "../analysis/costs.ts";
+import { faultEffects, unreachedKinds } from "../analysis/fault-reach.ts";
 import { idleSentence, kindsTried, unreachedSentence } from "../analysis/faults.ts";
+import type { JudgedTestRun } from "../analysis/judge.ts";
 import type { Shrunk } from "../shrink/variant.ts";
 import type { TestResult } from "../workload/test-result.ts";
 

@@ -1,4 +1,4 @@
-/** Renders the result of a trial as a single HTML page. */
+/** Renders the result of a test run as a single HTML page. */
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Quantiles } from "../../base/quantiles.ts";
@@ -15,18 +15,18 @@ import {
   reportPage,
   storyLineHtml,
 } from "../../experiment/report/report-html.ts";
-import { lossReasons } from "../analysis/judge.ts";
 import { isClient } from "../analysis/costs.ts";
+import { lossReasons } from "../analysis/judge.ts";
 import { sizeText } from "../shrink/variant.ts";
 import type { DiskStop } from "../workload/test-result.ts";
 import { bodyText, flightRemark } from "./body-text.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
-import { faultLines } from "./reported-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
 import { milliseconds, type ReportedTestRun, testCaveats, testFigures } from "./figures.ts";
 import { logsHtml } from "./logs.ts";
 import { testPlots } from "./plots.ts";
+import { faultLines } from "./reported-story.ts";
 
 /** Renders the page: the promises, a picture of the messages that show what went wrong, and how to run it again. */
 export function renderTestReport(

@@ -1,11 +1,11 @@
-/** The logs of a trial's nodes in its report: on its time axis, and as text around the violation. */
+/** The logs of a test run's nodes in its report: on its time axis, and as text around the violation. */
 
 import { seconds } from "../../base/words.ts";
 import { excerpt } from "../../check/history/history.ts";
 import { type Markup, markup } from "../../experiment/report/markup.ts";
 import type { TestResult } from "../workload/test-result.ts";
-import { faultLines } from "./reported-story.ts";
 import { logPlot } from "./plots.ts";
+import { faultLines } from "./reported-story.ts";
 
 /** Of each node. */
 const linesMax = { before: 12, after: 4 } as const;

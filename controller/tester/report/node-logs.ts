@@ -1,4 +1,4 @@
-/** The files with the nodes' standard error. Each run of a trial replaces them. */
+/** The files with the nodes' standard error. Each run of a test run replaces them. */
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Plots the latencies and the rate of a trial's requests over time, with its faults. */
+/** Plots the latencies and the rate of a test run's requests over time, with its faults. */
 
 import { grouped, seconds } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
@@ -33,7 +33,7 @@ const marks = [
   ["□", "m-2-2h4v4h-4z"],
 ] as const;
 
-/** What all plots of a trial share. */
+/** What all plots of a test run share. */
 type Frame = { readonly scale: Scale; readonly faults: readonly NodeFault[] };
 
 /** The vertical axis of a plot. */

@@ -11,7 +11,7 @@ import { hasReports, type NodeSpan, nodeLanesOf } from "../analysis/node-lanes.t
 import { ReportedLog } from "../analysis/reported-log.ts";
 import type { TestResult } from "../workload/test-result.ts";
 
-/** A trial, with the first property that it has broken. */
+/** A test run, with the first property that it has broken. */
 export type ReportedRaft = {
   readonly result: TestResult;
   readonly violation: RaftViolation | null;

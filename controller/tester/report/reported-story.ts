@@ -8,7 +8,7 @@ import type { NodeFault } from "../workload/test-result.ts";
 
 type ReportOf<Type extends RaftReport["type"]> = Extract<RaftReport, { readonly type: Type }>;
 
-/** What the story shows of a run of a learner's Raft. Times are those of the trial. */
+/** What the story shows of a run of a learner's Raft. Times are those of the test run. */
 export type ReportedRun = {
   readonly nodes: readonly string[];
   readonly events: readonly NodeEvent[];

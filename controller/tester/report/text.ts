@@ -1,4 +1,4 @@
-/** Renders the result of a trial for a terminal. */
+/** Renders the result of a test run for a terminal. */
 
 import { printable, printableLines } from "../../../device/printable.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
@@ -12,10 +12,10 @@ import { sizeText } from "../shrink/variant.ts";
 import type { TestResult } from "../workload/test-result.ts";
 import { bodyText, flightRemark } from "./body-text.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
-import { faultLines } from "./reported-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
 import { milliseconds, type ReportedTestRun, testCaveats, testFigures } from "./figures.ts";
+import { faultLines } from "./reported-story.ts";
 
 /** The verdict, each promise, and the messages that show what went wrong. */
 export function testText(

@@ -1,4 +1,4 @@
-/** Runs variants of a trial in virtual time: to decide whether a request hangs, and to make a failure small. */
+/** Runs variants of a test run in virtual time: to decide whether a request hangs, and to make a failure small. */
 
 import { isDeepStrictEqual } from "node:util";
 import { YamlFileError } from "../../../hardware/bench.ts";

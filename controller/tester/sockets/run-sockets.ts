@@ -1,4 +1,4 @@
-/** Joins the simulated network to a trial: the nodes' calls, their stops and starts, and the clients of HTTP servers. */
+/** Joins the simulated network to a test run: the nodes' calls, their stops and starts, and the clients of HTTP servers. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body, Message } from "../../../device/node/message.ts";
@@ -7,13 +7,13 @@ import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { listed } from "../../base/words.ts";
 import { SimulatedClients } from "../http/simulated-clients.ts";
 import { excerpt } from "../line-break.ts";
-import type { Traffic } from "../traffic.ts";
 import { NodeFailure, Runaway, type TestSettings } from "../settings.ts";
+import type { Traffic } from "../traffic.ts";
 import { serverPort } from "./addresses.ts";
 import { isSocketCall, type Listening, type SocketCall } from "./socket-calls.ts";
 import { SocketNetwork } from "./socket-network.ts";
 
-/** The parts of a trial that its sockets use. */
+/** The parts of a test run that its sockets use. */
 export type SocketParts = {
   readonly world: NodeWorld;
   readonly traffic: Traffic;
@@ -31,7 +31,7 @@ export function hasServers({ workload, isRealTime }: TestSettings): boolean {
   return workload.http !== undefined && !isRealTime;
 }
 
-/** The sockets of one trial. */
+/** The sockets of one test run. */
 export class RunSockets {
   readonly #hasServers: boolean;
   readonly #parts: SocketParts;

@@ -1,4 +1,4 @@
-/** The kernels of all nodes of a trial: they carry out the calls on sockets, and wake the programs with the events. */
+/** The kernels of all nodes of a test run: they carry out the calls on sockets, and wake the programs with the events. */
 
 import { Fingerprint } from "../../../sim/kernel/fingerprint.ts";
 import type { Loss, NodeWorld } from "../../../sim/nodes/nodes.ts";
@@ -10,7 +10,7 @@ import type { Datagram, Listening, Place, SocketCall, SocketEvent, StreamEvent }
 import { type EndpointParts, TcpEndpoint } from "./tcp-endpoint.ts";
 import { Wire, type WireParts } from "./wire.ts";
 
-/** What the network needs of its trial. */
+/** What the network needs of its test run. */
 export type NetworkParts = WireParts &
   TraceLog & {
     readonly world: Pick<NodeWorld, "notify">;
@@ -36,7 +36,7 @@ type Listener = { readonly process: Process; readonly id: number };
 /** Clients beside a node take their ports from here, which is below Linux's range for programs. */
 const clientPorts = { first: 20_000, count: 10_000 };
 
-/** The simulated network of one trial. */
+/** The simulated network of one test run. */
 export class SocketNetwork {
   readonly #parts: NetworkParts;
   readonly #wire: Wire;

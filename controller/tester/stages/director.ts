@@ -7,8 +7,8 @@ import { grouped, listed } from "../../base/words.ts";
 import { slackOf } from "../../check/raft/boots.ts";
 import type { Clients } from "../clients.ts";
 import type { Load } from "../load.ts";
-import type { Traffic } from "../traffic.ts";
 import { predates, type TestSettings } from "../settings.ts";
+import type { Traffic } from "../traffic.ts";
 import { isLaterStage } from "../workload/stages/names.ts";
 import {
   type LaterVerb,
@@ -39,7 +39,7 @@ import {
 import { Sessions } from "./sessions.ts";
 import { StageStory } from "./story.ts";
 
-/** The parts of a trial that its director uses. `load` only keeps the calls. */
+/** The parts of a test run that its director uses. `load` only keeps the calls. */
 export type DirectorParts = {
   readonly world: NodeWorld;
   readonly traffic: Traffic;

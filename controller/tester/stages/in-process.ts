@@ -4,11 +4,11 @@ import type { Program } from "../../../device/node/index.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
 import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
-import type { StoryStep } from "../analysis/raft-story.ts";
 import { judgeTestRun } from "../analysis/judge.ts";
+import type { StoryStep } from "../analysis/raft-story.ts";
 import { meshBench } from "../node-bench.ts";
-import { TestRun } from "../test-run.ts";
 import { NodeFailure, type TestSettings } from "../settings.ts";
+import { TestRun } from "../test-run.ts";
 import { linearizableStore } from "../workload/registers.ts";
 import type { StageName } from "../workload/stages/names.ts";
 import { casesOfStage } from "../workload/stages/plots.ts";
@@ -49,7 +49,7 @@ export function tryCase(program: Program, stageCase: StageCase, { shrinks = fals
   return failureOf(shrinks && run.judged.verdict === "invalid" ? runAll(program, shrink(run, unlimited)) : run);
 }
 
-/** The settings of a trial that runs a case. `names` replace `n0`, `n1`, …. */
+/** The settings of a test run that runs a case. `names` replace `n0`, `n1`, …. */
 export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?: readonly string[]): TestSettings {
   const transactions = { keyCount: 1, writesPerKeyMax: 1, transactionLengthMax: 1 };
   return {
@@ -74,7 +74,7 @@ export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?:
   };
 }
 
-/** Runs a trial to its end. `guard` calls its argument, and may interrupt it with a `NodeFailure`. */
+/** Runs a test run to its end. `guard` calls its argument, and may interrupt it with a `NodeFailure`. */
 export function runInProcess(
   settings: TestSettings,
   program: Program,

@@ -1,4 +1,4 @@
-/** What a trial of a learner's nodes recorded. */
+/** What a test run of a learner's nodes recorded. */
 
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import type { AwaitChange } from "../../check/raft/awaits.ts";
@@ -90,14 +90,14 @@ export type Recovery = {
 /** A line that a node wrote to standard error. */
 export type LogLine = { readonly node: string; readonly atUs: number; readonly line: string };
 
-/** An error of a learner's program, which ended the trial: what happened, where, and what to try. */
+/** An error of a learner's program, which ended the test run: what happened, where, and what to try. */
 export type ProgramFailure = {
   readonly message: string;
   /** The last lines that the program wrote to standard error, or where it threw an error. */
   readonly lastErrors: readonly string[];
 };
 
-/** A finished trial. All times are microseconds since its start. */
+/** A finished test run. All times are microseconds since its start. */
 export type TestResult = {
   readonly nodes: readonly string[];
   /** When the clients began; `null` if the nodes did not start. */
@@ -146,6 +146,6 @@ export type TestResult = {
   readonly isVirtualTime?: true;
   /** Set in virtual time if the program's own scheduler orders its threads, so that a correct program need not repeat a run. */
   readonly hasThreads?: true;
-  /** Missing unless the trial was a run of a stage. */
+  /** Missing unless the test run was a run of a stage. */
   readonly stage?: StageRecord;
 };

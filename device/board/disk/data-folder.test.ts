@@ -58,7 +58,7 @@ describe("the boot number", () => {
     expect((await openFolder(path)).boot).toBe(4_000_000_001);
   });
 
-  test("given any flipped bit in its file, then the board starts with a number from the clock, as on a new card", async () => {
+  test("given any flipped bit in its file, then the board starts with a number from the clock, as on a new directory", async () => {
     const path = temporaryFolder();
     const file = join(path, "boot");
     const whole = sealText("adrift-boot-number", "4000000000\n");

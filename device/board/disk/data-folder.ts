@@ -112,7 +112,7 @@ export async function findLog(path: string): Promise<FoundLog> {
 /** The subfolder for data that is no longer used, and that only an operator deletes. */
 export const asideName = "set-aside";
 
-/** Begins the name of the folder with a board's new card, while a restore replaces the data of all boards. */
+/** Begins the name of the folder with a board's new data directory, while a restore replaces the data of all boards. */
 export const incomingPrefix = "incoming-";
 
 /** Rejects with a `DataFolderError` if an interrupted restore blocks this data folder. */

@@ -117,7 +117,7 @@ describe("a full disk", () => {
     expect(memory.files.has("log-1")).toBe(false);
   });
 
-  test("given a second folder on the card, then it is full too, and a truncation makes its file usable again", async () => {
+  test("given a second folder on the disk, then it is full too, and a truncation makes its file usable again", async () => {
     const other = new MemoryDisk();
     const disk = faulty.wrap(other);
     disk.append("segment", bytes("a"));

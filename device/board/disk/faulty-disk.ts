@@ -4,7 +4,7 @@ import type { DiskError, Done, SegmentDisk } from "../../storage/disk.ts";
 import type { DiskCondition } from "../orders.ts";
 import { wrapDisk } from "./wrapped-disk.ts";
 
-/** A condition that can be changed, for all folders on one card. */
+/** A condition that can be changed, for all folders on one disk. */
 export type DiskFaults = {
   /** Returns a disk that has the condition. */
   wrap(disk: SegmentDisk): SegmentDisk;

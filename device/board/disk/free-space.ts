@@ -1,4 +1,4 @@
-/** Keeps a part of the card free for Raft, since a board stops if its log or a snapshot cannot be written. */
+/** Keeps a part of the disk free for Raft, since a board stops if its log or a snapshot cannot be written. */
 
 import { statfsSync } from "node:fs";
 import type { DiskRoom } from "../../storage/disk.ts";
@@ -38,7 +38,7 @@ export class FreeSpace {
     return this.#reserveBytes;
   }
 
-  /** The kernel has these numbers in memory, so the call does not wait for the card. */
+  /** The kernel has these numbers in memory, so the call does not wait for the disk. */
   #measure(): void {
     this.#measuredMs = performance.now();
     try {

@@ -148,7 +148,7 @@ describe("a log on files", () => {
     expect(contentsOf(folder)).toEqual(before);
   });
 
-  test("given the card of another board, then it is rejected, and nothing is changed", async () => {
+  test("given the directory of another board, then it is rejected, and nothing is changed", async () => {
     const path = temporaryFolder();
     await provision(path, { cluster: "bench", board: "grace" });
     const folder = join(path, "log");

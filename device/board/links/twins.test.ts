@@ -54,7 +54,7 @@ test.each([
 });
 
 test.each([{ founding: "b" }, { member: "pi-3.07" }, { doubtedBy: ["pi-1"] }, { role: "opening", damage: "boot" }])(
-  "given an older process with the card %j, then the member stays once it has read its own",
+  "given an older process with the directory %j, then the member stays once it has read its own",
   (directory) => {
     const { bench, start, deliver } = createBench();
     const spare = start("spare", false, directory);

@@ -68,7 +68,7 @@ export class Twins {
     const nowMs = this.#settings.nowMs();
     if (status.leader === null) this.#waitsUntilMs ??= nowMs + answerMs;
     if (status.role === "opening" && status.damage === undefined) {
-      // The claim depends on the card, so this process answers a later status.
+      // The claim depends on the data directory, so this process answers a later status.
       if (twin?.life === this.life) this.#waitsUntilMs = nowMs + nextStatusMs;
       return;
     }
@@ -96,7 +96,7 @@ function compareClusters(own: ClusterIdentity | null, { stamp, formatMax = 0 }: 
   return stamp.founding !== null && directoryRules.replaces(stamp.founding, own) ? -1 : 0;
 }
 
-/** A card that the other boards count as their member beats an older process with any other card. */
+/** A data directory that the other boards count as their member beats an older process with any other directory. */
 function claimOf(
   { member, leader, founding, doubtedBy, damage, replacedBy }: BoardStatus,
   others: readonly BoardStatus[],
@@ -108,7 +108,7 @@ function claimOf(
   return (1 + supporters.length) * seniorityOfSupporter + (leader === null ? 0 : seniorityOfFollower);
 }
 
-/** Copies of a card share their host name and often their address, but not their hardware. */
+/** Copies of an SD card share their host name and often their address, but not their hardware. */
 function placeOfProcess(): string {
   const found = addresses().find(({ internal, family }) => !internal && family === "IPv4");
   return `process ${process.pid}${found === undefined ? "" : ` on ${found.address} (${found.mac})`}`;

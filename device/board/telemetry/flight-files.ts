@@ -33,7 +33,7 @@ async function open(folder: string, name: string, readBytesMax: number): Promise
   const path = join(folder, `${name}.jsonl`);
   const text = await readText(path, readBytesMax);
   const lines = text === null ? [] : readLines(text);
-  // A torn write or a damaged card can leave some invalid lines, but a file without any valid line is not a recorder's.
+  // A torn write or a damaged disk can leave some invalid lines, but a file without any valid line is not a recorder's.
   const isReadable = text !== null && (text === "" || lines.length > 0);
   if (!isReadable) await retryWhileBusy(() => rename(path, join(folder, `${name}.unreadable`))).catch(() => {});
   return {

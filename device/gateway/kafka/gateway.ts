@@ -3,10 +3,10 @@
  * board's partitions and the coordinator of groups, and takes their commands to Raft's leader.
  */
 
-import { type RemovalRules, inheritanceOf, onlyCopiesOf } from "../../removal/index.ts";
 import { drainFormat, type TopicsCommand } from "../../machine/topics/index.ts";
 import { BoardPartitions, type Partitions, type PartitionsHost, slownessOf } from "../../partitions/index.ts";
 import { type Logs, type LogsOptions, openLogs } from "../../partitions/log/index.ts";
+import { inheritanceOf, onlyCopiesOf, type RemovalRules } from "../../removal/index.ts";
 import type { Inheritance } from "../../storage/disk.ts";
 import type { Reply, Request } from "../../transport/protocol.ts";
 import { hasFormat6 } from "../formats.ts";

@@ -5,7 +5,7 @@ import { isObject, type JsonObject, parseJson, toAsciiJson } from "../../json.ts
 import type { SegmentDisk } from "../../storage/index.ts";
 import { sealText, unsealText } from "../../storage/sealed-text.ts";
 
-/** A disk, and the id of its cluster's founding: `null` until that is settled. Files from that time fit every cluster. */
+/** A disk, and the id of its cluster: `null` until that is settled. Files from that time fit every cluster. */
 export type LogDisk = SegmentDisk & { readonly founding?: () => string | null };
 
 /** The same disk, for the files of one cluster. */
@@ -23,13 +23,13 @@ export function withIdentity(disk: SegmentDisk, founding: () => string | null): 
   };
 }
 
-/** What the checksums of a log's frames include; 0 without a founding. */
+/** What the checksums of a log's frames include; 0 without a cluster identity. */
 export function saltOf(disk: LogDisk, log: string): number {
   const founding = disk.founding?.() ?? null;
   return founding === null ? 0 : crc32cOfText(`${founding} ${log}`, 0);
 }
 
-/** Encodes a small file, with the founding. */
+/** Encodes a small file, with the cluster's id. */
 export function sealJson(disk: LogDisk, kind: string, content: JsonObject): Uint8Array {
   const founding = disk.founding?.() ?? null;
   return sealText(kind, toAsciiJson(founding === null ? content : { ...content, founding }));

@@ -1,6 +1,6 @@
 /**
- * What a leader does first after a start of its board. Its card may have lost the end of the log without a trace, and its followers
- * would truncate theirs. Each replica of the ELR has all committed records unless its own card is the bad one. So one of them must
+ * What a leader does first after a start of its board. Its disk may have lost the end of the log without a trace, and its followers
+ * would truncate theirs. Each replica of the ELR has all committed records unless its own disk is the bad one. So one of them must
  * answer, and the better of the two logs leads. KIP-966 calls this unclean recovery.
  */
 

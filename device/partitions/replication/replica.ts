@@ -26,7 +26,7 @@ export class Replica {
   highWatermark: number;
   /** The offset of a suspect segment or an unreadable batch, until a truncation has removed it or this replica has to lead. */
   damagedOffset: number | null;
-  /** Whether another replica has shown that this log is complete. False after a start: a card can lose records unnoticed. */
+  /** Whether another replica has shown that this log is complete. False after a start: a disk can lose records unnoticed. */
   isCompared = false;
   /** The leader epoch and this board's epoch in which the log was last empty, as a follower; `null` after a start. */
   copiedIn: { readonly leaderEpoch: number; readonly boardEpoch: number } | null = null;

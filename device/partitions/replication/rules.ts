@@ -45,7 +45,7 @@ export const replicationRules = {
     return Math.min(leadersEndOfEpoch, ownEndOfEpoch);
   },
 
-  /** A leader whose card may have lost records waits for a replica that has them all: see `comparison.ts`. */
+  /** A leader whose disk may have lost records waits for a replica that has them all: see `comparison.ts`. */
   mustCompare(eligibleReplicas: number): boolean {
     return eligibleReplicas > 0;
   },

@@ -1,4 +1,4 @@
-/** A damaged card that its board may erase, while it waits for a majority that does not need what is left on it. */
+/** A damaged data directory that its board may erase, while it waits for a majority that does not need what is left on it. */
 
 import type { PeerMessage } from "../../transport/protocol.ts";
 import type { Stamp } from "../../transport/stamp.ts";

@@ -17,7 +17,7 @@ const heartbeat = (term: number) =>
   ({ type: "heartbeat", from: "pi-2", to: "pi-1", term, commit: 0, match: 0, round: 1 }) as const;
 const inherited = { founding: { id: "a", isInherited: true } } as const;
 
-/** pi-1 as a follower of pi-2 in the cluster `a`. It has seen that card at record 9. */
+/** pi-1 as a follower of pi-2 in the cluster `a`. It has seen that directory at record 9. */
 function startFollower() {
   const board = startBoard("pi-1", boards);
   for (const _ of [1, 2]) board.replica.receive(heartbeat(1), stampOf({ saved: 9 }));
@@ -37,10 +37,16 @@ test.each([
     { founding: null },
     false,
   ],
-] as const)("given a card with %s, then both sides agree on whether it belongs", (_, cluster, directory, belongs) => {
-  const [one, other] = [stampOf(cluster), stampOf(directory)];
-  expect([directoryRules.isSameCluster(one, other), directoryRules.isSameCluster(other, one)]).toEqual([belongs, belongs]);
-});
+] as const)(
+  "given a directory with %s, then both sides agree on whether it belongs",
+  (_, cluster, directory, belongs) => {
+    const [one, other] = [stampOf(cluster), stampOf(directory)];
+    expect([directoryRules.isSameCluster(one, other), directoryRules.isSameCluster(other, one)]).toEqual([
+      belongs,
+      belongs,
+    ]);
+  },
+);
 
 test("given leaders with tentative identities, then the latest one's counts, and none replaces a settled one", () => {
   const { replica, disk } = startBoard("pi-1", boards);
@@ -135,7 +141,7 @@ describe.each([
   });
 });
 
-test("given a card that has doubted this one, then its progress does not count against its successor", () => {
+test("given a directory that has doubted this one, then its progress does not count against its successor", () => {
   const { replica, disk } = startFollower();
   const spare = stampOf({ life: 2, started: 50, saved: 50 });
   replica.stampReported("pi-2", spare);
@@ -148,7 +154,7 @@ test("given a card that has doubted this one, then its progress does not count a
   expect(restarted.sent).toEqual([]);
 });
 
-test("given a card that has worked in a majority, then it offers its data only on the word of two boards", () => {
+test("given a directory that has worked in a majority, then it offers its data only on the word of two boards", () => {
   const { replica, disk, sent, pass } = startFollower();
   const entries = [{ kind: "empty", index: 1, term: 1 }];
   replica.receive({ ...heartbeat(1), type: "append", prevIndex: 0, prevTerm: 0, entries, commit: 1 }, stampOf({}));
@@ -174,7 +180,7 @@ test("given damage and rejoinAfterDamage, then the board erases its log only whe
   expect([board.replica.waiting, board.replica.status.member]).toEqual([{}, expect.stringMatching(/^pi-1\./)]);
 });
 
-/** Whether the pre-vote of an empty founder's card lets a board become a candidate. */
+/** Whether the pre-vote of an empty initial member's data directory lets a board become a candidate. */
 function countsEmptyDirectory({ replica, pass }) {
   pass(1_000_000);
   replica.wake();
@@ -184,7 +190,7 @@ function countsEmptyDirectory({ replica, pass }) {
 }
 
 test.each([stampOf({}), stampOf({ founding: null }), null])(
-  "given a running card with data and the stamp %j, then empty cards found no cluster until it is gone",
+  "given a running directory with data and the stamp %j, then empty directories bootstrap no cluster until it is gone",
   (stamp) => {
     const board = startBoard("pi-1", boards);
     board.replica.stampReported("pi-2", stamp);
@@ -195,7 +201,7 @@ test.each([stampOf({}), stampOf({ founding: null }), null])(
 );
 
 describe("given an edited list of boards", () => {
-  /** The card of a follower in a cluster that an earlier release has founded. */
+  /** The data directory of a follower in a cluster that an earlier release has bootstrapped. */
   function earlierDirectory() {
     const { replica, disk } = startBoard("pi-1", boards, formattedDisk("pi-1"));
     const entries = [{ kind: "empty", index: 1, term: 1 }];
@@ -206,21 +212,21 @@ describe("given an edited list of boards", () => {
   }
   const votersOf = (listed, disk) => startBoard("pi-1", listed, disk).replica.raft.configuration.voters;
 
-  test("then a founder keeps its voters, even before its first start", () => {
+  test("then an initial member keeps its voters, even before its first start", () => {
     expect(votersOf(["pi-1"], formattedDisk("pi-1", boards))).toEqual(boards);
   });
 
-  test("then an earlier release's card keeps those that its first updated leader has logged", () => {
+  test("then an earlier release's directory keeps those that its first updated leader has logged", () => {
     expect(votersOf(boards, startBoard("pi-1", ["pi-1"], formattedDisk("pi-1")).disk)).toEqual(["pi-1"]);
   });
 
-  test("then before that, such a card keeps the founders that it has seen, and counts no vote of a new one", () => {
+  test("then before that, such a directory keeps the initial members that it has seen, and counts no vote of a new one", () => {
     expect(votersOf(["pi-1"], earlierDirectory())).toEqual(["pi-1", "pi-2"]);
     expect(countsEmptyDirectory(startBoard("pi-1", boards, earlierDirectory()))).toBe(false);
   });
 });
 
-test("given restarts without a change, then a card makes no progress by which it could hide its age", () => {
+test("given restarts without a change, then a directory makes no progress by which it could hide its age", () => {
   const { replica, disk } = startFollower();
   expect(replica.guard?.stamp.started).toBeGreaterThan(0);
   expect(startBoard("pi-1", boards, disk).replica.guard?.stamp.started).toBe(replica.guard?.stamp.started);

@@ -1,4 +1,4 @@
-/** Keeps the messages of foreign and outdated cards from the core, by the stamps of their boards. See decisions 0048 and 0057. */
+/** Keeps the messages of foreign and outdated data directories from the core, by the stamps of their boards. See decisions 0048 and 0057. */
 
 import { settledIdOf } from "../../cluster-identity.ts";
 import type { Raft } from "../../raft/index.ts";
@@ -9,8 +9,8 @@ import type { Stamp } from "../../transport/stamp.ts";
 import type { BoardId } from "../identity.ts";
 import type { MemberFormats } from "../member-formats.ts";
 import type { ReplicaSettings } from "../settings.ts";
-import { IdentityAgreement } from "./identity-agreement.ts";
 import type { Doubts } from "./doubts.ts";
+import { IdentityAgreement } from "./identity-agreement.ts";
 import { isProbe } from "./majority-probe.ts";
 import { Removal } from "./removal.ts";
 import { isOlderThanIdentities } from "./rules.ts";
@@ -24,17 +24,17 @@ type OwnDirectory = {
   readonly doubts: Doubts;
 };
 
-/** A board's own card and its view of the others, during one boot. */
+/** A board's own data directory and its view of the others, during one boot. */
 export class DirectoryGuard {
   readonly identity: IdentityAgreement;
-  /** The boards whose latest stamp showed another founding, until they go offline. */
+  /** The boards whose latest stamp showed another cluster, until they go offline. */
   readonly strangers = new Set<BoardId>();
   readonly doubts: Doubts;
   readonly removal: Removal;
   readonly successors: Successors;
   /** The strangers whose cluster this board's has replaced. */
   readonly #replacedStrangers = new Set<BoardId>();
-  /** The boards whose latest stamp showed data of a founded cluster, until they go offline. Valid while this log is empty. */
+  /** The boards whose latest stamp showed data of a bootstrapped cluster, until they go offline. Valid while this log is empty. */
   readonly #withData = new Set<BoardId>();
   readonly #hasInitialMembers: boolean;
   readonly #raft: Raft;
@@ -78,13 +78,13 @@ export class DirectoryGuard {
     return this.#isReplaceable ? (this.successors.knownOf(this.identity.founding)?.board ?? null) : null;
   }
 
-  /** Whether the card belongs to a cluster. Any other card may still join the successor. */
+  /** Whether the data directory belongs to a cluster. Any other directory may still join the successor. */
   get #isReplaceable(): boolean {
     const { founding } = this.identity;
     return settledIdOf(founding) !== null || isOlderThanIdentities(founding, this.#raft.lastIndex === 0);
   }
 
-  /** The part of the stamp that describes this card. */
+  /** The part of the stamp that describes this data directory. */
   get #directoryStamp(): Stamp {
     const { founding } = this.identity;
     const stamp = { member: this.#raft.id, life: this.#life, founding, started: this.#started, saved: this.#saved };
@@ -94,7 +94,7 @@ export class DirectoryGuard {
       : stamp;
   }
 
-  /** Why clients must get no answer from this card's data, by any protocol; otherwise `null`. */
+  /** Why clients must get no answer from this data directory, by any protocol; otherwise `null`. */
   get whyNotServing(): string | null {
     if (this.doubts.exist) return "another board has seen a later state of this board's card";
     if (this.replacedBy !== null) return "a restore or a recovery has replaced this board's cluster";
@@ -133,30 +133,30 @@ export class DirectoryGuard {
     return true;
   }
 
-  /** Whether the core may get a message from a card with this stamp. */
+  /** Whether the core may get a message from a data directory with this stamp. */
   admits(message: PeerMessage, stamp: Stamp | null): boolean {
     const fit = this.check(boardOf(message.from), stamp);
     if (fit !== "fits") return fit === "outdated" && isProbe(message);
     if (this.replacedBy !== null || this.#wouldJoinReplaced(stamp)) return false;
     if (stamp?.isBlank !== true || (message.type !== "voteReply" && message.type !== "preVoteReply")) return true;
-    // Empty cards must not found a second cluster beside one that has data.
+    // Empty directories must not bootstrap a second cluster beside one that has data.
     if (this.#raft.lastIndex === 0) return this.#withData.size === 0 || settledIdOf(this.identity.founding) !== null;
-    // A card from a later release than this cluster is no founder of it, even if an edited `board.yaml` lists it.
+    // A directory from a later release than this cluster is no initial member of it, even if an edited `board.yaml` lists it.
     return !(this.lacksVoters && stamp.isNewFounder);
   }
 
-  /** Takes a notice as a doubt if it is for this process, from a card of its cluster. */
+  /** Takes a notice as a doubt if it is for this process, from a data directory of its cluster. */
   wentBack({ from, to, life }: WentBack, stamp: Stamp): void {
     if (to !== this.#raft.id || life !== this.#life || !this.#settings.memberRules.isSameCluster(this.stamp, stamp))
       return;
     const detail = `${from} has seen a later state of this data folder, which may be a restored copy`;
     const isContested = this.#raft.commitIndex > this.#firstCommitIndex;
     this.doubts.add(to, boardOf(from), { life: stamp.life, detail, isContested });
-    // If the sender's card is the wrong one, its progress must not count against the right one.
+    // If the sender's directory is the wrong one, its progress must not count against the right one.
     this.#witness.forget(stamp, this.#settings.clock.monotonicUs());
   }
 
-  /** Forgets the card of a board that has gone offline. */
+  /** Forgets the data directory of a board that has gone offline. */
   gone(board: BoardId): void {
     this.strangers.delete(board);
     this.#replacedStrangers.delete(board);
@@ -172,7 +172,7 @@ export class DirectoryGuard {
     else this.#replacedStrangers.delete(board);
   }
 
-  /** Whether this card has no cluster yet, and the sender's has a successor. */
+  /** Whether this data directory has no cluster yet, and the sender's has a successor. */
   #wouldJoinReplaced(stamp: Stamp | null): boolean {
     return !this.#isReplaceable && this.successors.knownOf(stamp?.founding ?? null) !== null;
   }

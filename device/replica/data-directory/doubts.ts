@@ -1,5 +1,5 @@
 /**
- * The claims of other boards that this card has lost a later state. Their own cards may be the wrong ones, so nothing is stored:
+ * The claims of other boards that this data directory has lost a later state. Their own directories may be the wrong ones, so nothing is stored:
  * the board acts as if its cable were cut, until they are gone or a majority works without it. See decision 0052.
  */
 
@@ -14,7 +14,7 @@ type Claim = {
   /** It lasts while this process sends anything. */
   readonly life: number;
   readonly detail: string;
-  /** Whether a majority has worked with this card since its start, so that the claim alone must not cost it its data. */
+  /** Whether a majority has worked with this data directory since its start, so that the claim alone must not cost it its data. */
   readonly isContested: boolean;
 };
 
@@ -45,7 +45,7 @@ export class Doubts {
     return this.#probe?.nextAtUs ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Adds a board's claim about the card of `member`. */
+  /** Adds a board's claim about the data directory of `member`. */
   add(member: MemberId, board: BoardId, claim: Claim): void {
     const { observer, clock } = this.#settings;
     if (!this.exist) observer.doubted?.(claim.detail);

@@ -44,7 +44,7 @@ export class MajorityProbe {
   }
 }
 
-/** Whether a message may be a probe. It counts even from an outdated card, since it promises nothing. */
+/** Whether a message may be a probe. It counts even from an outdated data directory, since it promises nothing. */
 export function isProbe(message: PeerMessage): boolean {
   return message.type === "forward" && message.request.type === "register";
 }

@@ -34,7 +34,7 @@ type View = {
   /** `undefined` for a member that is not running. */
   readonly own: BoardStatus | undefined;
   readonly statuses: Statuses;
-  /** The board and those whose cards are not foreign to it. */
+  /** The board and those whose data directories are not foreign to it. */
   readonly peers: readonly BoardStatus[];
   /** Their leader, or else the one with the longest log. Its members count. */
   readonly best: BoardStatus;

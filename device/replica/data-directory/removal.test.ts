@@ -74,7 +74,7 @@ test("given a report from another cluster, then the board ignores it", () => {
   expect(replica.whyNotServing).toBeNull();
 });
 
-test("given a report from a spare card that is gone, then the board serves again while it has a leader", () => {
+test("given a report from a spare directory that is gone, then the board serves again while it has a leader", () => {
   const board = startFollower();
   board.replica.stampReported("pi-3", { ...reporting, member: "pi-3" });
   append(board, [all]);

@@ -62,7 +62,7 @@ export class Removal {
       this.#witness.removal = this.#reported ?? { index: removed.index, term: removed.term };
       this.#store();
     } else if (this.#witness.removal !== null) {
-      // A spare card may report a removal that the running cluster has never logged.
+      // A spare directory may report a removal that the running cluster has never logged.
       const isRefuted = this.#raft.leader !== null && nowUs - this.#reportedAtUs > stampValidUs;
       this.#witness.removal = isRefuted ? null : this.#reported;
       this.#store();

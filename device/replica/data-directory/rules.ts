@@ -1,15 +1,15 @@
-/** The rules by which a board trusts the card of another, each a pure function, so that a mutant can replace one. */
+/** The rules by which a board trusts the data directory of another, each a pure function, so that a mutant can replace one. */
 
 import { type ClusterIdentity, rootsOf, settledIdOf } from "../../cluster-identity.ts";
 import type { LogIndex, MemberId } from "../../raft/index.ts";
 import type { Stamp } from "../../transport/stamp.ts";
 
-/** Whether two cards may belong to the same founding. Both boards come to the same result. */
+/** Whether two data directories may belong to the same cluster. Both boards come to the same result. */
 function isSameCluster(one: Stamp, other: Stamp): boolean {
   return one.founding?.id === other.founding?.id || (admits(one, other) && admits(other, one));
 }
 
-/** Whether a cluster takes a card that lacks its identity. */
+/** Whether a cluster takes a data directory that lacks its identity. */
 function admits({ founding, witnessed = [] }: Stamp, directory: Stamp): boolean {
   if (founding === null || founding.isTentative) return true;
   if (settledIdOf(directory.founding) !== null) return false;
@@ -17,7 +17,7 @@ function admits({ founding, witnessed = [] }: Stamp, directory: Stamp): boolean 
   return founding.isInherited === true && !witnessed.includes(directory.member);
 }
 
-/** Whether a card has entries of a cluster that began without an identity. */
+/** Whether a data directory has entries of a cluster that began without an identity. */
 export function isOlderThanIdentities(founding: ClusterIdentity | null, isBlank: boolean): boolean {
   return !isBlank && (founding === null || founding.isInherited === true);
 }
@@ -37,12 +37,12 @@ function replaces({ id, lineage }: ClusterIdentity, former: ClusterIdentity | nu
   return isRelated && (lineage.index === formerIndex ? id > former.id : lineage.index > formerIndex);
 }
 
-/** A board among a majority of strangers has the wrong card, unless its cluster has replaced theirs. */
+/** A board among a majority of strangers has the wrong data directory, unless its cluster has replaced theirs. */
 function isOutnumbered(strangers: number, replacedStrangers: number, boards: number): boolean {
   return 2 * (strangers - replacedStrangers) > boards;
 }
 
-/** A process starts with all that an earlier one has saved. Otherwise its card is an older copy, or has lost its end. */
+/** A process starts with all that an earlier one has saved. Otherwise its data directory is an older copy, or has lost its end. */
 function hasGoneBack(startedWith: number, savedBefore: number): boolean {
   return startedWith < savedBefore;
 }
@@ -62,7 +62,7 @@ function mayGiveUpData(hasMajorityCommitted: boolean): boolean {
   return hasMajorityCommitted;
 }
 
-/** The card that doubts this one may be the wrong one, so its claim ends when it is gone. */
+/** The data directory that doubts this one may be the wrong one, so its claim ends when it is gone. */
 function hasClaimEnded(silentUs: number, goneUs: number): boolean {
   return silentUs > goneUs;
 }

@@ -10,7 +10,13 @@ const boards = ["pi-1", "pi-2", "pi-3"];
 const restored = (id: string, index: number, ...former) => ({ id, lineage: lineageOf(index, former) });
 const old = { id: "a" };
 const successor = restored("b", 100, old);
-const stampOf = (member: string, founding: ClusterIdentity | null) => ({ member, life: 1, founding, started: 0, saved: 0 });
+const stampOf = (member: string, founding: ClusterIdentity | null) => ({
+  member,
+  life: 1,
+  founding,
+  started: 0,
+  saved: 0,
+});
 
 function follow({ replica, disk }, from: string, founding: ClusterIdentity, term = 1): void {
   replica.receive(

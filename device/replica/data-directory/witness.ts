@@ -1,5 +1,5 @@
 /**
- * What the other members have reported, in memory and in the file `peers`: how far their cards have come, and this board's
+ * What the other members have reported, in memory and in the file `peers`: how far their directories have come, and this board's
  * removal. Without that file, a board notices less.
  */
 
@@ -16,7 +16,7 @@ const file = "peers";
 const kind = "adrift-peers";
 /** The time between two writes while only the progress changes. */
 const writeEveryUs = 5_000_000;
-/** Each new card is a new member. Beyond this number, the one that has not started for the longest time is forgotten. */
+/** Each new data directory is a new member. Beyond this number, the one that has not started for the longest time is forgotten. */
 const membersMax = 64;
 
 /** The sightings of one board. */

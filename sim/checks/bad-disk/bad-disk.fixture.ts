@@ -1,4 +1,4 @@
-/** Three boards with data of all four services, and the bad cards that they must survive. */
+/** Three boards with data of all four services, and the bad disks that they must survive. */
 
 import { keyValueCall } from "../../../device/client/key-value-call.ts";
 import { defaultTopicSettings } from "../../../device/machine/topics/index.ts";
@@ -29,11 +29,11 @@ export function variantsOf({ files, harm }: Pick<BadDisk, "files" | "harm">): re
   );
 }
 
-/** Runs one trial. Returns what went wrong, or `null`. */
+/** Runs one check. Returns what went wrong, or `null`. */
 export function failureWith(disk: BadDisk, seed: number, laws: Laws = lawful): string | null {
   const replica = { snapshotAfterEntries: 40, snapshotPartBytes: 1_024, storage: { segmentBytesMax: 4_096 } };
   const base = worldSettings({ boards: 3, seed, laws, replica: { ...replica, trailingEntries: 10 } });
-  // Retention gives the partition a start file. In other trials it would soon delete the harmed records.
+  // Retention gives the partition a start file. In other checks it would soon delete the harmed records.
   const retentionBytes = disk.files.pattern.endsWith("start") ? 600 : -1;
   const topic = { ...defaultTopicSettings, segmentBytes: 300, retentionBytes };
   const settings = { ...defaultEventLogSettings, consumers: 1, topic };

@@ -1,5 +1,5 @@
 /**
- * One card goes bad at the worst moment: it is part of a bare majority that has acknowledged writes, and then all boards
+ * One disk goes bad at the worst moment: it is part of a bare majority that has acknowledged writes, and then all boards
  * restart. The boards that missed these writes may meet the bad one before an intact one is back. Afterwards each board leads in
  * turn. The invariants and the history show whether anything was lost.
  */
@@ -16,7 +16,7 @@ import { changeFiles, copyFiles, damaged, exchanged, type FileSet, type Files, t
 /** `intact` boards have all writes. Those that are `behind` were off during the last ones. */
 export const groups = ["bad", "intact", "behind"] as const;
 
-/** What happens to which card. Plain data. */
+/** What happens to which disk. Plain data. */
 export type BadDisk = {
   readonly files: FileSet;
   readonly harm: Harm;
@@ -44,7 +44,7 @@ export function demandSurvivalOfBadDisk(world: World, disk: BadDisk): LivenessFa
   return { ...unmet, withinUs: agreementWithinUs, detail };
 }
 
-/** A card that has served since its start is not given up on one board's word (decision 0052). Its owner replaces it. */
+/** A disk that has served since its start is not given up on one board's word (decision 0052). The operator replaces it. */
 function waitsForOperator({ replica }: SimBoard): boolean {
   const stamp = replica?.guard?.stamp;
   return replica?.waiting.doubtedBy?.length === 1 && stamp !== undefined && stamp.saved > stamp.started;
@@ -69,7 +69,7 @@ class BadDiskCheck {
     for (const client of world.clients) client.stopWork();
     const hasPinned = (): boolean => (world.leader?.replica?.raft?.configuration.pinned.length ?? 0) > 0;
     if (!this.#until(() => hasPinned() || this.#isWhole()) || hasPinned() || world.boards.length < 3) return false;
-    // Earlier damage shows only at the next start, and would then make a second card bad.
+    // Earlier damage shows only at the next start, and would then make a second disk bad.
     const harmed = world.boards.filter((board) => world.lostDisks.has(world.invariants.memberOf(board)));
     return harmed.every(({ name }) => {
       world.crash(name);
@@ -125,7 +125,7 @@ class BadDiskCheck {
     return named ?? this.#random.pick(boards.filter((board) => (board === leader) === (target === "leader")));
   }
 
-  /** Copies the files, and lets all boards see a later state of their card. `undefined` if it cannot lead for that. */
+  /** Copies the files, and lets all boards see a later state of their disk. `undefined` if it cannot lead for that. */
   #copyAndGoOn(board: SimBoard): Files | undefined {
     const world = this.#world;
     const first = world.leader ?? board;
@@ -171,7 +171,7 @@ class BadDiskCheck {
     return copyFiles(board, invariants.memberOf(board), this.#disk.files);
   }
 
-  /** A board that refuses its card, or is kept out, gets an empty one, as its log advises. */
+  /** A board that refuses its disk, or is kept out, gets an empty one, as its log advises. */
   #recovers(bad: SimBoard): boolean {
     const world = this.#world;
     const bootsMax = bad.boots + 1;

@@ -1,4 +1,4 @@
-/** What can happen to the files of one card. */
+/** What can happen to the files of one disk. */
 
 import type { Random } from "../../../device/random.ts";
 import type { SimBoard } from "../../cluster/sim-board.ts";
@@ -41,7 +41,7 @@ export const raftFiles: readonly FileSet[] = [
   },
 ];
 
-/** All harms. The last three bring the files of another card. */
+/** All harms. The last three bring the files of another disk. */
 export const harms = [
   "deleted",
   "cut short",
@@ -55,7 +55,7 @@ export const harms = [
 /** One of `harms`. */
 export type Harm = (typeof harms)[number];
 
-/** The files of a set on one card: for each of its folders, by name. */
+/** The files of a set on one disk: for each of its folders, by name. */
 export type Files = readonly ReadonlyMap<string, Uint8Array>[];
 
 /** Copies the files of a set. `member` names the folders of gateways. */
@@ -93,7 +93,7 @@ export function exchanged(own: Files[number], others: Files[number] = new Map())
   return name !== undefined && bytes !== undefined && own.size + others.size === 2 ? new Map([[name, bytes]]) : others;
 }
 
-/** These files after a harm that needs no other card. */
+/** These files after a harm that needs no other disk. */
 export function damaged(files: Files[number], harm: Harm, random: Random): Files[number] {
   if (harm === "deleted") return new Map();
   const damage = (bytes: Uint8Array): Uint8Array => {

@@ -1,4 +1,4 @@
-/** Changes to an intact disk that other versions, other boards, people or bad cards could make. */
+/** Changes to an intact disk that other versions, other boards, people or bad disks could make. */
 
 import type { Random } from "../../../device/random.ts";
 import { asciiBytes } from "../../../device/storage/ascii.ts";

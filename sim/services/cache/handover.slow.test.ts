@@ -123,7 +123,7 @@ describe.each(replications)("given %s, and a cache's leader that does not lead R
     expect([scene.leaders, scene.handovers]).toEqual([[scene.first], []]);
   });
 
-  test("when its card is full, then it is not asked to take over", () => {
+  test("when its disk is full, then it is not asked to take over", () => {
     const { world, second, handovers, replies, count } = start(replication);
     count(second);
     world.runUntilTrue(() => replies.length === 19, 3_000_000);

@@ -119,7 +119,7 @@ export class SimCache implements ServicePart {
     this.#time?.stop();
   }
 
-  /** The trials that follow demand that a leader keeps its term. */
+  /** The checks that follow demand that a leader keeps its term. */
   rest(): void {
     this.#isAtRest = true;
   }

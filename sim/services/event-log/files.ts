@@ -1,4 +1,4 @@
-/** The event log's files on a card. */
+/** The event log's files on a disk. */
 
 import type { FileSet } from "../../checks/bad-disk/harms.ts";
 

@@ -22,7 +22,7 @@ type StartAttempt = (algorithms: Algorithms, signal: AbortSignal) => SnmpAttempt
 export const hashes = ["sha256", "sha1", "sha512", "md5", "sha384", "sha224"] as const;
 export const ciphers = ["aes", "des", "aes256", "aes256-cisco"] as const;
 
-/** Most agents ignore what they cannot decrypt. So the next trial starts after this time, while the last one still waits. */
+/** Most agents ignore what they cannot decrypt. So the next attempt starts after this time, while the last one still waits. */
 const nextAttemptAfterMs = 150;
 
 /** The causes that other algorithms may remove. The first is the most specific. */
@@ -91,7 +91,7 @@ async function search(pairs: readonly Algorithms[], start: StartAttempt, signal:
       working.push(pair);
     } catch (error) {
       if (isMismatch(error)) return void failed.push({ pair, error });
-      // An agent that has answered before is busy, and the other trials may still succeed.
+      // An agent that has answered before is busy, and the other attempts may still succeed.
       if (attempts.length > 1 && error instanceof SnmpFailure && error.reason === "silent") return;
       return finished.abort(error);
     }

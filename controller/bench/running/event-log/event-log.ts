@@ -4,7 +4,6 @@
  */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { metadataQuestion } from "../../../../device/removal/index.ts";
 import { errors, type RequestInput, type ResponseBody } from "../../../../device/gateway/kafka/codec/index.ts";
 import { type Json, listOr } from "../../../../device/json.ts";
 import {
@@ -16,6 +15,7 @@ import {
 } from "../../../../device/machine/topics/index.ts";
 import { type ConnectedClient, DefiniteError, IndefiniteError } from "../../../../device/mqtt/client.ts";
 import { localNetworkAdvice } from "../../../../device/mqtt/system-advice.ts";
+import { metadataQuestion } from "../../../../device/removal/index.ts";
 import { clientCommand } from "../../../base/advice.ts";
 import { type Address, addressText, type Directory, NoAnswer, type Ports } from "./ports.ts";
 

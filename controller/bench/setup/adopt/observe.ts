@@ -15,7 +15,7 @@ import { type Hosts, rackHosts } from "../../cutters/hosts/command-host.ts";
 import { authorityIn } from "../../keys/authority-id.ts";
 import { subjectsIn } from "../../keys/key-folder.ts";
 import { findSshLogin, recordedHostKeys } from "../../keys/ssh-logins.ts";
-import { decideBootstrap, type BootstrapDecision, type Intent, recordPath } from "../cards/card-record.ts";
+import { type BootstrapDecision, decideBootstrap, type Intent, recordPath } from "../cards/card-record.ts";
 import { surveyOf } from "../members/change.ts";
 import { withCluster } from "./connect.ts";
 import { boardOnDisk, type Machine, parseSettings, type Settings } from "./machine.ts";

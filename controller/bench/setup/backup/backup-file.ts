@@ -3,8 +3,8 @@
 import { createHash } from "node:crypto";
 import { appendFileSync, statSync, writeFileSync } from "node:fs";
 import { type Backup, partitionsOf } from "../../../../device/backup/index.ts";
-import { messageOf } from "../../../../device/errors.ts";
 import { parseIdentity } from "../../../../device/cluster-identity.ts";
+import { messageOf } from "../../../../device/errors.ts";
 import { createMachineHost, type MachineHost } from "../../../../device/machine/host.ts";
 import { contentOfSnapshot, formatMax } from "../../../../device/machine/labels.ts";
 import { createMachines } from "../../../../device/machine/machines.ts";

@@ -3,9 +3,9 @@
 import { appendFileSync, statSync, truncateSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { type PlacedPartition, partitionsOf } from "../../../../device/backup/index.ts";
-import { metadataQuestion } from "../../../../device/removal/index.ts";
 import { listOr } from "../../../../device/json.ts";
 import type { ConnectedClient } from "../../../../device/mqtt/client.ts";
+import { metadataQuestion } from "../../../../device/removal/index.ts";
 import { morePartitionsMax, type RequestedRecords } from "../../../../device/transport/envelope.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import type { Interruption } from "../../../base/shell.ts";

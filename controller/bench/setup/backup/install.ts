@@ -1,10 +1,10 @@
 /**
  * Replaces the data of stopped boards. Each step is complete on all boards before the next begins on any:
  *
- * 1. Write the new card to `staged-ID/`. An interruption has changed nothing.
+ * 1. Write the new directory to `staged-ID/`. An interruption has changed nothing.
  * 2. Rename it to `incoming-ID/`. The board now refuses to start.
  * 3. Move the former data to `set-aside/`.
- * 4. Move the new card into place. No board has former data by now, so two clusters never serve.
+ * 4. Move the new directory into place. No board has former data by now, so two clusters never serve.
  * 5. Remove the empty `incoming-ID/`.
  *
  * The replacement takes effect with the first move of step 4. `unfinished.ts` handles interruptions.
@@ -23,10 +23,10 @@ export const stagedPrefix = "staged-";
 /** With a replacement's id, the folder of the former data. */
 export const asidePrefix = `${asideName}/`;
 
-/** The subfolders that make up a card. The log comes last, so that a card with its new log is complete. */
+/** The subfolders that make up a data directory. The log comes last, so that a directory with its new log is complete. */
 export const dataFolders: readonly string[] = [recordsFolder, "log"];
 
-/** Step 1 for one founder. */
+/** Step 1 for one initial member. */
 export async function stage(folder: BoardFolder, id: string, next: NewCluster, state: Backup): Promise<void> {
   await folder.create(stagedPrefix + id, async (path) => {
     const log = await openFileDisk(join(path, "log"));

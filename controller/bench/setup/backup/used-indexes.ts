@@ -1,4 +1,4 @@
-/** Records where each restored cluster began, so that a second restore of a file begins higher even without the first one's cards. */
+/** Records where each restored cluster began, so that a second restore of a file begins higher even without the first one's data directories. */
 
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";

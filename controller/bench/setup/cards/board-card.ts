@@ -39,7 +39,7 @@ const keysOnBoard = "/etc/adrift/keys";
 /**
  * Collects a board's configuration and keys from the bench's folder.
  *
- * @param founders the boards that found the cluster
+ * @param founders the initial members
  * @param folder the folder of the bench's file, in which `adrift init` has made `keys/`
  * @param changes settings that differ from those of a rack's boards
  * @throws {UserError} if something is missing, or would fail on the booted board

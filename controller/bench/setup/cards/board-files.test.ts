@@ -133,7 +133,7 @@ describe("the files of a board", () => {
     expect(texts.get("adrift/hostname")).toBe("pi-1\n");
   });
 
-  it("only a founding board gets a vote, and only a board on a slow cable is limited to 100 Mb/s", () => {
+  it("only an initial member gets a vote, and only a board on a slow cable is limited to 100 Mb/s", () => {
     expect([...textsOf(cloudInit).keys()]).toEqual(
       expect.arrayContaining(["adrift/founds", "adrift/10-adrift-100mbps.link", "adrift/node.tar.xz"]),
     );

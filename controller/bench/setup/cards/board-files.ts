@@ -19,7 +19,7 @@ export type CardSettings = {
   readonly lua: Uint8Array;
   /** Node for the board; `null`: the board installs the system's. */
   readonly node: NodeArchive | null;
-  /** Whether the board founds the cluster, with a vote in its first log. */
+  /** Whether the board bootstraps the cluster, with a vote in its first log. */
   readonly bootstraps: boolean;
   /** `null`: no login. */
   readonly ssh: CardSsh | null;

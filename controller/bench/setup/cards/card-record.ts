@@ -1,5 +1,5 @@
 /**
- * Records which cards were written for a bench, in `.adrift/cards.json`. Only the first card of a founding board contains a vote.
+ * Records which cards were written for a bench, in `.adrift/cards.json`. Only the first card of an initial member contains a vote.
  * A second one must not, because the board has lost the votes and entries that it had acknowledged.
  */
 
@@ -30,15 +30,15 @@ export type CardRecord = z.output<typeof record>;
 /** The choice for boards that have cards already: a new cluster, or the present one. */
 export type Intent = "found" | "join" | null;
 
-/** The founding boards of a cluster, and which of the new cards contain a vote. */
+/** The initial members of a cluster, and which of the new cards contain a vote. */
 export type BootstrapDecision = {
   readonly founders: readonly NodeName[];
   readonly bootstraps: (board: NodeName) => boolean;
-  /** Whether the cards found a cluster only because this folder shows no earlier one. */
+  /** Whether the cards bootstrap a cluster only because this folder shows no earlier one. */
   readonly isAssumed: boolean;
   /** Boards that are not written now, and whose cards belong to the replaced cluster. */
   readonly outdated: readonly NodeName[];
-  /** The founders without a card. */
+  /** The initial members without a card. */
   readonly missing: () => readonly NodeName[];
   /** Records a card. Called just before it becomes usable. */
   readonly note: (board: NodeName, now: Date) => void;
@@ -54,7 +54,12 @@ const choice =
   "  --found  bootstrap a new, empty cluster: write the cards of all boards again";
 
 /** Decides which cards contain a vote. @throws {UserError} if the person must choose between `--join` and `--found` */
-export function decideBootstrap(folder: string, bench: Bench, boards: readonly NodeName[], intent: Intent): BootstrapDecision {
+export function decideBootstrap(
+  folder: string,
+  bench: Bench,
+  boards: readonly NodeName[],
+  intent: Intent,
+): BootstrapDecision {
   const path = recordPath(folder);
   const before = readRecord(path);
   const outdated = intent === "found" ? withoutNewCard(bench, before, boards) : [];
@@ -116,7 +121,7 @@ export function decideBootstrap(folder: string, bench: Bench, boards: readonly N
 /**
  * The boards that get no card of a new cluster yet.
  *
- * @throws {UserError} if the new cluster is being founded already: founding it again would make its first boards lose their logs
+ * @throws {UserError} if the new cluster is being bootstrapped already: a second bootstrap would make its first boards lose their logs
  */
 function withoutNewCard(bench: Bench, before: CardRecord | null, boards: readonly NodeName[]): readonly NodeName[] {
   const others = bench.boards.map(({ name }) => name).filter((name) => !boards.includes(name));

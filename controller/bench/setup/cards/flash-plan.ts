@@ -14,7 +14,7 @@ import { capitalized } from "../../../base/words.ts";
 import { checkAddresses } from "./addresses.ts";
 import { type BoardCard, boardCard } from "./board-card.ts";
 import { refuseWithoutNode } from "./board-files.ts";
-import { decideBootstrap, type BootstrapDecision } from "./card-record.ts";
+import { type BootstrapDecision, decideBootstrap } from "./card-record.ts";
 import { refusalOf, signsOfDisk } from "./drive-checks.ts";
 import { type Drive, type DriveList, describeDrive, probeDrive } from "./drives.ts";
 import type { FormerBoard } from "./former-board.ts";

@@ -227,7 +227,7 @@ describe.skipIf(isMissing)("the first boot", () => {
     expect(readFileSync(hosts, "utf8")).toBe("10.0.0.5 printer\n127.0.1.1 pi-1\n");
   });
 
-  it("installs everything, founds the cluster, enables the board, and removes the keys from the boot partition", () => {
+  it("installs everything, bootstraps the cluster, enables the board, and removes the keys from the boot partition", () => {
     const { root, boot } = makeSystem();
     expect(boot()).toMatchObject({ status: 0 });
     expect(existsSync(join(root, "boot", "firmware", "adrift"))).toBe(false);

@@ -19,7 +19,7 @@ kafka: { host: 127.0.0.1, port: 9092, addresses: [{ board: pi-1, host: localhost
 `;
 const grown = withBoards(bench.boards, brokers, card);
 
-test("given a file without founders, when a board is added, then the founders stay those of before", () => {
+test("given a file without initial members, when a board is added, then the initial members stay those of before", () => {
   const two = { length: 2 };
   expect(parse(grown)).toMatchObject({ founders: ["pi-1"], boards: two, brokers: two, kafka: { addresses: two } });
   expect(grown).toContain("# Changed by hand.");

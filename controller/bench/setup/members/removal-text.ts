@@ -1,5 +1,6 @@
 /** The plan for removing boards, in words. `device/removal` makes the decisions. */
 
+import { groupBy } from "../../../../device/lists.ts";
 import {
   drainingBoards,
   forecast,
@@ -7,7 +8,6 @@ import {
   type RemovalObstacle,
   type RemovalPlan,
 } from "../../../../device/removal/index.ts";
-import { groupBy } from "../../../../device/lists.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../../hardware/bench.ts";
 import { count, listed } from "../../../base/words.ts";

@@ -13,8 +13,8 @@ import {
   restoreRules,
   type Survey,
 } from "../../../../device/backup/index.ts";
-import { messageOf } from "../../../../device/errors.ts";
 import { lineageFormat } from "../../../../device/cluster-identity.ts";
+import { messageOf } from "../../../../device/errors.ts";
 import { indexOfZxid } from "../../../../device/machine/tree/node.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import type { Interruption } from "../../../base/shell.ts";

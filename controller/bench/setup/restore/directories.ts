@@ -1,4 +1,4 @@
-/** Reads copies of data folders, and chooses among cards. */
+/** Reads copies of data directories, and chooses among them. */
 
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -13,7 +13,7 @@ import { idsIn } from "../backup/install.ts";
 import { readSettled } from "../backup/unfinished.ts";
 import { directoryText } from "./plan-text.ts";
 
-/** Reads the cards in these data folders, or in the data folders directly inside them. */
+/** Reads these data directories, or those directly inside them. */
 export async function readCopies(base: string, paths: readonly string[]): Promise<readonly InspectedDirectory[]> {
   const folders: LocalFolder[] = [];
   for (const path of paths) {
@@ -28,8 +28,12 @@ export async function readCopies(base: string, paths: readonly string[]): Promis
   return await readSettled(folders);
 }
 
-/** Prints the cards, and finds the best. @throws {BenchFailure} if there is none, or the operator must choose */
-export function choose(out: Pick<Stream, "write">, directories: readonly InspectedDirectory[], from: string | undefined) {
+/** Prints the data directories, and finds the best. @throws {BenchFailure} if there is none, or the operator must choose */
+export function choose(
+  out: Pick<Stream, "write">,
+  directories: readonly InspectedDirectory[],
+  from: string | undefined,
+) {
   out.write(`Data directories:\n${directories.map(directoryText).join("\n")}\n`);
   if (directories.every(({ kind }) => kind === "blank")) {
     throw new BenchFailure(
@@ -50,7 +54,7 @@ export function choose(out: Pick<Stream, "write">, directories: readonly Inspect
   );
 }
 
-/** Resolves `--from`, which names a card or its board. `undefined` if no card is readable. */
+/** Resolves `--from`, which names a directory or its board. `undefined` if no directory is readable. */
 function nameOfDirectory(directories: readonly InspectedDirectory[], from: string): string | undefined {
   const used = directories.filter((directory) => directory.kind === "used");
   if (used.length === 0) return undefined;

@@ -72,7 +72,7 @@ async function siteOfUp(base: string, data: string, file: string | undefined): P
       .map(folderOf),
     absent: [],
     statuses: async () => new Map(),
-    // The next start records the new founders.
+    // The next start records the new initial members.
     onInstalled: () => whole.remove("bench.json"),
     close: () => whole.start(),
   };

@@ -4,7 +4,7 @@ import { type Backup, type InspectedDirectory, type Loss, partitionsOf } from ".
 import { grouped, listed, shortened } from "../../../base/words.ts";
 import type { Site } from "../backup/site.ts";
 
-/** A card in one line. */
+/** A data directory in one line. */
 export function directoryText(directory: InspectedDirectory): string {
   if (directory.kind === "blank") return `  ${directory.name}: empty`;
   if (directory.kind !== "used")

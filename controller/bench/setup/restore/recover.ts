@@ -1,4 +1,4 @@
-/** `adrift recover`: a restore from the best card that is left, when a majority has lost its data. */
+/** `adrift recover`: a restore from the best data directory that is left, when a majority has lost its data. */
 
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -18,10 +18,10 @@ import { grouped } from "../../../base/words.ts";
 import { emptyMachines } from "../backup/backup-file.ts";
 import { foldersOf, whileStopped } from "../backup/site.ts";
 import { readSettled, type Unfinished } from "../backup/unfinished.ts";
+import { bootstrapCluster, type Replacement } from "./bootstrap.ts";
 import { type Call, runCall, surveyOf } from "./call.ts";
 import { choose, readCopies } from "./directories.ts";
 import type { RestoreOptions } from "./find-site.ts";
-import { bootstrapCluster, type Replacement } from "./bootstrap.ts";
 import { abandon, complete, offerSettlement, reportUnfinished } from "./interrupted.ts";
 import { missingText } from "./plan-text.ts";
 import { enforce } from "./refusals.ts";
@@ -37,7 +37,7 @@ export async function recover(shell: Shell, paths: readonly string[], options: R
   });
 }
 
-/** Recovers from the site's own cards and these copies. @throws {BenchFailure} if it refuses */
+/** Recovers from the site's own data directories and these copies. @throws {BenchFailure} if it refuses */
 export async function recoverFrom(
   call: Call,
   copies: readonly InspectedDirectory[],
@@ -60,7 +60,14 @@ export async function recoverFrom(
       "The boards' data differs from the plan by now, so nothing was changed. Repeat this command.",
     );
   };
-  await bootstrapCluster(call, { ...shown, survey, unfinished, namesLosses: true, surveyAgain: takeSurvey, readStopped });
+  await bootstrapCluster(call, {
+    ...shown,
+    survey,
+    unfinished,
+    namesLosses: true,
+    surveyAgain: takeSurvey,
+    readStopped,
+  });
 }
 
 async function readSurvivors(
@@ -71,7 +78,9 @@ async function readSurvivors(
 ): Promise<Replacement> {
   const own = await readSettled(foldersOf(site));
   const { best, directories } = choose(out, [...own, ...copies], from);
-  const { refusal, older } = await finishTask(checkRecovery(survey, { best, directories, own, isNamed: from !== undefined }));
+  const { refusal, older } = await finishTask(
+    checkRecovery(survey, { best, directories, own, isNamed: from !== undefined }),
+  );
   for (const member of older)
     out.write(
       `${boardOf(member)} cannot vote: its data may be stale, since another board has seen a later state of it.\n`,
@@ -92,7 +101,9 @@ function isSamePlan(shown: Backup, present: Backup): boolean {
 
 /** `--from`, unless it is mistyped: that must not hide a working majority. */
 function knownFrom({ site, options: { from = "" } }: Call, copies: readonly InspectedDirectory[]): string | undefined {
-  const ofCopies = copies.flatMap((directory) => (directory.kind === "used" ? [directory.name, directory.boot.board] : []));
+  const ofCopies = copies.flatMap((directory) =>
+    directory.kind === "used" ? [directory.name, directory.boot.board] : [],
+  );
   const names = [...foldersOf(site).map(({ board }) => board), ...ofCopies];
   return [from, plainWord(from)].find((name) => names.includes(name));
 }

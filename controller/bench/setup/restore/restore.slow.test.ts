@@ -83,7 +83,7 @@ test("recover refuses while a majority has its data", async () => {
   });
 });
 
-/** Records on the card of pi-1 that it has seen a later state of these boards' cards. */
+/** Records in the data directory of pi-1 that it has seen a later state of these boards' directories. */
 async function doubt(...doubted: string[]): Promise<void> {
   await adrift("restore data --data data");
   const all = await directories();
@@ -92,7 +92,7 @@ async function doubt(...doubted: string[]): Promise<void> {
   writeFileSync(at("data/pi-1/log/peers"), sealText("adrift-peers", text));
 }
 
-test("an older copy of a card completes no majority, for --rejoin or against a recovery", async () => {
+test("an older copy of a directory completes no majority, for --rejoin or against a recovery", async () => {
   await doubt("pi-2");
   expect((await adrift("recover --data data")).err).toContain("Start and connect pi-1 and pi-3");
   const bench = parseBench(readFileSync(at("bench.yaml"), "utf8"), "bench.yaml");
@@ -104,7 +104,7 @@ test("an older copy of a card completes no majority, for --rejoin or against a r
   });
 });
 
-test("a card that doubts a majority replaces it only with --from", async () => {
+test("a directory that doubts a majority replaces it only with --from", async () => {
   await doubt("pi-2", "pi-3");
   expect((await adrift("recover --data data")).err).toContain("start the other boards without it");
   expect(await adrift("recover --data data --from pi-1")).toMatchObject({ status: 0 });
@@ -115,13 +115,13 @@ test("a mistyped name is not reported as lost data", async () => {
   expect((await adrift("recover --data dtaa")).err).toContain("Check their paths");
 });
 
-test("--from does not guess between one board's cards of two clusters", async () => {
+test("--from does not guess between one board's directories of two clusters", async () => {
   await adrift("restore data --data other");
   expect((await adrift("restore data other --data new --from pi-1")).err).toContain("pi-1 has data from different");
   expect(await adrift(`restore data other --data new --from ${join("other", "pi-1")}`)).toMatchObject({ status: 0 });
 });
 
-test("--from takes a card's path as it is printed", async () => {
+test("--from takes a directory's path as it is printed", async () => {
   await adrift("restore data --data Old_Cards");
   const from = join("Old_Cards", "pi-1");
   expect(await adrift(`restore data Old_Cards --data new --from ${from}`)).toMatchObject({ status: 0 });
@@ -224,7 +224,7 @@ test("boards that do not answer count as lost only with --without", async () => 
   expect((await directories())[0].configuration.voters).toEqual(["pi-1"]);
 });
 
-/** Three cards are written and renamed, one log is set aside, six folders move in, and four names are removed. */
+/** Three data directories are written and renamed, one log is set aside, six folders move in, and four names are removed. */
 const steps = Array.from({ length: 17 }, (_, step) => step);
 
 test.each(steps)(

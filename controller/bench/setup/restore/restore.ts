@@ -1,4 +1,4 @@
-/** `adrift restore`: founds a new cluster from a backup's file, or from copies of data folders. */
+/** `adrift restore`: bootstraps a new cluster from a backup's file, or from copies of data folders. */
 
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
@@ -9,10 +9,10 @@ import { grouped } from "../../../base/words.ts";
 import { emptyMachines, readBackupFile } from "../backup/backup-file.ts";
 import { foldersOf } from "../backup/site.ts";
 import { readSettled } from "../backup/unfinished.ts";
+import { bootstrapCluster } from "./bootstrap.ts";
 import { type Call, runCall, surveyOf } from "./call.ts";
 import { choose, readCopies } from "./directories.ts";
 import type { RestoreOptions } from "./find-site.ts";
-import { bootstrapCluster } from "./bootstrap.ts";
 import { abandon, offerSettlement, reportUnfinished } from "./interrupted.ts";
 import { missingText } from "./plan-text.ts";
 

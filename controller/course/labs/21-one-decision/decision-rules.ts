@@ -106,7 +106,7 @@ export function decisionRules(learner: Learner): Rules {
   };
 }
 
-/** The part of a card that shows the first fields of a saved state. */
+/** The part of a panel that shows the first fields of a saved state. */
 export function savedLines(saved: Json): Partial<TracedMachine> {
   const fields = Object.entries(typeof saved === "object" && !Array.isArray(saved) ? (saved ?? {}) : { saved });
   return lined(...fields.slice(0, 3).map(([name, value]) => `${name}: ${valuesOf(value)}`));

@@ -81,7 +81,7 @@ export function transferProgram(
   });
 }
 
-/** The account is shown on the card, and not as a part of what the learner has saved. */
+/** The account is shown on the panel, and not as a part of what the learner has saved. */
 export const transferLooks: Looks = {
   savedOf: (saved) => Object(saved).own ?? null,
   panelOf(world, id) {

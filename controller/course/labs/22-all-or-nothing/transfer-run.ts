@@ -43,7 +43,7 @@ export function playTransfer(
   const accounts = new Map<string, nodes.AccountState>(ids.slice(1).map((id) => [id, "untouched"]));
   const recording = isShown ? worldRecordingOf(learner, { ids, given: refusing, ...nodes.transferLooks }) : undefined;
   const story: Sentence[] = [];
-  /** Joins the story once the turn is over, when the cards show the changes. */
+  /** Joins the story once the turn is over, when the panels show the changes. */
   const changes: Sentence[] = [];
   let [moving, late]: [Flight[], Flight[]] = [[], []];
   let outages: Extract<TransferStep, { others: unknown }>[] = [];

@@ -2,8 +2,8 @@ import { describe, expect, inject, it } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { lawful } from "../../../../sim/laws.ts";
 import { mutantNamed } from "../../../../sim/mutants.ts";
-import { painter } from "../../../base/paint.ts";
 import { builtInExperiment } from "../../../base/built-in.ts";
+import { painter } from "../../../base/paint.ts";
 import { judgeAny } from "../../../check/any-verdict.ts";
 import { summaryOf } from "../../../page/film/summary.ts";
 import { formatOf } from "../../../runs/store.ts";
@@ -17,7 +17,7 @@ import { runText } from "../../report/run-text.ts";
 import { timelineSvg } from "../../report/timeline-svg.ts";
 import { verdictDocument } from "../../report/verdict-document.ts";
 
-/** A ready experiment with fewer clients and a shorter schedule. The leader's own client adds about 27 times a second. */
+/** A built-in experiment with fewer clients and a shorter schedule. The leader's own client adds about 27 times a second. */
 function shortened(name: string): string {
   return (builtInExperiment(name)?.text ?? "")
     .replace("clients: 5, operationsPerSecond: 250", "clients: 3, operationsPerSecond: 90")

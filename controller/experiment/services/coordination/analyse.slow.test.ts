@@ -24,7 +24,7 @@ function run(text: string, seed: number, laws = lawful): ConcludedRun {
   return simulateAndConclude(experiment, bench, { seed, laws, showsDamage: laws !== lawful });
 }
 
-/** A ready experiment with only the first of its repeated faults. */
+/** A built-in experiment with only the first of its repeated faults. */
 function ready(name: string): string {
   const text = builtInExperiment(name)?.text ?? "";
   return text.replace("every: 13s, times: 2, ", "").replace("duration: 34s", "duration: 15s");

@@ -35,7 +35,7 @@ faults:
     expect(new Set(history.map(({ type }) => type))).toEqual(new Set(["invoke", "ok", "fail", "info"]));
   });
 
-  it("given the ready experiment, when boards answer sync without asking the leader, then a client reads old data", () => {
+  it("given the built-in experiment, when boards answer sync without asking the leader, then a client reads old data", () => {
     const laws = mutants.find(({ name }) => name === "syncs-without-asking")?.laws;
     expect(run(ready, { ...(laws && { laws }), showsDamage: true })).toMatchObject({
       verdict: "invalid",

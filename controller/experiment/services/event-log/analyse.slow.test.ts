@@ -1,6 +1,6 @@
 import { describe, expect, inject, test } from "vitest";
-import { painter } from "../../../base/paint.ts";
 import { builtInExperiment } from "../../../base/built-in.ts";
+import { painter } from "../../../base/paint.ts";
 import { judgeAny } from "../../../check/any-verdict.ts";
 import { readAnyHistory } from "../../../check/history/formats.ts";
 import { type ConcludedRun, lostAnswersOf } from "../../analysis/conclude.ts";
@@ -9,7 +9,7 @@ import { runText } from "../../report/run-text.ts";
 import { verdictDocument } from "../../report/verdict-document.ts";
 import { figureOf, run } from "./run.fixture.ts";
 
-/** A ready experiment with fewer records, and without its quiet end. */
+/** A built-in experiment with fewer records, and without its quiet end. */
 function shortened(name: string, duration: string): string {
   const text = builtInExperiment(name)?.text ?? "";
   return text.replace("duration: 20s", `duration: ${duration}`).replace("PerSecond: 50", "PerSecond: 20");
@@ -23,7 +23,7 @@ async function checkStored({ run: { history } }: ConcludedRun) {
 const isThorough = inject("isThorough");
 const textOf = (concluded: ConcludedRun) => runText(concluded, { columns: 300, paint: painter(false), linesMax: 200 });
 
-describe("the ready experiments", () => {
+describe("the built-in experiments", () => {
   test("log-acks-one loses what the leader acknowledges alone, and every report says why", async () => {
     const concluded = run(shortened("log-acks-one", "10s"));
     const [board] = concluded.chronicle.faults[0]?.targets ?? [];

@@ -55,7 +55,7 @@ export function FailureDetails({ failure, cursor: { trace, at, go } }: FailureDe
           </ul>
         </div>
       ))}
-      {/* A table without headings repeats the cards. */}
+      {/* A table without headings repeats the panels. */}
       <Figures
         figures={figures?.filter((each) => steps.length === 0 || each.kind !== "table" || each.headings !== null)}
       />

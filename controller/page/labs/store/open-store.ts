@@ -16,7 +16,7 @@ export async function openStore(): Promise<void> {
   if (document.querySelector("meta[name=my-labs]") !== null) await shareWithFolder(true);
 }
 
-/** Whether the browser's storage is blocked or full. Until the first change, a trial decides. */
+/** Whether the browser's storage is blocked or full. Until the first change, a test write decides. */
 export function isStorageRefused(): boolean {
   return revision.value === 0 ? wasRefused : unstored.size > 0;
 }

@@ -95,7 +95,7 @@ export function stateAt(steps: readonly TraceStep[], at: number, node: string): 
   return next?.turn?.variables?.before ?? steps[latest]?.turn?.variables?.state;
 }
 
-/** The nodes that have variables at any step, in the order of their cards. */
+/** The nodes that have variables at any step, in the order of their panels. */
 export function nodesOf(steps: readonly TraceStep[]): readonly string[] {
   const nodes = new Set(steps.flatMap(({ turn }) => (turn?.variables === undefined ? [] : turn.node)));
   return (steps[0]?.panels ?? []).map(({ name }) => name).filter((name) => nodes.has(name));

@@ -1,12 +1,12 @@
-/** A scripted run as pictures of the table, and the movement between them. */
+/** A scripted run as pictures of the cluster view, and the movement between them. */
 
 import type { Body } from "../../../../device/node/index.ts";
-import type { Message, ClusterData } from "../../cluster-view/model.ts";
 import type { BarChart } from "../../cluster-view/bar-chart.ts";
+import type { ClusterData, Message } from "../../cluster-view/model.ts";
 import type { Handover } from "./handover.ts";
 import { type Past, pastBetween } from "./past.ts";
 
-/** The table after one move of a script. */
+/** The cluster view after one move of a script. */
 export type Frame = Omit<ClusterData, "messages"> & {
   /** Those that arrived or were lost in this move, and those that are held. A message keeps its `id`. */
   readonly messages: readonly (Message & { readonly id: number; readonly sentMove: number })[];
@@ -28,7 +28,7 @@ export type ScriptedCall = {
   readonly toMove: number | null;
 };
 
-/** The table before some moves, and after each of them. */
+/** The cluster view before some moves, and after each of them. */
 export type Clip = readonly [Frame, ...Frame[]];
 
 const moveMs = 1_500;

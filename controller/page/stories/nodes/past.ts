@@ -1,8 +1,8 @@
 /** The past of a scripted run, as a space-time diagram that grows with each move. */
 
+import type { Message } from "../../cluster-view/model.ts";
 import { progressOf } from "../../diagram/arrows.ts";
 import type { Arrow, Band, DiagramData, Mark } from "../../diagram/model.ts";
-import type { Message } from "../../cluster-view/model.ts";
 
 /** Words at a moment of a node's row. */
 export type Note = Pick<Mark, "tone" | "look"> & { readonly label: string };

@@ -8,7 +8,7 @@ import type { NodeState, RowState } from "./past.ts";
 /** How a story's nodes and messages look. */
 export type Pictures = {
   readonly ids: readonly string[];
-  /** A running node's card. A dead node keeps its last one. */
+  /** A running node's panel. A dead node keeps its last one. */
   readonly panelOf: (id: string, world: NodeWorld) => Partial<Machine>;
   /** A running node's row in the space-time diagram. Without it, the story has no diagram. */
   readonly rowOf?: (id: string, world: NodeWorld) => RowState;
@@ -27,7 +27,7 @@ export function lookOf({ labelOf }: Pictures, body: Body): Look {
   return typeof look === "string" ? { label: look, tone: 1, isReply: "in_reply_to" in body } : look;
 }
 
-/** The nodes' cards. `before` has those of the previous frame. */
+/** The nodes' panels. `before` has those of the previous frame. */
 export function boardsOf({ ids, panelOf }: Pictures, world: NodeWorld, before: readonly Machine[]): readonly Machine[] {
   return ids.map((name): Machine => {
     if (world.isAlive(name)) return { name, kind: "board", ...panelOf(name, world) };

@@ -1,4 +1,4 @@
-/** A register `x` with quorums, on the table. */
+/** A register `x` with quorums, in the cluster view. */
 
 import type { Copy } from "../../../../device/algorithms/register/copies.ts";
 import { asNode, type QuorumSizes, quorumRegister } from "../../../../device/algorithms/register/index.ts";

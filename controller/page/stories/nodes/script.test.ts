@@ -31,7 +31,7 @@ test("a client has its answer only when the script delivers it", () => {
   expect(script.answerTo("you").type).toBe("put_ok");
 });
 
-test("a card changes when the message arrives, and not while it travels", () => {
+test("a panel changes when the message arrives, and not while it travels", () => {
   const script = relay();
   script.deliver({ to: "n2" });
   const clip = script.takeClip();

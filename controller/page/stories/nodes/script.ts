@@ -15,7 +15,7 @@ import { boardsOf, cablesOf, heldShare, lookOf, type Pictures, rowsOf } from "./
 export type ScriptSettings = Pictures & {
   readonly program: Program;
   readonly seed?: number;
-  /** The clients on the table, with the nodes to which each is connected. The messages of other clients pass unseen. */
+  /** The clients in the cluster view, with the nodes to which each is connected. The messages of other clients pass unseen. */
   readonly clients?: Readonly<Record<string, readonly string[]>>;
   /** Lets the reader take the run over. */
   readonly byHand?: ByHand;
@@ -26,7 +26,7 @@ export type Selection = { readonly [Key in "from" | "to" | "label"]?: string | r
 
 type Sent = { readonly id: number; readonly sentMove: number; readonly flight: Flight; isHeld: boolean };
 
-/** With more nodes, a cable between every two would fill the table, so they get a switch. */
+/** With more nodes, a cable between every two would fill the cluster view, so they get a switch. */
 const meshNodesMax = 4;
 const roundsMax = 100;
 

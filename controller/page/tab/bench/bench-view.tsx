@@ -1,11 +1,11 @@
-/** The table of the player's run, with cables to cut and a menu at each board. */
+/** The cluster view of the player's run, with cables to cut and a menu at each board. */
 
 import { useLayoutEffect } from "preact/hooks";
 import { listed } from "../../../base/words.ts";
 import { splitsByBrokers } from "../../../experiment/acts.ts";
-import { type Film, outagesAt } from "../../film/film.ts";
-import { type Cable, isOut, type Machine } from "../../cluster-view/model.ts";
 import { type Action, ClusterView } from "../../cluster-view/cluster-view.tsx";
+import { type Cable, isOut, type Machine } from "../../cluster-view/model.ts";
+import { type Film, outagesAt } from "../../film/film.ts";
 import type { Player } from "../player.ts";
 import type { RunProps } from "../props.ts";
 import { BoardMenu } from "../sandbox/board-menu.tsx";
@@ -31,11 +31,11 @@ const narrowBelow = 720;
 const partsBeside = ["roles", "terms", "timers", "votes"] as const;
 
 type BenchViewProps = RunProps & {
-  /** What the boards' cards show. Default: all that the run records. */
+  /** What the boards' panels show. Default: all that the run records. */
   readonly parts?: readonly PanelPart[];
-  /** What stands beside the table. */
+  /** What stands beside the cluster view. */
   readonly view?: View;
-  /** Lets the run's service supply the table. Its code is not part of the first load. */
+  /** Lets the run's service supply the cluster view. Its code is not part of the first load. */
   readonly supply?: typeof serviceAt | undefined;
   /** Limits what can be clicked, for a task of the course, which has its own sentence. */
   readonly allows?: "cables" | "nothing";
@@ -125,7 +125,7 @@ function splitAction({ acts, isPlaying }: Player): Action {
 function boardAction({ player: { ui, nowUs }, branch: { film } }: RunProps, { name }: Machine): Action {
   const { words, inRaft, term } = boardAt(film, film.placeOf(name), nowUs.value);
   return {
-    // The words on the card include its timer, which changes too fast to be read aloud.
+    // The words on the panel include its timer, which changes too fast to be read aloud.
     label: `${name} ${words}${inRaft === null ? "" : `; in Raft, it ${inRaft}`}${term === 0 ? "" : `, term ${term}`}`,
     run() {
       ui.selected.value = ui.selected.value === name ? null : name;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { Film } from "../../film/film.ts";
-import { readOffered } from "../../site.ts";
 import { distance, overlap } from "../../cluster-view/geometry.ts";
 import { place } from "../../cluster-view/places.ts";
 import { wayOf } from "../../cluster-view/ways.ts";
 import { groupsOf } from "../../cluster-view/wiring.ts";
+import { Film } from "../../film/film.ts";
+import { readOffered } from "../../site.ts";
 import { parseAddress, usualAddress } from "../address.ts";
 import { findRun } from "../found-run.ts";
 import { filmed } from "../rules/failing-runs.fixture.ts";
@@ -67,7 +67,7 @@ test.each([
   ["one way", "1>3 1>4 2>3 2>4", 0],
   ["between only two boards", "1>3 3>1", 0],
   ["between two sides", "1>3 1>4 2>3 2>4 3>1 4>1 3>2 4>2", 2],
-])("given messages that are withheld %s (%s), then the table has %i groups", (_, ways, groups) => {
+])("given messages that are withheld %s (%s), then the cluster view has %i groups", (_, ways, groups) => {
   const film = new Film(embedded.benches.find(({ name }) => name === "boards-4"));
   const names = ways.replace(/\d/g, "pi-$&").split(" ");
   film.summary = { ...film.summary, outages: names.map((name) => ({ kind: "messages", name, fromUs: 0, toUs: null })) };

@@ -1,7 +1,7 @@
 /** Describes a cable at one moment of a film. */
 
-import { type Film, type FilmOutage, outagesAt, silentAfterUs } from "../../film/film.ts";
 import type { Cable } from "../../cluster-view/model.ts";
+import { type Film, type FilmOutage, outagesAt, silentAfterUs } from "../../film/film.ts";
 import type { LiveBench } from "../live.ts";
 
 /** How a cable is drawn, and the words beside it. */

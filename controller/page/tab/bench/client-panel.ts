@@ -1,12 +1,12 @@
-/** Describes a client as a card for the table: its latest request, and the answer or the wait for it. */
+/** Describes a client as a panel for the cluster view: its latest request, and the answer or the wait for it. */
 
 import { count as counted, seconds } from "../../../base/words.ts";
+import type { Line, Machine } from "../../cluster-view/model.ts";
 import { accessOf } from "../../film/access.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import type { Line, Machine } from "../../cluster-view/model.ts";
 
-/** How long a card keeps a finished operation. */
+/** How long a panel keeps a finished operation. */
 const keptUs = 30_000_000;
 /** A shorter wait is routine. */
 const noticedUs = 100_000;
@@ -25,7 +25,7 @@ export function clientPanel(film: Film, name: string, nowUs: number, count = 1):
   };
 }
 
-/** The name of the card that stands for all clients without one of their own. */
+/** The name of the panel that stands for all clients without one of their own. */
 export const otherClients = "other clients";
 
 export function clientsPanel({ operations }: Film, names: readonly string[], nowUs: number): Machine {

@@ -1,16 +1,16 @@
-/** Puts a moment of a film on the table: its cards, the bench's switches and cables, and the messages that travel. */
+/** Puts a moment of a film in the cluster view: its panels, the bench's switches and cables, and the messages that travel. */
 
 import type { Bench } from "../../../../hardware/model.ts";
 import { effectOf } from "../../../experiment/acts.ts";
-import { type Film, outagesAt } from "../../film/film.ts";
 import type { Cable, Machine, Message } from "../../cluster-view/model.ts";
 import { connections, type Wiring, wire } from "../../cluster-view/wiring.ts";
+import { type Film, outagesAt } from "../../film/film.ts";
 import type { Branch } from "../branch.ts";
 import { isMesh, withheldSidesAt } from "../sandbox/split.ts";
 import { arrives, type Flight, type Party } from "../travel/flight.ts";
 
 /**
- * Connects the cards of boards and clients as the bench does.
+ * Connects the panels of boards and clients as the bench does.
  *
  * @param hasBrokers Brokers only pass messages on, so a picture may leave out their machines until one of them fails.
  */

@@ -1,9 +1,9 @@
-/** Describes a board of Raft as a card for the table. */
+/** Describes a board of Raft as a panel for the cluster view. */
 
+import { type Cell, type Dial, type Line, type Machine, variantOfNumber } from "../../cluster-view/model.ts";
 import { endOfFetch } from "../../film/fetches.ts";
 import { type Film, outagesAt } from "../../film/film.ts";
 import { isFetch, isFromLeader, messagesBefore } from "../../film/film-message.ts";
-import { type Cell, type Dial, type Line, type Machine, variantOfNumber } from "../../cluster-view/model.ts";
 import { type BoardLog, boardLogAt, type ShownEntry } from "../log-view/state.ts";
 import { sidesAt } from "../sandbox/split.ts";
 import { type BoardNow, boardAt } from "./board-state.ts";
@@ -11,7 +11,7 @@ import { copiesLine, voteLine } from "./tallies.ts";
 import { type Timer, timerAt } from "./timer.ts";
 
 /**
- * What a card can show. Without `roles`, it only states whether the board is off, paused or cut off. `votes` and `copies` share a
+ * What a panel can show. Without `roles`, it only states whether the board is off, paused or cut off. `votes` and `copies` share a
  * line, which the votes have during an election.
  */
 export const panelParts = [
@@ -28,11 +28,17 @@ export const panelParts = [
 ] as const;
 export type PanelPart = (typeof panelParts)[number];
 
-/** No card has room for more. */
+/** No panel has room for more. */
 const entriesMax = 8;
 
 /** @param index The entry that `copies` and `entryTerm` are about. Default: the board's last one. */
-export function raftPanel(film: Film, name: string, nowUs: number, parts: readonly PanelPart[], index?: number): Machine {
+export function raftPanel(
+  film: Film,
+  name: string,
+  nowUs: number,
+  parts: readonly PanelPart[],
+  index?: number,
+): Machine {
   const board = film.placeOf(name);
   const now = boardAt(film, board, nowUs);
   const has = (part: PanelPart): boolean => parts.includes(part);

@@ -1,7 +1,7 @@
-/** Chooses the cards of any run: as much as it records, and as fits. */
+/** Chooses the panels of any run: as much as it records, and as fits. */
 
-import type { Film } from "../../film/film.ts";
 import type { Cell, Machine } from "../../cluster-view/model.ts";
+import type { Film } from "../../film/film.ts";
 import { boardLogAt } from "../log-view/state.ts";
 import { clientPanel, clientsPanel } from "./client-panel.ts";
 import { type PanelPart, raftPanel } from "./raft-panel.ts";
@@ -10,13 +10,13 @@ export type PanelChoice = {
   /** Default: all that the run records, as far as it fits. */
   readonly parts?: readonly PanelPart[] | undefined;
   readonly isNarrow: boolean;
-  /** Whether the user's client has a card even before its first request. */
+  /** Whether the user's client has a panel even before its first request. */
   readonly hasUser: boolean;
 };
 
 /** How many boards fit with all parts, and with their terms. */
 const boardsMax = { whole: 7, terms: 10 } as const;
-/** More clients share one card. */
+/** More clients share one panel. */
 const clientsMax = 3;
 const lengthsMax = { value: 9, command: 24, narrowCommand: 11 } as const;
 

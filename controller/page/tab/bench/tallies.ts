@@ -1,7 +1,7 @@
-/** What a board of Raft counts, as a line of its card: votes, and copies of an entry. */
+/** What a board of Raft counts, as a line of its panel: votes, and copies of an entry. */
 
-import type { Film } from "../../film/film.ts";
 import type { Line } from "../../cluster-view/model.ts";
+import type { Film } from "../../film/film.ts";
 import { progressSeenBy } from "../log-view/state.ts";
 import { ballotAt } from "./ballots.ts";
 

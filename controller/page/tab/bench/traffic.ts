@@ -1,8 +1,8 @@
-/** What travels on the table of a playing run, and the slow motion that it needs. */
+/** What travels in the cluster view of a playing run, and the slow motion that it needs. */
 
+import type { Machine, Message } from "../../cluster-view/model.ts";
 import type { Film } from "../../film/film.ts";
 import { type FilmMessage, isVote } from "../../film/film-message.ts";
-import type { Machine, Message } from "../../cluster-view/model.ts";
 import type { Player } from "../player.ts";
 import { attemptUs } from "../sandbox/own-operations.ts";
 import { boardFlights } from "../travel/board-flights.ts";

@@ -214,7 +214,7 @@ describe("with pull", () => {
   });
 });
 
-describe("a click on the strip", () => {
+describe("a click on the timeline", () => {
   const size = { width: 840, height: 490 };
   const rows = layOut(film.bench, 48, size.height);
   const yOf = (name: string): number => rows.find((row) => row.name === name)?.y ?? 0;

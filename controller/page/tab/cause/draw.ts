@@ -1,8 +1,8 @@
-/** Draws an event with its causes and effects on top of the strip, and fades everything else. */
+/** Draws an event with its causes and effects on top of the timeline, and fades everything else. */
 
+import type { Point } from "../../cluster-view/geometry.ts";
 import { fillDisc, fillHead, font, strokeLine } from "../../diagram/sheet.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import type { Point } from "../../cluster-view/geometry.ts";
 import { type Drawing, fade, placeView, rowOf, type TimelineView } from "../timeline/drawing.ts";
 import { drawChosenMessages } from "../timeline/messages.ts";
 import { clientLines } from "../timeline/operations.ts";

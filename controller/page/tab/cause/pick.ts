@@ -1,8 +1,8 @@
-/** Finds the event at a point of the strip. */
+/** Finds the event at a point of the timeline. */
 
+import type { Point } from "../../cluster-view/geometry.ts";
 import { messageAt } from "../../film/film-message.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import type { Point } from "../../cluster-view/geometry.ts";
 import { commitsIn } from "../timeline/commits.ts";
 import { type PlacedView, placeView, type TimelineView } from "../timeline/drawing.ts";
 import type { Row } from "../timeline/layout.ts";

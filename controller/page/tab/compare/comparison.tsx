@@ -28,7 +28,12 @@ export function Comparison({ player, runs }: ComparisonProps) {
     player,
     branch: runs[place],
     title: titles[place],
-    view: { ...view, ...disconnections[place], nowUs: sinceZeroUs + zeroUs[place], zero: { us: zeroUs[place], name: zeroName } },
+    view: {
+      ...view,
+      ...disconnections[place],
+      nowUs: sinceZeroUs + zeroUs[place],
+      zero: { us: zeroUs[place], name: zeroName },
+    },
   });
   return (
     <>
@@ -56,7 +61,10 @@ export function Comparison({ player, runs }: ComparisonProps) {
       <Figures runs={runs} recoveries={recoveries} />
       <Half name="A" {...half(0)} />
       <Half name="B" {...half(1)} />
-      <Foot player={player} view={{ ...view, ...disconnections[0], film, branches: branches.value, current: current.value }} />
+      <Foot
+        player={player}
+        view={{ ...view, ...disconnections[0], film, branches: branches.value, current: current.value }}
+      />
     </>
   );
 }

@@ -1,8 +1,8 @@
-/** One of two compared runs: its rows, and its table beside them. */
+/** One of two compared runs: its rows, and its cluster view beside them. */
 
 import { useMemo } from "preact/hooks";
-import { Canvas } from "../../diagram/canvas.tsx";
 import { ClusterView } from "../../cluster-view/cluster-view.tsx";
+import { Canvas } from "../../diagram/canvas.tsx";
 import { filmWiring } from "../bench/film-view.ts";
 import { runPanels } from "../bench/run-panels.ts";
 import { messagesAt, stretchUsOf } from "../bench/traffic.ts";
@@ -40,7 +40,7 @@ export function Half({ player, name, title, branch, view }: HalfProps) {
   const panels = runPanels(film, nowUs, { parts: ["roles", "terms"], isNarrow: true, hasUser: false });
   const service = serviceAt(branch, nowUs, stretchUsOf(player, film));
   const wiring = service?.wiring ?? filmWiring(film, nowUs, panels, false);
-  // Half a window has room only for the top of each card.
+  // Half a window has room only for the top of each panel.
   const machines = wiring.machines.map(({ log: _, lines = [], ...panel }) => ({
     ...panel,
     lines: lines.slice(0, panel.role ? 1 : 2),
@@ -48,7 +48,11 @@ export function Half({ player, name, title, branch, view }: HalfProps) {
   const explained = player.explained.value;
   const isExplained = explained?.film === film;
   const paper = { ...until(summary.endUs, { ...view, ...size }), film, rows, fontSize: 14, isExplained };
-  const pointer = useTimelinePointer(player, timeline, { view: paper, branch, aheadUs: player.nowUs.value - view.nowUs });
+  const pointer = useTimelinePointer(player, timeline, {
+    view: paper,
+    branch,
+    aheadUs: player.nowUs.value - view.nowUs,
+  });
   return (
     <section class={`half ${name}`} aria-label={`${name}: ${title}`}>
       <header>
@@ -76,7 +80,7 @@ export function Half({ player, name, title, branch, view }: HalfProps) {
   );
 }
 
-/** The other run may be longer: once this one has ended, its strip scrolls out of view to the left. */
+/** The other run may be longer: once this one has ended, its timeline scrolls out of view to the left. */
 function until<View extends Size & Pick<TimelineView, "nowUs" | "spanUs">>(endUs: number, view: View): View {
   const { nowUs, spanUs, width } = view;
   const share = Math.max(0, 1 - Math.max(0, nowUs - endUs) / spanUs);

@@ -2,10 +2,10 @@
 
 import type { QuorumSizes } from "../../../../device/algorithms/register/index.ts";
 import { listed } from "../../../base/words.ts";
+import type { Machine } from "../../cluster-view/model.ts";
 import type { Frame } from "../../stories/nodes/frames.ts";
 import { type NodeStep, step } from "../../stories/nodes/node-story.ts";
 import { RegisterScript } from "../../stories/nodes/register-script.ts";
-import type { Machine } from "../../cluster-view/model.ts";
 
 export const ids = ["n1", "n2", "n3", "n4", "n5"];
 export const outcomes = ["new", "old", "no answer"];

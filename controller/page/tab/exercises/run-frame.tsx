@@ -1,10 +1,10 @@
-/** An exercise in which the learner chooses settings, and then watches their run on the table. */
+/** An exercise in which the learner chooses settings, and then watches their run in the cluster view. */
 
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import type { CourseStep } from "../../../course/syllabus/course.ts";
-import { frameAt } from "../../stories/nodes/frames.ts";
 import { ClusterView } from "../../cluster-view/cluster-view.tsx";
+import { frameAt } from "../../stories/nodes/frames.ts";
 import { finishStep, stateOf } from "../progress.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 import { StepFrame } from "../step/frame.tsx";

@@ -2,9 +2,9 @@
 
 import { type Address, formatAddress, usualAddress } from "../address.ts";
 import { CopyButton } from "../copy-button.tsx";
+import type { Embedded } from "../embedded.ts";
 import { addressOf, findRun } from "../found-run.ts";
 import type { Player } from "../player.ts";
-import type { Embedded } from "../embedded.ts";
 
 /** The address of what is shown, or will be. */
 export function shownAddress({ run, beside, nowUs, spanUs, ui }: Player, embedded: Embedded): Address {

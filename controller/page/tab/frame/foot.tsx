@@ -4,9 +4,9 @@ import type { ComponentChildren } from "preact";
 import { Canvas } from "../../diagram/canvas.tsx";
 import type { Player } from "../player.ts";
 import { useSize } from "../size.ts";
+import { formatMoment } from "../time.ts";
 import { pickTime } from "../timeline/drag.ts";
 import { drawOverview, type OverviewView, overviewPeriod } from "../timeline/overview.ts";
-import { formatMoment } from "../time.ts";
 import { Controls } from "./controls.tsx";
 
 type FootProps = {

@@ -62,7 +62,7 @@ const points: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
 export const exhibited: readonly string[] = Object.values(points).flatMap(Object.keys);
 
 const offered = readOffered();
-/** Every ready experiment lasts at least this long, so all pictures have the same scale. */
+/** Every built-in experiment lasts at least this long, so all pictures have the same scale. */
 const shown: SketchPeriod = { fromMs: 0, toMs: 20_000 };
 /** How long after its line a point is shown, unless another line follows sooner. */
 const afterUs = 400_000;

@@ -5,7 +5,7 @@ import exhibits from "./exhibits.json" with { type: "json" };
 
 const advice = "Run `npm run page:gallery`.";
 
-test("the gallery has each ready experiment once, as its file is today", () => {
+test("the gallery has each built-in experiment once, as its file is today", () => {
   expect(exhibited.toSorted()).toEqual([...builtInExperimentNames(), ...simulatedExperimentNames()].toSorted());
   const prepared = exhibits.map(({ experiment, source }) => [experiment, source]);
   expect(prepared, advice).toEqual(exhibited.map((name) => [name, sourceOf(name)]));

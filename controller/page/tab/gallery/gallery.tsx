@@ -1,4 +1,4 @@
-/** The ready experiments by theme, each with its question and a picture of its run. */
+/** The built-in experiments by theme, each with its question and a picture of its run. */
 
 import { useMemo } from "preact/hooks";
 import { readOffered } from "../embedded.ts";

@@ -9,7 +9,7 @@ export type SketchSpan = SketchPeriod & { readonly role: string; readonly term: 
 export type Sketch = SketchPeriod & {
   /** In the order of the page's rows. */
   readonly boards: readonly { readonly name: string; readonly spans: readonly SketchSpan[] }[];
-  /** `after` is the index of the board above the slit. */
+  /** `after` is the index of the board above the disconnection. */
   readonly disconnections: readonly (SketchPeriod & { readonly after: number })[];
   /** When faults began. */
   readonly faultsMs: readonly number[];
@@ -19,7 +19,7 @@ export type Sketch = SketchPeriod & {
   readonly lossesMs: readonly number[];
 };
 
-/** A ready experiment in the gallery. */
+/** A built-in experiment in the gallery. */
 export type Exhibit = {
   readonly experiment: string;
   readonly theme: string;

@@ -33,7 +33,7 @@ const storyOf = (mutant: string): string =>
     .film.summary.story.map(({ text }) => text)
     .join("\n");
 
-test("each mutant has a start, with a wrong answer if a ready experiment shows one", () => {
+test("each mutant has a start, with a wrong answer if a built-in experiment shows one", () => {
   expect(
     failingStarts.map(({ mutant }) => mutant),
     renew,

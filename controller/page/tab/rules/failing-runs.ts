@@ -1,8 +1,8 @@
 /** Finds a failing run for each mutant, by a search that begins at a known one. */
 
 import type { FailureKind, RunDescription } from "../../worker/protocol.ts";
-import type { Engine } from "../engine.ts";
 import type { Embedded } from "../embedded.ts";
+import type { Engine } from "../engine.ts";
 import { type FailingStart, type Offered, runOf } from "./failing-start.ts";
 import starts from "./failing-starts.json" with { type: "json" };
 

@@ -11,15 +11,15 @@ export type FailingStart = {
   readonly shows: FailureKind;
   readonly bench: string;
   readonly seed: number;
-  /** The name of a ready experiment, or a shrunk one of a campaign. That is stored whole, as campaigns may draw others. */
+  /** The name of a built-in experiment, or a shrunk one of a campaign. That is stored whole, as campaigns may draw others. */
   readonly experiment: string | Experiment;
   readonly conditions?: Conditions;
 };
 
-/** The ready benches and experiments. */
+/** The built-in benches and experiments. */
 export type Offered = { readonly benches: readonly Bench[]; readonly experiments: readonly Experiment[] };
 
-/** @throws {Error} if its bench or experiment is not among the ready ones. */
+/** @throws {Error} if its bench or experiment is not among the built-in ones. */
 export function runOf(start: FailingStart, embedded: Offered): RunDescription {
   const { mutant, seed, conditions } = start;
   const bench = embedded.benches.find(({ name }) => name === start.bench);

@@ -3,9 +3,9 @@
 import type { Film } from "../../film/film.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
 import { usualAddress } from "../address.ts";
+import type { Embedded } from "../embedded.ts";
 import { findRun } from "../found-run.ts";
 import type { Player } from "../player.ts";
-import type { Embedded } from "../embedded.ts";
 import { type RaftRule, raftRules } from "./raft-rules.ts";
 
 /** The run of a rule, with the paper's Raft. */

@@ -2,16 +2,16 @@
 
 import { useEffect, useState } from "preact/hooks";
 import { count } from "../../../base/words.ts";
+import { type Embedded, readOffered } from "../embedded.ts";
 import { Dialog } from "../frame/dialog.tsx";
 import type { PageProps } from "../props.ts";
-import { type Embedded, readOffered } from "../embedded.ts";
 import { failingStarts, findFailingRun, type Progress } from "./failing-runs.ts";
 import type { FailingStart } from "./failing-start.ts";
 import { type RaftRule, raftRules } from "./raft-rules.ts";
 import { openRule } from "./rule-run.ts";
 
 const noProgress: Progress = { tried: 0, isOver: false, run: null };
-/** How much time the strip shows before a failure. */
+/** How much time the timeline shows before a failure. */
 const spanUs = 3_200_000;
 
 export function Rules({ player, branch, embedded, onOpen }: PageProps) {
@@ -24,7 +24,7 @@ export function Rules({ player, branch, embedded, onOpen }: PageProps) {
   useEffect(() => {
     if (wanted === null) return;
     setProgress(noProgress);
-    // Not `embedded`, in which a stored run's experiment replaces the ready one of the same name.
+    // Not `embedded`, in which a stored run's experiment replaces the built-in one of the same name.
     return findFailingRun(player.engine, wanted, readOffered(), (now) => {
       setProgress(now);
       if (now.run === null) return;

@@ -95,7 +95,7 @@ export function withSidePlan(
 
 type SideChoice = { readonly label: string; readonly companion: NodeName | null };
 
-/** The sides of the table that a board can move to. */
+/** The sides of the cluster view that a board can move to. */
 function sideChoices(bench: Bench, cutCables: ReadonlySet<string>, board: NodeName): readonly SideChoice[] {
   const [largest, ...others] = groupsOf(bench, cutCables);
   const joins = [largest, ...others].flatMap((group): readonly SideChoice[] => {

@@ -1,4 +1,4 @@
-/** Plans a board's move to another side of the table: which cables to cut, and which to plug in. */
+/** Plans a board's move to another side of the cluster view: which cables to cut, and which to plug in. */
 
 import type { Bench, NodeName } from "../../../../hardware/model.ts";
 import { capitalized, listed } from "../../../base/words.ts";

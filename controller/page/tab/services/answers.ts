@@ -1,15 +1,15 @@
 /** The answers to a service's clients at one moment, and their waits. */
 
 import { seconds } from "../../../base/words.ts";
+import { type Line, type Machine, type Tone, variantOfNumber } from "../../cluster-view/model.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
-import { type Line, type Machine, type Tone, variantOfNumber } from "../../cluster-view/model.ts";
 import { isOfWorkload } from "./service-view.ts";
 
 /** A successful operation whose result is a number: a counter's value, or a record's offset. */
 export type Answer = FilmOperation & { readonly toUs: number; readonly result: number };
 
-/** Cards are drawn in each frame, so they look back only this far. */
+/** Panels are drawn in each frame, so they look back only this far. */
 export const recentUs = 10_000_000;
 /** A shorter wait would only flicker. */
 const waitUsMin = 100_000;

@@ -1,4 +1,4 @@
-/** What the table cannot show of a run's services, and the choice of what it shows. */
+/** What the cluster view cannot show of a run's services, and the choice of what it shows. */
 
 import { useErrorBoundary, useState } from "preact/hooks";
 import { messageOf } from "../../../../device/errors.ts";
@@ -11,7 +11,9 @@ export function ServicePanels({ player, film }: PanelProps) {
   const [error] = useErrorBoundary();
   const [isOpen, setOpen] = useState(false);
   const shown = film.services.map((name) => {
-    return servicePanels.find((service) => service.name === name) ?? { name, title: name, subject: name, Content: undefined };
+    return (
+      servicePanels.find((service) => service.name === name) ?? { name, title: name, subject: name, Content: undefined }
+    );
   });
   const subjects = shown.map(({ subject }) => subject).join(", ");
   if (error !== undefined) {

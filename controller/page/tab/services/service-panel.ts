@@ -13,7 +13,7 @@ export type ServicePanel<Event extends AnyEvent = AnyEvent> = Forgetting<Event> 
     readonly title: string;
     /** Names its records, if they are damaged. */
     readonly subject: string;
-    /** Draws what the table cannot show, at the player's moment. By default, the panel has the sections of the report. */
+    /** Draws what the cluster view cannot show, at the player's moment. By default, the panel has the sections of the report. */
     Content?(props: ContentProps<Event>): JSX.Element;
   };
 

@@ -1,10 +1,10 @@
-/** How a service shows itself on the service: as plain data, and only as far as the run has recorded it. */
+/** How a service shows itself in the cluster view: as plain data, and only as far as the run has recorded it. */
 
 import { boardOfClient } from "../../../../sim/services/client.ts";
 import type { AnyEvent } from "../../../experiment/services/findings.ts";
-import type { Film } from "../../film/film.ts";
 import type { Line, Machine } from "../../cluster-view/model.ts";
 import { connections } from "../../cluster-view/wiring.ts";
+import type { Film } from "../../film/film.ts";
 import { boardAt, spanAt } from "../bench/board-state.ts";
 import { filmWiring } from "../bench/film-view.ts";
 import { roleName } from "../bench/raft-panel.ts";
@@ -17,11 +17,11 @@ export type Source<Event = AnyEvent> = Branch & { readonly events: readonly Even
 export type ServiceView<Event extends AnyEvent = AnyEvent> = {
   /** That of the controller's service. */
   readonly name: string;
-  /** A sentence that explains the cards. */
+  /** A sentence that explains the panels. */
   readonly legend: string;
-  /** Whether an event gives the cards something to show. */
+  /** Whether an event gives the panels something to show. */
   isShown(event: Event): boolean;
-  /** The cards of all boards and clients. A story begins without `hasDetail`. */
+  /** The panels of all boards and clients. A story begins without `hasDetail`. */
   panels(source: Source<Event>, nowUs: number, hasDetail: boolean): readonly Machine[];
   /** The requests, copies and answers of a period. Others may be among them. */
   flights(source: Source<Event>, fromUs: number, toUs: number): readonly Flight[];
@@ -72,7 +72,7 @@ export function isOfWorkload(client: string): boolean {
   return /^c\d+$/.test(client);
 }
 
-/** A board's card. It shows the role, unless the board does not run. */
+/** A board's panel. It shows the role, unless the board does not run. */
 export function boardPanel(film: Film, name: string, nowUs: number, role: Line, ...lines: readonly Line[]): Machine {
   const { state, words } = boardAt(film, film.placeOf(name), nowUs);
   const first: Line = ["down", "paused", "unobserved"].includes(state) ? { text: words, look: "wrong" } : role;

@@ -6,7 +6,7 @@ import type { Branch } from "../branch.ts";
 import { filmed } from "../rules/failing-runs.fixture.ts";
 import { type ServiceView, sourceOf } from "./service-view.ts";
 
-/** A ready experiment on five boards, as the tab has it after some seconds. */
+/** A built-in experiment on five boards, as the tab has it after some seconds. */
 export function playedReady(
   name: string,
   seconds: number,
@@ -22,7 +22,7 @@ export function filmedReady(...run: Parameters<typeof playedReady>): Film {
   return playedReady(...run).film;
 }
 
-/** The words on the table at any second: a line for each card, or for each message of a period. */
+/** The words in the cluster view at any second: a line for each panel, or for each message of a period. */
 export function readerOf(service: ServiceView, branch: Branch) {
   const source = sourceOf(service, branch);
   const panelsAt = (second: number) =>

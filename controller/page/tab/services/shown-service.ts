@@ -1,4 +1,4 @@
-/** The service that supplies the table of a playing run in place of Raft. */
+/** The service that supplies the cluster view of a playing run in place of Raft. */
 
 import { signal } from "@preact/signals-core";
 import { count } from "../../../base/words.ts";
@@ -12,7 +12,7 @@ import { serviceWiring, sourceOf } from "./service-view.ts";
 
 export const raftTitle = "Raft";
 
-/** The title of what the user wants to see on the cards; `null` before any choice. */
+/** The title of what the user wants to see on the panels; `null` before any choice. */
 export const chosenTitle = signal<string | null>(null);
 
 /** The services that have something to show. */
@@ -20,14 +20,14 @@ export function servicesIn({ serviceEvents }: Film): readonly ServicePanel[] {
   return servicePanels.filter(({ name, isShown }) => serviceEvents[name]?.some(isShown));
 }
 
-/** By default the last one, since it may be built on the others. Only Raft's cards show the user's own writes. */
+/** By default the last one, since it may be built on the others. Only Raft's panels show the user's own writes. */
 export function shownService(film: Film): ServicePanel | undefined {
   const wanted = chosenTitle.value ?? (film.operations.clients.includes("you") ? raftTitle : null);
   const offered = wanted === raftTitle ? [] : servicesIn(film);
   return offered.find(({ title }) => title === wanted) ?? offered.at(-1);
 }
 
-/** `null` if the table shows Raft. Each message is drawn for `stretchUs`. */
+/** `null` if the cluster view shows Raft. Each message is drawn for `stretchUs`. */
 export function serviceAt(branch: Branch, nowUs: number, stretchUs: number) {
   try {
     const service = shownService(branch.film);

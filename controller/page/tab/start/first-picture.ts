@@ -1,8 +1,8 @@
 /** What the first screen shows of its run: roles, the visitor's writes, heartbeats and votes. Raft's own entries are left out. */
 
+import type { Cell, ClusterData, Machine } from "../../cluster-view/model.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmMessage } from "../../film/film-message.ts";
-import type { Cell, Machine, ClusterData } from "../../cluster-view/model.ts";
 import { benchFlights } from "../bench/bench-flights.ts";
 import { clientPanel } from "../bench/client-panel.ts";
 import { filmWiring, messageOf } from "../bench/film-view.ts";

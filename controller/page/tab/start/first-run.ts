@@ -1,14 +1,14 @@
 /** The run of the first screen: five boards, whose only client is the visitor. */
 
 import { useMemo, useState } from "preact/hooks";
-import type { Film } from "../../film/film.ts";
 import type { ClusterViewProps } from "../../cluster-view/cluster-view.tsx";
+import type { Film } from "../../film/film.ts";
 import { usualAddress } from "../address.ts";
+import type { Embedded } from "../embedded.ts";
 import type { Engine } from "../engine.ts";
 import { findRun } from "../found-run.ts";
 import { useFrames } from "../frames.ts";
 import { Player } from "../player.ts";
-import type { Embedded } from "../embedded.ts";
 import { sandboxSeed } from "../sandbox/split.ts";
 import { pacedUs } from "../travel/pace.ts";
 import { firstFlights, firstPicture } from "./first-picture.ts";

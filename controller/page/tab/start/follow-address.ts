@@ -1,12 +1,12 @@
-/** Follows the page's address: to the first screen, the gallery, a story, a try, or a run. */
+/** Follows the page's address: to the first screen, the gallery, a story, an exercise, or a run. */
 
 import { effect } from "@preact/signals-core";
 import { links, type ScreenName } from "../../links.ts";
 import { type Address, parseAddress, usualAddress } from "../address.ts";
+import type { Embedded, FoundRun } from "../embedded.ts";
 import { withExtras } from "../extras.ts";
 import { hasRunOf } from "../found-run.ts";
 import type { Player } from "../player.ts";
-import type { FoundRun, Embedded } from "../embedded.ts";
 import { sandboxSeed } from "../sandbox/split.ts";
 import { openStory } from "../stories/loader.tsx";
 

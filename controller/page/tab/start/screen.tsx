@@ -3,9 +3,9 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import { links, type ScreenName, startFile } from "../../links.ts";
+import type { Embedded } from "../embedded.ts";
 import { isServed, manualHref } from "../page-course.ts";
 import type { Player } from "../player.ts";
-import type { Embedded } from "../embedded.ts";
 
 export type ScreenProps = { readonly player: Player; readonly embedded: Embedded };
 

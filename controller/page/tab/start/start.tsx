@@ -1,9 +1,9 @@
-/** The first screen: the running table, and the way into the course. */
+/** The first screen: the running cluster view, and the way into the course. */
 
 import type { ComponentChildren } from "preact";
 import { nextStep, titleOf } from "../../../course/syllabus/course.ts";
-import { links } from "../../links.ts";
 import { ClusterView } from "../../cluster-view/cluster-view.tsx";
+import { links } from "../../links.ts";
 import { course, coursePath } from "../page-course.ts";
 import { stateOf } from "../progress.ts";
 import { Chapters } from "./chapters.tsx";

@@ -11,10 +11,10 @@ import type { Story } from "../../stories/story.ts";
 import { type Simulate, tell } from "../../stories/tell.ts";
 import type { Engine } from "../engine.ts";
 import { exercises } from "../exercises/all.ts";
-import { coursePath } from "../page-course.ts";
-import { StepFrame } from "../step/frame.tsx";
 import { exercisePlans } from "../exercises/goals/plans.ts";
 import { GoalExercise } from "../exercises/goals/view.tsx";
+import { coursePath } from "../page-course.ts";
+import { StepFrame } from "../step/frame.tsx";
 import { FilmReading } from "./film-reading.ts";
 import type { StoriesProps } from "./loader.tsx";
 import { NodeReading } from "./node-reading.tsx";
@@ -64,7 +64,11 @@ function Stories(props: StoriesProps) {
   );
 }
 
-async function open(id: string, story: Story | NodeStory, { player: { engine }, embedded }: StoriesProps): Promise<void> {
+async function open(
+  id: string,
+  story: Story | NodeStory,
+  { player: { engine }, embedded }: StoriesProps,
+): Promise<void> {
   const note = (reading: Reading | string | null): void => {
     readings.value = { ...readings.value, [id]: reading };
   };

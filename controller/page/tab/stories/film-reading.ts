@@ -53,14 +53,15 @@ export class FilmReading extends Reading<ToldStep> {
     return [...summarize(recent), ...moving];
   }
 
-  /** Plays the step. Of a period that is longer than the strip, only the end is played slowly. */
+  /** Plays the step. Of a period that is longer than the timeline, only the end is played slowly. */
   play(): void {
     const { fromUs, atUs, spanUs, show, flights } = this.step;
     const hasTimeline = !show.includes("cluster");
     const startUs = hasTimeline ? Math.max(fromUs, atUs - spanUs) : fromUs;
     const glide = { to: { nowUs: startUs, spanUs }, durationMs: hasTimeline ? glideMs : 0, isGlide: true };
     const stretches = startUs < atUs ? stretchesOf(flights, startUs, atUs) : [];
-    const usualMsPerUs = (hasTimeline || show.includes("timers") ? playMs.withTimeline : playMs.without) / (atUs - startUs);
+    const usualMsPerUs =
+      (hasTimeline || show.includes("timers") ? playMs.withTimeline : playMs.without) / (atUs - startUs);
     const travelMs = stretches.map((each) => (each.flights === 0 ? pauseMs : each.flights * flightMs));
     const haste = Math.max(1, travelMs.reduce((sum, each) => sum + each, 0) / travelMsMax);
     const moves = stretches.map(({ toUs, lengthUs }, at) => ({

@@ -3,6 +3,7 @@
 import { signal } from "@preact/signals-core";
 import { useMemo, useState } from "preact/hooks";
 import type { Action } from "../../../course/trace/play.ts";
+import { ClusterView } from "../../cluster-view/cluster-view.tsx";
 import { Diagram } from "../../diagram/diagram.tsx";
 import { viewActions } from "../../play/actions.tsx";
 import { PlayControls } from "../../play/controls.tsx";
@@ -10,7 +11,6 @@ import { durationMsOf, type Frame, frameAt } from "../../stories/nodes/frames.ts
 import { playFrom } from "../../stories/nodes/hand-run.ts";
 import type { Handover } from "../../stories/nodes/handover.ts";
 import { emphasizeSince } from "../../stories/nodes/past.ts";
-import { ClusterView } from "../../cluster-view/cluster-view.tsx";
 import { useFrames } from "../frames.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 

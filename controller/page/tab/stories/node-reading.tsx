@@ -1,10 +1,10 @@
 /** The reading of a story that runs an algorithm, and its picture. */
 
 import { signal } from "@preact/signals-core";
+import { type Action, ClusterView } from "../../cluster-view/cluster-view.tsx";
 import { Diagram } from "../../diagram/diagram.tsx";
 import { durationMsOf, type Frame, frameAt } from "../../stories/nodes/frames.ts";
 import { diagramOf, type NodeStep } from "../../stories/nodes/node-story.ts";
-import { type Action, ClusterView } from "../../cluster-view/cluster-view.tsx";
 import { Bars } from "../bars/bars.tsx";
 import { Reading } from "./reading.ts";
 
@@ -55,7 +55,12 @@ export function NodePicture({ reading }: { readonly reading: NodeReading }) {
       : null;
   return (
     <div class="step-picture">
-      <ClusterView data={frame} marked={isOutcomeHidden ? [] : step.focus} cableAction={actionOf} panelAction={actionOf} />
+      <ClusterView
+        data={frame}
+        marked={isOutcomeHidden ? [] : step.focus}
+        cableAction={actionOf}
+        panelAction={actionOf}
+      />
       {diagram && <Diagram {...diagram} />}
       {frame.barChart && <Bars {...frame.barChart} />}
     </div>

@@ -12,7 +12,7 @@ import { StepCluster } from "./step-cluster.tsx";
 
 type PictureProps = { readonly reading: FilmReading; readonly page: Player };
 
-/** In a narrower picture, the cards show the logs. */
+/** In a narrower picture, the panels show the logs. */
 const logsBesideFrom = 1_100;
 
 export function Picture({ reading, page }: PictureProps) {

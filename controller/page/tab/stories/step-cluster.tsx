@@ -1,7 +1,7 @@
-/** The run of a step on the table. The cards show what the step is about. */
+/** The run of a step in the cluster view. The panels show what the step is about. */
 
-import type { Part } from "../../stories/story.ts";
 import { type Action, ClusterView } from "../../cluster-view/cluster-view.tsx";
+import type { Part } from "../../stories/story.ts";
 import { clientPanel } from "../bench/client-panel.ts";
 import { filmWiring, messageOf } from "../bench/film-view.ts";
 import { panelParts, raftPanel } from "../bench/raft-panel.ts";

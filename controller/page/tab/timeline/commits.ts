@@ -1,4 +1,4 @@
-/** Marks the moments when a leader committed an entry, if the strip is zoomed in far enough. */
+/** Marks the moments when a leader committed an entry, if the timeline is zoomed in far enough. */
 
 import { markRadii } from "../../diagram/shapes.ts";
 import { font } from "../../diagram/sheet.ts";

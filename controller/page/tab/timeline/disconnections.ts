@@ -6,7 +6,7 @@ import type { FilmOutage } from "../../film/film.ts";
 
 /** A period in which no message passed between two neighbouring boards. */
 export type Disconnection = {
-  /** The index of the board above the slit, in row order. */
+  /** The index of the board above the disconnection, in row order. */
   readonly after: number;
   readonly fromUs: number;
   /** `null` while it lasts. */
@@ -16,7 +16,11 @@ export type Disconnection = {
 };
 
 /** @param boards The names of the boards in the order of their rows. */
-export function disconnectionsOf(bench: Bench, boards: readonly NodeName[], outages: readonly FilmOutage[]): readonly Disconnection[] {
+export function disconnectionsOf(
+  bench: Bench,
+  boards: readonly NodeName[],
+  outages: readonly FilmOutage[],
+): readonly Disconnection[] {
   const moments = [...new Set(outages.flatMap(({ fromUs, toUs }) => [fromUs, toUs ?? fromUs]))].sort((a, b) => a - b);
   const open = new Map<number, Disconnection>();
   const closed: Disconnection[] = [];
@@ -55,8 +59,11 @@ function causeOf(outages: readonly FilmOutage[]): string {
 /** A message's rows, by their indexes, and the period of its flight. */
 type Way = Readonly<Record<"from" | "to" | "sentUs" | "endUs", number>>;
 
-/** The slits that are open during a message's flight, from its sender to its receiver. */
-export function disconnectionsOnWay(disconnections: readonly Disconnection[], { from, to, sentUs, endUs }: Way): readonly Disconnection[] {
+/** The disconnections that are open during a message's flight, from its sender to its receiver. */
+export function disconnectionsOnWay(
+  disconnections: readonly Disconnection[],
+  { from, to, sentUs, endUs }: Way,
+): readonly Disconnection[] {
   return disconnections
     .filter(({ after }) => after >= Math.min(from, to) && after < Math.max(from, to))
     .filter(({ fromUs, toUs }) => fromUs <= endUs && (toUs === null || toUs > sentUs))

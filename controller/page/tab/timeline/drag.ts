@@ -13,7 +13,7 @@ const dragFromPx = 4;
 /** How far from an event a user may click, in pixels. */
 const reachPx = { mouse: 10, finger: 24 } as const;
 
-/** What a strip shows. */
+/** What a timeline shows. */
 type ShownTimeline = {
   readonly view: TimelineView;
   readonly branch: Branch;
@@ -21,7 +21,7 @@ type ShownTimeline = {
   readonly aheadUs: number;
 };
 
-/** Returns the strip's pointer handlers: a drag pans, and a click explains an event. Also handles its wheel. */
+/** Returns the timeline's pointer handlers: a drag pans, and a click explains an event. Also handles its wheel. */
 export function useTimelinePointer(player: Player, timeline: RefObject<HTMLElement | null>, present: ShownTimeline) {
   const shown = useRef(present);
   shown.current = present;

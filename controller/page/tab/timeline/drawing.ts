@@ -1,4 +1,4 @@
-/** What the parts of the strip have in common. */
+/** What the parts of the timeline have in common. */
 
 import type { Sheet } from "../../diagram/sheet.ts";
 import type { Film } from "../../film/film.ts";
@@ -6,7 +6,7 @@ import type { Theme } from "../theme.ts";
 import type { Disconnection } from "./disconnections.ts";
 import type { Row } from "./layout.ts";
 
-/** What the strip shows. */
+/** What the timeline shows. */
 export type TimelineView = {
   readonly film: Film;
   /** The moment at the right edge, and how much time fits into the width. */
@@ -57,10 +57,10 @@ export function disconnectionY(boards: readonly Row[], after: number): number {
   return ((boards[after]?.y ?? 0) + (boards[after + 1]?.y ?? 0)) / 2;
 }
 
-/** The greatest height of a slit, in pixels and as a fraction of a row. */
+/** The greatest height of a disconnection, in pixels and as a fraction of a row. */
 const disconnectionBand = { max: 13, part: 0.24 } as const;
 
-/** Half the height of a slit. */
+/** Half the height of a disconnection. */
 export function disconnectionHalf(boards: readonly Row[]): number {
   return Math.min(disconnectionBand.max, disconnectionBand.part * (boards[0]?.height ?? 0)) / 2;
 }

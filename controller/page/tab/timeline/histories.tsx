@@ -1,4 +1,4 @@
-/** The history of each board as text, for screen readers: they cannot read the strip. */
+/** The history of each board as text, for screen readers: they cannot read the timeline. */
 
 import { useMemo } from "preact/hooks";
 import type { StoryLine } from "../../../base/story-line.ts";

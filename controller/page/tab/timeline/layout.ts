@@ -30,7 +30,7 @@ export function boardRows(boards: readonly NodeName[], top: number, height: numb
   return boards.map((name, at) => ({ kind: "board", name, y: top + (at + 0.5) * height, height }));
 }
 
-/** The boards of one switch are neighbours, so that a cut trunk is one slit. */
+/** The boards of one switch are neighbours, so that a cut trunk is one disconnection. */
 export function boardsOf({ boards, switches, cables }: Bench): readonly NodeName[] {
   const switchOf = (board: NodeName): number =>
     switches.findIndex(({ name }) =>

@@ -1,18 +1,18 @@
-/** Where a message is drawn on the strip. Only a message that did cross a cut touches its slit. */
+/** Where a message is drawn on the timeline. Only a message that did cross a cut touches its disconnection. */
 
+import { along } from "../../cluster-view/geometry.ts";
 import type { Line } from "../../diagram/sheet.ts";
 import type { FilmMessage } from "../../film/film-message.ts";
-import { along } from "../../cluster-view/geometry.ts";
 import { disconnectionsOnWay } from "./disconnections.ts";
-import { type PlacedView, disconnectionHalf, disconnectionY } from "./drawing.ts";
+import { disconnectionHalf, disconnectionY, type PlacedView } from "./drawing.ts";
 
-/** The line from the sender and, if slits interrupt the message, the line from behind them to the receiver. */
+/** The line from the sender and, if disconnections interrupt the message, the line from behind them to the receiver. */
 export type Route = readonly [Line] | readonly [Line, Line];
 
 /** `from` and `to` are indexes of rows. */
 type Flight = Pick<FilmMessage, "from" | "to" | "sentUs" | "endUs" | "fate">;
 
-/** The paper that stays blank between a slit and a message: at most this many pixels, and this fraction of a row. */
+/** The paper that stays blank between a disconnection and a message: at most this many pixels, and this fraction of a row. */
 const margin = { max: 12, part: 0.15 } as const;
 
 /** @param isSloped Whether the message has its true slope, and ends where it is now. Otherwise it is vertical. */
@@ -34,7 +34,11 @@ export function routeOf(view: PlacedView, flight: Flight, isSloped: boolean): Ro
   if (fate === "lost" || (fate === "unobserved" && isOneDisconnection)) {
     return [[start, along(start, { x: end.x, y: beforeY }, done)]];
   }
-  if (disconnections.some((disconnection) => disconnection.fromUs <= sentUs && disconnection.toUs !== null && disconnection.toUs <= endUs)) {
+  if (
+    disconnections.some(
+      (disconnection) => disconnection.fromUs <= sentUs && disconnection.toUs !== null && disconnection.toUs <= endUs,
+    )
+  ) {
     // The message waited at the cut, and was retransmitted after the heal.
     const waiting: Line = [start, { x: start.x, y: beforeY }];
     const arrival = { x: xOf(endUs), y: end.y };
@@ -43,7 +47,7 @@ export function routeOf(view: PlacedView, flight: Flight, isSloped: boolean): Ro
   // The message passed just before the cut, or the cut stops only the other direction.
   if (isOneDisconnection) return [[start, along(start, end, done)]];
 
-  // The message passes beneath the boards between the slits.
+  // The message passes beneath the boards between the disconnections.
   const partAt = (y: number): number => (y - start.y) / (end.y - start.y);
   const before: Line = [start, along(start, end, Math.min(done, partAt(beforeY)))];
   return done <= partAt(behindY) ? [before] : [before, [along(start, end, partAt(behindY)), along(start, end, done)]];

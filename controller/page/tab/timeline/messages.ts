@@ -1,11 +1,11 @@
 /** Draws the messages between boards: as a tint, as thin lines or as arrows, depending on how much time is visible. */
 
+import { distanceToLine, type Point } from "../../cluster-view/geometry.ts";
 import { type Label, writeLabels } from "../../diagram/labels.ts";
 import { drawArrow } from "../../diagram/shapes.ts";
 import { fillDisc } from "../../diagram/sheet.ts";
 import { fates, type MessageKind, messageKinds } from "../../film/film.ts";
 import { type FilmMessage, isFetch, isVote } from "../../film/film-message.ts";
-import { distanceToLine, type Point } from "../../cluster-view/geometry.ts";
 import { colourOf } from "../theme.ts";
 import type { Disconnection } from "./disconnections.ts";
 import type { Drawing, PlacedView } from "./drawing.ts";
@@ -132,7 +132,7 @@ function messagesOf({ film, boards, nowUs }: PlacedView, first: number, end: num
   return found;
 }
 
-/** A fetch begins with a dot on its sender's row. A lost message ends before the slit, with a red dot. */
+/** A fetch begins with a dot on its sender's row. A lost message ends before the disconnection, with a red dot. */
 function drawLine(drawing: Drawing, message: Message, alpha: number, width: number): void {
   const { canvas } = drawing;
   const isBold = isVote(message) && !message.isRepeated;

@@ -1,4 +1,4 @@
-/** The period that the strip shows: `spanUs` long, up to `nowUs`. */
+/** The period that the timeline shows: `spanUs` long, up to `nowUs`. */
 export type Period = { readonly nowUs: number; readonly spanUs: number };
 
 /**
@@ -17,9 +17,9 @@ export function periodBetween(from: Period, to: Period, part: number): Period {
 
 /** The shortest period around an event. */
 const closeUpUs = 4_000;
-/** The margins around a shown period, as fractions of the strip. The left one leaves room for a note. */
+/** The margins around a shown period, as fractions of the timeline. The left one leaves room for a note. */
 const margins = { before: 0.28, after: 0.18 } as const;
-/** Events that fill less than this fraction of the strip are too small to see. */
+/** Events that fill less than this fraction of the timeline are too small to see. */
 const filledMin = 0.2;
 
 /** A period that shows `fromUs` to `toUs`. Returns the current period if it already shows them well. */

@@ -30,7 +30,7 @@ type NoteButtonProps = { readonly label: string; readonly keyName: string; reado
 
 function NoteButton({ label, keyName, onPress }: NoteButtonProps) {
   return (
-    // Stop propagation, or the strip would handle this click.
+    // Stop propagation, or the timeline would handle this click.
     <button
       type="button"
       class="quiet"

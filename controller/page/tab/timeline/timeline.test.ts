@@ -3,17 +3,17 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { builtInBench } from "../../../base/built-in.ts";
 import { parseExperiment } from "../../../experiment/experiment.ts";
 import { allParts } from "../../../experiment/parts.ts";
+import { along, type Point } from "../../cluster-view/geometry.ts";
 import { listingCanvas, overlapsIn, theme } from "../../diagram/canvas.fixture.ts";
 import { Film } from "../../film/film.ts";
 import { messageAt } from "../../film/film-message.ts";
 import { Recorder } from "../../film/recorder.ts";
-import { along, type Point } from "../../cluster-view/geometry.ts";
 import { causesOf } from "../cause/causes.ts";
 import { chainOf } from "../cause/chain.ts";
 import { sending } from "../cause/film-event.ts";
 import { sentenceOf } from "../cause/sentences.ts";
 import { disconnectionsOf } from "./disconnections.ts";
-import { type Drawing, placeView, disconnectionHalf, disconnectionY } from "./drawing.ts";
+import { type Drawing, disconnectionHalf, disconnectionY, placeView } from "./drawing.ts";
 import { layOut } from "./layout.ts";
 import { drawMessages } from "./messages.ts";
 import { drawTimeline } from "./timeline.ts";
@@ -63,7 +63,7 @@ describe.each([
     [healUs + 100_000, 150_000],
   ] as const;
 
-  test.each([laptop, phone])("then no message touches an open slit, at $width px", (screen) => {
+  test.each([laptop, phone])("then no message touches an open disconnection, at $width px", (screen) => {
     for (const [nowUs, spanUs] of periods) {
       const { drawing, lines } = sketch(film, nowUs, spanUs, screen);
       drawMessages(drawing);
@@ -71,7 +71,9 @@ describe.each([
       const touches = (point: Point): boolean =>
         point.x > x(cutUs + 5_000) &&
         point.x < x(healUs - 5_000) &&
-        disconnections.some(({ after }) => Math.abs(point.y - disconnectionY(boards, after)) < disconnectionHalf(boards) + 2);
+        disconnections.some(
+          ({ after }) => Math.abs(point.y - disconnectionY(boards, after)) < disconnectionHalf(boards) + 2,
+        );
       const parts = Array.from({ length: 51 }, (_, step) => step / 50);
       expect(lines).not.toEqual([]);
       expect(lines.filter(({ from, to }) => parts.some((part) => touches(along(from, to, part))))).toEqual([]);

@@ -1,6 +1,6 @@
 /**
  * Draws a film as a space-time diagram: one row for each board, with time running to the right. The right edge is the
- * moment that the table shows.
+ * moment that the cluster view shows.
  */
 
 import type { Band, Mark } from "../../diagram/model.ts";
@@ -14,13 +14,13 @@ import { textColourOn } from "../theme.ts";
 import { ticksOf } from "../time.ts";
 import { commitsIn, drawCommits } from "./commits.ts";
 import type { Disconnection } from "./disconnections.ts";
-import { type Drawing, placeView, type TimelineView, disconnectionHalf, disconnectionY } from "./drawing.ts";
+import { type Drawing, disconnectionHalf, disconnectionY, placeView, type TimelineView } from "./drawing.ts";
 import type { Row } from "./layout.ts";
 import { drawMessages } from "./messages.ts";
 import { drawContradiction, drawOperations } from "./operations.ts";
 
 const questionRadius = markRadii.question;
-/** Between lower rows, the cause of a slit would cover the words on a bar. */
+/** Between lower rows, the cause of a disconnection would cover the words on a bar. */
 const causeRowHeightMin = 26;
 const fontSizeMin = 13;
 /** The room that the number of a commit needs on each side, in pixels. */
@@ -133,7 +133,7 @@ function writeOnBar(drawing: Drawing, band: Band, span: FilmSpan): void {
   canvas.fillText(text, left, yOf(drawing, band.row) + fontSize * 0.35);
 }
 
-/** Draws a slit between two rows, tapering to a point where the cut began and where it was healed. */
+/** Draws a disconnection between two rows, tapering to a point where the cut began and where it was healed. */
 function drawDisconnection(drawing: Drawing, disconnection: Disconnection): void {
   const { canvas, theme, x, width, nowUs, boards } = drawing;
   if (disconnection.fromUs > nowUs) return;
@@ -160,7 +160,7 @@ function drawDisconnection(drawing: Drawing, disconnection: Disconnection): void
   if (isFirstOfCut(drawing, disconnection)) drawCause(drawing, disconnection);
 }
 
-/** Writes the cause before a slit, if it fits between the bars of both rows and covers no earlier slit. */
+/** Writes the cause before a disconnection, if it fits between the bars of both rows and covers no earlier disconnection. */
 function drawCause(
   { canvas, theme, x, boards, disconnections, fontSize, barHeight }: Drawing,
   { after, fromUs, cause }: Disconnection,
@@ -171,7 +171,9 @@ function drawCause(
   canvas.font = font(size, 700);
   const { width } = canvas.measureText(cause);
   const [left, y] = [x(fromUs) - width - 10, disconnectionY(boards, after)];
-  const coversDisconnection = disconnections.some((each) => each.after === after && each.fromUs < fromUs && x(each.toUs ?? 0) > left - 4);
+  const coversDisconnection = disconnections.some(
+    (each) => each.after === after && each.fromUs < fromUs && x(each.toUs ?? 0) > left - 4,
+  );
   if (left < 4 || rowHeight < causeRowHeightMin || coversDisconnection) return;
   canvas.fillStyle = theme.paper;
   canvas.fillRect(left - 4, y - height / 2, width + 8, height);
@@ -179,7 +181,7 @@ function drawCause(
   canvas.fillText(cause, left, y + size * 0.35);
 }
 
-/** One cut can open several slits; only the first is labelled. */
+/** One cut can open several disconnections; only the first is labelled. */
 function isFirstOfCut({ disconnections }: Drawing, { fromUs, after }: Disconnection): boolean {
   return !disconnections.some((other) => other.fromUs === fromUs && other.after < after);
 }

@@ -80,7 +80,7 @@ export function Editor({ player, branch }: RunProps) {
 /**
  * Loads the editor's script on first use, and opens a text. Rejects if the server does not answer.
  *
- * @param text `null` opens the ready experiment called `name`
+ * @param text `null` opens the built-in experiment called `name`
  */
 async function openEditor(
   parent: HTMLElement | null,

@@ -23,9 +23,9 @@ export function clientFlights(film: Film, fromUs: number, toUs: number): readonl
 }
 
 /**
- * The operations for which time does not slow down, each way drawn for `forUs`. In that time, a card sends one request.
+ * The operations for which time does not slow down, each way drawn for `forUs`. In that time, a panel sends one request.
  *
- * @param panelOf The card that stands for a client; `null` leaves the client out.
+ * @param panelOf The panel that stands for a client; `null` leaves the client out.
  */
 export function stretchedClientFlights(
   film: Film,

@@ -33,7 +33,7 @@ const startSecondsDefault = 30;
 export class RunningNode {
   /** The state that the program saved last, as JSON. The agent outlives crashes, so it keeps the state in memory. */
   saved: string | null = null;
-  /** While its card completes no write, reading its folders could block this process. */
+  /** While its disk completes no write, reading its folders could block this process. */
   isDiskStalled = false;
   /** The field `faults` of an adapter's last `init_ok`. */
   offeredFaults: unknown = null;
@@ -264,7 +264,7 @@ export class RunningNode {
     this.#findFirst();
     if (this.#first !== null) this.#ended = endOf(this.#first);
     this.#first = null;
-    // Processes outside the group would otherwise run until the first one has ended, perhaps after the card's stall.
+    // Processes outside the group would otherwise run until the first one has ended, perhaps after the disk's stall.
     if (this.isDiskStalled) this.#signal("SIGKILL");
     this.#host?.kill();
     this.#host = null;

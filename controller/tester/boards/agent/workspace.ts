@@ -43,7 +43,7 @@ export function memoryMibMax(isOwnMachine: boolean, machineBytes: number): numbe
   return isOwnMachine ? Math.floor(machineBytes / 3 / 2 ** 20) : 512;
 }
 
-/** A program meets its limit for files before its card is full. */
+/** A program meets its limit for files before its disk is full. */
 const diskSpareMib = 128;
 
 /** Where the confined program sees its folder. */
@@ -270,7 +270,7 @@ export class Workspace {
       .filter((each) => statusOf(each).includes(`\nUid:\t${this.#setup.userId}\t`));
   }
 
-  /** A large file lies beside the card, which each power cut copies. `enter` mounts it over its beginning among the files. */
+  /** A large file lies beside the disk, which each power cut copies. `enter` mounts it over its beginning among the files. */
   #copyLarge(source: string, path: string): void {
     const copy = join(this.#mounts.root, "../large", path);
     mkdirSync(dirname(copy), { recursive: true });

@@ -27,7 +27,7 @@ type Checked = {
 export class ContentChecks {
   /** The highest offset below which a client has asked to delete. */
   deletedBelow = 0;
-  /** The highest start of any replica's log, unless a bad card has caused it. */
+  /** The highest start of any replica's log, unless a bad disk has caused it. */
   startOffsetMax = 0;
   readonly #context: CheckContext;
   readonly #partition: Checked;

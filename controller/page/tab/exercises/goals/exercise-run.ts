@@ -1,14 +1,14 @@
-/** A learner's way through the goals of one try. */
+/** A learner's way through the goals of one exercise. */
 
 import { signal } from "@preact/signals-core";
 import { listed } from "../../../../base/words.ts";
 import { FilmSearch } from "../../../stories/scene.ts";
 import { usualAddress } from "../../address.ts";
+import type { Embedded } from "../../embedded.ts";
 import type { Engine } from "../../engine.ts";
 import { findRun } from "../../found-run.ts";
 import { Player } from "../../player.ts";
-import type { Embedded } from "../../embedded.ts";
-import type { Choice, Goal, ExercisePlan } from "./plans.ts";
+import type { Choice, ExercisePlan, Goal } from "./plans.ts";
 
 /** `place` is the number of goals that are reached. */
 type Shown = { readonly place: number; readonly text: string; readonly choices: readonly Choice[] };

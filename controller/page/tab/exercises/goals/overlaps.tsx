@@ -1,9 +1,9 @@
-/** The operations of a writer and a reader as bars. The table shows the moment at which the chosen one ends. */
+/** The operations of a writer and a reader as bars. The cluster view shows the moment at which the chosen one ends. */
 
-import type { FilmOperation } from "../../../film/operation-list.ts";
-import type { Machine } from "../../../cluster-view/model.ts";
-import { ClusterView } from "../../../cluster-view/cluster-view.tsx";
 import type { Bar } from "../../../cluster-view/bar-chart.ts";
+import { ClusterView } from "../../../cluster-view/cluster-view.tsx";
+import type { Machine } from "../../../cluster-view/model.ts";
+import type { FilmOperation } from "../../../film/operation-list.ts";
 import { Bars } from "../../bars/bars.tsx";
 import { filmWiring } from "../../bench/film-view.ts";
 import { raftPanel } from "../../bench/raft-panel.ts";

@@ -6,8 +6,8 @@ import { embedded } from "../../../stories/stories.fixture.ts";
 import { usualAddress } from "../../address.ts";
 import { findRun } from "../../found-run.ts";
 import { filmed } from "../../rules/failing-runs.fixture.ts";
-import { solutions } from "./solutions.fixture.ts";
 import { exercisePlans } from "./plans.ts";
+import { solutions } from "./solutions.fixture.ts";
 
 const names = pathOf(readCourse()).flatMap(({ address }) => /^#try\/(.+)/.exec(address)?.[1] ?? []);
 

@@ -1,6 +1,6 @@
 const [cut, plugIn] = [["Cut cable pi-1"], ["Plug in cable pi-1"]];
 
-/** For each goal of each try, how the names of the buttons that reach it begin. */
+/** For each goal of each exercise, how the names of the buttons that reach it begin. */
 export const solutions = {
   overlap: [["read x → 1"], ["read x → 3"]],
   "lost-cable": [cut, ["Write"], ["Read"]],

@@ -1,4 +1,4 @@
-/** A task on the table: its present goal, and only the controls for that. */
+/** A task in the cluster view: its present goal, and only the controls for that. */
 
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { CourseStep } from "../../../../course/syllabus/course.ts";
@@ -10,11 +10,15 @@ import { finishStep } from "../../progress.ts";
 import { serviceAt } from "../../services/shown-service.ts";
 import type { ScreenProps } from "../../start/screen.tsx";
 import { StepFrame } from "../../step/frame.tsx";
-import { Overlaps } from "./overlaps.tsx";
 import { ExerciseRun } from "./exercise-run.ts";
+import { Overlaps } from "./overlaps.tsx";
 import type { ExercisePlan } from "./plans.ts";
 
-export function GoalExercise({ step, plan, ...page }: ScreenProps & { readonly step: CourseStep; readonly plan: ExercisePlan }) {
+export function GoalExercise({
+  step,
+  plan,
+  ...page
+}: ScreenProps & { readonly step: CourseStep; readonly plan: ExercisePlan }) {
   const run = useMemo(() => new ExerciseRun(plan, page.player.engine, page.embedded), [plan]);
   const { player } = run;
   const { place, text, choices } = run.shown.value;
@@ -35,7 +39,9 @@ export function GoalExercise({ step, plan, ...page }: ScreenProps & { readonly s
       <button type="button" class="quiet" onClick={() => run.start()}>
         start again
       </button>
-      {isDone && !plan.hasBars && <a href={formatAddress(shownAddress(player, page.embedded))}>go on in the playground</a>}
+      {isDone && !plan.hasBars && (
+        <a href={formatAddress(shownAddress(player, page.embedded))}>go on in the playground</a>
+      )}
     </>
   );
   return (

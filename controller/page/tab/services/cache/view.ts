@@ -1,8 +1,8 @@
-/** The cache on the table: each board's counter, and the counts that it has answered. */
+/** The cache in the cluster view: each board's counter, and the counts that it has answered. */
 
 import type { CacheEvent } from "../../../../../sim/services/cache/events.ts";
-import type { Film } from "../../../film/film.ts";
 import type { Cell, Line } from "../../../cluster-view/model.ts";
+import type { Film } from "../../../film/film.ts";
 import { boardAt } from "../../bench/board-state.ts";
 import { cutOffWords } from "../../bench/raft-panel.ts";
 import { entriesAt } from "../../log-view/state.ts";

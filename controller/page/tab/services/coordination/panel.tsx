@@ -6,8 +6,8 @@ import { logAt } from "../../logs.ts";
 import type { ContentProps, ServicePanel } from "../service-panel.ts";
 import { Replay } from "./replay.ts";
 import { Sessions } from "./sessions.tsx";
-import { lockView } from "./view.ts";
 import { Tree } from "./tree.tsx";
+import { lockView } from "./view.ts";
 import { Watches } from "./watches.tsx";
 
 export const coordinationPanel: ServicePanel<CoordinationEvent> = {

@@ -1,4 +1,4 @@
-/** The first lock on the table: what each board has stored, what each client believes, and the writes with their tokens. */
+/** The first lock in the cluster view: what each board has stored, what each client believes, and the writes with their tokens. */
 
 import { shortToken } from "../../../../experiment/services/coordination/holders.ts";
 import {
@@ -7,8 +7,8 @@ import {
   type SessionNow,
   timeLeftAt,
 } from "../../../../experiment/services/coordination/state.ts";
-import type { Film } from "../../../film/film.ts";
 import { type Line, type Machine, variantOfNumber } from "../../../cluster-view/model.ts";
+import type { Film } from "../../../film/film.ts";
 import { spanAt } from "../../bench/board-state.ts";
 import { cutOffWords } from "../../bench/raft-panel.ts";
 import { boardLogAt } from "../../log-view/state.ts";

@@ -1,11 +1,11 @@
-/** The first partition of the latest topic on the table: each replica's role and last records. */
+/** The first partition of the latest topic in the cluster view: each replica's role and last records. */
 
 import type { EventLogEvent, ReplicaLogEvent } from "../../../../../sim/services/event-log/events.ts";
 import { logOf } from "../../../../../sim/services/event-log/log-recorder.ts";
 import { count } from "../../../../base/words.ts";
 import { showName } from "../../../../check/history/history.ts";
-import type { Film } from "../../../film/film.ts";
 import type { Cell, Line } from "../../../cluster-view/model.ts";
+import type { Film } from "../../../film/film.ts";
 import { type Flight, usualFlightUs } from "../../travel/flight.ts";
 import { type Answer, answersUntil, clientPanels, recentUs, resultOf, toneOfClient } from "../answers.ts";
 import { exchangeFlights } from "../flights.ts";
@@ -41,7 +41,7 @@ export const eventLogView: ServiceView<EventLogEvent> = {
       );
       return { ...panel, log: log ? cellsOf(partition, log, answers, film, nowUs) : [] };
     });
-    // Until a replica deletes them, its own card counts the records that will be lost.
+    // Until a replica deletes them, its own panel counts the records that will be lost.
     const isDeleted = [...(partition?.logs.values() ?? [])].every(
       (log) => partition?.sharedEndOf(log) === log.endOffset,
     );
