@@ -3,8 +3,9 @@
 // `node scripts/build.mjs FOLDER` writes the package's files to another folder.
 import { execFileSync } from "node:child_process";
 import { cpSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { parse } from "yaml";
 import { bundleLabsPage } from "./labs-page.mjs";
 import { bundlePage } from "./page.mjs";
 import { bundleChecker, bundleClients, bundlePrograms } from "./programs.mjs";
@@ -26,6 +27,7 @@ for (const top of ["device", "hardware", "sim", "controller"]) {
 for (const documents of ["docs/labs", "docs/guide/own-node", "docs/guide/real-servers"]) {
   cpSync(join(root, documents), join(dist, documents), { recursive: true, filter: isForUsers });
 }
+copyProgramsOfQuestions();
 await bundlePrograms(dist);
 await bundleClients(dist);
 await bundleChecker(dist);
@@ -34,6 +36,16 @@ await bundleLabsPage(join(dist, "page"));
 await bundleTypeService(join(dist, "page"));
 if (folder !== resolve(root)) {
   for (const file of ["package.json", "bin"]) cpSync(join(root, file), join(folder, file), { recursive: true });
+}
+
+/** Most labs open with a run of one of their wrong answers. The other wrong and right answers serve only tests. */
+function copyProgramsOfQuestions() {
+  for (const file of readdirSync(join(root, "docs/labs"), { recursive: true, encoding: "utf8" })) {
+    if (basename(file) !== "lab.yaml") continue;
+    const { question } = parse(readFileSync(join(root, "docs/labs", file), "utf8"));
+    const program = join("docs/labs", dirname(file), question.run.program);
+    if (!isForUsers(dirname(program))) cpSync(join(root, program), join(dist, program));
+  }
 }
 
 /** Keeps the declarations that the compiler reads for the entry points, and for the `tsconfig.json` of a learner's labs. */
@@ -57,7 +69,7 @@ function isReadAtRunTime(path) {
 
 /** @param {string} path a file or folder */
 function isForUsers(path) {
-  return !/^tsconfig\.|\.fixture\./.test(basename(path));
+  return !/^tsconfig\.|\.fixture\.|^(?:wrong|wrong-go|right)$/.test(basename(path));
 }
 
 /** @param {string} path a file of the source */

@@ -12,6 +12,7 @@ import { topFolders } from "../controller/base/compile.mjs";
 import { simavrParts } from "../controller/bench/cutters/relay/avr-board.fixture.ts";
 import { fetchFirmata } from "../controller/bench/cutters/relay/firmata.fixture.ts";
 import { plugInPanel } from "../controller/bench/panel/panel.fixture.ts";
+import { readLabs } from "../controller/course/lab-folders.ts";
 import { cutCableAt, lacksBrowser } from "./browser.fixture.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";
 import { install, pack, runIn, userEnv } from "./npm.fixture.ts";
@@ -118,6 +119,13 @@ describe("given the package, packed and installed in an empty folder", () => {
     const sources = files.filter((file) => /\.(?:test|suite)\.|(?<!\.d)\.ts$|\.tgz$/.test(file));
     expect(sources.filter((file) => !file.startsWith("dist/docs/labs/"))).toEqual([]);
     expect(files.filter((file) => /release|page\/tab\/|\.fixture\.|tsconfig/.test(file))).toEqual([]);
+  });
+
+  test("then of the labs' test answers it contains only those that their questions run", () => {
+    const files = readdirSync(join(installed, "dist"), { recursive: true, encoding: "utf8" });
+    const isTestAnswer = (file) => /^docs\/labs\/[^/]+\/(?:wrong|wrong-go|right)\/./.test(file);
+    const ofQuestions = readLabs().map(({ name, question }) => join("docs/labs", name, question.run.program));
+    expect(new Set(files.filter(isTestAnswer))).toEqual(new Set(ofQuestions.filter(isTestAnswer)));
   });
 
   test("then it contains the documents that its messages name", () => {
