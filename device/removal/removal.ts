@@ -1,4 +1,15 @@
-/** The removal of boards: drain first, leave Raft last. Each step follows from the present state, so any can be repeated. */
+/**
+ * Plans the removal of boards and chooses its next step. A board outside Raft gets no metadata and cannot hand its partitions
+ * over, so a running board is drained first and leaves Raft last. A dead board cannot be drained: it leaves first, and its
+ * replicas are replaced afterwards. Each step follows from the confirmed plan and the present state, so any step can be repeated.
+ *
+ * A running board leaves only when its replicas have moved. A step is refused if the old or the new voters lack a running
+ * majority, or if it would lose the only copy of a partition whose loss the operator has not confirmed.
+ *
+ * For example, an operator removes pi-4, which is running and has a replica of orders/0. The steps are `drain`, `wait` while that
+ * replica moves to another board, `leave`, `wait` until the event log has noticed the removal, and `done`. If the command is
+ * interrupted during the move and run again, it finds pi-4 already draining and continues with `wait`.
+ */
 
 import { type ClusterState, canGo } from "./can-go.ts";
 import type { Copies } from "./event-log-copies.ts";

@@ -1,6 +1,15 @@
 /**
- * Hands Raft's leadership to the board that leads the cache, whose entries then need no forwarding. This only saves time,
- * so any doubt prevents it: see `docs/decisions/0054-raft-follows-the-cache.md`.
+ * Hands Raft's leadership to the board that leads the cache, whose entries then need no forwarding. Writes pause during a
+ * transfer, so the Raft leader first checks that it will be quick: the cache's leader must have reached all other members, and
+ * all members must flush the next log entry within a third of the minimum election timeout.
+ *
+ * The handover only saves time, so any doubt prevents it. A process begins at most one transfer per fencing token of the cache,
+ * and never overrides a leader that an operator or an earlier transfer has chosen. See
+ * `docs/decisions/0054-raft-follows-the-cache.md`.
+ *
+ * For example, pi-1 leads Raft and its log ends at index 500. pi-2 leads the cache with token 7, and reports that it has reached
+ * pi-1 and pi-3. If all three flush entry 501 within 100 ms (with the default timing), pi-1 transfers the leadership to pi-2. If
+ * pi-3 takes 150 ms, pi-1 remains the leader, and a later request with token 7 can try again.
  */
 
 import type { MachineHost } from "../machine/host.ts";

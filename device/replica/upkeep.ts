@@ -1,6 +1,14 @@
 /**
- * The leader's work for the machines as time passes: it ends sessions that were silent for their timeout, and proposes
- * all else whose time has come. Followers only measure the ages of entries, and nothing about activity is stored or logged.
+ * Turns the passing of time into log entries. A replicated state machine cannot read a clock, because its replicas would diverge.
+ * Instead, the leader checks every 250 ms which sessions have been silent for their timeout and what else is due, and proposes a
+ * command for it. Reports of activity stay in the leader's memory; followers only measure the ages of entries.
+ *
+ * A leader ends a session only after it has itself measured a full timeout of silence, in its current term. Once it has proposed
+ * the end, it no longer confirms a report for that session. A failover can therefore extend a session, but never shorten it.
+ *
+ * For example, session 7 has a timeout of 4 s and is last reported to the leader pi-1 at 10 s. pi-1 proposes its end at the first
+ * check after 14 s. If pi-1 fails at 13 s instead, and the new leader pi-2 first checks at 13.5 s, the session lasts until at
+ * least 17.5 s.
  */
 
 import type { MachineHost } from "../machine/host.ts";

@@ -1,7 +1,15 @@
 /**
- * Drops outdated payloads from other boards. Brokers and socket buffers may deliver payloads late, for example after a
- * cable is healed. Raft tolerates late messages, but they cause unnecessary elections, so a late message is worse than
- * a lost one.
+ * Drops outdated payloads from other boards. Brokers and socket buffers may deliver payloads late, for example after a cable is
+ * healed. Raft tolerates late messages, but they cause unnecessary elections, so a late message is worse than a lost one. The
+ * boards' clocks are not synchronized, so the gate compares each payload's apparent delay with the smallest recent one.
+ *
+ * A sender's payloads pass only in increasing order of boot, connection and sequence number, and so at most once. The order
+ * starts anew only if the sender seems to have another data directory: its status shows that, or a lower boot number arrives
+ * after 10 s without an accepted payload.
+ *
+ * For example, pi-2's clock is 5,000 ms behind, and its fastest payloads take 2 ms, so the smallest apparent delay is 5,002 ms.
+ * After a cut of 3 s, a small buffered payload arrives with 8,002 ms. The extra 3,000 ms exceed the default limit of 1,000 ms, so
+ * it is dropped as stale. A fresh payload with 5,004 ms passes.
  */
 
 import type { DropReason } from "./decoded.ts";

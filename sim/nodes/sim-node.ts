@@ -1,6 +1,14 @@
 /**
- * One learner's node, over all its boots: it runs its host's turns, wakes it for its timers, and saves its state. The
- * messages of a turn leave when its state, and that of all earlier turns, is durable.
+ * One learner's node in the simulator, over all its boots. The learner's code runs in turns: each handles a message or a timer,
+ * and returns messages to send and perhaps a state to save. This class runs those turns in virtual time, writes the state to a
+ * simulated disk, and applies crashes, pauses and clock drift.
+ *
+ * The messages of a turn leave only when its state, and that of all earlier turns, is durable, and turns release them in order.
+ * The learner's code therefore need not wait for the disk before it replies. One write runs at a time, with the latest state.
+ *
+ * For example, n1 saves a counter and replies in each of three turns, with the values 1, 2 and 3. Turns 2 and 3 run while 1 is
+ * being written. When that write completes, the first reply leaves and the write of 3 begins; 2 is never written. Its completion
+ * releases the other two replies. If n1 crashes before then, they are never sent.
  */
 
 import { type Json, toAsciiJson } from "../../device/json.ts";

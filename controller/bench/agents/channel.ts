@@ -1,6 +1,15 @@
 /**
- * Lines between the controller and an agent: complete and in order, over payloads that a cut loses. Unlike TCP, whose pauses
- * between retries grow with the length of a cut, it resumes within half a second after the heal.
+ * Carries lines between the controller and an agent, over payloads that are lost while a cable is cut. TCP's pauses between
+ * retries grow with the length of a cut; this channel retries at a fixed rate, and so resumes within half a second after the
+ * heal.
+ *
+ * Lines are delivered exactly once and in order, by go-back-N. The sender packs them into numbered segments, and keeps up to 32
+ * in flight until they are acknowledged. The receiver accepts only the next number, and every segment in the other direction
+ * reports how many it has accepted. After every four ticks (400 ms) without progress, the sender repeats all unacknowledged
+ * segments.
+ *
+ * For example, the controller sends segments 0, 1 and 2, and segment 1 is lost. The agent delivers the lines of 0, drops 2, and
+ * reports `received: 1` at its next tick. The controller discards 0, and sends 1 and 2 again four ticks later.
  */
 
 /** A part of the lines. Without `text`, it is only an acknowledgement and a sign of life. */

@@ -1,4 +1,16 @@
-/** The faults of `--nemesis`: one scene after the other, with a calm time between them. */
+/**
+ * Schedules the faults of `--nemesis` in a test run. Many bugs need several faults in a certain order, so faults come in scenes.
+ * A scene names roles, such as the leader, and times in fault intervals. When it begins, the nemesis assigns nodes to the roles
+ * and queues the start and end of each fault. A change may wait for an election or for successful requests, and then delays the
+ * rest of its scene by the same time.
+ *
+ * Scenes never overlap: the next one begins only after all changes of the last one and a calm time, in which the nodes can
+ * recover. No change is scheduled after the end of the run.
+ *
+ * For example, take `--nemesis partition,crash`, an interval of 10 s, and three nodes of which n1 leads. If the scene
+ * `staleCandidates` begins at 25 s, it cuts off one follower, say n3, until 30 s. Just as n3 returns without the latest writes,
+ * n1 crashes, and stays down until 33 s. The next scene begins at 45 s.
+ */
 
 import { createRandom, type Random, shuffled } from "../../../device/random.ts";
 import type { BenchAction } from "../../base/bench-action.ts";

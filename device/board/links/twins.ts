@@ -1,4 +1,16 @@
-/** Notices another process that runs under this board's name, and decides which of the two stops: see decision 0048. */
+/**
+ * Detects another process that runs under this board's name, usually from a cloned SD card, and decides which of the two stops.
+ * Otherwise one member could vote twice in a term. Each process puts a random number, its `life`, into its statuses. On a status
+ * with its own name and another life, it answers with a notice that names that life and states its own seniority.
+ *
+ * A process stops only after the other has answered it, so a status that a broker retains from a dead process stops nothing. Both
+ * compare the same values, so they agree on which one stays: the one whose cluster has replaced the other's, then the one with a
+ * leader, then the one that more boards count as a member, then the older one. See decision 0048.
+ *
+ * For example, pi-2 has followed a leader for an hour when a clone of its card boots. The clone sees pi-2's status and, having no
+ * leader, holds off from the other boards for 250 ms. The two exchange notices, and the clone stops as the junior. The original
+ * keeps running, and reports the places of both processes in its status for a minute.
+ */
 
 import { randomInt } from "node:crypto";
 import { networkInterfaces } from "node:os";

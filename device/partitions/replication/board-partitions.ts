@@ -1,4 +1,17 @@
-/** All replicas of one board: routes requests and messages to their roles, and collects the effects. */
+/**
+ * All partition replicas of one board, behind one interface. The replicated metadata makes the board the leader of some
+ * partitions and a follower of others, and can change at any time. This class routes each request and message to the present
+ * role. It sends nothing itself: `drain` starts the flushes and returns the messages, metadata commands and heartbeat of all
+ * partitions together.
+ *
+ * The roles are aligned with the board's latest metadata before a request is routed, so only the leader of the epoch in that
+ * metadata serves it. Consumers read only below the high watermark, and a read that outlasts its leadership fails with
+ * `notLeader`.
+ *
+ * For example, pi-1 leads orders/0, whose log ends at offset 100, with pi-2 and pi-3 in sync. A producer sends 10 records with
+ * `acks=all`. The next `drain` starts their flush and, without waiting for it, the responses to the followers' parked fetches.
+ * When all three replicas have a safe offset of 110, the high watermark moves to 110 and the producer gets its acknowledgement.
+ */
 
 import type { BoardNumber, Heartbeat, IsrChange, TopicsCommand } from "../../machine/topics/index.ts";
 import { checksumOfBatches } from "../batch/index.ts";

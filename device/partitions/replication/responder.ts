@@ -1,4 +1,16 @@
-/** The leading side of the link to one follower board: it parks that board's fetch, and answers it when it has news. */
+/**
+ * The leader's side of the link to one follower board. The follower sends one fetch for all partitions that it follows here, in
+ * numbered rounds. To avoid empty responses, the responder parks the fetch until a partition has news: batches, a higher
+ * watermark or start offset, or a divergence. A response holds up to 256 KiB of batches, or one larger batch, and the partitions
+ * take turns at being served first.
+ *
+ * Each round gets at most one response with batches, so repeated fetches cannot fill a slow link with copies of the same data.
+ * Messages keep their order, so an overdue fetch of an answered round suggests a lost response, and an empty one ends the round.
+ *
+ * For example, pi-2 fetches orders/0 from offset 100 in round 12. It is up to date, so the fetch is parked. The leader appends
+ * offsets 100 to 109 and sends them, but the response is lost. pi-2 repeats round 12 as overdue, gets an empty response, and
+ * fetches from offset 100 again in round 13.
+ */
 
 import { joinBytes } from "../../bytes.ts";
 import type { BoardNumber } from "../../machine/topics/index.ts";

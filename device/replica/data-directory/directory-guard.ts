@@ -1,4 +1,15 @@
-/** Keeps the messages of foreign and outdated data directories from the core, by the stamps of their boards. See decisions 0048 and 0057. */
+/**
+ * Keeps the messages of foreign and outdated data directories from the Raft core. Raft assumes that index and term identify an
+ * entry, and that members forget nothing; a disk from another cluster or a restored copy violates this. Every payload therefore
+ * carries a stamp with the sender's cluster ID and disk progress. The guard creates this board's stamp and checks the others.
+ *
+ * The core receives no message from another cluster, and only majority probes from a process that started with less progress than
+ * this board has seen from that member. The guard also decides when this board must not serve clients: its data may be stale, it
+ * was removed, or its cluster was replaced or is outnumbered by foreign boards. See decisions 0048 and 0057.
+ *
+ * For example, pi-1 has seen pi-2 at progress 900, and pi-2 restarts from a copy made at 700. pi-1 drops its votes and
+ * acknowledgements and sends it a `wentBack` notice. pi-2's guard records the notice in `Doubts`, and pi-2 stops serving.
+ */
 
 import { settledIdOf } from "../../cluster-identity.ts";
 import type { Raft } from "../../raft/index.ts";

@@ -1,4 +1,15 @@
-/** How a board gets the identity of its cluster: it draws one as the leader, or takes its leader's. See decision 0048. */
+/**
+ * Gives all boards of a cluster the same random ID, by which they recognize data directories of other clusters. A log entry would
+ * come too late, because Raft compares logs before it applies them. Instead, a leader without an ID draws a tentative one and
+ * sends it with every payload, and followers store it before that leader's entries. See decision 0048.
+ *
+ * The leader settles the ID once an entry that was only ever sent with it has committed. Every later leader has that entry, and
+ * so the ID. A tentative ID yields to the current leader's, but a settled ID never changes.
+ *
+ * For example, pi-1 wins term 1 and draws the ID a3f, but is cut off before any follower receives it. pi-2 wins term 2, draws
+ * 7c0, and settles it when its first entry commits with pi-3. When pi-1 returns, it replaces its tentative a3f with 7c0. Had pi-2
+ * received a3f before its election, it would have kept and settled that ID.
+ */
 
 import { type ClusterIdentity, identityFormat, settledIdOf } from "../../cluster-identity.ts";
 import { encodeCommand } from "../../machine/log-command.ts";

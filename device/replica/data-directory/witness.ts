@@ -1,6 +1,14 @@
 /**
- * What the other members have reported, in memory and in the file `peers`: how far their directories have come, and this board's
- * removal. Without that file, a board notices less.
+ * Remembers how far the data directories of the other members have progressed. A directory that was restored from an old copy has
+ * valid checksums, so its own board cannot detect the loss; a board that has seen a later state can. The sightings are kept in
+ * the file `peers`, together with any report of this board's removal, so that they survive a restart.
+ *
+ * All sightings belong to one cluster, and a member's recorded progress only grows until the sighting is forgotten. The file may
+ * lag: it is written at once up to a member's first progress after a start, and then at most every 5 s. With a lagging, damaged
+ * or missing file, the board still runs but detects fewer stale copies.
+ *
+ * For example, pi-2 reports progress 900, and pi-1 records it. An operator then restores pi-2 from a copy made at progress 700.
+ * The new process reports that it started at 700, so pi-1's `DirectoryGuard` finds 700 below 900 and treats it as outdated.
  */
 
 import { isCount, isText, listOr, objectOr, parseJson, toAsciiJson } from "../../json.ts";
