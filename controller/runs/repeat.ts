@@ -5,7 +5,6 @@ import { runSeed } from "../experiment/fuzz/seed-run.ts";
 import type { RunEvent, SimulatedRecord, SimulatedRun } from "../experiment/run-result.ts";
 import { Comparison, type Difference } from "./comparison.ts";
 import { isDrawnDifferently } from "./drawn-run.ts";
-import { inFormerWording } from "./former-wording.ts";
 import { findMutant } from "./mutant.ts";
 import { prepare } from "./prepare.ts";
 import { runFiles } from "./run-folder.ts";
@@ -51,4 +50,17 @@ export function repeat(
   const mutant = typeof source.mutant === "string" ? findMutant(source.mutant) : undefined;
   const simulation = { experiment, bench, settings: { seed }, mutant };
   return simulateWithProgress(simulation, shell, onEvent, interrupted ? virtualUs : null);
+}
+
+const formerReasons: Readonly<Record<string, string>> = {
+  "it won the pre-vote": "a majority would vote for it",
+  "too many voters refused": "a majority refused its vote",
+};
+
+/** The event as releases stored it that did not record the votes of a new leader, so that their runs can be compared line by line. */
+function inFormerWording(recorded: RunEvent): RunEvent {
+  if (recorded.kind !== "board" || recorded.event.type !== "role") return recorded;
+  const { votes, ...event } = recorded.event;
+  const reason = votes === undefined ? (formerReasons[event.reason] ?? event.reason) : "a majority voted for it";
+  return { ...recorded, event: { ...event, reason } };
 }

@@ -3,6 +3,7 @@
  * to the fingerprint, and reported to the invariants.
  */
 
+import type { Raft } from "../../device/raft/index.ts";
 import { membersOf } from "../../device/raft/index.ts";
 import type { Random } from "../../device/random.ts";
 import type { Status } from "../../device/replica/host.ts";
@@ -15,7 +16,6 @@ import type { Fingerprint } from "../kernel/fingerprint.ts";
 import type { GatewayPayload } from "../network/network-types.ts";
 import { carelessRequestAfter } from "./careless-client.ts";
 import { mixMessage } from "./message-fingerprint.ts";
-import { shortenAppend } from "./shorten-append.ts";
 import type { SimBoard } from "./sim-board.ts";
 import type { Turns } from "./turns.ts";
 
@@ -146,3 +146,16 @@ export class Inbound {
 }
 
 const readsPerFollowerRead = 3;
+
+/**
+ * Removes the last entries of some appends and answers to fetches: any prefix is valid too. This tests followers at positions in the
+ * middle of their logs, which a leader would rarely choose.
+ */
+function shortenAppend(message: PeerMessage, receiver: Raft | null, random: Random): PeerMessage {
+  if ((message.type !== "append" && message.type !== "fetchReply") || message.entries.length === 0) return message;
+  // The most delicate position: just before entries of an earlier leader, which the receiver must not acknowledge or commit.
+  const hasOldTail = receiver !== null && receiver.lastTerm < message.term && receiver.lastIndex > message.prevIndex;
+  if (hasOldTail && random.chance(1, 3)) return { ...message, entries: [] };
+  if (!random.chance(1, 16)) return message;
+  return { ...message, entries: message.entries.slice(0, random.between(0, message.entries.length)) };
+}

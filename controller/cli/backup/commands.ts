@@ -1,13 +1,13 @@
 /** The commands that save a cluster's data, and bootstrap a new cluster from it. */
 
 import { type Command, Option } from "commander";
+import { plainWord } from "../../../device/spelling/words.ts";
 import type { Shell } from "../../base/shell.ts";
 import type { RestoreOptions } from "../../bench/setup/restore/find-site.ts";
 import { addOptions as addClientOptions } from "../client/commands.ts";
-import { folderOption, namesOption, repeatedOption } from "../options.ts";
+import { folderOption, invalidValue, namesOption, repeatedOption } from "../options.ts";
 import type { ExitWith } from "../program.ts";
 import type { BackupOptions } from "./backup.ts";
-import { tokenOption } from "./token-option.ts";
 
 /** Adds these commands to the program. */
 export function addBackupCommands(program: Command, shell: Shell, exitWith: ExitWith): void {
@@ -57,4 +57,15 @@ function addRestoreOptions(command: Command): Command {
     .option("--abandon", "abort an interrupted restore or recovery, and keep the previous data")
     .option("--dry-run", "print what would be done, and change no data")
     .option("--yes", "do not ask for confirmation");
+}
+
+/** Accepts a zxid in decimal, in ZooKeeper's hexadecimal, or as a fence `PATH@ZXID`. Of several, the highest counts. */
+function tokenOption(text: string, previous = 0): number {
+  const digits = plainWord(text.trim().replace(/^\/.*@/s, ""));
+  const token = /^(\d+|0x[\da-f]+)$/.test(digits) ? Number(digits) : Number.NaN;
+  if (Number.isSafeInteger(token)) return Math.max(token, previous);
+  throw invalidValue(
+    `It must be a fencing token or zxid up to ${Number.MAX_SAFE_INTEGER}, such as 196608 or 0x30000, or the value of $ADRIFT_FENCE.`,
+    text,
+  );
 }

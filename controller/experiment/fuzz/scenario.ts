@@ -4,9 +4,11 @@
  * quiet periods.
  */
 
+import { readFileSync } from "node:fs";
 import { hangTimeoutUs } from "../../../device/raft/options.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import type { Bench } from "../../../hardware/bench.ts";
+import { parseBench } from "../../../hardware/bench.ts";
 import type { Replication } from "../../../hardware/model.ts";
 import type { BadDisk } from "../../../sim/checks/bad-disk/bad-disk.ts";
 import type { Differences } from "../../../sim/cluster/differences.ts";
@@ -15,7 +17,6 @@ import { type ListedService, simServices } from "../../../sim/services/services.
 import type { Experiment, ScheduledFault } from "../model.ts";
 import { isRoleName } from "../services/services.ts";
 import { drawBadDisk, drawSlowLinks } from "./bad-hardware.ts";
-import { campaignBench } from "./benches.ts";
 import { drawWrongClocks } from "./clocks.ts";
 import { drawDifferences } from "./differences.ts";
 import { drawFault, type FaultDraw, faultKinds } from "./random-fault.ts";
@@ -223,4 +224,14 @@ function drawSequences(
 /** The first time at which a fault begins. */
 export function firstStartUs({ schedule }: ScheduledFault): number {
   return schedule.kind === "once" ? schedule.atUs : schedule.firstUs;
+}
+
+const benches = new Map<string, Bench>();
+
+/** A built-in bench, which is read on the first call. */
+function campaignBench(name: string): Bench {
+  const file = new URL(`../../../hardware/benches/${name}.yaml`, import.meta.url);
+  const bench = benches.get(name) ?? parseBench(readFileSync(file, "utf8"), `${name}.yaml`);
+  benches.set(name, bench);
+  return bench;
 }

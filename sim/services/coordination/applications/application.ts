@@ -3,7 +3,11 @@
  * paused, and loses its memory when the machine loses its power.
  */
 
+import type { Recipe } from "../../../../device/client/coordination/recipe.ts";
 import { openSession, type Session } from "../../../../device/client/coordination/session.ts";
+import { treeCommand, treeQuery } from "../../../../device/client/coordination/tree-call.ts";
+import { keyValueCall } from "../../../../device/client/key-value-call.ts";
+import { listOr } from "../../../../device/json.ts";
 import type { Random } from "../../../../device/random.ts";
 import type { NodeName } from "../../../../hardware/model.ts";
 import { OperationRecorder, type RecordEvent } from "../../operation-recorder.ts";
@@ -13,8 +17,7 @@ import { holdInTurn } from "./holder.ts";
 import { LockBelief, type LockChange } from "./lock-belief.ts";
 import { workOnQueue } from "./queue-worker.ts";
 import { type RecipePort, RecipeRunner } from "./recipe-runner.ts";
-import { removeAll } from "./remove-all.ts";
-import { type ApplicationSettings, applicationName } from "./settings.ts";
+import { type ApplicationSettings, applicationName, folderOf } from "./settings.ts";
 
 /** A change of one client's lock, as in `events.jsonl`. */
 export type LockEvent = {
@@ -209,4 +212,13 @@ export class Application {
       });
     }
   }
+}
+
+/** Deletes the key, the items and their folder. Failures do not matter, as when another client was faster. */
+function* removeAll({ settings, resource }: ApplicationContext): Recipe<void> {
+  const folder = folderOf(settings, resource);
+  yield keyValueCall({ op: "delete", key: resource });
+  const listed = yield treeQuery({ op: "list", path: folder });
+  const items = listed.type === "ok" ? listOr(listed.result).map((name) => `${folder}/${String(name)}`) : [];
+  for (const path of [...items, folder]) yield treeCommand([{ op: "delete", path, version: -1 }]);
 }
