@@ -1,4 +1,16 @@
-/** A lab, and what its `lab.yaml` says about it. */
+/**
+ * The schema of `lab.yaml`, which describes one lab of the course. The texts of a lab are data, so that the same code can
+ * present and grade all labs. The file names what the learner edits, a question that a run answers, and the checks to pass.
+ * Each check has general hints, and may list common mistakes, which regular expressions recognise in the failure and in the
+ * learner's code.
+ *
+ * The schema is strict, so a misspelt key is an error when the lab is read. A valid lab has at least one check, and each
+ * check names an entry of `checkNames` and has at least two hints.
+ *
+ * For example, in `14-tell-everybody` the learner edits `tell.ts` to pass `best-effort`, `reliable` and `uniform`. If
+ * `best-effort` fails because a node `delivered "A" twice`, the mistake `twice` matches, and `hint.ts` puts its hint before
+ * the three general hints of that check.
+ */
 
 import { z } from "zod";
 import { checkNames } from "./labs/checks.ts";
@@ -71,7 +83,7 @@ export type LabDescription = z.output<typeof labSchema>;
 /** One check of a lab, with its hints. */
 export type LabCheck = LabDescription["checks"][number];
 
-/** A lab. */
+/** A lab as read from its folder: the contents of `lab.yaml`, with the folder's number, name and path. */
 export type Lab = LabDescription & {
   readonly number: number;
   /** The folder's name, such as `14-tell-everybody`. */

@@ -1,6 +1,15 @@
 /**
- * The machine `groups`: the generations, members and committed offsets of consumer groups. The coordinator on Raft's
- * leader decides on rebalances. This machine stores their results, and fences whatever arrives too late.
+ * The machine `groups`: the generations, members and committed offsets of consumer groups. The coordinator on Raft's leader
+ * decides on rebalances, and this machine stores their results. A deposed coordinator or an expelled member may not have
+ * noticed its replacement, so the machine fences their writes when it applies them, in the order of the log.
+ *
+ * Only a write with the epoch of the latest `claim` takes effect, and a stored group's generation never decreases. Only a
+ * member of the current generation may commit offsets. A commit without a generation is accepted only while the group is
+ * empty.
+ *
+ * For example, the group `billing` has the members a and b in generation 4. b stalls, so the coordinator stores generation 5
+ * with only a, which takes over b's partition and commits offset 120. When b resumes and commits offset 90 for generation 4,
+ * the result is `unknownMember`, and the offset stays 120.
  */
 
 import { isCount, isObject, isText, type Json, type JsonObject, objectOr, toAsciiJson } from "../../json.ts";

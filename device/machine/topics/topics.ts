@@ -1,4 +1,17 @@
-/** The machine `topics`: boards, topics and the roles in each partition. With Raft's leader, it is Kafka's controller. */
+/**
+ * The machine `topics`: boards, topics and the roles in each partition. With Raft's leader, it is Kafka's controller.
+ * Records are replicated outside Raft, but all boards must agree on each partition's leader and in-sync replicas (ISR). So
+ * these change only through the log: boards register, a board whose heartbeats stop is fenced, and partition leaders request
+ * changes of their ISR.
+ *
+ * Each new leader gets a higher leader epoch, and a request for an ISR counts only if it names the partition's current
+ * epoch. Leaders come from the ISR or the eligible leader replicas (ELR), which have all committed records. The exceptions
+ * are an unclean election, and the return of the last leader when both sets are empty.
+ *
+ * For example, board 1 leads a partition with the ISR [1, 2, 3], and its heartbeats stop. The entry that fences it also
+ * shrinks the ISR to [2, 3] and elects board 2. A delayed request of board 1 for the ISR [1] has an old partition epoch, and
+ * changes nothing.
+ */
 
 import { isCount, isList, isObject, type Json, objectOr } from "../../json.ts";
 import type { ApplyContext, Footprint, Machine, MachineResult, Upkeep } from "../machine.ts";

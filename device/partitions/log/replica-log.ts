@@ -1,4 +1,17 @@
-/** One replica's log: its end in memory, and the order in which its tasks use the disk. */
+/**
+ * One replica's log. Replication needs the result of an append at once, but the disk is slow and can fail, and writes,
+ * reads, truncation, retention and compaction all use the same files. So `append` only adds a batch to the tail in memory.
+ * All work on the disk runs as tasks, which the locks of `StoredLog` put in order. Batches that arrive during a flush share
+ * the next one.
+ *
+ * Every batch between `durableOffset` and `endOffset` is in memory, so it can be read at once, and written again after a
+ * failure. While a truncation, a reset or a removal is pending, appends are refused, and no further batches are written.
+ *
+ * For example, both offsets are 100, and a follower appends a batch of five records. `endOffset` is 105 at once, and
+ * `durableOffset` follows when the flush completes. If `truncate(100)` is called during that flush, it waits for the lock,
+ * and `append` returns `busy` meanwhile. Afterwards both offsets are 100 again, and the epochs and producers are derived
+ * from the batches that remain.
+ */
 
 import { countLeading } from "../../lists.ts";
 import { success } from "../../storage/disk.ts";

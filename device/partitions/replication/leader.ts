@@ -1,4 +1,18 @@
-/** A replica as the leader of one epoch: it appends, tracks its followers, and moves the high watermark. */
+/**
+ * A replica as the leader of one epoch. It appends the producers' batches, and must decide which records are committed, that
+ * is, safe from a failover. Each fetch reports how far a follower's log reaches. The high watermark moves to the lowest such
+ * offset among the replicas that the controller may elect: the in-sync replicas (ISR) and the eligible leader replicas
+ * (ELR). `acks=all` waits for the high watermark.
+ *
+ * The high watermark only rises, and only while the ISR has its minimum size. The leader never changes the ISR itself. It
+ * asks the controller, and until the decision arrives, the high watermark waits for the members of both the old and the
+ * requested ISR.
+ *
+ * For example, pi-1 leads with the ISR [pi-1, pi-2, pi-3] and a minimum of 2. Their flushed logs end at 10, 10 and 7, so the
+ * high watermark is 7, and a producer of the records 7 to 9 waits. When pi-3 has lagged for longer than `lagMaxMs`, pi-1
+ * requests the ISR [pi-1, pi-2]. Only when the controller has granted it does the high watermark move to 10, and the
+ * producer get its acknowledgement.
+ */
 
 import { hasSameItems } from "../../lists.ts";
 import { type Board, type BoardNumber, type IsrChange, minIsrOf } from "../../machine/topics/index.ts";

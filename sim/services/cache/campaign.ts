@@ -1,4 +1,16 @@
-/** The cache in a campaign: its random settings, and its clients. */
+/**
+ * The cache in a campaign: its random settings, and its clients. Many bugs show only when clients meet on the same keys
+ * under particular settings. So each seed draws a mode, limits and a few uses (the workloads of `uses.ts`), and five writers
+ * share those uses. Further clients only read or `WAIT`, or call `FETCH`.
+ *
+ * The same seed gives the same settings and clients, and a check demands only what the drawn settings guarantee. After the
+ * faults have healed, each client that can reach the healed boards must get a write into the log, or an out-of-memory error,
+ * within 30 s. That demand is waived if the cluster has a quota and the cache has no leader.
+ *
+ * For example, a seed draws the mode `majority`, so the writers r1 to r5 also use `news`. r2 sends `SET safe r2-17` and
+ * `PUBLISH news r2-17`. If a subscriber receives "r2-17" before the log has that value, the run reports a violation.
+ * `best-effort` does not guarantee this order, so there the writers use `wait` instead.
+ */
 
 import type { CacheSettings } from "../../../device/gateway/redis/settings.ts";
 import { type Random, shuffled } from "../../../device/random.ts";
@@ -44,7 +56,8 @@ export function drawCampaign(random: Random, hasQuota: boolean, sessionMs: numbe
     origin: "http://origin",
   };
   const isSafe = cache.mode === "majority";
-  // The checks of most rules need the first two. What the others show depends on the mode.
+  // Every writer uses `once` and `expiry`, which the checks of most rules need. `news` and `reads` test guarantees that
+  // only `majority` gives. In `best-effort`, `wait` replaces them, since only `WAIT` confirms a commit there.
   const always = ["once", "expiry", isSafe ? "news" : "wait"] as const;
   const only = [isSafe ? "reads" : "wait"] as const;
   const writers = Array.from({ length: 5 }, () => [...shuffled(names, random, 3), ...always]);

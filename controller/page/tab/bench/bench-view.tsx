@@ -1,4 +1,16 @@
-/** The cluster view of the player's run, with cables to cut and a menu at each board. */
+/**
+ * The cluster view of the player's run, with cables to cut and a menu at each board. Each render derives the panels, cables
+ * and messages from the film at the player's current time. A message takes about half a millisecond and a timeout hundreds,
+ * so no single speed shows both. The view therefore sets `player.pace`, which slows the run while a message that matters is
+ * in flight, such as a vote.
+ *
+ * Slow motion slows the clock of the whole picture, so such a message arrives before its effect appears. It is off beside
+ * the timeline, in a service's own view, at the present moment of a live bench, and when a flight would last less than
+ * 300 ms.
+ *
+ * For example, the cluster view by itself plays 62.5 ms of the run per second, and a vote request then travels for 1.44 s of
+ * real time. At twice that speed it takes 0.72 s. At eight times it would take 0.18 s, so the run plays evenly instead.
+ */
 
 import { useLayoutEffect } from "preact/hooks";
 import { listed } from "../../../base/words.ts";
@@ -21,8 +33,8 @@ import { runPanels } from "./run-panels.ts";
 import { messagesAt, slowedUs, stretchUsOf } from "./traffic.ts";
 
 /**
- * A slowed flight lasts as long as this much of the run does otherwise, so the page's speed controls both. Beside the rows,
- * time passes evenly.
+ * The duration of a message's flight in slow motion, for each view. It is given in run time and divided by the player's speed,
+ * so that the speed control also affects slow motion. 0 turns slow motion off, so that the timeline moves evenly.
  */
 const flightsLikeUs = { bench: 90_000, logs: 250_000, messages: 0, both: 0 } as const;
 const flightsMs = { min: 300, max: 4_000 } as const;

@@ -1,6 +1,16 @@
 /**
- * The coordinator of all consumer groups, active while its board is Raft's leader. It claims the groups with a command,
- * which fences its predecessors, and continues with the stored generations: a failover needs no rebalance.
+ * The coordinator of all consumer groups, active while its board is Raft's leader. It keeps sessions and running rebalances
+ * in memory, and stores generations and offsets in the machine `groups`. A deposed coordinator may still have writes in
+ * flight, so a new one first claims the groups with a command. The claim's log index is its epoch, which fences all
+ * predecessors.
+ *
+ * No request runs on the groups before this board has applied its own claim, and with it all that earlier coordinators
+ * wrote. Until then, requests wait. The coordinator continues with the stored generations, so a failover needs no rebalance.
+ * When its epoch ends, the waiting requests are refused, and clients look for the coordinator again.
+ *
+ * For example, the group `billing` is stable in generation 4 under pi-1, whose epoch is 100. pi-2 becomes Raft's leader, and
+ * its claim gets index 250. A member's heartbeat for generation 4 waits at pi-2 for that claim, and then succeeds. A write
+ * of pi-1 that reaches the log after the claim still has epoch 100, and the machine rejects it.
  */
 
 import { groupLimits, isName } from "../../../machine/groups/index.ts";

@@ -1,6 +1,15 @@
 /**
- * The cache's time, by which keys and saved replies expire. It continues from the log's last entry, and monotonic clocks
- * advance it. It skips only time that has passed by a majority of trusted clocks, so a wrong wall clock deletes nothing.
+ * The cache's time, by which keys and saved replies expire. A wall clock that jumps ahead would delete keys early, and a
+ * monotonic clock stops while the cluster is off. So the cache's time continues from the log's last entry, and monotonic
+ * clocks advance it. Each entry also records how far it is behind the true time (`behindMs`), and a later leader skips ahead
+ * to restore that distance.
+ *
+ * Under one leader, the time never goes back. While anything can expire, it skips only time that has passed by a majority of
+ * trusted clocks (`true-time.ts`), so a minority of wrong clocks deletes nothing.
+ *
+ * For example, a client sets a key with `EX 600` at 12:00, with `behindMs` 0, and the cluster loses power. At 12:30 a new
+ * leader continues from 12:00. If a majority of trusted clocks has reached 12:30, it skips to 12:30, and the key has
+ * expired. If no clock is trusted, the key lives for another ten minutes.
  */
 
 import { type CacheMachine, countMax, jumpMaxMs } from "../../../machine/cache/index.ts";

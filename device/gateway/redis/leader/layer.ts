@@ -1,4 +1,17 @@
-/** One database of the leader's copy, as the commands use it. */
+/**
+ * One database of the leader's copy, as the commands use it. A command must see the writes before it, although the log may
+ * not have committed them yet, and the replicated machine takes only committed ones. So a layer keeps the latest change of
+ * each key in an overlay above the machine's keys, and adds it to the open batch, which the leader logs later. For a large
+ * value, a change may record only the difference.
+ *
+ * A read finds the key's latest change if there is one, and otherwise the machine's value, unless an unlogged flush hides
+ * that. Commands never change a value in the machine. Each of their reads and writes notes the batch that it depends on, so
+ * that the reply can wait for that batch.
+ *
+ * For example, the machine has `n` = 5, and batch 7 is open. Two `INCR n` leave one change in that batch, `n` = 7. `GET n`
+ * then finds 7 and notes batch 7, while the machine still has 5. Once the machine has applied the batch, `Copy` removes the
+ * change from the overlay, and reads find 7 in the machine.
+ */
 
 import {
   bytesOf,

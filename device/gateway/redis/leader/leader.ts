@@ -1,4 +1,16 @@
-/** The cache's leader under one token: it executes commands on its copy, logs their results, and replies. */
+/**
+ * The cache's leader under one fencing token. One log entry for each command would be slow, and would require deterministic
+ * commands. So the leader executes commands on its copy, an overlay of the replicated machine, and logs only their results,
+ * in batches. This class connects the parts: `drain` continues their work and seals the open batch when that is due, and
+ * `applied` releases the replies that have waited for a batch.
+ *
+ * Batches are logged in order, with one entry in flight. Each entry carries the token, so the late entries of a deposed
+ * leader have no effect. In the mode `majority`, no reply shows a change that is not committed. In `best-effort`, replies
+ * may be ahead of the log by up to `lagMax` changes, which a failover loses.
+ *
+ * For example, in `majority`, `n` is 5 and batch 6 is in flight when two clients send `INCR n`. Both commands run at once,
+ * and their replies, 6 and 7, are held. Batch 7 logs only `n` = 7. When this board has applied it, both replies are sent.
+ */
 
 import type { Client, FinishedCall } from "../../../client/client.ts";
 import { answerLifeMs } from "../../../machine/cache/index.ts";

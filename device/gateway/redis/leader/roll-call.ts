@@ -1,6 +1,14 @@
 /**
- * A busy leader of the cache asks for Raft's leadership. Only it can find out whether it reaches all other boards, so it
- * calls them first. Earlier releases do not answer. `device/replica/handover.ts` decides.
+ * The cache elects its own leader. If another board leads Raft, every entry of the cache must be forwarded, so a busy cache
+ * leader asks for Raft's leadership. Only it can find out whether it reaches all other boards, so it holds a roll call
+ * first. Earlier releases do not answer. On Raft's leader, `device/replica/handover.ts` decides on the request.
+ *
+ * The request is sent only if all standbys have answered the same call in time. Once this board has led Raft after a
+ * request, it starts no further call under this token, so the leadership is not pulled back again and again.
+ *
+ * For example, pi-2 leads the cache and pi-1 leads Raft. After its 100th entry, pi-2 sends `rollCall: 100` to pi-1 and pi-3.
+ * If both answer `present: 100` within 100 ms, it sends `wantsToLead` to both. If pi-3 is cut off, pi-2 requests nothing,
+ * and calls again after its 200th entry.
  */
 
 import { isCount, isText, type Json, listOr, objectOr } from "../../../json.ts";
@@ -9,6 +17,12 @@ import type { Candidate } from "../backend.ts";
 
 /** A cache with fewer entries is not worth an election, and calls in vain add about 1 % to its messages. */
 const entriesPerCallDefault = 100;
+
+/**
+ * Answers must arrive within the longest election timeout divided by this: 100 ms by default, which is also what
+ * `handover.ts` allows for a flush. Writes pause for a few round trips during a transfer, so a slow cluster gets none.
+ */
+const answerTimeoutDivisor = 6;
 
 /** Handles a message of the cache's leader on another board. Returns the answer, if it needs one. */
 export function answerRollCall(host: GatewayHost, from: string, { header }: GatewayMessage): AddressedMessage | null {
@@ -22,7 +36,11 @@ export class RollCall {
   readonly #host: GatewayHost;
   readonly #token: number;
   readonly #entriesPerCall: number;
-  /** The number of entries at the last call. Infinite once a request has succeeded, so that there is no second move. */
+  /**
+   * The entry count from which the next call is measured. A call sets it and sends it as its id, so answers to earlier calls
+   * do not match. While this board leads Raft, it follows the count. If the board leads after a request, it becomes infinite
+   * for good, so that no further call is ever due.
+   */
   #entries = 0;
   /** The boards that have answered the last call. They count before `#untilUs`. */
   readonly #present = new Set<string>();
@@ -52,7 +70,7 @@ export class RollCall {
     } else if (entries >= this.#entries + this.#entriesPerCall) {
       this.#entries = entries;
       this.#present.clear();
-      this.#untilUs = nowUs + host.cluster().electionTimeoutMaxUs / 6;
+      this.#untilUs = nowUs + host.cluster().electionTimeoutMaxUs / answerTimeoutDivisor;
       for (const { board } of candidates.slice(1)) messages.push(messageTo(board, { rollCall: entries }));
     }
   }

@@ -1,4 +1,16 @@
-/** Bounds the true time by the boards' trusted clocks. A minority of wrong clocks can widen the bounds, but not move them. */
+/**
+ * Bounds the true time by the boards' trusted clocks, so that `clock.ts` can count downtime without relying on any single
+ * clock. The cache's leader asks the other boards for their time every second. Each answer was read between the question and
+ * its arrival, which gives an interval for that clock. The lower bound is the latest time that a majority of clocks has
+ * reached, and the upper bound is the earliest time that a majority has not passed.
+ *
+ * If a majority of the clocks is right, the true time is within the bounds: a minority of wrong clocks can widen them, but
+ * not move them away from it. Without recent readings of a majority of trusted clocks, there are no bounds.
+ *
+ * For example, pi-1 and pi-2 report 12:00, and pi-3 wrongly reports 15:00. Both bounds are then 12:00, give or take a round
+ * trip. If the clock of pi-2 is not trusted, the bounds widen to 12:00 and 15:00. If only pi-3 has a trusted clock, `bounds`
+ * returns `null`.
+ */
 
 import { isCount, objectOr } from "../../../json.ts";
 import type { AddressedMessage, GatewayHost, GatewayMessage } from "../../gateway.ts";

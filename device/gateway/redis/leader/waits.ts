@@ -1,6 +1,14 @@
 /**
- * `WAIT`: how many other boards have a connection's changes at least. Only logged changes count, so the number stays true.
- * The commit shows that a majority has them. For more, the leader asks the standbys.
+ * Implements `WAIT`, which returns how many other boards have a connection's changes. The cache's leader does not replicate
+ * them itself: Raft does, and a commit shows only that a majority has them. For a higher number, the leader (`Waits`) asks
+ * the standbys, and each of them (`Confirmations`) answers once it has applied the entry.
+ *
+ * The number is a lower bound. It is 0 until the connection's last batch is committed, so a failover cannot undo a write
+ * that `WAIT` has confirmed.
+ *
+ * For example, on five boards, a client's `SET` is in batch 7, and it sends `WAIT 3 0`. When the leader has applied batch 7,
+ * the count is 2, since a majority is three boards and the leader may be one of them. It then asks the standbys, again every
+ * 20 ms, and replies when three have confirmed the batch. `WAIT 2 0` would have returned at the commit.
  */
 
 import type { Client, FinishedCall } from "../../../client/client.ts";

@@ -1,6 +1,15 @@
 /**
- * One end of the link between a standby and the leader, which carries all connections between them. Nothing is sent
- * twice: a link that has lost a message ends, and its connections with it.
+ * One end of the link between a standby and the cache's leader. A standby relays its clients' connections to the leader, but
+ * messages between boards can be lost, and a gap would corrupt a byte stream. The link multiplexes all these connections
+ * into numbered, acknowledged messages. Each connection has its own credit, so a slow reader does not block the others.
+ *
+ * The bytes of a connection are delivered in order, without gaps and at most once. Nothing is sent twice: a link that has
+ * lost a message ends, and its accepted connections with it. No bytes of a connection are sent before the leader has
+ * accepted it, so until then it can still be served elsewhere.
+ *
+ * For example, pi-2 opens connection 7 in message 1. Once the leader has acknowledged that, pi-2 sends the client's `GET` in
+ * message 2, which is lost. If message 3 arrives, `receive` reports the gap; otherwise message 2 is overdue after 2 s. In
+ * both cases the relay ends the link, and the client must reconnect.
  */
 
 import { joinBytes } from "../../../bytes.ts";
