@@ -98,7 +98,7 @@ function needsOfNodes(kind: keyof typeof faultKinds): readonly string[] {
     !works({ bench: { boards: [0] }, network: {} }) && "two nodes",
     meansOnBoards(kind, true) === null && "a simulated bench",
     !works({ isRealTime: true }) && `\`--network\`${works({}) ? `, or ${inSimulator}` : ""}`,
-    faultKinds[kind].needs.prepared === "card" && "root on boards",
+    faultKinds[kind].needs.prepared === "disk" && "root on boards",
   ].filter((need) => need !== false);
 }
 
