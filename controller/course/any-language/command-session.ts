@@ -77,7 +77,8 @@ export class CommandSession implements Session {
     const stored = caseSchema.safeParse(this.#workspace.progress.earlier?.again).data;
     const cases = { firstSeed: 1, runs: 1, earlier: stored?.stage === stageOf(check) ? stored : undefined };
     try {
-      if (this.#command === null && this.#workspace.isInGo) follower.onProgress("building; a minute the first time");
+      if (this.#command === null && this.#workspace.isInGo)
+        follower.onProgress("that it builds (the first build takes a minute)");
       this.#command ??= findCommand(undefined, this.#words, folder);
       return (await gradeCommand({ command: this.#command, folder, path: folder }, check, cases, follower)).result;
     } catch (error) {

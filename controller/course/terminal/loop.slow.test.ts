@@ -67,6 +67,33 @@ test.each(["A write is lost.", undefined])(
   },
 );
 
+test("given a stage that begins to pass, then that is said above the next failure", async () => {
+  const { workspace, answer, shows } = restartAtSecondStage();
+  await answer("raft-replicate", "A write is lost.");
+  await answer("raft-elect");
+  await shows(/^(?!.*passes).*✓ elect/s);
+  appendFileSync(join(workspace.path, "raft.ts"), "\n");
+  await answer("raft-replicate");
+  await answer("raft-elect");
+  await answer("raft-split", "A read is stale.");
+  await shows(/Your code passes "replicate".*A read is stale/s);
+});
+
+test("given a deadlock, then the first hint is about locks, and the stage's answer stays on offer after a save", async () => {
+  const { workspace, press, answer, shows } = restartAtSecondStage();
+  await answer("raft-replicate", "fatal error: deadlock: a lock is never released.");
+  await answer("raft-elect");
+  await shows(/✓ elect/);
+  for (const number of [1, 2, 3, 4]) {
+    press("h");
+    await shows(new RegExp(`Hint ${number}`));
+  }
+  await shows(/Hint 1\W+Take the lock/);
+  appendFileSync(join(workspace.path, "raft.ts"), "\n");
+  await answer("raft-replicate", "A write is lost.");
+  await shows(/A write is lost.*a: an answer to this stage/s);
+});
+
 test("given a save while the earlier stages run, then the new code does not wait for them", async () => {
   const { workspace, answer, shows } = restartAtSecondStage();
   await answer("raft-replicate", "A write is lost.");

@@ -7,11 +7,12 @@ import { printable } from "../../../device/printable.ts";
 import { commandText } from "../../base/command-text.ts";
 import type { Interruption, Stream } from "../../base/shell.ts";
 import { terminal } from "../../base/terminal.ts";
-import { count } from "../../base/words.ts";
+import { count, listed } from "../../base/words.ts";
 import type { Grade, LabFailure } from "../grade.ts";
 import type { Hint } from "../hint.ts";
 import { DebuggedRun } from "../judge/debugged-run.ts";
 import type { Lab, LabCheck } from "../lab.ts";
+import { fileIn } from "../lab-programs.ts";
 import { haveLargerCases } from "../labs/checks.ts";
 import { isExperiment } from "../script/experiment-bundle.ts";
 import { failureIn, gradeAfterSeeds, type Result, type Session } from "../session.ts";
@@ -61,9 +62,6 @@ export type LoopSetting = {
 /** Polling a few small files is cheap and, unlike file system notifications, never stops silently. */
 const pollEveryMs = 50;
 
-/** A line of progress must cover the one before it. */
-const progressWidth = 40;
-
 /** Larger cases run in steps, so that a save interrupts them soon. */
 const seedsStepMs = 100;
 const seedsForMs = 30_000;
@@ -93,6 +91,12 @@ class Loop {
   #stage: NonNullable<LabCheck["stage"]> | null = null;
   /** The failing check's open steps whose code has not been shown. Empty in labs with stages: they offer programs. */
   #steps: readonly Instruction[] = [];
+  /** The index of the check that has failed last; `null` before the first failure. */
+  #failingAt: number | null = null;
+  /** Names the checks that have begun to pass with the latest result. Empty if there are none. */
+  #news = "";
+  /** The stages whose hints the learner has seen to their end. Their answers stay on offer when the failure changes. */
+  readonly #exhausted = new Set<LabCheck["stage"]>();
   /** Whether `q` was pressed. */
   #hasQuit = false;
   #isPassed = false;
@@ -166,12 +170,15 @@ class Loop {
     let early: Grade | null = null;
     let isCancelled = false;
     let isRunning = true;
+    // A line of progress must cover those before it.
+    let width = 0;
     this.#write(page.paint("dim", "Checking …"));
     const grading = session.grade({
       isCancelled: () => isCancelled,
       onProgress: (text) => {
-        const line = page.paint("dim", `Checking ${text} …`.padEnd(progressWidth));
-        if (early === null) this.#write(terminal.toLineStart + line);
+        const line = `Checking ${text} …`.padEnd(width);
+        width = line.length;
+        if (early === null) this.#write(terminal.toLineStart + page.paint("dim", line));
       },
       onEarlyFailure: (grade) => {
         early = grade;
@@ -208,6 +215,7 @@ class Loop {
     const failure = failureIn(result);
     this.#failure = isExperiment(lab.file) ? null : failure;
     this.#stage = lab.checks.find(({ check }) => check === failure?.check)?.stage ?? null;
+    this.#noteProgress(failure);
     this.#hints = failure === null ? [] : session.hintsFor(failure);
     this.#hintsShown = 0;
     const open = this.#instructions.slice(ticksOf(this.#instructions, failure).current);
@@ -225,9 +233,18 @@ class Loop {
     this.#writeKeys();
   }
 
+  #noteProgress(failure: LabFailure | null): void {
+    const { checks } = this.#setting.lab;
+    const at = checks.findIndex(({ check }) => check === failure?.check);
+    const passed = checks.slice(this.#failingAt ?? at, Math.max(at, 0)).map(({ name }) => `"${name}"`);
+    this.#news = passed.length === 0 ? "" : `Your code passes ${listed(passed)}. Here is your next task.`;
+    if (at !== -1) this.#failingAt = at;
+  }
+
   #draw(result: Result, textBelow: string): void {
     const { lab, page } = this.#setting;
     this.#clear();
+    if (this.#news !== "") this.#write(`${page.paint("green", `✓ ${this.#news}`)}\n\n`);
     this.#write("problem" in result ? mistakeText(result, page) : gradeText(lab, result, page));
     this.#write(openStepText(this.#instructions, failureIn(result), page) + textBelow);
     this.#textBelow = textBelow;
@@ -256,6 +273,7 @@ class Loop {
     const hint = this.#hints[this.#hintsShown];
     if (key === "h" && hint !== undefined) {
       this.#hintsShown += 1;
+      if (this.#hintsShown === this.#hints.length && this.#stage !== null) this.#exhausted.add(this.#stage);
       this.#write(hintText(hint, this.#hintsShown, page));
       this.#writeKeys();
     } else if (key === "p" && this.#failure !== null) {
@@ -268,7 +286,8 @@ class Loop {
       this.#write(`\nThe model answer is in ${workspace.showAnswer(folder)}.\n`);
     } else if (key === "a" && this.#stageAnswer !== null) {
       const path = workspace.showAnswer(folder, this.#stageAnswer);
-      this.#write(`\nA program that passes this stage is in ${path}. Compare it with yours, or copy it.\n`);
+      const text = `A program that passes this stage is in ${path}. Compare it with yours, or copy it.`;
+      this.#write(`\n${paragraphs(text, page.columns)}`);
     } else if (key === "a" && this.#offeredStep !== undefined) {
       this.#write(stepCodeText(this.#offeredStep, page));
       this.#steps = this.#steps.slice(1);
@@ -321,8 +340,8 @@ class Loop {
   /** The lab's folder with an answer to the current stage, once the learner has seen all hints. */
   get #stageAnswer(): string | null {
     // It would contain the answer to the earlier lab.
-    if (this.#setting.workspace.earlyNote !== undefined) return null;
-    return this.#hintsShown < this.#hints.length ? null : (this.#stage?.answer ?? null);
+    if (this.#setting.workspace.earlyNote !== undefined || this.#stage === null) return null;
+    return this.#exhausted.has(this.#stage) ? this.#stage.answer : null;
   }
 
   /** The next step whose code the learner may ask for, after all hints. */
@@ -338,7 +357,9 @@ class Loop {
 
   get #task(): string {
     const { lab, workspace } = this.#setting;
-    const file = workspace.command === null ? this.#pathOf(lab.file) : `your program in ${this.#pathOf(".")}`;
+    const names = [fileIn("go", lab), fileIn("python", lab)];
+    const name = workspace.command === null ? lab.file : names.find((each) => workspace.command?.includes(each));
+    const file = name === undefined ? `your program in ${this.#pathOf(".")}` : this.#pathOf(name);
     return (
       `Now it is your turn. The task is in ${this.#pathOf("README.md")}. Open ${file} in your editor: ` +
       "each time you save it, you see the result here. The option --versions lists your earlier code."

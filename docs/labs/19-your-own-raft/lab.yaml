@@ -22,7 +22,7 @@ question:
     c: yes, if one message is late or arrives twice
   run: { program: wrong/cuts-on-late-append.patch, check: raft-replicate }
   answer: |
-    Yes. Here a message was overtaken by the next one, so it had fewer entries than the follower had acknowledged. Clients would notice this only after a failover at
+    It can. Here a message was overtaken by the next one, so it had fewer entries than the follower had acknowledged. Clients would notice this only after a failover at
     the wrong moment, so the bench checks your nodes' logs, and not only their answers. Each rule of Raft is there for such a reason.
 
 checks:
@@ -32,7 +32,7 @@ checks:
     stage: { page: 1-elect.md, answer: steps/elect }
     hints:
       - Which event makes a follower act when no message arrives? And which events must put that off?
-      - "Follow one election: the timer ends, the term rises, the node votes for itself, asks the others, and counts their answers. Watch each step under Variables, or in another language print it to standard error. Which one is missing?"
+      - "Follow one election: the timer ends, the term rises, the node votes for itself, asks the others, and counts their answers. Watch each step under Variables in the browser, or print it to standard error. Which one is missing?"
       - "Begin each handler in the same way: if the message has a higher term, take it over, forget the vote, and become a follower. After that, act only on messages of the current term."
   - check: raft-replicate
     name: replicate
@@ -76,6 +76,9 @@ checks:
       - Compare your code with Figure 2, one sentence at a time. For each shortcut that the figure does not have, ask what a late message or a new leader does to it.
 
 mistakes:
+  misuses-its-lock:
+    when: 'deadlock: |holds a lock during a call|DATA RACE|data race'
+    hint: Take the lock once, where a handler or a goroutine begins, and let helpers assume that it is held. Release it before a call, a sleep or a channel, and check role and term again afterwards.
   votes-twice:
     when: '"one vote in a term"'
     hint: Two candidates asked in the same term. Does the node remember its first vote, also one for itself? Is the vote forgotten anywhere but where the term rises?
