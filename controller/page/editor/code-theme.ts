@@ -46,7 +46,7 @@ const theme = EditorView.theme({
   ".cm-foldGutter": { width: "12px" },
   ".ran": { background: tint("--term-1", 8), boxShadow: "inset 3px 0 var(--term-1)" },
   ".ran.partly": { background: `linear-gradient(to right, ${tint("--term-1", 8)} 15%, transparent 35%)` },
-  ".ran.partly::after": { content: '"  branch not taken"', color: "var(--ink-2)", fontStyle: "italic" },
+  ".ran.partly::after": { content: '"  not taken"', color: "var(--ink-2)", fontStyle: "italic" },
   ".threw, .exception": { background: tint("--cut", 8), boxShadow: "inset 3px 0 var(--cut)" },
   ".exception p": {
     margin: "0",
