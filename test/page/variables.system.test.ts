@@ -28,7 +28,7 @@ describe.skipIf(lacksBrowser)("the variables of a lab's run", () => {
     await item("Locals of onRequestVote", /isUpToDate:\s+false/).waitFor();
     await variables.getByRole("button", { name: "onRequestVote" }).first().click();
     await page.locator(".ran", { hasText: "voteFor(src);" }).waitFor();
-    await page.getByRole("region", { name: "This step" }).getByRole("button", { name: "voteFor" }).click();
+    await variables.getByRole("navigation").getByRole("button", { name: "voteFor" }).click();
     await page.locator(".ran", { hasText: "function voteFor(" }).waitFor();
 
     const note = item("State", "note:");

@@ -79,23 +79,7 @@ function Turn({ step: { prints = [], messages }, turn, trace }: TurnProps) {
           )}
         </Part>
       </div>
-      <Functions turn={turn} />
     </>
-  );
-}
-
-/** Links to the functions that ran. The editor shows only the first, and the others may be far from it. */
-function Functions({ turn }: { readonly turn: TracedTurn }) {
-  const byPlace = new Map(turn.variables?.calls.map(({ place, name }) => [place, name]));
-  if (byPlace.size < 2) return null;
-  return (
-    <Part title="Functions that ran">
-      {[...byPlace].map(([place, name]) => (
-        <>
-          <Place place={place}>{name}</Place>{" "}
-        </>
-      ))}
-    </Part>
   );
 }
 

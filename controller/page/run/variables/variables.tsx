@@ -84,6 +84,7 @@ function NodeVariables({ node, step, state, pins }: NodeProps) {
     <>
       {remark !== null && <i class="remark">{remark}</i>}
       {changes.length > 0 && <Changes changes={changes} before={before} shown={{ view, pins }} />}
+      <Functions calls={variables?.calls ?? []} />
       {deciding && isSplit && <Locals call={deciding} parts="locals" view={view} />}
       <div class="variables-columns">
         {entries.length > 0 && <Entries label="State" entries={entries} shown={{ view, pins, changed }} />}
@@ -139,6 +140,22 @@ function Changes({ changes, before, shown: { view, pins } }: ChangesProps) {
         </li>
       )}
     </ul>
+  );
+}
+
+/** Links to the functions that ran. The editor shows only the first, and the others may be far from it. */
+function Functions({ calls }: { readonly calls: readonly TracedCall[] }) {
+  const names = new Map(calls.map(({ place, name }) => [place, name]));
+  if (names.size < 2) return null;
+  return (
+    <nav class="locals" aria-label="Functions that ran">
+      <b>ran</b>
+      {[...names].map(([place, name]) => (
+        <Place key={place} place={place}>
+          {name}
+        </Place>
+      ))}
+    </nav>
   );
 }
 
