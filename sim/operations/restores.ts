@@ -135,7 +135,7 @@ function planCluster(
   );
   const past = { origin: saved.backup.origin, directories: inspect(operator, replaced), usedIndex, nowMs: 0 };
   const next = chooseCluster(surveyOf(rack, founders), past, founding, rules);
-  if (next === null) throw new Error("The restores of one trial have used up all indexes.");
+  if (next === null) throw new Error("The restores of one scenario have used up all indexes.");
   return next;
 }
 

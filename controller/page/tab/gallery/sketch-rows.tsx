@@ -16,7 +16,7 @@ export function SketchRows({ sketch, step }: { readonly sketch: Sketch; readonly
     y: step * (row + 0.5) - height / 2,
     height,
   });
-  const [line, leader, disconnection] = [Math.max(2, step / 16), step * 0.5, Math.max(2, step / 7)];
+  const [line, leader, gapHeight] = [Math.max(2, step / 16), step * 0.5, Math.max(2, step / 7)];
   return (
     <>
       {sketch.boards.flatMap(({ spans }, row) =>
@@ -25,7 +25,7 @@ export function SketchRows({ sketch, step }: { readonly sketch: Sketch; readonly
         )),
       )}
       {sketch.disconnections.map((each) => (
-        <rect class="slit" rx={disconnection / 2} {...bar(each, each.after + 0.5, disconnection)} />
+        <rect class="disconnection" rx={gapHeight / 2} {...bar(each, each.after + 0.5, gapHeight)} />
       ))}
     </>
   );
