@@ -91,7 +91,7 @@ class Loop {
   #stage: NonNullable<LabCheck["stage"]> | null = null;
   /** The failing check's open steps whose code has not been shown. Empty in labs with stages: they offer programs. */
   #steps: readonly Instruction[] = [];
-  /** The index of the check that has failed last; `null` before the first failure. */
+  /** The index of the check that has failed last; `null` before the first failure, and after the lab has passed. */
   #failingAt: number | null = null;
   /** Names the checks that have begun to pass with the latest result. Empty if there are none. */
   #news = "";
@@ -215,12 +215,12 @@ class Loop {
     const failure = failureIn(result);
     this.#failure = isExperiment(lab.file) ? null : failure;
     this.#stage = lab.checks.find(({ check }) => check === failure?.check)?.stage ?? null;
-    this.#noteProgress(failure);
     this.#hints = failure === null ? [] : session.hintsFor(failure);
     this.#hintsShown = 0;
     const open = this.#instructions.slice(ticksOf(this.#instructions, failure).current);
     this.#steps = this.#stage === null ? open.filter(({ check }) => check === failure?.check) : [];
     this.#isPassed = "results" in result && failure === null;
+    this.#noteProgress(failure);
     const hasLargerCases = session.trySeeds !== undefined && haveLargerCases(lab.checks.map(({ check }) => check));
     this.#searched = this.#isPassed && hasLargerCases ? { seeds: 0, ms: 0 } : null;
     this.#draw(result, "");
@@ -239,6 +239,7 @@ class Loop {
     const passed = checks.slice(this.#failingAt ?? at, Math.max(at, 0)).map(({ name }) => `"${name}"`);
     this.#news = passed.length === 0 ? "" : `Your code passes ${listed(passed)}. Here is your next task.`;
     if (at !== -1) this.#failingAt = at;
+    else if (this.#isPassed) this.#failingAt = null;
   }
 
   #draw(result: Result, textBelow: string): void {

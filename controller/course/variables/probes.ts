@@ -197,7 +197,8 @@ class ProbeWriter {
     // The head ends with the token before the nested code, which may begin on another line.
     const to = nested === undefined ? node.to : this.#code.slice(0, nested.from).trimEnd().length;
     const owner = node.parent?.name === "Block" ? node.parent.parent : node.parent;
-    const site = this.statements.push({ from: node.from, to, passedOn, isBranch: owner?.name === "IfStatement" }) - 1;
+    const isBranch = owner?.name === "IfStatement" && node.name !== "IfStatement";
+    const site = this.statements.push({ from: node.from, to, passedOn, isBranch }) - 1;
     const isJump = node.name === "BreakStatement" || node.name === "ContinueStatement";
     return `${this.#scope}.${isJump ? "marks" : "at"}(${site});`;
   }

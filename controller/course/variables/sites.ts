@@ -13,7 +13,7 @@ export type FunctionSite = Span & {
 export type StatementSite = Span & {
   /** How many parameters of its function it hands to another function, if the first one is among them. A function's only statement counts as 1. */
   readonly passedOn: number;
-  /** Whether it is a branch of an `if`. */
+  /** Whether it is a branch of an `if`, and no further `if`. */
   readonly isBranch: boolean;
 };
 

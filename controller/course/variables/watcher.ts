@@ -4,6 +4,7 @@
  * what its function has returned.
  */
 
+import { groupBy } from "../../../device/lists.ts";
 import type { TracedTurn } from "../trace/trace.ts";
 import { isObject, Reader } from "./reader.ts";
 import { type Call, type Context, Scope } from "./scope.ts";
@@ -88,11 +89,11 @@ export class Watcher {
     return { variables, ran, ranPartly: this.#untakenIn(ran, activity), ...(lines && { lines }) };
   }
 
-  /** Those of the lines that have a branch which did not run, as in `if (isNew) save();`. */
+  /** Those of the lines that have branches, of which none has run, as in `if (isNew) save();`. */
   #untakenIn(lines: readonly string[], { statements }: Activity): readonly string[] {
-    const untaken = this.#probes.statements.filter((site) => site.isBranch && !statements.has(site));
-    const places = new Set(untaken.map(({ from }) => this.#probes.placeAt(from)));
-    return lines.filter((line) => places.has(line));
+    const branches = this.#probes.statements.filter(({ isBranch }) => isBranch);
+    const byLine = groupBy(branches, ({ from }) => this.#probes.placeAt(from));
+    return lines.filter((line) => byLine.get(line)?.every((branch) => !statements.has(branch)));
   }
 
   #addCall(call: Call): void {

@@ -174,9 +174,10 @@ describe("a turn", () => {
       if (type === "stop") { console.log(3); }
       if (type === "stop") {
         console.log(4);
-      }
+      } else if (type === "wait") console.log(5);
+      if (type === "go") console.log(6); else console.log(7);
     } });`);
-    expect(ranPartly).toEqual(["own.ts:3", "own.ts:4"]);
+    expect(ranPartly).toEqual(["own.ts:3", "own.ts:4", "own.ts:7"]);
   });
 
   test("of a program in several files has the lines of each, also for an error", async () => {
