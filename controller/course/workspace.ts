@@ -19,6 +19,7 @@ import type { Desk, Progress } from "./session.ts";
 import { stampOf } from "./terminal/stamp.ts";
 import { CodeFile, readText } from "./work/code-file.ts";
 import { filesOf, followProgram } from "./work/continued-work.ts";
+import { withLinksFrom } from "./work/page-links.ts";
 import { isEarlierStart } from "./work/starting-code.ts";
 
 export { labsFolderName } from "./own-files.ts";
@@ -48,7 +49,8 @@ export class Workspace implements Desk {
     const continued = this.#earlier && filesOf(this.#earlier.path, []);
     for (const file of this.#startingFiles) copyIfMissing(continued?.get(basename(file)) ?? file, this.path);
     const pages = readdirSync(path).filter((name) => name.endsWith(".md"));
-    for (const page of pages) refresh(join(this.path, page), readProgram(this.#lab, page));
+    for (const page of pages)
+      refresh(join(this.path, page), withLinksFrom(this.path, readProgram(this.#lab, page), this.#lab));
     if (!existsSync(this.#answers)) this.predict(null);
     refresh(join(this.path, "..", "tsconfig.json"), editorSettings(dirname(this.path)));
   }
