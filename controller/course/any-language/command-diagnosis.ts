@@ -29,7 +29,8 @@ export function diagnoseRun(failure: Failure, result: TestResult, transcript: Tr
   const { steps, stop } = historyOf(transcript, result);
   if (stop === null || result.failure === null) {
     const explained = failure.isStorm === true ? withRound(failure, steps) : withWarning(failure, steps);
-    return { ...explained, ...printsOf(steps, transcript.droppedPrints) };
+    const advised = result.hasThreads === true ? withReportNote(explained) : explained;
+    return { ...advised, ...printsOf(steps, transcript.droppedPrints) };
   }
   const { problem, place, printed } = readStop(stop.node, result.failure.message, stop.printed, paths);
   const story = [...failure.story, { text: `${stop.node} ${stop.describe()}, and stops.`, place }];
@@ -82,6 +83,13 @@ function withRound(failure: Failure, steps: readonly CommandStep[]): Failure {
   const kind = round.some(({ step }) => step.timer !== null) ? "timers" : "messages";
   const problem = `This is a storm of ${kind}. ${failure.problem}`;
   return withCauses({ ...withoutAdvice(failure), problem }, "One round of what repeats", round);
+}
+
+/** The rules ask for reports, which the library for Go derives from a node's state. */
+function withReportNote(failure: Failure): Failure {
+  const { rule } = failure;
+  if (rule === undefined || !/report|raft_role/i.test(rule)) return failure;
+  return { ...failure, rule: `${rule} In Go, the line with node.Watch and node.Report sends all reports for you.` };
 }
 
 /** The libraries only warn of what a program may do on purpose, such as ignoring a message. */
