@@ -65,9 +65,9 @@ export function mergeCheck(name: TypeName): Check {
       const found = `found among the runs of ${count(searched.nodes, "node")}`;
       const deep = searchMerges(learner, name, (steps) => smallestFailure(learner, searched.nodes, steps, found));
       if (deep.failure !== null) return { summary: found, failure: deep.failure };
-      const edits = count(searched.edits[name], "edit");
-      const summary = `holds in all runs of 2 nodes with up to ${stepsMax} steps, and of ${searched.nodes} with up to ${deep.steps} steps and ${edits}`;
-      return { summary, failure: null };
+      const ofTwo = `all runs of 2 nodes with up to ${stepsMax} steps`;
+      const ofMore = `selected runs of ${searched.nodes} with up to ${count(deep.steps, "step")}`;
+      return { summary: `holds in ${ofTwo}, and in ${ofMore}`, failure: null };
     },
     repeat(learner, again) {
       const { nodes, steps } = again as Again;

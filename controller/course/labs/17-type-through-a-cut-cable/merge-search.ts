@@ -1,5 +1,5 @@
 /**
- * Searches all short runs of three copies, breadth first.
+ * Searches the short runs of three copies, breadth first.
  *
  * There are millions of such runs, but only thousands of different things that happen to one node: its next state depends only on
  * its present one, and on the edit or the copy that it gets. So each of these transitions runs the learner's code once, and is looked
@@ -7,6 +7,7 @@
  *
  * Two more things shorten the search. The nodes begin to edit in the order of their names. And states count as equal if `state()` has
  * the same parts. A copy may hold more than that, so a run that seems to fail is only a suspect, until the caller has run it whole.
+ * For the same reason, and because a list gets only one item, the search can miss a failing run.
  */
 
 import { createRandom } from "../../../../device/random.ts";
@@ -32,7 +33,7 @@ export const searched = { nodes: 3, steps: 8, edits: { counter: 3, list: 4, text
 /** A state that changes with each merge, such as one with a clock, rarely repeats. These limits end its search early. */
 const limits = { transitions: 20_000, suspects: 20 };
 
-/** The first failure, or the length up to which all runs were searched. */
+/** The first failure, or the length of run that the search has completed. */
 export type SearchResult<Failure> = { readonly failure: Failure | null; readonly steps: number };
 
 /** A step, with the copy that arrives in it. */
