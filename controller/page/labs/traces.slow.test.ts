@@ -51,6 +51,8 @@ test.each([
   [19, "fixed-timeout.patch", "raft-elect", /^(n\d) is stuck: its timer keeps firing, and it sends "request_vote"/],
   [21, "never-retries.patch", "paxos-progress", /^(n\d) is stuck: this is its last step/],
   [16, "never-answers.patch", "majority", /^(n\d) is stuck: this is its last step/],
+  [10, "never-watches.ts", "one-leader", /^(n\d) is stuck: /],
+  [22, "sends-the-decision-once.patch", "transfer-network", /^(n\d) is stuck: /],
 ])("in lab %i, the run of %s opens at the node that is stuck", (number, name, check, note) => {
   const { opening, failure } = tracedMistake(number, name, check);
   const [, stuck] = note.exec(opening.notes.at(-1));
