@@ -74,11 +74,11 @@ function htmlFile(content: string): SiteFile {
 /** The texts of the built-in experiments, for the editor. */
 function experimentFiles(): readonly (readonly [string, SiteFile])[] {
   const free = { name: "free.yaml", text: readFileSync(freeFile, "utf8") };
-  const ready = [...builtInExperimentNames(), ...simulatedExperimentNames()].flatMap(
+  const builtIn = [...builtInExperimentNames(), ...simulatedExperimentNames()].flatMap(
     (name) => builtInExperiment(name) ?? [],
   );
   // A file needs at least one client, so the editor starts from `free` instead.
-  return [free, { ...free, name: "quiet.yaml" }, ...ready].map(({ name, text }) => {
+  return [free, { ...free, name: "quiet.yaml" }, ...builtIn].map(({ name, text }) => {
     return [`experiments/${name}`, { type: "text/yaml; charset=utf-8", content: text }];
   });
 }
@@ -132,11 +132,11 @@ export function readOffered(): { readonly benches: readonly Bench[]; readonly ex
 }
 
 /** Cached, because it takes parsing every built-in bench and experiment. */
-let readyElement: string | undefined;
+let embeddedElement: string | undefined;
 
 function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
   const brokenRules = mutants.map(({ name, consequence, service }) => ({ name, consequence, service }));
-  readyElement ??= dataElement("ready", { ...readOffered(), unlisted: readUnlisted(), mutants: brokenRules });
+  embeddedElement ??= dataElement("ready", { ...readOffered(), unlisted: readUnlisted(), mutants: brokenRules });
   return `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -147,7 +147,7 @@ function indexPage(opened: OpenedRun | null, beside: OpenedRun | null): string {
 <link rel="preload" href="font.woff2" as="font" type="font/woff2" crossorigin>
 <noscript>Adrift runs Raft in your browser, so it needs JavaScript.</noscript>
 <div id="page"></div>
-${readyElement}
+${embeddedElement}
 ${dataElement("course", readCourse())}
 ${opened === null ? "" : dataElement("opened", opened)}
 ${beside === null ? "" : dataElement("beside", beside)}

@@ -47,7 +47,7 @@ export class CommandSession implements Session {
   readonly #lab: Lab;
   readonly #workspace: Workspace;
   readonly #words: readonly string[];
-  /** That of the grading in progress, once its program is built. */
+  /** The built program, which all stages of one grading share. Reset at the start of each grading. */
   #command: ProgramCommand | null = null;
   readonly answerQuestion: Session["answerQuestion"];
 
@@ -193,7 +193,7 @@ function resultOf(check: CheckName, testRun: ReportedTestRun, transcript: Transc
 
 /** What limits a stage's result. Other programs with turns must repeat, so that goes without saying. */
 function remarksOn({ result, realTime, repeats }: ReportedTestRun): readonly string[] {
-  // The reason of the libraries that keep turns names the line to change.
+  // Only the library for Go gives a reason that names a line to change.
   if (realTime !== null) return [/\.go:\d/.test(realTime) ? `in real time, because ${realTime}` : "in real time"];
   if (result.hasThreads !== true) return [];
   return [

@@ -40,7 +40,7 @@ export type Submission = {
   readonly notes: readonly string[];
 };
 
-/** Code without its lab folder. `python` is its file name, if it is in Python. */
+/** Code without its lab folder. `language` is `undefined` for the lab's own file. */
 type LooseCode = {
   readonly code: string | Buffer;
   readonly beside: readonly Item[];

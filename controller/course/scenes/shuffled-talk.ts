@@ -14,7 +14,7 @@ type Step = { readonly nodeCount: number; readonly node: string } & (
   | { readonly from: string; readonly isNewest: boolean }
 );
 
-const sizes = { runs: 200, texts: 8, arrivalsPerNode: 3 };
+const sizes = { runs: 200, arrivalsPerNode: 3 };
 
 /** No node dies in these runs, so each must deliver every message in the end. */
 export function shuffledTalks(programOf: (learner: Learner) => Program, judge: Judge): LongCase {
@@ -54,7 +54,7 @@ function drawSteps(random: Random): readonly Step[] {
     const node = random.pick(ids);
     return { nodeCount, node, from: random.pick(ids.filter((id) => id !== node)), isNewest: random.chance(1, 2) };
   };
-  return [..."ABCDEFGH".slice(0, sizes.texts)].flatMap((text) => [
+  return [..."ABCDEFGH"].flatMap((text) => [
     { nodeCount, node: random.pick(ids), text },
     ...Array.from({ length: random.between(0, sizes.arrivalsPerNode * nodeCount) }, arrival),
   ]);

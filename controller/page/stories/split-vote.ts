@@ -113,7 +113,7 @@ export const splitVote: Story = {
       claims: (run) => {
         const before = run.nowUs - sameTimeoutUs;
         return {
-          "its card showed that timeout":
+          "its panel showed that timeout":
             timerAt(run.film, run.film.placeOf(first(run)), before)?.leftUs === sameTimeoutUs,
         };
       },

@@ -11,11 +11,11 @@ import { formatMoment, formatSpeed, ticksOf } from "./time.ts";
 import { disconnectionsOf } from "./timeline/disconnections.ts";
 import { layOut } from "./timeline/layout.ts";
 
-const embedded = (name: string) => parseBench(builtInBench(name)?.text ?? "", `${name}.yaml`);
+const benchOf = (name: string) => parseBench(builtInBench(name)?.text ?? "", `${name}.yaml`);
 
 describe("the layout", () => {
   test("given two switches, then the boards of each are neighbours", () => {
-    const rows = layOut(embedded("two-switches"), 0, 600);
+    const rows = layOut(benchOf("two-switches"), 0, 600);
     expect(rows.map(({ name }) => name)).toEqual(["pi-1", "pi-2", "pi-3", "pi-4", "pi-5", "controller"]);
   });
 
@@ -27,7 +27,7 @@ describe("the layout", () => {
   test("given any height, then all rows fit", () => {
     for (const name of ["three-boards", "five-boards", "two-switches", "inbox-per-board"]) {
       for (const bottom of [300, 500, 900]) {
-        const rows = layOut(embedded(name), 40, bottom);
+        const rows = layOut(benchOf(name), 40, bottom);
         const last = rows.at(-1);
         expect((last?.y ?? 0) + (last?.height ?? 0) / 2).toBeLessThanOrEqual(bottom + 1);
       }
@@ -42,7 +42,7 @@ describe("disconnections", () => {
   const boards = ["pi-1", "pi-2", "pi-3", "pi-4", "pi-5"];
 
   test("given one cut cable, then the paper is open on both sides of its board", () => {
-    const disconnections = disconnectionsOf(embedded("five-boards"), boards, [outage("cable", "pi-3", 5, 9)]);
+    const disconnections = disconnectionsOf(benchOf("five-boards"), boards, [outage("cable", "pi-3", 5, 9)]);
     expect(disconnections).toEqual([
       { after: 1, fromUs: 5, toUs: 9, cause: "cable pi-3 is cut" },
       { after: 2, fromUs: 5, toUs: 9, cause: "cable pi-3 is cut" },
@@ -50,7 +50,7 @@ describe("disconnections", () => {
   });
 
   test("given overlapping cuts, then a disconnection stays open until the last one is healed", () => {
-    const disconnections = disconnectionsOf(embedded("five-boards"), boards, [
+    const disconnections = disconnectionsOf(benchOf("five-boards"), boards, [
       outage("cable", "pi-2", 1, 4),
       outage("cable", "pi-3", 2, null),
     ]);
@@ -60,32 +60,30 @@ describe("disconnections", () => {
 
   test("given a cable and a broker that fail together, then the cause does not call both cables", () => {
     const outages = [outage("cable", "pi-3", 1, null), outage("node", "broker", 1, null)];
-    expect(disconnectionsOf(embedded("five-boards"), boards, outages)[0]?.cause).toBe(
-      "2 parts of the network are down",
-    );
+    expect(disconnectionsOf(benchOf("five-boards"), boards, outages)[0]?.cause).toBe("2 parts of the network are down");
   });
 
   test("given a broker that is down, then no board reaches another", () => {
-    expect(disconnectionsOf(embedded("five-boards"), boards, [outage("node", "broker", 1, null)])).toHaveLength(4);
+    expect(disconnectionsOf(benchOf("five-boards"), boards, [outage("node", "broker", 1, null)])).toHaveLength(4);
   });
 });
 
 test("given two boards that are off, then a plan to separate a third says that no majority remains", () => {
-  expect(planSide(embedded("five-boards"), new Set(), "pi-1", null, ["pi-2", "pi-3"]).text).toContain("no majority");
+  expect(planSide(benchOf("five-boards"), new Set(), "pi-1", null, ["pi-2", "pi-3"]).text).toContain("no majority");
 });
 
 test("the preview of a cut says who would be alone, and whether a majority remains", () => {
-  const bench = embedded("five-boards");
+  const bench = benchOf("five-boards");
   const cut = (...cables: readonly string[]) => new Set(cables);
   expect(previewCuts(bench, cut(), cut("pi-3"), [])).toBe("pi-3 would be alone; the other 4 boards would carry on.");
   expect(previewCuts(bench, cut("pi-1", "pi-2"), cut("pi-1", "pi-2", "pi-3"), [])).toMatch(/^No majority/);
-  expect(previewCuts(embedded("two-switches"), cut(), cut("trunk"), [])).toBe(
+  expect(previewCuts(benchOf("two-switches"), cut(), cut("trunk"), [])).toBe(
     "pi-1 and pi-2 would be cut off; the other 3 boards would carry on.",
   );
 });
 
 describe("the plan for a board's side of the cluster view", () => {
-  const bench = embedded("two-switches");
+  const bench = benchOf("two-switches");
 
   test("given one board, then its cable is cut", () => {
     const { cut, plugIn, text } = planSide(bench, new Set(), "pi-1", null, []);
@@ -112,7 +110,7 @@ describe("the plan for a board's side of the cluster view", () => {
   });
 
   test("given sides that would need a broker each, then nothing is cut", () => {
-    const plan = planSide(embedded("five-boards"), new Set(["pi-1"]), "pi-2", "pi-1", []);
+    const plan = planSide(benchOf("five-boards"), new Set(["pi-1"]), "pi-2", "pi-1", []);
     expect(plan).toEqual({ cut: [], plugIn: [], text: expect.stringContaining("no cables were found") });
   });
 });
@@ -185,7 +183,7 @@ describe("the address", () => {
 
   test("given a rule or a stored run that the page does not have, then no rule is broken, and the run is not found", () => {
     const experiment = parseExperiment("duration: 10s", "free.yaml");
-    const page = { benches: [embedded("five-boards")], experiments: [experiment], mutants: [], contained: [] };
+    const page = { benches: [benchOf("five-boards")], experiments: [experiment], mutants: [], contained: [] };
     expect(findRun({ ...usual, mutant: "sleeps-late" }, page).run.mutant).toBeNull();
     expect(hasRunOf({ ...usual, stored: "2026-03-04T05-06-07-cuts" }, page)).toBe(false);
     expect(hasRunOf(usual, page)).toBe(true);

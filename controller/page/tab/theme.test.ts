@@ -4,7 +4,7 @@ import { colourOf, termColours, textNameOn } from "./theme.ts";
 
 /** The text and the background of everything that is written on the canvas and in the SVG. Axe checks only HTML. */
 const pairs: readonly (readonly [what: string, text: string, background: string])[] = [
-  ["times above the strip and below the whole run", "ink-2", "paper"],
+  ["times above the timeline and below the whole run", "ink-2", "paper"],
   ["words beside messages and operations, question marks, the terms of followers", "ink", "paper"],
   ["names of cuts", "cut", "paper"],
   ["numbers of contradicting operations", "paper", "ink"],

@@ -127,7 +127,7 @@ function runSchedule(learner: Learner, tested: Rules) {
   return { scene, faults, dropped, problem };
 }
 
-/** In a traced run, each call leaves a panel with the logs after it. */
+/** In a traced run, each call leaves a frame with the logs after it. */
 function withFrames(bench: Bench, scene: RaftScene, learner: Learner): Bench {
   const { recording, story } = scene;
   if (recording === undefined) return bench;

@@ -152,7 +152,7 @@ class BankRun {
           node.send(id === "n1" ? "n2" : "n1", { type: "snapshot", payments: stored.payments, items: stored.read() });
       },
       snapshot: ({ payments: contained, items }) => {
-        board = this.#muted(() => new banks.Board(id, this.#learner));
+        board = this.#learner.journal.muted(() => new banks.Board(id, this.#learner));
         restore({ payments: contained, read: () => items });
         this.#note(`${id} restores it.`);
       },
@@ -191,18 +191,13 @@ class BankRun {
   /** The check does not make these calls, so their failure does not belong to the run. */
   #balancesOn(board: banks.Board): Record<string, string | number> {
     const pairs = banks.accountsOf(this.#variation).map((account) => {
-      const shown = this.#muted(() => orStop(() => board.balanceOf(account)));
+      const shown = this.#learner.journal.muted(() => orStop(() => board.balanceOf(account)));
       return [
         banks.nameOf(account),
         shown instanceof Stop ? "?" : Number.isFinite(Number(shown)) ? Number(shown) : shown,
       ];
     });
     return Object.fromEntries(pairs);
-  }
-
-  /** Calls the learner's code without showing its prints or marking its lines. */
-  #muted<Result>(call: () => Result): Result {
-    return this.#learner.journal.muted(call);
   }
 
   #note(text: string): void {

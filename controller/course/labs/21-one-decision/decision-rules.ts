@@ -77,9 +77,9 @@ export function decisionRules(learner: Learner): Rules {
   const startHost = hostOf(learnersProgram(learner, program));
   return {
     start(start) {
-      // The same seeds as in `DecisionRun`.
       decisions.start(start.id);
       if (!decisions.byNode.has(start.id)) roles.delete(start.id);
+      // The same seeds as in `DecisionRun`.
       const host = startHost({ ...start, seed: starts++ });
       const turn: typeof host.turn = (input, done) => {
         if (input.message?.src === "client") {

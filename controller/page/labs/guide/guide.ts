@@ -27,13 +27,13 @@ export function useGuide(attempt: Attempt): Guide {
 }
 
 /**
- * Keeps the panel on the first instruction that does not hold. Half-written code often breaks an earlier one for a while, so
+ * Shows the first instruction that does not hold. Half-written code often breaks an earlier one for a while, so
  * typing only leads on, and never back. Other code, pasted or restored, leads anywhere. Code that does not run, and a
  * result that arrives after the learner has turned the page, lead nowhere.
  */
 export class Guide {
   readonly work: Work;
-  /** The index of the instruction on the panel. */
+  /** The index of the instruction that is shown. */
   readonly at = signal(0);
   readonly panel = signal<Panel | null>(null);
   /** The hint on display. It stays while the learner tries it out, until the instruction changes. */
@@ -62,7 +62,7 @@ export class Guide {
     return instruction;
   }
 
-  /** Whether the instruction on the panel holds. */
+  /** Whether the instruction that is shown holds. */
   get isDone(): boolean {
     return this.holds(this.at.value);
   }
@@ -86,7 +86,7 @@ export class Guide {
     return hint === undefined ? ofCheck : [hint, ...ofCheck];
   }
 
-  /** The first instruction that does not hold, if it comes before the one on the panel; otherwise `null`. */
+  /** The first instruction that does not hold, if it comes before the one that is shown; otherwise `null`. */
   get earlierFailing(): number | null {
     const current = this.ticks.value?.current;
     return current !== undefined && current < this.at.value ? current : null;

@@ -77,7 +77,7 @@ export function Workbench({ attempt }: { readonly attempt: Attempt }) {
           />
           {shown === "versions" && <VersionList attempt={attempt} onChoose={(source) => replace(source, "restore")} />}
           {shown === "answer" && answer !== null && <Code attempt={attempt} label="A model answer" source={answer} />}
-        </Pane>{" "}
+        </Pane>
         <p class="lab-brief small" hidden={!isReset || attempt.source !== startOf(lab)}>
           <b>Your previous code is kept under "earlier versions".</b>
         </p>

@@ -71,7 +71,7 @@ const answerParts = 60;
 function runOf(name: string): RunDescription {
   const experiment = offered.experiments.find((each) => each.name === name);
   const bench = offered.benches.find((each) => each.name === (experiment?.bench ?? defaultBench));
-  if (experiment === undefined || bench === undefined) throw new Error(`There is no ready experiment ${name}.`);
+  if (experiment === undefined || bench === undefined) throw new Error(`There is no built-in experiment ${name}.`);
   return { bench, experiment, seed: experiment.seed ?? 1, mutant: null, acts: [] };
 }
 

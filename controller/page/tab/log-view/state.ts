@@ -75,7 +75,7 @@ function overwrittenAt(film: Film, place: number, atUs: number): readonly Logged
   const removed = new Map<number, LoggedEntry>();
   for (let row = Math.max(1, log.countBefore(atUs - overwrittenForUs)); row < rows; row += 1) {
     const [before, kept] = [lasts[row - 1] ?? 0, lasts[row] ?? 0];
-    // Only a new panel loses a snapshot, and nothing has overwritten its entries.
+    // Only a new disk loses a snapshot, and nothing has overwritten its entries.
     if (kept >= before || kept < (log.column("snapshot")[row - 1] ?? 0)) continue;
     const to = Math.min(before, kept + entriesMax);
     const present = entriesIn(film, place, rows, kept + 1, Math.min(to, lasts[rows - 1] ?? 0));

@@ -7,7 +7,7 @@ import { filmed } from "../rules/failing-runs.fixture.ts";
 import { type ServiceView, sourceOf } from "./service-view.ts";
 
 /** A built-in experiment on five boards, as the tab has it after some seconds. */
-export function playedReady(
+export function playedBuiltIn(
   name: string,
   seconds: number,
   edit = (text: string) => text,
@@ -18,8 +18,8 @@ export function playedReady(
   return filmed(run, seconds * 1_000_000);
 }
 
-export function filmedReady(...run: Parameters<typeof playedReady>): Film {
-  return playedReady(...run).film;
+export function filmedBuiltIn(...run: Parameters<typeof playedBuiltIn>): Film {
+  return playedBuiltIn(...run).film;
 }
 
 /** The words in the cluster view at any second: a line for each panel, or for each message of a period. */

@@ -1,4 +1,4 @@
-/** What the first load knows of the stories and tries: their addresses, and how to load their script. */
+/** What the first load knows of the stories and exercises: their addresses, and how to load their script. */
 
 import { signal } from "@preact/signals-core";
 import type { FunctionComponent } from "preact";

@@ -23,7 +23,7 @@ export function clientFlights(film: Film, fromUs: number, toUs: number): readonl
 }
 
 /**
- * The operations for which time does not slow down, each way drawn for `forUs`. In that time, a panel sends one request.
+ * The operations for which time does not slow down, each way drawn for `forUs`. In that time, one request leaves each panel.
  *
  * @param panelOf The panel that stands for a client; `null` leaves the client out.
  */

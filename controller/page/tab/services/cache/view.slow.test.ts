@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { playedReady, readerOf } from "../services.fixture.ts";
+import { playedBuiltIn, readerOf } from "../services.fixture.ts";
 import { cacheView } from "./view.ts";
 
 const quiet = (text: string) => text.replace("PerSecond: 250", "PerSecond: 50");
 
 test("given best effort and a leader that is cut off, then its answers lack copies, and are lost from the takeover on", () => {
-  const { at } = readerOf(cacheView, playedReady("cache-best-effort", 9, quiet));
+  const { at } = readerOf(cacheView, playedBuiltIn("cache-best-effort", 9, quiet));
   expect(at(3.9)).not.toMatch(/open|lost/);
   expect(at(3.9).match(/count: \d+/g)).toHaveLength(5);
   expect(at(4.6)).toContain("cache leader | open");
@@ -14,7 +14,7 @@ test("given best effort and a leader that is cut off, then its answers lack copi
 });
 
 test("given majority and the same cut, then a client waits, and nothing is lost", () => {
-  const { at } = readerOf(cacheView, playedReady("cache-majority", 9, quiet));
+  const { at } = readerOf(cacheView, playedBuiltIn("cache-majority", 9, quiet));
   expect(at(7)).toMatch(/waits [23]\.\d\d s/);
   expect(at(7)).not.toMatch(/open|lost/);
 });

@@ -4,12 +4,12 @@ import {
   dropEventsBefore,
   stateAfter,
 } from "../../../../experiment/services/coordination/state.ts";
-import { playedReady, readerOf } from "../services.fixture.ts";
+import { playedBuiltIn, readerOf } from "../services.fixture.ts";
 import { locksOf } from "./lock-state.ts";
 import { lockView } from "./view.ts";
 
 test("given a holder that sleeps, then its session runs down, it only believes, and its write is refused", () => {
-  const branch = playedReady("lock-holder-sleeps", 14);
+  const branch = playedBuiltIn("lock-holder-sleeps", 14);
   const { at, flightsIn } = readerOf(lockView, branch);
   expect(at(5).match(/(holds the lock|waits for c\d).*session alive/g)).toHaveLength(3);
   expect(at(7)).toMatch(/holds the lock \| sleeps.*session: 1\.\d s/);
@@ -26,7 +26,7 @@ test("given a holder that sleeps, then its session runs down, it only believes, 
 });
 
 test("given no tokens, then the late write is shown as overwriting a greater number", () => {
-  const branch = playedReady("lock-holder-sleeps", 14, (text) => text.replace("tokens: true", "tokens: false"));
+  const branch = playedBuiltIn("lock-holder-sleeps", 14, (text) => text.replace("tokens: true", "tokens: false"));
   expect(
     readerOf(lockView, branch)
       .at(13.1)
@@ -35,7 +35,7 @@ test("given no tokens, then the late write is shown as overwriting a greater num
 });
 
 test("given a holder that is cut off, then it doubts, and never do two believe that they hold the lock", () => {
-  const { at } = readerOf(lockView, playedReady("lock-holder-cut", 14));
+  const { at } = readerOf(lockView, playedBuiltIn("lock-holder-cut", 14));
   const all = Array.from({ length: 80 }, (_, tenth) => at(6 + tenth / 10)).join();
   expect(all).toContain("stops, in doubt");
   expect(all).not.toContain("thinks it holds");

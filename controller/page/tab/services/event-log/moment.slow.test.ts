@@ -2,7 +2,7 @@ import { expect, inject, test } from "vitest";
 import type { EventLogEvent } from "../../../../../sim/services/event-log/events.ts";
 import type { Film } from "../../../film/film.ts";
 import { answersUntil } from "../answers.ts";
-import { filmedReady } from "../services.fixture.ts";
+import { filmedBuiltIn } from "../services.fixture.ts";
 import { EventLogState } from "./state.ts";
 
 /** The events as earlier releases stored them: each replica sampled on its own, at most every 50 ms. */
@@ -43,7 +43,7 @@ function contradictionsIn(film: Film, events: readonly EventLogEvent[], isAcksAl
 const names = inject("isThorough") ? ["log-acks-one", "log-acks-all"] : ["log-acks-one"];
 
 test.each(names)("in %s, the panel shows one moment, also of a stored run", (name) => {
-  const film = filmedReady(name, 10);
+  const film = filmedBuiltIn(name, 10);
   const events = (film.serviceEvents["event-log"] ?? []) as EventLogEvent[];
   const stored = thinned(events);
   expect(stored.length).toBeLessThan(events.length / 2);
