@@ -12,13 +12,11 @@ export type Site = Span & {
   /** `no else`: the false outcome of an `if` without `else`. Its span is that of the whole `if`. */
   readonly kind: "statement" | "branch" | "no else";
   readonly count: (counters: Counters) => number;
-  /** The seeds that reach it. */
-  readonly seeds: number[];
 };
 
 export type Measured = Source & { readonly sites: readonly Site[] };
 
-/** Inserts counters into a file. No seed has reached its sites yet. */
+/** Inserts counters into a file. */
 export function instrument(source: Source): { readonly counting: Source; readonly measured: Measured } {
   const { path, text } = source;
   const instrumenter = createInstrumenter({ esModules: true, compact: false, parserPlugins: ["typescript"] });
@@ -29,7 +27,6 @@ export function instrument(source: Source): { readonly counting: Source; readonl
     start: offsetOf(text, start.line, start.column),
     end: offsetOf(text, end.line, end.column),
     count,
-    seeds: [],
   });
   const statements = Object.entries(statementMap).map(([key, range]) =>
     site("statement", range, ({ s }) => s[key] ?? 0),
@@ -45,21 +42,15 @@ export function instrument(source: Source): { readonly counting: Source; readonl
   return { counting, measured: { ...source, sites: [...statements, ...branches] } };
 }
 
-/** The seeds that reach the innermost site around a span; `null` if there is none, as for a whole function body. */
-export function seedsReaching({ sites }: Measured, span: Span): readonly number[] | null {
-  const around = sites.filter((site) => site.kind !== "no else" && contains(site, span));
-  return around.toSorted((one, other) => one.end - one.start - (other.end - other.start))[0]?.seeds ?? null;
-}
-
 /** What may lie between adjacent sites: the site of a declaration is only its value. */
 const between = /^[; ]*((const|let) [^=]+= )?$/;
 
 export type Unreached = { readonly place: string; readonly code: string; readonly isAssertion: boolean };
 
 /** The code that no seed reaches, in the order of the file. Nested and adjacent sites are listed as one. */
-export function unreachedOf(file: Measured): readonly Unreached[] {
+export function unreachedOf(file: Measured, counters: Counters): readonly Unreached[] {
   const { failing } = assertionsOf(file);
-  const sites = file.sites.filter(({ seeds }) => seeds.length === 0);
+  const sites = file.sites.filter(({ count }) => count(counters) === 0);
   const dead = sites
     .filter(({ kind }) => kind !== "no else")
     .toSorted((one, other) => one.start - other.start || other.end - one.end);

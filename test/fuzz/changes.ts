@@ -58,6 +58,28 @@ export function applied({ source: { path, text }, start, end, replacement }: Cha
   return { path, text: `${text.slice(0, start)}${replacement}${text.slice(end)}` };
 }
 
+/** The files that these changes alter, with all of them applied. No two of them may overlap. */
+export function changedSources(changes: readonly Change[]): readonly Source[] {
+  const changed = new Map<string, Source>();
+  // From the end, so that the offsets of the other changes stay valid.
+  for (const change of changes.toSorted((one, other) => other.start - one.start))
+    changed.set(change.source.path, applied({ ...change, source: changed.get(change.source.path) ?? change.source }));
+  return [...changed.values()];
+}
+
+/** Splits changes into a few groups, in each of which no two overlap. */
+export function disjointGroups(changes: readonly Change[]): readonly (readonly Change[])[] {
+  const groups: Change[][] = [];
+  for (const change of changes) {
+    const overlaps = ({ source, start, end }: Change): boolean =>
+      source.path === change.source.path && start < change.end && change.start < end;
+    const group = groups.find((each) => !each.some(overlaps));
+    if (group === undefined) groups.push([change]);
+    else group.push(change);
+  }
+  return groups;
+}
+
 /** A random sample. The same seed gives nearly the same sample after the code was edited. */
 export function sampleOf<Each extends Change>(changes: readonly Each[], size: number, seed: number): readonly Each[] {
   return changes

@@ -1,7 +1,7 @@
 import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
-import { type Counters, instrument, seedsReaching, unreachedOf } from "./branches.ts";
-import { applied, changesOf, sampleOf } from "./changes.ts";
+import { type Counters, instrument, unreachedOf } from "./branches.ts";
+import { applied, changedSources, changesOf, disjointGroups, named, sampleOf } from "./changes.ts";
 
 const source = {
   path: "example.ts",
@@ -23,10 +23,9 @@ describe("the coverage of a campaign", () => {
     assertInvariant: () => undefined,
     report: () => undefined,
   });
-  for (const site of measured.sites) if (site.count(counters) > 0) site.seeds.push(1);
 
   it("given one run, then each stretch that it missed is listed once, and assertions are set apart", () => {
-    expect(unreachedOf(measured).map(({ place, code, isAssertion }) => [place, code, isAssertion])).toEqual([
+    expect(unreachedOf(measured, counters).map(({ place, code, isAssertion }) => [place, code, isAssertion])).toEqual([
       ["example.ts:2", 'assertInvariant(a !== 7, "a is not 7", () => «String(a)»', true],
       ["example.ts:3", 'if (a < 0) «throw new RangeError("a is negative");»', true],
       ["example.ts:5", '«report("a is large"); return 0;»', false],
@@ -42,17 +41,12 @@ describe("the coverage of a campaign", () => {
     ["if (error instanceof InvariantViolation) throw error;", false],
     ["if (!(error instanceof InvariantViolation)) retry();", false],
   ])("given a catch that begins with `%s`, then it is an assertion's failure path: %s", (first, isAssertion) => {
-    const { measured } = instrument({ path: "catch.ts", text: `try { step(); } catch (error) { ${first} stop(); }` });
-    for (const site of measured.sites) if (site.start < measured.text.indexOf("catch")) site.seeds.push(1);
-    expect(unreachedOf(measured)).toMatchObject([{ isAssertion }]);
-  });
-
-  it("given a condition that is never true, then its seeds reach the condition, but not the code behind it", () => {
-    const reaching = (code: string) => {
-      const start = source.text.indexOf(code);
-      return seedsReaching(measured, { start, end: start + code.length });
-    };
-    expect([reaching("a > 9"), reaching("return 0"), reaching("5")]).toEqual([[1], [], []]);
+    const { counting, measured } = instrument({
+      path: "catch.ts",
+      text: `try { step(); } catch (error) { ${first} stop(); }`,
+    });
+    const counters = runInNewContext(`${counting.text}; __coverage__["catch.ts"]`, { step: () => undefined });
+    expect(unreachedOf(measured, counters)).toMatchObject([{ isAssertion }]);
   });
 });
 
@@ -65,6 +59,18 @@ describe("mechanical changes", () => {
   it("given another operator, then its operands stay the same", async () => {
     const lastLines = (await changesOf(source)).map((change) => applied(change).text.split("\n").at(-2));
     expect(lastLines).toContain("  return (a || b) && c;");
+  });
+
+  it("given changes that overlap, then they get different groups, and each group applies as a whole", () => {
+    const changes = named({ path: "sum.ts", text: "one + two" }, [
+      { start: 0, end: 3, replacement: "1" },
+      { start: 0, end: 9, replacement: "0" },
+      { start: 6, end: 9, replacement: "2" },
+    ]);
+    expect(disjointGroups(changes).map(changedSources)).toEqual([
+      [{ path: "sum.ts", text: "1 + 2" }],
+      [{ path: "sum.ts", text: "0" }],
+    ]);
   });
 
   it("given lines added above, then a seed selects the same sample; another seed selects another", async () => {

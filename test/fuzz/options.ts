@@ -8,11 +8,6 @@ export function wholeNumber(text: string): number {
   return Number(text);
 }
 
-/** The seeds 1 to `count`. */
-export function firstSeeds(count: number): readonly number[] {
-  return Array.from({ length: count }, (_, place) => place + 1);
-}
-
 export function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }

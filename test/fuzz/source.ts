@@ -18,6 +18,8 @@ export type Span = { readonly start: number; readonly end: number };
 export const measuredFolders = [
   "device/raft",
   "device/raft/more-rules",
+  "device/raft/pull",
+  "device/raft/push",
   "device/replica",
   "device/replica/data-directory",
   "device/storage",
