@@ -59,6 +59,31 @@ it("a call that may remove in states that were not tried prevents the conclusion
 const sorted = (items) => items.toSorted((one, other) => one - other);
 const append = (items, item) => [...items, item];
 
+it("a model that accepts a read in any order is not taken for a list that has outgrown it", () => {
+  const step = (items, { type, item }, seen) =>
+    type === "add"
+      ? { state: append(items, item) }
+      : { state: items, output: seen && String(sorted(seen)) === String(sorted(items)) ? seen : items };
+  const model = { initial: [], step };
+  const calls = [
+    { input: { type: "add", item: 1 }, start: 0, end: 1 },
+    ...[2, 3, 4].map((item) => ({ input: { type: "add", item }, start: item })),
+    { input: { type: "read" }, output: [3, 1], start: 5, end: 6 },
+  ];
+  expect(check(model, calls).verdict).toBe("valid");
+  expect(claimsNoOrder(model, calls)).toBe(false);
+});
+
+it("a model that copies only the answer to an addition is still seen to grow", () => {
+  const step = (items, { type, item }, seen) =>
+    type === "add" ? { state: append(items, item), output: seen } : { state: items, output: items };
+  const calls = [
+    { input: { type: "add", item: 1 }, output: "a random id", start: 0, end: 1 },
+    { input: { type: "read" }, output: [], start: 2, end: 3 },
+  ];
+  expect(claimsNoOrder({ initial: [], step }, calls)).toBe(true);
+});
+
 /** Each has the calls that change its state, and what a read shows. Many look as if they only grew. */
 const small = {
   list: { initial: [], changes: [append] },

@@ -4,8 +4,8 @@
  *
  * A model's code cannot be inspected, so its growth is observed: on the farthest order, on all calls applied again in
  * both directions, and on each step of this search. A single step that does not grow ends the attempt, and so does a call
- * that is neither the read nor seen to add something. This is the only conclusion of the checker that is not exhaustive, so
- * it is the last resort, and the verdict names it.
+ * that is neither the read nor seen to add something, and a read that inspects its recorded answer. This is the only conclusion
+ * of the checker that is not exhaustive, so it is the last resort, and the verdict names it.
  */
 
 import type { Budget } from "../linearizability/budget.ts";
@@ -42,8 +42,10 @@ export function* searchByGrowth<State, Input, Output>(
     for (; next?.done === false; next = unlessModelFails(() => attempt.next())) yield;
     const conclusion = next?.value ?? null;
     if (conclusion === null) return null;
-    if (conclusion === "outgrown")
-      return calls.every((call) => isReadOrAddition(model, call, goal)) ? conclusion : null;
+    if (conclusion === "outgrown") {
+      const onlyAdds = calls.every((call) => isReadOrAddition(model, call, goal));
+      return onlyAdds && !inspectsAnswer(model, farthest.state, goal) ? conclusion : null;
+    }
     if (conclusion !== "does not grow") return retraced(conclusion, orders);
   }
   return null;
@@ -204,6 +206,20 @@ function isReadOrAddition<State, Input, Output>(
   if (call.input.text === read.input.text) return true;
   const states = unlessModelFails(() => model.statesAfter(model.initial, withoutAnswer(call)));
   return states?.some(({ key }) => key !== model.initial.key) === true;
+}
+
+/** Such a step may accept an answer that its own output cannot grow into, such as the same elements in another order. */
+function inspectsAnswer<State, Input, Output>(
+  model: GuardedModel<State, Input, Output>,
+  state: KeyedState<State>,
+  read: TimedCall<Input, Output>,
+): boolean {
+  if (read.output.value === undefined || read.output.value === null) return false;
+  const refuse = (): never => {
+    throw new Error("The step has inspected the answer.");
+  };
+  const sealed: Output = new Proxy(Object(read.output.value), { get: refuse, has: refuse, ownKeys: refuse });
+  return unlessModelFails(() => model.outputsOf(state, { ...read, output: { value: sealed, text: null } })) === null;
 }
 
 /** The call without its answer, so that it shows all its possible effects. */
