@@ -1,4 +1,4 @@
-/** A run that was stored in an earlier format is repeated with the faults of that time. */
+/** A stored run is repeated as it was run: in an earlier format, with the faults of that time. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -32,4 +32,34 @@ test.each([
   const record = join(folder, "runs/latest/run.json");
   writeFileSync(record, readFileSync(record, "utf8").replace('"format": 9', `"format": ${label}`));
   expect((await replay()).fingerprints.now).toBe(formerFingerprint);
+});
+
+const server = `#!/usr/bin/env node
+import http from "node:http";
+export default http.createServer((_request, response) => response.end()).listen(process.env.PORT);
+`;
+
+const model = `export default { initial: null, step: (state) => ({ state, output: { status: 200 } }) };
+export const generate = () => ({ method: "PUT", path: "/" });
+export const finalReads = () => [{ method: "GET", path: "/" }];
+`;
+
+const forBoards = `program: node server.mjs
+model: model.mjs
+network: true
+nodes: 1
+duration: 2s
+faults:
+  - { fault: crash, target: n0, at: 500ms, for: 500ms }
+`;
+
+test.each([
+  ["whose file has a default export", "test --model model.mjs --node-count 1 --time-limit 1 ./server.mjs"],
+  ["whose experiment asks for the network of boards", "run for-boards.yaml --seed 1"],
+])("the run of an HTTP server %s replays", async (_, line) => {
+  writeFileSync(join(folder, "server.mjs"), server, { mode: 0o755 });
+  writeFileSync(join(folder, "model.mjs"), model);
+  writeFileSync(join(folder, "for-boards.yaml"), forBoards);
+  expect(await adrift(line.split(" "))).toMatchObject({ status: 0 });
+  expect((await adrift(["replay", "latest"])).out).toContain("THE SAME");
 });

@@ -19,14 +19,10 @@ export async function planFor(
   given: ProgramWords,
   planOf: (program: NodeProgramGiven) => TestPlan,
 ): Promise<TestPlan | { readonly ended: ExitStatus }> {
-  const { words, bin, folder, isHttp } = given;
+  const { words, bin, folder } = given;
   if (shell.err.isTerminal && goSourceIn(bin, words, folder) !== null)
     shell.err.write("Building the program. The first time, Go needs about a minute for that.\n");
-  if (bench.kind === "simulated") {
-    return planOf(
-      isHttp ? { kind: "command", command: findCommand(bin, words, folder) } : findProgram(folder, words, bin),
-    );
-  }
+  if (bench.kind === "simulated") return planOf(findProgram(given));
   const { planOnBoards } = await import("./on-boards.ts");
   return planOnBoards(shell, bench, given, planOf);
 }
@@ -64,8 +60,8 @@ export function planOf(
 }
 
 /** The program in the arguments, or in `--bin`. */
-export function findProgram(folder: string, words: readonly string[], bin: string | undefined): NodeProgramGiven {
-  if (bin !== undefined || !isModule(words, folder)) {
+export function findProgram({ words, bin, folder, isHttp }: ProgramWords): NodeProgramGiven {
+  if (isHttp || bin !== undefined || !isModule(words, folder)) {
     return { kind: "command", command: findCommand(bin, words, folder) };
   }
   const [file = ""] = words;

@@ -147,19 +147,15 @@ function planOfStored(shell: Shell, testRun: StoredTestRun): TestPlan {
   const script = scriptOfStored(testRun);
   const workload = record.workload === "model" ? scriptedWorkload(script) : workloads[record.workload];
   const { seed, words, programFolder = "" } = record;
+  const isHttp = workload.http !== undefined;
   if (experiment !== null) {
-    const program = findProgram(resolve(shell.folder, programFolder), words, undefined);
-    return planOfFile(
-      parseProgramExperiment(experiment.text, experiment.name, experiment),
-      experiment.name,
-      bench,
-      program,
-      workload,
-      seed,
-    );
+    const program = findProgram({ words, folder: resolve(shell.folder, programFolder), isHttp });
+    // The simulator has ignored the settings for the network of boards.
+    const { network: _, ...simulated } = parseProgramExperiment(experiment.text, experiment.name, experiment);
+    return planOfFile(simulated, experiment.name, bench, program, workload, seed);
   }
   const options = { ...(record.options as TestOptions), seed, runs: 1 };
-  const plan = planOf(findProgram(shell.folder, words, options.bin), workload, options, bench);
+  const plan = planOf(findProgram({ words, bin: options.bin, folder: shell.folder, isHttp }), workload, options, bench);
   return script.variant === undefined ? plan : { ...plan, settings: settingsOfVariant(plan.settings, script.variant) };
 }
 
