@@ -35,7 +35,7 @@ const slowness = { factorMax: 50, usMin: 30_000_000 } as const;
 /** Thrown if a test run would take too much memory or time. The program may still be right. */
 export class Abandoned extends Error {}
 
-/** Runs one test run. */
+/** Drives one test run. */
 export class TestDriver {
   readonly testRun: TestRun;
   interrupted = false;

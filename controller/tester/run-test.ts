@@ -1,4 +1,4 @@
-/** Runs a test run with processes or with a program in this process, and returns what it recorded. */
+/** Executes a test run with processes or with a program in this process, and returns what it recorded. */
 
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -53,7 +53,7 @@ export type TestJournal = (records: Pick<TestResult, "calls" | "events" | "fault
 /** Loaded into Node.js programs, so that they keep virtual time. */
 export const preload = fileURLToPath(new URL("../../device/program/virtual-time/preload.cjs", import.meta.url));
 
-/** Runs a test run. @throws {OutsideWorld} if a program cannot keep virtual time */
+/** Executes a test run. @throws {OutsideWorld} if a program cannot keep virtual time */
 export function runTest(settings: TestSettings, program: NodeProgram, tools: TestTools): Promise<TestResult> {
   const data = new DataDirectories(
     tools.cleanup,
@@ -72,7 +72,7 @@ export function runTest(settings: TestSettings, program: NodeProgram, tools: Tes
   return program.kind === "module" ? withGuard(record) : record(null).finally(() => data.remove());
 }
 
-/** Runs a test run to its end. An error of the program is part of the result. */
+/** Executes a test run to its end. An error of the program is part of the result. */
 export async function recordTestRun(driver: TestDriver): Promise<TestResult> {
   let failure: NodeFailure | null = null;
   try {

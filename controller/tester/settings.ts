@@ -59,7 +59,7 @@ export type TestSettings = {
   readonly network?: ServerSettings | undefined;
 };
 
-/** Whether the test run replays a run that was stored before this format. */
+/** Whether this is the replay of a run that was stored before this format. */
 export function predates(format: number, { storedFormat = format }: Pick<TestSettings, "storedFormat">): boolean {
   return storedFormat < format;
 }

@@ -1,4 +1,4 @@
-/** Runs test runs for tests. */
+/** Test runs in this process, for Adrift's own tests. */
 
 import type { Program } from "../../device/node/index.ts";
 import type { ConsistencyModel } from "../check/isolation/levels.ts";

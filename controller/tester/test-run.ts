@@ -60,11 +60,11 @@ export class TestRun {
   readonly #clients: Clients;
   readonly #faults: SimulatedFaults;
   readonly #startUps = new StartUps();
-  /** `null` unless the test run replays a run of an earlier release. */
+  /** `null` unless this is the replay of an earlier release's run. */
   readonly #former: FormerFaults | null;
   /** The node that has last reported that it leads. */
   #leader: string | null = null;
-  /** `null` unless the test run is a run of a stage. */
+  /** `null` unless this run belongs to a stage. */
   readonly #director: Director | null;
   /** How many events of the world were examined. */
   #examined = 0;

@@ -1,4 +1,4 @@
-/** Runs test runs of a learner's nodes with one seed after the other, until one fails. */
+/** Tests a learner's nodes with one seed after the other, until one fails. */
 
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -43,7 +43,7 @@ export type TestPlan = {
   readonly mayShrink?: boolean;
 };
 
-/** Runs one test run. */
+/** Executes one test run. */
 export type RunTest = (settings: TestSettings, tools: TestTools) => Promise<TestResult>;
 
 /** A program for the boards of a bench in real time. */
@@ -81,7 +81,7 @@ export type TestWatcher = Watcher & {
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
 };
 
-/** Runs test runs, and returns the last one. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
+/** Executes a plan, and returns its last run. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
 export async function runTests(plan: TestPlan, watcher: TestWatcher, logFolder?: string): Promise<ReportedTestRun> {
   const cleanup = new CleanupProcess();
   const folder = logFolder ?? mkdtempSync(join(tmpdir(), "adrift-test-run-"));

@@ -1,4 +1,4 @@
-/** Runs test runs as planned, stores the last one, and prints the verdict. */
+/** Executes a plan, stores its last run, and prints the verdict. */
 
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";

@@ -39,7 +39,7 @@ export type RepeatedTestRun = {
   readonly isSame: boolean | null;
 };
 
-/** Runs the test run again, and compares it with the stored one. */
+/** Repeats a stored test run, and compares the two. */
 export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promise<RepeatedTestRun> {
   requireRepeatable(testRun);
   const { fingerprint } = testRun.record;

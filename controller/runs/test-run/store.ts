@@ -24,7 +24,7 @@ export type TestInputs = Pick<TestRunRecord, "workload" | "words" | "options"> &
   readonly bench: TextFile | null;
 };
 
-/** Creates the folder of a test run before it runs, as `openFolder` does. The nodes' logs are written straight into it. */
+/** Creates the folder of a test run before its start, as `openFolder` does. The nodes' logs are written straight into it. */
 export function openTestFolder({ name, startedAt, experiment, bench }: TestInputs, shell: Shell): RunFolder | null {
   return openFolder({ name, startedAt, bench, experiment: experiment?.file ?? null }, shell);
 }

@@ -1,4 +1,4 @@
-/** Finds a route of an HTTP service that never works. The model sees none of its requests' outcomes, so they prove nothing. */
+/** Finds a route of an HTTP service that never works. Its requests have no definite answers, so the model cannot check them. */
 
 import { groupBy } from "../../../device/lists.ts";
 import type { Call, Judged } from "../../check/workloads/calls.ts";

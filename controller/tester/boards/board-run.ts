@@ -38,7 +38,7 @@ export type Boards = {
 const reportUsMax = 3_000_000;
 const adapterEndUsMax = 60_000_000;
 
-/** Runs a test run. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
+/** Executes a test run. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
 export async function runOnBoards(settings: TestSettings, boards: Boards, tools: TestTools): Promise<TestResult> {
   const { kind, bench, pulledByHand } = boards.bench;
   const networkOf = settings.network === undefined ? () => null : await planNodeNetwork(kind, bench, settings.network);

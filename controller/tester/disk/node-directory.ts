@@ -1,4 +1,4 @@
-/** What a test run needs of its nodes' data directories. A test run also runs in a browser, so it must not depend on real files. */
+/** What a test run needs of its nodes' data directories. `TestRun` also works in a browser, so it must not depend on real files. */
 
 import type { Random } from "../../../device/random.ts";
 import type { FileCall } from "./file-call.ts";

@@ -8,7 +8,7 @@ import { LogFile } from "../../bench/local/log-file.ts";
 import type { AsyncWatch } from "./async-watch.ts";
 
 /** Where the output of nodes goes. */
-export type NodeLogs = {
+export type LogTarget = {
   readonly logFolder: string;
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
 };
@@ -26,14 +26,14 @@ export class CapturedOutput {
   /** Whether the program has tried another way to print, for which it needs a process of its own. Never reset. */
   hasEscaped = false;
   readonly #watch: AsyncWatch;
-  readonly #logs: NodeLogs | undefined;
+  readonly #logs: LogTarget | undefined;
   readonly #restorers: (() => void)[] = [];
   readonly #exitListeners = new Set(process.listeners("exit"));
   /** The output since the last flush, and its size. */
   readonly #chunks: Buffer[] = [];
   #bytes = 0;
 
-  constructor(watch: AsyncWatch, logs: NodeLogs | undefined) {
+  constructor(watch: AsyncWatch, logs: LogTarget | undefined) {
     this.#watch = watch;
     this.#logs = logs;
     const always = () => true;

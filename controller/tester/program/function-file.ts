@@ -11,7 +11,7 @@ import { removePath } from "../../base/file-system.ts";
 import type { ProgramCommand } from "../program-process.ts";
 import { OutsideWorld } from "../settings.ts";
 import { AsyncWatch } from "./async-watch.ts";
-import { CapturedOutput, type NodeLogs } from "./captured-output.ts";
+import { CapturedOutput, type LogTarget } from "./captured-output.ts";
 import { compileProject, hasTopLevelAwait, type Project } from "./compile-project.ts";
 import { bundlePreload, launcherOf } from "./launcher.ts";
 import { programOf } from "./load-program.ts";
@@ -49,7 +49,7 @@ export function projectOf(file: FunctionFile): Promise<Project> {
 export async function tryInProcess<Result>(
   file: FunctionFile,
   work: (program: Program) => Promise<Result>,
-  logs?: NodeLogs,
+  logs?: LogTarget,
 ): Promise<Result | null> {
   const project = await projectOf(file);
   if (hasTopLevelAwait(project) || signsOfProcess.some((sign) => sign.test(project.usedCode))) return null;

@@ -1,4 +1,4 @@
-/** The files with the nodes' standard error. Each run of a test run replaces them. */
+/** The nodes' log files. Each test run replaces those of the one before. */
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -128,7 +128,7 @@ export class TcpEndpoint {
     this.vanish();
   }
 
-  /** Ends without a word to the peer. */
+  /** Ends without notifying the peer. */
   vanish(): void {
     if (this.#state === "gone") return;
     const { wire, onGone } = this.#parts;

@@ -74,7 +74,7 @@ export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?:
   };
 }
 
-/** Runs a test run to its end. `guard` calls its argument, and may interrupt it with a `NodeFailure`. */
+/** Executes a test run to its end. `guard` calls its argument, and may interrupt it with a `NodeFailure`. */
 export function runInProcess(
   settings: TestSettings,
   program: Program,

@@ -76,7 +76,7 @@ export async function runStage(
     shrinkEndMs ??= performance.now() - lastRunMs + shrinkMsMax[isRealTime ? "real" : "virtual"];
     return plan.schedule === undefined && performance.now() + lastRunMs < shrinkEndMs && !tools.watcher.isInterrupted();
   };
-  const searching = searchStage(plan, cases, { mayUseFewerNodes: plan.nodes === undefined, mayContinue });
+  const searching = searchAllCases(plan, cases, { mayUseFewerNodes: plan.nodes === undefined, mayContinue });
   let next = searching.next();
   for (let number = 1; next.done !== true; number += 1) {
     if (shrinkEndMs === null) watcher.onRun(number, Math.max(number, cases.length));
@@ -95,7 +95,7 @@ export async function runStage(
 }
 
 /** Only a run shows whether the program has threads, and so needs further cases. */
-function* searchStage(plan: StagePlan, cases: readonly StageCase[], shrinking: Shrinking): Search<SearchResult> {
+function* searchAllCases(plan: StagePlan, cases: readonly StageCase[], shrinking: Shrinking): Search<SearchResult> {
   const usual = yield* search(cases, shrinking);
   const { result, judged } = usual.run;
   const needsMore = result.hasThreads === true && judged.verdict === "valid" && plan.schedule === undefined;

@@ -146,6 +146,6 @@ export type TestResult = {
   readonly isVirtualTime?: true;
   /** Set in virtual time if the program's own scheduler orders its threads, so that a correct program need not repeat a run. */
   readonly hasThreads?: true;
-  /** Missing unless the test run was a run of a stage. */
+  /** Missing unless the run belongs to a stage. */
   readonly stage?: StageRecord;
 };
