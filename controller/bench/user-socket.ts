@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { mkdirSync, realpathSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { platform } from "../../device/board/platform.ts";
+import { orElse } from "../base/file-system.ts";
 import { defaultLedgerFolder } from "./cutters/leases/ledger.ts";
 
 /** A socket in a folder that only this user can open. */
@@ -16,7 +17,9 @@ export type UserSocket = {
 /** The socket of one purpose for a file or folder; `null` if its address would be too long. */
 export function userSocket(purpose: "panels" | "racks", path: string): UserSocket | null {
   const folder = join(dirname(defaultLedgerFolder()), purpose);
-  const name = createHash("sha256").update(realpathSync(path)).digest("hex").slice(0, 16);
+  // A built-in bench has no file at its path.
+  const realPath = orElse(() => realpathSync(path), path);
+  const name = createHash("sha256").update(realPath).digest("hex").slice(0, 16);
   const address = platform.socketIn(folder, name);
   if (address === null) return null;
   return {
