@@ -67,6 +67,13 @@ describe("the cables of a rack", () => {
     expect([done, cabling.cuts]).toEqual([[], []]);
   });
 
+  test("the rack is not idle while the links are read for a cut, so its holder does not close it", async () => {
+    const { cabling } = createRack("firewall");
+    const cutting = cabling.cutAll(both("pi-1"), 1_000);
+    expect(cabling.isIdle).toBe(false);
+    await cutting;
+  });
+
   test("a cut ends early when the person plugs its cable in", async () => {
     const { cabling, out, done, untilIdle } = createRack("hand");
     await cabling.cutAll(both("pi-1"), 60_000);

@@ -28,7 +28,7 @@ export class RackCabling {
   readonly #settings: RackCablingSettings;
   /** The cuts that a cutter has confirmed, until it confirms their heal. */
   readonly #leases = new Map<string, Lease>();
-  /** The changes that wait for a cutter or a person. */
+  /** The changes that wait for a board, a cutter or a person. */
   #changes = 0;
 
   constructor(settings: RackCablingSettings) {
@@ -72,9 +72,11 @@ export class RackCabling {
   async cutAll(cuts: readonly Cut[], leaseMs: number): Promise<void> {
     const { rack, time, onEvent } = this.#settings;
     for (const cut of cuts) requireCutter(rack.bench, cut);
-    const bypasses = (await rack.bypasses?.predict(cuts.map(({ cable }) => cable))) ?? [];
-    if (bypasses.length > 0) throw new UserError(bypasses.join(" "));
-    await this.#change(() => this.#cutOrUndo(cuts));
+    await this.#change(async () => {
+      const bypasses = (await rack.bypasses?.predict(cuts.map(({ cable }) => cable))) ?? [];
+      if (bypasses.length > 0) throw new UserError(bypasses.join(" "));
+      await this.#cutOrUndo(cuts);
+    });
     const endsUs = time.wallUs() + leaseMs * 1_000;
     for (const { cable } of cuts) {
       const direction = this.#leases.get(cable)?.direction;
