@@ -47,18 +47,18 @@ export function resolveCutters(
   }
   for (const { entry, path } of places) checkCutter(entry, path, switches, problems);
 
-  const ready = builtInCutters.filter((each) => !declared.some((own) => own.name === each.name));
-  const known = [...declared, ...ready];
+  const builtIn = builtInCutters.filter((each) => !declared.some((own) => own.name === each.name));
+  const known = [...declared, ...builtIn];
   for (const cable of cables) checkCableCutter(cable, known, problems);
   checkChannels(cables, problems);
   const named = new Set(cables.map(({ entry }) => entry.cutter.name));
-  return [...declared, ...ready.filter((each) => named.has(each.name))];
+  return [...declared, ...builtIn.filter((each) => named.has(each.name))];
 }
 
 function checkCutter(cutter: Cutter, path: Path, switches: readonly Switch[], problems: Problems): void {
-  const ready = builtInCutters.find((each) => each.name === cutter.name);
-  if (ready !== undefined && ready.driver !== cutter.driver) {
-    const message = `"${cutter.name}" always has the driver ${ready.driver}. Give this cutter another name.`;
+  const builtIn = builtInCutters.find((each) => each.name === cutter.name);
+  if (builtIn !== undefined && builtIn.driver !== cutter.driver) {
+    const message = `"${cutter.name}" always has the driver ${builtIn.driver}. Give this cutter another name.`;
     problems.add([...path, "name"], message);
   }
   if (cutter.driver !== "switch") return;

@@ -22,7 +22,7 @@ import { capitalized } from "./words.ts";
 /** The value of `--bench`: the kind of bench, and the bench if one is named. */
 export type BenchChoice = { readonly kind: BenchKind; readonly bench: string | null };
 
-/** The built-in bench for users who name none. Emulated boards need much processor time, so there are fewer. */
+/** The built-in bench for users who name none. Emulated boards need much CPU time, so there are fewer. */
 export function defaultBenchOf(kind: BenchKind): string {
   return kind === "qemu" ? "three-boards" : defaultBench;
 }
@@ -82,15 +82,15 @@ function find(
   folder: string,
   what: string,
   known: readonly string[],
-  ready: typeof builtInBench,
+  builtIn: typeof builtInBench,
 ): TextFile {
   if (given === "")
     throw new UserError(`The name of the ${what} is empty: give a file, or one of ${known.join(", ")}.`);
-  const file = looksLikeFile(given) ? null : ready(given);
+  const file = looksLikeFile(given) ? null : builtIn(given);
   if (file !== null) return file;
   const path = resolve(folder, given);
   if (looksLikeFile(given) || existsSync(path)) return { name: given, text: readText(path, given) };
-  const respelt = ready(findWord(given, known) ?? given);
+  const respelt = builtIn(findWord(given, known) ?? given);
   if (respelt === null) throw new UserError(capitalized(unknownName(`built-in ${what}`, given, known)));
   return respelt;
 }

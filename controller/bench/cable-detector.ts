@@ -109,7 +109,7 @@ export class CableDetector {
     return sight === "open" || sight === "bypassed" ? "both" : sight;
   };
 
-  /** The same for a person's requests. A board that only uses Wi-Fi is not asked for a cable that no action concerns. */
+  /** The state for requests to a person. A bypassed cable that no action concerns is unknown, so the person is not asked for it. */
   readonly circuitSeen = (cable: Cable): CircuitState | null =>
     this.isBypassed(cable.name) && this.#cables.get(cable.name)?.commanded === null ? null : this.stateOf(cable);
 

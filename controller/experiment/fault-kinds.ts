@@ -35,7 +35,7 @@ type Trait = "stops" | "unlinks" | "erases" | "momentary" | "awaits process" | "
 
 const tcp =
   "its boards communicate over TCP, which does not lose, duplicate or reorder messages; a simulated bench supports it";
-const ownStorage = "without --network and a bench such as netns, no disk can fail";
+const noDisk = "without --network and a bench such as netns, no disk can fail";
 const onlyKilled =
   "the process is killed, but unflushed data stay in this machine's memory, whereas a real board would lose them with its power";
 
@@ -67,13 +67,13 @@ const liars: Needs = { ...peers, notForRaft: "Raft does not tolerate liars", onB
 // Whether the power cuts of a netns bench lose data shows only when it has started.
 const power: Needs = { inPartOn: { local: onlyKilled }, prepared: "disk" };
 // After a full simulated disk, a node's messages wait for its next save, which may never come.
-const disk = controlOf("disk", ({ isRealTime }, isDrawn) => (isRealTime || isDrawn ? ownStorage : null));
+const disk = controlOf("disk", ({ isRealTime }, isDrawn) => (isRealTime || isDrawn ? noDisk : null));
 const diskTiming: Needs = { ...disk, onBoards: [null, null] };
 const files: Needs = {
-  ...controlOf("disk", () => ownStorage),
+  ...controlOf("disk", () => noDisk),
   notWithoutNetwork: "the bench itself stores what your nodes save, without errors",
 };
-const newCard: Needs = { notOn: { rack: "only a person can swap a board's SD card" } };
+const newDisk: Needs = { notOn: { rack: "only a person can swap a board's SD card" } };
 const switches: Needs = {
   notOn: { rack: "no program can switch off a rack's switch: pull its plug, or cut its cables" },
   notForNodes: "cut the cables at the switch instead",
@@ -110,8 +110,8 @@ export const faultKinds: { readonly [Kind in FaultKind | "partition"]: ReturnTyp
   "disk-full": entry("disk full:", "files cannot grow", { ...disk, prepared: "disk" }),
   "bit-rot": entry("bit rot:", "one stored bit flips", files, "erases", "momentary"),
   "lost-flush": entry("lost flush:", "a crash loses 512 flushed bytes", files, "stops", "erases", "awaits process"),
-  wipe: entry("wiped:", "a board restarts with an empty disk", newCard, "stops", "unlinks", "erases", "momentary"),
-  replace: entry("replaced:", "a board is off, then returns with an empty disk", newCard, "stops", "unlinks", "erases"),
+  wipe: entry("wiped:", "a board restarts with an empty disk", newDisk, "stops", "unlinks", "erases", "momentary"),
+  replace: entry("replaced:", "a board is off, then returns with an empty disk", newDisk, "stops", "unlinks", "erases"),
   "clock-drift": entry("clock drifts:", "a clock runs too fast or too slow", clock(false)),
   "clock-jump": entry("clock jumps:", "a wall clock is set wrong", clock(true), "momentary"),
   lie: entry("lies:", "a node lies to the others", liars),

@@ -40,7 +40,7 @@ export function openedRunOf(kept: StoredExperiment, isRepeatable = true): Opened
   return isRepeatable && !needsCampaign(record) ? simulated(kept, record) : recordedSimulation(kept, record);
 }
 
-/** Whether a campaign's slow links or test runs of disks, which the page does not have, have changed the course of this run. */
+/** Whether a campaign's slow links or disk tests, which the page does not have, have changed the course of this run. */
 function needsCampaign({ source, seed, fingerprint, replication }: SimulatedRecord): boolean {
   if (source.kind !== "fuzz") return false;
   const { experiment, bench, conditions } = campaignInputs(seed, source, replication);

@@ -16,7 +16,7 @@ function rack(name: string, delays = "realistic"): Bench {
   return parseBench(`${text}delays: ${delays}\n`, `${name}.yaml`);
 }
 
-function ready(name: string): Experiment {
+function builtIn(name: string): Experiment {
   return parseExperiment(builtInExperiment(name)?.text ?? "", `${name}.yaml`);
 }
 
@@ -30,7 +30,7 @@ describe("a simulated bench with realistic delays", () => {
   const racks = ["rack-switch", "rack-trunks"].map((name) => rack(name));
   const names = isThorough ? builtInExperimentNames() : ["cut-leader", "flapping-cable", "power-cut-all"];
   const cases = names.flatMap((name) => {
-    const experiment = ready(name);
+    const experiment = builtIn(name);
     if (settingsProblem(experiment, "rack") !== null) return [];
     const bench = racks.find((each) => problems(experiment, each, "rack").length === 0);
     return bench === undefined ? [] : [{ name, on: bench.name, experiment, bench }];
@@ -80,7 +80,7 @@ describe("a simulated bench with realistic delays", () => {
   });
 
   it("given a cutter that times out, then the run is unknown, and names it", () => {
-    const concluded = run(ready("cut-leader"), rack("rack-switch", "{ timeoutPercent: 100 }"));
+    const concluded = run(builtIn("cut-leader"), rack("rack-switch", "{ timeoutPercent: 100 }"));
     expect(verdictDocument(concluded)).toMatchObject({
       verdict: "unknown",
       faults: {},

@@ -89,7 +89,7 @@ export function formatOfRenewals({ machines }: Backup, memberCount: number): num
   return partitionsOf(machines).some(({ replicationFactor }) => replicationFactor > memberCount) ? drainFormat : 0;
 }
 
-/** The boards as after a power cut. One that registers with another disk than its new data directory's counts as empty. */
+/** The boards as after a power cut. A board counts as empty if it registers with a disk id other than that of its new data directory. */
 function fencedBoards({ founders, absent, founding: disk, index: epoch }: NewCluster): readonly Board[] {
   const common = { epoch, isFenced: true, boot: "", disk, timeoutMs: boardTimeoutMsMax };
   return [...founders, ...absent].sort().map((name, place) => ({ name, number: place + 1, ...common }));

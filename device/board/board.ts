@@ -49,7 +49,7 @@ export type BoardSettings = {
   /** The broker on this board, if there is one. */
   readonly ownBroker: OwnBroker | null;
   readonly disk: SegmentDisk;
-  /** Adds the simulated faults of the disk to `disk`, and to the disks of gateways. */
+  /** Adds the simulated disk faults to `disk`, and to the disks of gateways. */
   readonly withFaults: (disk: SegmentDisk) => SegmentDisk;
   /** The folder of `disk`. */
   readonly logFolder: string;

@@ -114,7 +114,7 @@ export class BoardWiring {
     this.#instant = null;
   }
 
-  /** `null` while the board runs with the directory of another world. It may then restore and send anything, but save nothing. */
+  /** `null` while the board runs with the data directory of another world. It may then restore and send anything, but save nothing. */
   get #invariants(): Invariants | null {
     const { founding, predatesIdentities } = this.#settings;
     const isForeign = hasForeignData(this.board) && founding !== foreignIdentity && !predatesIdentities;

@@ -1,7 +1,7 @@
 /**
- * The simulated disk: a board's disk and the operating system's page cache.
+ * The simulated disk: a board's storage device and the operating system's page cache.
  *
- * Appended bytes are in the cache immediately and on the disk only after a flush. A crash of the process keeps the
+ * Appended bytes are in the cache immediately and on the device only after a flush. A crash of the process keeps the
  * cache; a power cut keeps a random part of it. The random generator and the schedule are injected.
  */
 

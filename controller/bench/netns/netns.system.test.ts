@@ -20,8 +20,8 @@ const isSkipped = lacks(...netnsParts, "snmpget");
 const covered = ["cut-leader", "cut-follower", "clock-drift-lease", "double-fault-election"];
 
 /**
- * The built-in experiments that cut cables. The others affect machines, which netns benches share with local ones, where all ready
- * experiments run: here `machine-faults.yaml` has one fault of each kind.
+ * The built-in experiments that cut cables. The others affect machines, which netns benches share with local ones, where all
+ * built-in experiments run: here `machine-faults.yaml` has one fault of each kind.
  */
 const condensed = builtInExperimentNames().filter((name) => {
   return !covered.includes(name) && /fault: (cut|flap|isolate)/.test(builtInExperiment(name)?.text ?? "");

@@ -8,7 +8,7 @@ function benchOf(text: string): Bench {
   return parseBench(text, "bench.yaml");
 }
 
-function ready(name: string): Bench {
+function builtIn(name: string): Bench {
   return benchOf(builtInBench(name)?.text ?? "");
 }
 
@@ -26,7 +26,7 @@ describe("the network of a bench", () => {
   test.each(["five-boards", "two-switches"])(
     "given %s, then a client has a route to the address of each other board",
     (name) => {
-      const bench = ready(name);
+      const bench = builtIn(name);
       const plan = planNetwork(bench);
       for (const { node, routes } of plan.machines) {
         const others = bench.boards.filter((board) => board.name !== node);
@@ -37,7 +37,7 @@ describe("the network of a bench", () => {
   );
 
   test("given five boards on a switch, then each has one address, and one route to the broker", () => {
-    const plan = planNetwork(ready("five-boards"));
+    const plan = planNetwork(builtIn("five-boards"));
     const addresses = plan.machines.flatMap(({ interfaces, brokerAddress }) => [
       ...interfaces.map(({ address }) => address),
       ...(brokerAddress === null ? [] : [brokerAddress]),
@@ -53,7 +53,7 @@ describe("the network of a bench", () => {
   });
 
   test("given a controller on both switches, then it prefers each broker's own switch", () => {
-    const plan = planNetwork(ready("two-switches"));
+    const plan = planNetwork(builtIn("two-switches"));
     expect(routesTo(plan, "controller", "broker-a")).toEqual(["eth0", "eth1"]);
     expect(routesTo(plan, "controller", "broker-b")).toEqual(["eth1", "eth0"]);
     expect(plan.hasRing).toBe(false);

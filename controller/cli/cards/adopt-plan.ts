@@ -7,6 +7,7 @@ import { commandWith, rackCommand } from "../../base/advice.ts";
 import type { Shell } from "../../base/shell.ts";
 import { listed } from "../../base/words.ts";
 import { adminUser } from "../../bench/keys/ssh-logins.ts";
+import { wifiOffCommand } from "../../bench/rack/find-bypasses.ts";
 import type { AdoptionRequest } from "../../bench/setup/adopt/adopt.ts";
 import { dataPath, type Machine } from "../../bench/setup/adopt/machine.ts";
 import { nodeReleaseUrl } from "../../bench/setup/adopt/node-download.ts";
@@ -52,7 +53,7 @@ export function showAdoption(shell: Shell, plan: Plan, request: AdoptionRequest)
   for (const { board } of adoptions.filter(({ machine }) => machine.hasWifi)) {
     err.write(
       `Warning: ${board} is on Wi-Fi, which would bypass a pulled cable. Once it has a cable, switch Wi-Fi off there: ` +
-        "sudo nmcli radio wifi off\n",
+        `${wifiOffCommand}\n`,
     );
   }
   showLines(shell, [...plan.notes, ...plan.afterwards, ...plan.losses]);

@@ -163,7 +163,7 @@ describe("adrift run --dry-run", () => {
     expect(single).not.toContain("Separates no boards");
   });
 
-  it("every built-in experiment that a ready rack supports is possible there for all its possible targets", () => {
+  it("every built-in experiment that a built-in rack supports is possible there for all its possible targets", () => {
     const done = builtInExperimentNames().flatMap((name) => {
       const experiment = parseExperiment(builtInExperiment(name)?.text ?? "", name);
       return builtInBenchNames()

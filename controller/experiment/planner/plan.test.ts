@@ -237,7 +237,7 @@ describe("faults of experiments", () => {
   });
 });
 
-describe("the ready racks", () => {
+describe("the built-in racks", () => {
   const racks = builtInBenchNames().filter((name) => name.startsWith("rack-"));
 
   it("are five, and all their boards and brokers have addresses", () => {

@@ -131,7 +131,7 @@ describe("a campaign that finds something", () => {
     expect(broken).toMatchObject({ status: 64, err: expect.stringContaining("schedule.json is invalid") });
   });
 
-  it("given a run that a test run of disks has changed, then the page shows its records, and repeats the others", async () => {
+  it("given a run that a disk test has changed, then the page shows its records, and repeats the others", async () => {
     for (let seed = 1; ; seed += 2) {
       const run = (await storeSeed(shell, seed, { mutant: null, onlyFaults: [] }, "push")) ?? "nowhere";
       if (openedRunOf(readRunFolder(run, test.folder)).kind === "recorded") break;

@@ -359,7 +359,7 @@ export class Links {
     this.#sameReplication.note(status);
     this.#settings.handlers.anyStatus(status);
     if (isRetained && stamp !== undefined) this.#settings.handlers.overheardStamp(from, stamp);
-    // A retained status may be from before all directories were restored together.
+    // A retained status may be from before all data directories were restored together.
     if (isRetained || !online) return;
     if (stamp !== undefined || !this.#reads(from, identityFormat)) this.#settings.handlers.stamp(from, stamp ?? null);
   }

@@ -34,7 +34,7 @@ export type Metrics = {
 
 const roles = ["opening", "joining", "follower", "preCandidate", "candidate", "leader", "stopped"] as const;
 
-/** From 0.1 ms, as on a good disk, to 10 s, as measured on a bad disk. */
+/** From 0.1 ms, as on a good disk, to 10 s, as measured on a bad SD card. */
 const bucketsSeconds = [
   0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
 ];

@@ -25,7 +25,7 @@ function run(text: string, seed: number, laws = lawful): ConcludedRun {
 }
 
 /** A built-in experiment with only the first of its repeated faults. */
-function ready(name: string): string {
+function builtIn(name: string): string {
   const text = builtInExperiment(name)?.text ?? "";
   return text.replace("every: 13s, times: 2, ", "").replace("duration: 34s", "duration: 15s");
 }
@@ -42,7 +42,7 @@ function textOf(concluded: ConcludedRun): string {
 
 describe("clients that share a lock", () => {
   it("given a holder that is cut off, then it stops before the next client gets the lock", () => {
-    const concluded = run(ready("lock-holder-cut"), 1);
+    const concluded = run(builtIn("lock-holder-cut"), 1);
     expect(concluded.judgement.expectations.filter(({ met }) => met !== true)).toEqual([]);
     expect(textOf(concluded)).toMatch(
       /(c\d), which has the lock, runs beside it\.[\s\S]*\1 gets no confirmation[\s\S]*\1 gives up the lock[\s\S]*c\d gets the lock, with the greater token/,
@@ -50,7 +50,7 @@ describe("clients that share a lock", () => {
   });
 
   it("when a holder's session has expired, then the story and the report show when the leader has ended it", () => {
-    const concluded = run(ready("lock-holder-cut"), 1);
+    const concluded = run(builtIn("lock-holder-cut"), 1);
     expect(textOf(concluded)).toMatch(
       /(c\d) gives up the lock[\s\S]*no report from \1 for 3\.\d\d s, and ends its session[\s\S]*c\d gets the lock/,
     );
@@ -77,7 +77,7 @@ describe("clients that share a lock", () => {
     const events = eventsOf(chronicle);
     const { lanes, story } = analyse(events, {
       ...chronicle,
-      experiment: parseExperiment(ready("lock-holder-cut"), "a.yaml"),
+      experiment: parseExperiment(builtIn("lock-holder-cut"), "a.yaml"),
       workload: null,
       history: historyOf([]),
       check: checkHistory([]),
@@ -91,7 +91,7 @@ describe("clients that share a lock", () => {
   });
 
   it("given a paused holder, then the boards refuse its late write", () => {
-    const concluded = run(ready("lock-holder-sleeps"), 1);
+    const concluded = run(builtIn("lock-holder-sleeps"), 1);
     expect(concluded.judgement.verdict).toBe("valid");
     expect(textOf(concluded)).toMatch(
       /(c\d) has the lock, and is paused[\s\S]*\1 continues[\s\S]*the boards refuse a write of \1/i,
@@ -99,14 +99,14 @@ describe("clients that share a lock", () => {
   });
 
   it("given the same without tokens, then the story names the late write, and the run is invalid", () => {
-    const concluded = run(ready("lock-holder-sleeps").replace("tokens: true", "tokens: false"), 1);
+    const concluded = run(builtIn("lock-holder-sleeps").replace("tokens: true", "tokens: false"), 1);
     const broken = concluded.judgement.expectations.filter(({ met }) => met === false);
     expect(broken.map(({ expects }) => expects)).toEqual(["linearizable", "no-late-writes"]);
     expect(textOf(concluded)).toMatch(/c\d wrote \d+ to "till" at [\d.]+ s, and believed that it still had the lock/);
   });
 
   it("given five contenders, when the lock is free, then one of them wakes up", () => {
-    const concluded = run(ready("five-contenders"), 1);
+    const concluded = run(builtIn("five-contenders"), 1);
     expect(concluded.judgement.verdict).toBe("valid");
     const woken = [...textOf(concluded).matchAll(/(\d+) of (\d+) waiting clients woke up/g)].map(
       ([, ...counts]) => counts,
@@ -118,7 +118,7 @@ describe("clients that share a lock", () => {
   });
 
   it("given boards that restart one after the other, then the elected client remains the same until the end", () => {
-    const quicker = ready("coordination-rolling-restart").replace(
+    const quicker = builtIn("coordination-rolling-restart").replace(
       "every: 5s, times: 5, for: 2s",
       "every: 2s, times: 5, for: 1s",
     );

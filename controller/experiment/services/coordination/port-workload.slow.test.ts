@@ -9,7 +9,7 @@ import { formatExperiment } from "../../file/format.ts";
 import type { SimulationSettings } from "../../session.ts";
 import { simulate } from "../../simulate.ts";
 
-const ready = builtInExperiment("zookeeper-follower-cut")?.text ?? "";
+const builtIn = builtInExperiment("zookeeper-follower-cut")?.text ?? "";
 const parse = (text: string) => parseExperiment(text, "mine.yaml");
 
 function run(text: string, settings: Partial<SimulationSettings> = {}, bench = "boards: 3") {
@@ -37,7 +37,7 @@ faults:
 
   it("given the built-in experiment, when boards answer sync without asking the leader, then a client reads old data", () => {
     const laws = mutants.find(({ name }) => name === "syncs-without-asking")?.laws;
-    expect(run(ready, { ...(laws && { laws }), showsDamage: true })).toMatchObject({
+    expect(run(builtIn, { ...(laws && { laws }), showsDamage: true })).toMatchObject({
       verdict: "invalid",
       violation: { invariant: "after a sync a client sees all earlier changes" },
     });
@@ -57,14 +57,14 @@ faults: [{ fault: cut, target: a follower, at: 2s, every: 1500ms, for: 700ms, ti
 
   it("writes the workload and the port's settings as it reads them", () => {
     const { workload } = parse(
-      `${ready.replace("keys: 1", "session: 6s")}protocols: { zookeeper: { linearizableReads: true } }`,
+      `${builtIn.replace("keys: 1", "session: 6s")}protocols: { zookeeper: { linearizableReads: true } }`,
     );
-    expect(parse(formatExperiment({ ...parse(ready), workload })).workload).toEqual(workload);
+    expect(parse(formatExperiment({ ...parse(builtIn), workload })).workload).toEqual(workload);
   });
 
   it("runs on emulated boards unless the clients are beside the boards", () => {
-    expect(settingsProblem(parse(ready), "qemu")).toContain('write "besideBoards: false"');
-    expect(settingsProblem(parse(ready.replace("besideBoards: true", "besideBoards: false")), "qemu")).toBeNull();
+    expect(settingsProblem(parse(builtIn), "qemu")).toContain('write "besideBoards: false"');
+    expect(settingsProblem(parse(builtIn.replace("besideBoards: true", "besideBoards: false")), "qemu")).toBeNull();
   });
 
   it.each([
