@@ -98,6 +98,28 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
     }()`,
     ],
     [
+      "a send under the lock to a goroutine that needs the lock",
+      /waits while it holds a lock that others need/,
+      `applied := make(chan int)
+    go func() {
+        for range applied {
+            r.mu.Lock()
+            r.mu.Unlock()
+        }
+    }()
+    go func() {
+        for {
+            time.Sleep(time.Hour)
+        }
+    }()
+    go func() {
+        r.mu.Lock() // second
+        for {
+            applied <- 1 // first
+        }
+    }()`,
+    ],
+    [
       "a return without Unlock",
       /Is an Unlock missing\?/,
       `go func() {
@@ -119,10 +141,22 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
     expect(lastErrors.join(" ")).toContain(placeOf("first"));
   });
 
-  test("given a correct program that sleeps under its lock, then it runs in real time instead of failing", async () => {
-    const { source, placeOf } = startWith(`go func() {
+  test.each([
+    ["sleeps", "time.Sleep(time.Millisecond) // waits"],
+    ["waits for a timer", "<-time.After(time.Millisecond) // waits"],
+    ["sends to a goroutine that sleeps", "applied <- 1\n        applied <- 2 // waits"],
+  ])(
+    "given a correct program that %s under its lock, then it runs in real time instead of failing",
+    async (_what, wait) => {
+      const { source, placeOf } = startWith(`applied := make(chan int)
+    go func() {
+        for range applied {
+            time.Sleep(time.Millisecond)
+        }
+    }()
+    go func() {
         r.mu.Lock()
-        time.Sleep(time.Millisecond) // sleeps
+        ${wait}
         r.mu.Unlock()
     }()
     node.Serve(func(request Request) Reply {
@@ -130,9 +164,10 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
         request.Decode(&body)
         return Reply{"echo": body.Echo}
     })`);
-    const { verdict, time, caveats } = await testOf(source, "-w echo --node-count 1 --time-limit 1");
-    expect([verdict, time, caveats.join()]).toEqual(["valid", "real", expect.stringContaining(placeOf("sleeps"))]);
-  });
+      const { verdict, time, caveats } = await testOf(source, "-w echo --node-count 1 --time-limit 1");
+      expect([verdict, time, caveats.join()]).toEqual(["valid", "real", expect.stringContaining(placeOf("waits"))]);
+    },
+  );
 
   test("given the answer, then it passes a stage in virtual time, and a run in real time", async () => {
     expect(await testOf(answer, "--stage restart --schedule write:A,crash:AB,start:AB,agree")).toMatchObject({

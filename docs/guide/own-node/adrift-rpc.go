@@ -896,9 +896,33 @@ func watchTurns(link stdio, id string) {
 			if sleepers := only(own, goroutine.sleepsWithLock); len(sleepers) > 0 {
 				changeToRealTime("the program sleeps at %v while it holds a lock", sleepers[0].places[0])
 			}
+			if waiting := holdersAwaitingTime(own); len(waiting) > 0 {
+				changeToRealTime("the program holds a lock while it waits at %v for a timer, or for a goroutine that sleeps", waiting[0].places[0])
+			}
 			dieOfDeadlock(own)
 		}
 	}
+}
+
+// holdersAwaitingTime guesses which goroutines hold a lock while they wait for a channel that the clock will serve. They are in no
+// deadlock, although a bubble's clock cannot move on.
+func holdersAwaitingTime(own []goroutine) []goroutine {
+	hasSleepingPartner := slices.ContainsFunc(own, func(each goroutine) bool {
+		return each.isIn("sleep") && slices.ContainsFunc(each.places, usesChannel)
+	})
+	return only(own, func(each goroutine) bool {
+		if !each.isIn("chan", "select") || !each.holdsLock() {
+			return false
+		}
+		_, rest := functionAround(each.places[0])
+		return hasSleepingPartner || !each.isIn("chan send") && timerChannel.MatchString(rest)
+	})
+}
+
+// usesChannel tells whether the function around a place sends or receives, perhaps by a range loop around that place.
+func usesChannel(at place) bool {
+	before, rest := functionAround(at)
+	return strings.Contains(before+rest, "<-") || rangeOfValues.MatchString(before)
 }
 
 // watchLocks finds a deadlock in real time: one goroutine waits for a lock for ten seconds, in which no handler returns.
@@ -1056,6 +1080,8 @@ func returnsWithLock(own []goroutine) (sentences []string) {
 var (
 	lockCall        = regexp.MustCompile(`^\s*(defer )?[\w.]+\.R?(Lock|Unlock)\(\)`)
 	returnStatement = regexp.MustCompile(`^\s*return\b`)
+	timerChannel    = regexp.MustCompile(`<-\s*(time\.After\(|[\w.]+\.(C\b|Done\(\)))`)
+	rangeOfValues   = regexp.MustCompile(`\bfor (\w+ := )?range\b`)
 )
 
 // lockBefore reads a function upwards from a line, and skips the blocks that have ended. It returns the line of a Lock that no
@@ -1070,7 +1096,7 @@ func lockBefore(lines []string, from int) (lock int, isDeferred bool) {
 		if strings.TrimSpace(line) == "" || indentOf(line) > depth {
 			continue
 		}
-		if indentOf(line) < depth && (strings.Contains(line, "func(") || strings.HasPrefix(line, "func ")) {
+		if indentOf(line) < depth && beginsFunction(line) {
 			break
 		}
 		depth = indentOf(line)
@@ -1085,6 +1111,31 @@ func lockBefore(lines []string, from int) (lock int, isDeferred bool) {
 		}
 	}
 	return 0, false
+}
+
+// functionAround returns the source of the innermost function around a place: the lines before that place, and the rest.
+func functionAround(at place) (before, rest string) {
+	lines := linesOf(at.file)
+	if at.line > len(lines) {
+		return "", ""
+	}
+	first, depth := at.line-1, indentOf(lines[at.line-1])
+	for ; first > 0; first-- {
+		if line := lines[first-1]; strings.TrimSpace(line) != "" && indentOf(line) < depth {
+			if depth = indentOf(line); beginsFunction(line) {
+				break
+			}
+		}
+	}
+	end := at.line
+	for end < len(lines) && (strings.TrimSpace(lines[end]) == "" || indentOf(lines[end]) > depth) {
+		end++
+	}
+	return strings.Join(lines[first:at.line-1], ""), strings.Join(lines[at.line-1:end], "")
+}
+
+func beginsFunction(line string) bool {
+	return strings.Contains(line, "func(") || strings.HasPrefix(line, "func ")
 }
 
 // linesOf returns no lines if the source is not on this machine.
