@@ -62,6 +62,11 @@ test.each([
   ],
   ['await files.writeFile("a", "ab", { flush: true });', [...written, "flush a"]],
   ['fs.writeSync(fs.openSync("a", "as"), "ab");', [...written, "flush a"]],
+  ...['execFileSync("sync", ["a"])', 'execSync("true && sync a")'].map((call) => [
+    `fs.writeFileSync("a", "ab"); require("node:child_process").${call};`,
+    [...written, "flush a", "flush the data directory"],
+  ]),
+  ['fs.writeFileSync("a", "ab"); require("node:child_process").execSync("echo sync");', written],
   ['await promisify(fs.fdatasync)(fs.openSync(".", "r"));', ["flush the data directory"]],
   ['await require("node:stream/promises").pipeline(["ab"], fs.createWriteStream("a"));', written],
   [

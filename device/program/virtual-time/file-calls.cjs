@@ -6,19 +6,22 @@
  * The reports are those of `controller/tester/disk/file-call.ts`. They name no content: the bench reads it from the real files.
  */
 
-const { constants, realpathSync } = require("node:fs");
+const { closeSync, constants, fsyncSync, openSync, readdirSync, realpathSync } = require("node:fs");
 const { basename, dirname, join, relative, resolve, sep } = require("node:path");
 const bench = require("./bench.cjs");
-const { intercept } = require("./intercept.cjs");
+const { intercept, nativeBinding } = require("./intercept.cjs");
 const { isReleased } = require("./turns.cjs");
 
-const { O_APPEND, O_CREAT, O_RDWR, O_TRUNC, O_WRONLY, O_DSYNC = 0 } = constants;
+const { O_APPEND, O_CREAT, O_RDWR, O_TRUNC, O_WRONLY, O_DSYNC = 0, O_SYNC = 0 } = constants;
 
 /** Set by the bench if the run has faults that stop nodes. */
 const root = process.env["ADRIFT_WATCHED_DATA"];
 
 /** Modules, the caches of loaders, and devices hold no state of the program. */
 const stateless = /^\/(dev|proc|sys)\/|[\\/](node_modules|tsx-[^\\/]+)[\\/]|\.[cm]?[jt]sx?$|package\.json$/;
+
+/** A command line that runs `sync`, directly or in a shell. */
+const syncCommand = /(^|-c |[;&] *)(\S*\/)?sync($|[ ;&])/;
 
 /** The descriptors of the data directory's files. A closed one stays until its number is used again. */
 const descriptors = new Set();
@@ -66,6 +69,30 @@ function reportFileCalls(binding) {
   splitWriteFileSync(binding);
   reportJobs(binding, "ReadFileJob", ([path]) => noteOutside(path, "read"));
   reportJobs(binding, "CpDirJob", ([, path]) => noteChange("copy", path));
+  followSyncCommand();
+}
+
+/** The command `sync` flushes in another process, where no call is intercepted. So this one flushes the data directory too. */
+function followSyncCommand() {
+  intercept(nativeBinding("spawn_sync") ?? {}, "spawn", (spawn, [options]) => {
+    const result = spawn(options);
+    if (result.status === 0 && syncCommand.test(options.args.join(" "))) flushTree(root);
+    return result;
+  });
+}
+
+function flushTree(folder) {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    if (entry.isDirectory()) flushTree(join(folder, entry.name));
+    else if (entry.isFile()) flush(join(folder, entry.name));
+  }
+  flush(folder);
+}
+
+function flush(path) {
+  const descriptor = openSync(path, "r");
+  fsyncSync(descriptor);
+  closeSync(descriptor);
 }
 
 /** Newer versions of Node combine several system calls in one job. `reporter` gets the arguments of its constructor. */
@@ -128,8 +155,7 @@ function noteOpen(given, flags, descriptor) {
     return;
   }
   if (descriptor !== null) descriptors.add(descriptor);
-  // O_SYNC includes the bit of O_DSYNC.
-  const [creates, truncates, flushes] = [O_CREAT, O_TRUNC, O_DSYNC].map((flag) => (flags & flag) !== 0);
+  const [creates, truncates, flushes] = [O_CREAT, O_TRUNC, O_DSYNC | O_SYNC].map((flag) => (flags & flag) !== 0);
   report({ call: "open", path, descriptor, creates, truncates, flushes });
 }
 
