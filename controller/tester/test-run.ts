@@ -224,6 +224,7 @@ export class TestRun {
       drawn: drawn && [...drawn, ...disks.drawn],
       bypasses: [...this.bypasses, ...disks.bypasses],
       diskStops: disks.stops,
+      ...(disks.faults.length > 0 && { hasFileStops: true }),
       recovery: load.recovery,
       failure: failure && { message: failure.message, lastErrors: failure.lastErrors },
       interrupted: false,

@@ -30,6 +30,8 @@ export type CheckedReports = {
   readonly violation: RaftViolation | null;
   readonly leaderCount: number;
   readonly committedCount: number;
+  /** Whether the check ended early, because a single node compacted entries that it had not reported. */
+  readonly isPartial: boolean;
 };
 
 /** Returns `null` if no node has reported anything. */
@@ -57,5 +59,10 @@ export function checkReports(run: ReportedRun): CheckedReports | null {
     if (hasRetries === true) checkRetries(committed, calls, earliest);
     checkAnswers(reports, committed, calls, earliest);
   }
-  return { violation: earliest.violation, leaderCount: elections.leaders.size, committedCount: committed.length };
+  return {
+    violation: earliest.violation,
+    leaderCount: elections.leaders.size,
+    committedCount: committed.length,
+    isPartial: logs.hasGap,
+  };
 }

@@ -16,7 +16,7 @@ const unanswered: Call = {
   isFinal: false,
 };
 
-function verdictOn(interrupted: boolean): string {
+function judge(changes: Partial<TestResult>) {
   const result: TestResult = {
     nodes: ["n0"],
     beganAtUs: 0,
@@ -25,9 +25,10 @@ function verdictOn(interrupted: boolean): string {
     events: [],
     faults: [],
     failure: null,
-    interrupted,
+    interrupted: false,
     lagUs: 0,
     fingerprint: "",
+    ...changes,
   };
   const workloadSettings = {
     promise: null,
@@ -37,10 +38,31 @@ function verdictOn(interrupted: boolean): string {
     writesPerKeyMax: 1,
     transactionLengthMax: 1,
   } as const;
-  return judgeTestRun(result, { ...noFaults, workload: echo, workloadSettings, availability: null }).verdict;
+  return judgeTestRun(result, { ...noFaults, workload: echo, workloadSettings, availability: null });
 }
 
 test("given no answer to any request, then the test run is invalid; if it was stopped early, it is undecided", () => {
-  expect(verdictOn(false)).toBe("invalid");
-  expect(verdictOn(true)).toBe("unknown");
+  expect(judge({}).verdict).toBe("invalid");
+  expect(judge({ interrupted: true }).verdict).toBe("unknown");
+});
+
+test("given stops at file operations and no answer, then the test run is undecided, also if no fault was drawn", () => {
+  const faults = [{ kind: "crash", text: "n0 is killed.", endText: "n0 starts again.", fromUs: 0, toUs: 50_000 }];
+  expect(judge({ faults }).verdict).toBe("invalid");
+  expect(judge({ faults, hasFileStops: true }).verdict).toBe("unknown");
+});
+
+test("given a single node's snapshot of entries that it has not reported, then the verdict says where the check ended", () => {
+  const events = [
+    { kind: "starts", node: "n0", atUs: 0 },
+    { kind: "report", node: "n0", atUs: 1, report: { type: "raft_role", role: "follower", term: 1 } },
+    {
+      kind: "report",
+      node: "n0",
+      atUs: 2,
+      report: { type: "raft_log", from: 3, entries: [], snapshot: { index: 2, term: 1 } },
+    },
+  ];
+  expect(judge({ events: events.slice(0, 2) }).promises[0].reason).not.toContain("only up to");
+  expect(judge({ events }).promises[0].reason).toContain("checked only up to a snapshot");
 });

@@ -112,7 +112,10 @@ function judgeRaft(checked: CheckedReports | null, violation: RaftViolation | nu
   }
   if (checked === null || result.failure !== null) return [];
   const shown = `${count(checked.leaderCount, "leader")} and ${count(checked.committedCount, "committed entry", "committed entries")}`;
-  return [kept("raft", `The reports show ${shown}, and break none of Raft's invariants.`)];
+  const limit = checked.isPartial
+    ? " They were checked only up to a snapshot of entries that the node had not reported."
+    : "";
+  return [kept("raft", `The reports show ${shown}, and break none of Raft's invariants.${limit}`)];
 }
 
 /** If the program failed, nothing is said about its answers, since all else follows from that. */
@@ -138,15 +141,14 @@ function judgeCalls(
   const counted = recovery?.reads === "every key" ? calls.filter(({ isFinal }) => !isFinal) : calls;
   // A server that was not read may have the missing writes.
   const hasLost = network !== undefined && losses !== undefined && losses.count > 0 && recovery?.lacking.length === 0;
-  // They can follow each other so closely that correct nodes have no time for a rare type of request.
-  const hasFileStops = result.drawn?.some(({ list }) => list === "stops") === true;
+  // Stops at file operations can follow each other so closely that correct nodes have no time for a rare type of request.
+  const mayLackTime = interrupted || result.hasFileStops === true;
   const judgeData = () =>
     hasLost ? judgeWithLosses(calls, judge, losses, network.allowsLostWrites === true) : [judge(calls)];
   return [
     ...(hasAnswers ? judgeData().map((each) => excuseIfOverdue(each, result, stalls)) : []),
     ...(isWhole ? judgeHangs(result, workload, stalls) : []),
-    (workload.http && judgeRoutes(counted, result.faults)) ??
-      judgeAnswers(counted, workload, interrupted || hasFileStops, stalls),
+    (workload.http && judgeRoutes(counted, result.faults)) ?? judgeAnswers(counted, workload, mayLackTime, stalls),
     ...judgeRecovery(result, (demands.availability ?? 0) > 0, stalls),
     ...(availability === null || interrupted ? [] : [judgeAvailability(counted, availability, stalls)]),
   ];

@@ -115,6 +115,8 @@ export type TestResult = {
   readonly bypasses?: readonly Bypass[];
   /** Missing on boards. */
   readonly diskStops?: readonly DiskStop[];
+  /** Whether a node was stopped at a file operation, be it by `--nemesis` or by an experiment's `recorded` section. */
+  readonly hasFileStops?: true;
   readonly offeredFaults?: readonly AdapterKind[];
   /** A sentence for each fault that its adapter did not end. Then there were no final requests. */
   readonly unendedFaults?: readonly string[];
