@@ -4,6 +4,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
+import { unwritable } from "../../base/named-files.ts";
 import { UserError } from "../../base/shell.ts";
 
 /** The source is wrong. `output` has the compiler's lines, and `place` is the first line that they name. */
@@ -56,8 +57,12 @@ export function buildGo(sources: readonly string[], { boards, isForeign = false 
   const { isModule, compiler } = inspectGo(go, files);
   const inputs = isModule && sources.length === 1 ? ["."] : files.map((path) => `./${basename(path)}`);
   const buildFolder = join(folder, buildFolderName);
-  mkdirSync(buildFolder, { recursive: true });
-  writeFileSync(join(buildFolder, ".gitignore"), "*\n");
+  try {
+    mkdirSync(buildFolder, { recursive: true });
+    writeFileSync(join(buildFolder, ".gitignore"), "*\n");
+  } catch (error) {
+    throw unwritable(buildFolder, error);
+  }
 
   const withC = { CGO_ENABLED: "1", CC: compiler };
   const mayDetect = boards === undefined && !(isForeign && usesC(go, inputs));
