@@ -28,7 +28,7 @@ export async function renewKeys(folder: string, settings: Omit<KeyFolderSettings
   return former;
 }
 
-/** Keeps the boards' public host keys, and the user's own files, such as the password of a switch. */
+/** Keeps the boards' public host keys, and the user's own files, such as the password of a switch. A `.pem` file at the top counts as an old key. */
 function copyOtherFiles(from: string, to: string): void {
   for (const path of readdirSync(from, { recursive: true, encoding: "utf8" })) {
     if (/^(?:[^/\\]+\.pem|ssh[/\\].+\.key)$/.test(path) || !statSync(join(from, path)).isFile()) continue;
