@@ -133,7 +133,8 @@ describe.skipIf(lacks(...rackParts))("in the folder of a rack", () => {
     await page.getByText("This page is read-only").first().waitFor();
     await startUntil("cut leader --for 10m", `${leader} is cut`);
     await button(page, new RegExp(`^(?!${leader})pi-\\d leads`)).waitFor();
-    await page.waitForTimeout(4000);
+    await adrift("heal");
+    await button(page, new RegExp(`^${leader} follows`)).waitFor();
     expect(errors).toEqual([]);
   });
 
