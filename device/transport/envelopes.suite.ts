@@ -219,6 +219,11 @@ export function requestEnvelope(client: string): fc.Arbitrary<RequestEnvelope> {
     command,
     fc.record({ type: fc.constant("query" as const), ...asked, machine, query: json, mode }),
     fc.record({ type: fc.constantFrom("register" as const, "status" as const, "time" as const), ...asked }),
+    fc.record({
+      type: fc.constant("time" as const),
+      ...asked,
+      set: fc.record({ boot: whole, monotonicUs: whole, wallUs: whole }),
+    }),
     fc.record({ type: fc.constant("flight" as const), ...asked, after: whole }),
     fc.record({ type: fc.constant("identify" as const), ...asked, forMs: fc.integer({ min: 1, max: 600_000 }) }),
   ];

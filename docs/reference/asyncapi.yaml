@@ -736,6 +736,15 @@ components:
           properties:
             type: { const: time }
             request: { $ref: "#/components/schemas/whole" }
+            set:
+              description: "Only for the controller: sets the time. It is an earlier answer with the correct `wallUs`."
+              type: object
+              additionalProperties: false
+              required: [boot, monotonicUs, wallUs]
+              properties:
+                boot: { $ref: "#/components/schemas/whole" }
+                monotonicUs: { $ref: "#/components/schemas/whole" }
+                wallUs: { $ref: "#/components/schemas/whole" }
         - description: >-
             To one board: makes its LED blink for `forMs` milliseconds, to find the board. Returns `true` when it begins; a board
             without an LED refuses.
