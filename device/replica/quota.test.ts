@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import type { Json } from "../json.ts";
+import { encodeCommand } from "../machine/log-command.ts";
 import { refusalErrors } from "../machine/refusal.ts";
 import type { Outcome } from "../transport/protocol.ts";
-import { formattedDisk, startBoard } from "./board.fixture.ts";
+import { acknowledge, elect, formattedDisk, replicate, startBoard, startOneOfThree } from "./board.fixture.ts";
 import { defaultReplicaOptions, type ReplicaOptions } from "./options.ts";
 
 const full = { kind: "refused", error: refusalErrors.full };
@@ -137,4 +138,47 @@ test("the quota is the smallest one of the members", () => {
   expect(replica.quota?.bytes).toBe(500);
   replica.quotaReported("pi-2", 2_000);
   expect(replica.quota?.bytes).toBe(900);
+});
+
+test.each([
+  { answerBytesMax: 1_000, own: 30, others: 0, outcome: "refused" },
+  { answerBytesMax: 20_000, own: 30, others: 300, outcome: "ok" },
+  { answerBytesMax: 20_000, own: 280, others: 100, outcome: "refused" },
+  { answerBytesMax: 100_000, own: 280, others: 100, outcome: "ok" },
+])(
+  "given a limit of $answerBytesMax, $own kept answers and $others of another session, then a command is $outcome",
+  ({ answerBytesMax, own, others, outcome }) => {
+    const { replica, disk, send, call } = start({ answerBytesMax });
+    call(1, write("a", 1));
+    replica.request({ type: "register", client: "bob", request: 0 }, 0);
+    const bob = { client: "bob", session: replica.status.lastIndex, firstPending: 1, machine: "kv" };
+    replica.batch(() => {
+      for (let request = 2; request <= own; request += 1) send(request, write("a", 1));
+      for (let request = 1; request <= others; request += 1)
+        replica.request({ type: "command", ...bob, request, command: write("a", 1) }, 0);
+    });
+    disk.settle();
+    expect(call(own + 1, write("a", 1))?.kind).toBe(outcome);
+  },
+);
+
+test.each([
+  ["fills the board", [write("a", kilobytes(9))], full],
+  ["makes room", [write("a", kilobytes(9)), { op: "delete", key: "a" }], ok],
+])("given a new leader whose last inherited entry %s, then a write waits for it", (_, inherited, outcome) => {
+  const board = startOneOfThree({ quotaBytes: 11_000 });
+  const numbers = { client: "ann", session: 1, firstPending: 1, machine: "kv" };
+  const log = [
+    encodeCommand({ kind: "register", client: "ann", timeMs: 0 }),
+    ...inherited.map((command, at) =>
+      encodeCommand({ kind: "command", ...numbers, request: at + 1, command, timeMs: 0 }),
+    ),
+  ];
+  replicate(board, log, log.length - 1);
+  elect(board);
+  for (const _attempt of [1, 2]) {
+    board.replica.request({ type: "command", ...numbers, request: 9, command: write("b", kilobytes(5)) }, 0);
+    acknowledge(board);
+  }
+  expect(board.replies.map((reply) => reply.outcome)).toMatchObject([{ kind: "retry" }, outcome]);
 });

@@ -3,7 +3,7 @@ import { createMachineHost } from "../machine/host.ts";
 import { createKeyValue } from "../machine/key-value.ts";
 import { simpleConfiguration } from "../raft/index.ts";
 import { Cluster } from "../raft/scripted/cluster.ts";
-import { startBoard } from "./board.fixture.ts";
+import { acknowledge, elect, register, startBoard, startOneOfThree } from "./board.fixture.ts";
 import { defaultReplicaOptions } from "./options.ts";
 import { Quota } from "./quota.ts";
 import { Requests } from "./requests.ts";
@@ -68,4 +68,68 @@ test.each([
   disk.settle();
   expect(parse).toHaveBeenCalledTimes(parses);
   expect(replica.machines?.query("kv", { op: "read", key: "x" })).toEqual({ ok: true, value: stored });
+});
+
+const numbers = { client: "alice", request: 1, machine: "kv" };
+const writing = {
+  type: "command",
+  ...numbers,
+  session: 1,
+  firstPending: 1,
+  command: { op: "write", key: "x", value: 1 },
+};
+const reading = { type: "query", ...numbers, query: { op: "read", key: "x" }, mode: "linearizable" };
+const transfer = { type: "transfer", ...numbers, to: "pi-2" };
+
+test.each([
+  ["a write", "retry", writing],
+  ["a read", "retry", reading],
+  ["a transfer", "retry", transfer],
+  ["a membership change", "retry", { type: "changeMembers", ...numbers, voters: ["pi-1"], learners: [] }],
+  ["an invalid command", "refused", { ...writing, command: { op: "fly" } }],
+  ["a stale read", "ok", { ...reading, mode: "stale" }],
+  ["an invalid stale read", "refused", { ...reading, mode: "stale", query: { op: "fly" } }],
+])("given no leader, then %s is answered at once with %s", (_, kind, request) => {
+  const { replica, replies } = startOneOfThree();
+  replica.request(request, 0);
+  expect(replies).toMatchObject([{ client: "alice", request: 1, outcome: { kind } }]);
+  expect(replica.pending?.requests).toBe(0);
+});
+
+test("given a member that could not apply a command, then it is not logged, and the answer is not final", () => {
+  const { replica, replies } = elect(startOneOfThree({}, { wire: { whyNotApplicable: () => "pi-3 is too old" } }));
+  replica.request(writing, 0);
+  expect(replies).toMatchObject([{ outcome: { kind: "retry", error: "pi-3 is too old" } }]);
+  expect(replica.status.lastIndex).toBe(1);
+});
+
+test.each([writing, reading])(
+  "given copies of a pending $type, then only the last one's route gets a reply",
+  (request) => {
+    const routes: number[] = [];
+    const board = elect(startOneOfThree({}, { wire: { reply: (via) => routes.push(via) } }));
+    for (const via of [0, 1, 2]) board.replica.request(request, via);
+    expect(board.replica.pending?.requests).toBe(1);
+    board.runFor(2_000_000);
+    expect(routes).toEqual([2]);
+    expect(new Set(Object.values(board.replica.pending))).toEqual(new Set([0]));
+  },
+);
+
+test("given a client whose reads fill its share, then only its own further reads must be repeated", () => {
+  const { replica, replies } = elect(startOneOfThree({ pendingRequestsMax: 4 }));
+  for (const request of [1, 2, 3]) replica.request({ ...reading, request }, 0);
+  replica.request({ ...reading, client: "bob" }, 0);
+  expect(replies).toMatchObject([
+    { request: 3, outcome: { kind: "retry", error: expect.stringMatching(/overloaded/) } },
+  ]);
+});
+
+test("given an operator's transfer, then it is confirmed when it has begun, and writes must go to the next leader", () => {
+  const board = elect(startOneOfThree());
+  acknowledge(board);
+  board.replica.request(transfer, 0);
+  register(board, 2);
+  expect(board.replies).toMatchObject([{ outcome: { kind: "ok", value: true } }, { outcome: { kind: "retry" } }]);
+  expect(board.sent).toContainEqual(expect.objectContaining({ type: "timeoutNow", to: "pi-2" }));
 });

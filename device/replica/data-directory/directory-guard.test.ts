@@ -231,3 +231,51 @@ test("given restarts without a change, then a directory makes no progress by whi
   expect(replica.guard?.stamp.started).toBeGreaterThan(0);
   expect(startBoard("pi-1", boards, disk).replica.guard?.stamp.started).toBe(replica.guard?.stamp.started);
 });
+
+test("given a doubted board, then it probes each other board once per election timeout, and only that answer counts", () => {
+  const { replica, sent, runFor } = startFollower();
+  replica.receive(noticeFor(replica), stampOf({}));
+  runFor(1.5 * defaultReplicaOptions.raft.electionTimeoutMinUs);
+  expect(sent.map(({ to }) => to)).toEqual(["pi-2", "pi-3", "pi-2", "pi-3"]);
+  const { client, request } = sent[0].request;
+  for (const other of [{ client: "pi-1.zookeeper" }, { request: request + 1 }]) {
+    const reply = { client, request, outcome: committed, ...other };
+    replica.receive({ type: "forwardReply", from: "pi-2", to: "pi-1", reply }, stampOf({}));
+  }
+  expect(replica.status.role).toBe("follower");
+});
+
+test("given a claim, then it outlasts a restart of its sender, but the new process does not prolong it", () => {
+  const { replica, runFor } = startFollower();
+  replica.receive(noticeFor(replica), stampOf({}));
+  runFor(2_000_000);
+  replica.stampReported("pi-2", stampOf({ life: 2, started: 9, saved: 9 }));
+  expect(replica.whyNotServing).toContain("later state");
+  runFor(2_000_000);
+  expect(replica.whyNotServing).toBeNull();
+});
+
+test.each([
+  ["an outdated directory", { life: 2, started: 8 }, ["register"]],
+  ["another cluster", { founding: { id: "b" } }, []],
+])("given requests from %s, then at most its probes are answered", (_, stamp, expected) => {
+  const { replica, sent } = startFollower();
+  const query = { client: "pi-2", request: 1, machine: "kv", query: { op: "read", key: "x" }, mode: "stale" };
+  const answered = ["register", "query"].filter((type) => {
+    replica.receive({ type: "forward", from: "pi-2", to: "pi-1", request: { type, ...query } }, stampOf(stamp));
+    return sent.splice(0).some((message) => message.type === "forwardReply");
+  });
+  expect(answered).toEqual(expected);
+});
+
+test.each([
+  ["goes offline", (replica) => replica.boardGone("pi-3")],
+  ["gets the right disk", (replica) => replica.stampReported("pi-3", stampOf({ member: "pi-3" }))],
+])("given a majority of strangers, when one %s, then half of the boards are too few to stop this one", (_, change) => {
+  const { replica } = startBoard("pi-1", [...boards, "pi-4"], startFollower().disk);
+  for (const member of ["pi-2", "pi-3", "pi-4"])
+    replica.stampReported(member, stampOf({ member, founding: { id: "b" } }));
+  expect(replica.whyNotServing).not.toBeNull();
+  change(replica);
+  expect([replica.whyNotServing, [...replica.guard.strangers]]).toEqual([null, ["pi-2", "pi-4"]]);
+});

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { contentLabels } from "../../machine/labels.ts";
 import { simpleConfiguration } from "../../raft/index.ts";
+import { MemoryDisk } from "../../storage/memory-disk.fixture.ts";
 import { stampValidUs } from "../../transport/stamp.ts";
 import { startBoard } from "../board.fixture.ts";
 import { defaultReplicaOptions } from "../options.ts";
@@ -103,4 +104,48 @@ test.each([
   disk.settle();
   const restarted = startBoard("pi-1", boards, disk).replica;
   expect([restarted.formats.inUse(), restarted.waiting]).toEqual([format, stored]);
+});
+
+test("given a disk that fails to raise the label, then the removal is not stored, since an earlier release would ignore it", () => {
+  const peersDisk = new MemoryDisk();
+  const { disk } = startFollower();
+  const options = { ...defaultReplicaOptions, storage: { labels: contentLabels } };
+  const { replica } = startBoard("pi-1", boards, disk, options, { peersDisk });
+  peersDisk.settle();
+  disk.error = { kind: "failed", message: "The disk is broken." };
+  for (const _ of [1, 2]) {
+    replica.stampReported("pi-2", reporting);
+    disk.settle();
+  }
+  expect([replica.waiting, peersDisk.journal]).toEqual([{ isRemoved: true }, []]);
+});
+
+test("given a report that arrives while the disk is read, then it counts from the start", () => {
+  const peersDisk = new MemoryDisk();
+  const { replica } = startBoard("pi-1", boards, startFollower().disk, undefined, { peersDisk });
+  replica.stampReported("pi-2", reporting);
+  replica.stampReported("pi-3", null);
+  peersDisk.settle();
+  expect(replica.waiting).toEqual({ isRemoved: true });
+});
+
+test.each([
+  ["the board has no leader", (board) => board.replica.boardGone("pi-2")],
+  ["it is repeated", (board) => board.replica.stampReported("pi-2", reporting)],
+])("given an old report, then it still counts while %s", (_, meanwhile) => {
+  const board = startFollower();
+  board.replica.stampReported("pi-2", reporting);
+  board.pass(stampValidUs + 1);
+  meanwhile(board);
+  board.replica.stampReported("pi-3", { ...plain, member: "pi-3" });
+  expect(board.replica.waiting).toEqual({ isRemoved: true });
+});
+
+test("given a committed removal, then one status is published at once, from which the removed board learns of it", () => {
+  const board = startFollower();
+  board.statuses.length = 0;
+  for (const _ of [1, 2]) append(board, [all, without("pi-3")]);
+  expect(board.statuses).toHaveLength(1);
+  board.replica.stampReported("pi-2", { ...plain, removed: { ...reporting.removed, index: 3 } });
+  expect(board.statuses).toHaveLength(2);
 });
