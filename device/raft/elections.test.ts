@@ -315,6 +315,17 @@ describe("replies to votes", () => {
     expect(cluster.raft("a").role).toBe("leader");
   });
 
+  test.each([2, 3, 4, 5])(
+    "given a pre-vote for term 4, then a grant for term %i counts only if it is that term",
+    (term) => {
+      const cluster = onlyA(three, { disks: { a: diskOf([1], 3) } });
+      cluster.timeout("a");
+      cluster.inject({ type: "preVoteReply", from: "b", to: "a", term, granted: true });
+      const expected = term === 4 ? { role: "candidate", term: 4 } : { role: "preCandidate", term: 3 };
+      expect(cluster.member("a")).toMatchObject(expected);
+    },
+  );
+
   test("given a pre-candidate of a smaller term, when a refusal carries the current term, then it joins that term and can be elected", () => {
     const cluster = new Cluster({ initial, disks: { a: diskOf([1], 1), b: diskOf([1], 4), c: diskOf([1], 4) } });
     cluster.timeout("a");

@@ -180,6 +180,35 @@ describe("sending a snapshot", () => {
     expect(cluster.messages({ to: "b", type: "snapshot" })).toMatchObject([{ part: 0, snapshotIndex: 30 }]);
   });
 
+  test.each([
+    { pauseMs: 5_800, snapshotIndex: 4, part: 3 },
+    { pauseMs: 6_000, snapshotIndex: 5, part: 0 },
+  ])(
+    "given $pauseMs ms before each acknowledgement, then the transfer is at part $part as of $snapshotIndex",
+    ({ pauseMs, ...last }) => {
+      const cluster = aSendsSnapshot({ snapshotPartsInFlightMax: 1 });
+      cluster.propose("a", "x");
+      for (const heldParts of [1, 2, 3]) {
+        for (let passedMs = 0; passedMs < pauseMs; passedMs += 200) {
+          cluster.advance("a", 200);
+          cluster.inject(accepted(cluster, "c", 5));
+        }
+        acknowledgeParts(cluster, heldParts);
+      }
+      expect(cluster.messages({ type: "snapshot" }).at(-1)).toMatchObject(last);
+    },
+  );
+
+  test("given a second lost part after some progress, then it is also sent again at once", () => {
+    const cluster = aSendsSnapshot();
+    acknowledgeParts(cluster, 1);
+    acknowledgeParts(cluster, 1, 2);
+    acknowledgeParts(cluster, 2);
+    cluster.drop();
+    acknowledgeParts(cluster, 2, 3);
+    expect(partsSent(cluster)).toEqual([2, 3]);
+  });
+
   test("given a stalled snapshot transfer, when the leader compacts again, then it does not keep entries for that follower", () => {
     const cluster = aSendsSnapshot();
     for (let passedMs = 0; passedMs < 6_000; passedMs += 200) {

@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "../configuration.ts";
 import { LostEntries } from "../invariant.ts";
@@ -26,15 +27,18 @@ describe("parked fetches", () => {
     expect(Object.values(cluster.raft("a").pending).filter((count) => count > 0)).toEqual([]);
   });
 
-  test("given more entries than fit in an answer, then each fetch gets the next ones", () => {
-    const cluster = parkedAtA({ options: { appendEntriesMax: 2 } });
-    for (const data of ["v", "w", "x", "y", "z"]) cluster.propose("a", data);
-    cluster.deliver();
-    cluster.deliver();
-    expect(theOne(cluster, { to: "b" })).toMatchObject({ entries: [{ data: "w" }, { data: "x" }] });
-    cluster.settle();
-    expect(cluster.board("b").state).toHaveLength(5);
-  });
+  test.each([{ appendEntriesMax: 2 }, { appendBytesMax: 66 }])(
+    "given %o, then each fetch gets the next entries that fit",
+    (options) => {
+      const cluster = parkedAtA({ options });
+      for (const data of ["v", "w", "x", "y", "z"]) cluster.propose("a", data);
+      cluster.deliver();
+      cluster.deliver();
+      expect(theOne(cluster, { to: "b" })).toMatchObject({ entries: [{ data: "w" }, { data: "x" }] });
+      cluster.settle();
+      expect(cluster.board("b").state).toHaveLength(5);
+    },
+  );
 });
 
 describe("lost, repeated and late messages", () => {
@@ -113,6 +117,26 @@ describe("lost, repeated and late messages", () => {
     expect(cluster.messages()).toEqual([]);
   });
 
+  test("given an answer on its way, when an earlier fetch is repeated, then its entries still count as in flight", () => {
+    const cluster = parkedAtA();
+    cluster.advance("b", 75);
+    const repeated = theOne(cluster, { from: "b" });
+    cluster.drop();
+    cluster.propose("a", "x");
+    cluster.inject(repeated);
+    expect(cluster.raft("a").pending).toMatchObject({ appendsInFlight: 2 });
+    expect(cluster.messages({ to: "b" })).toHaveLength(1);
+  });
+
+  test("when a board that is not a member fetches, then it gets no entries", () => {
+    const cluster = parkedAtA();
+    cluster.advance("b", 75);
+    const fetch = theOne(cluster, { from: "b" });
+    cluster.inject({ ...fetch, from: "z" });
+    cluster.propose("a", "x");
+    expect(cluster.messages({ to: "z" })).toEqual([]);
+  });
+
   test("given a follower that lost acknowledged entries, then it stops", () => {
     const cluster = parkedAtA();
     const other = pulling();
@@ -120,6 +144,35 @@ describe("lost, repeated and late messages", () => {
     cluster.heartbeat("a");
     expect(() => cluster.settle()).toThrow(LostEntries);
   });
+});
+
+test("for any diverging logs, compacted or not, the follower catches up without a timeout, in a step per term", () => {
+  const counts = fc.array(fc.nat(2), { maxLength: 3 });
+  const logs = fc.record({ shared: fc.nat(2), leader: counts, follower: counts, trailing: fc.nat(9) });
+  fc.assert(
+    fc.property(logs, ({ shared, leader, follower, trailing }) => {
+      // After the shared entries, the leader has even terms and the follower odd ones.
+      const diskWith = (lengths: readonly number[], firstTerm: number): ReturnType<typeof diskOf> => {
+        const own = lengths.flatMap((length, place) => Array.from({ length }, () => firstTerm + 2 * place));
+        return diskOf([...Array.from({ length: shared }, () => 1), ...own], 8);
+      };
+      const disks = { a: diskWith(leader, 2), b: diskWith(leader, 2), c: diskWith(follower, 3) };
+      const cluster = pulling({ disks });
+      cluster.isolate("c");
+      cluster.elect("a");
+      cluster.compact("a", trailing);
+      cluster.heal();
+      cluster.heartbeat("a");
+      cluster.settle();
+      expect(cluster.board("c").state).toEqual(cluster.board("a").state);
+      expect(matchOf(cluster, "c")).toBe(cluster.raft("a").lastIndex);
+      expect(cluster.transcript.match(/deliver #\d+ a→c fetchDiverged/g)?.length ?? 0).toBeLessThanOrEqual(
+        follower.length,
+      );
+      if (cluster.raft("a").baseIndex < shared) expect(cluster.raft("c").snapshotIndex).toBe(0);
+    }),
+    { numRuns: 60 },
+  );
 });
 
 describe("a slow disk", () => {

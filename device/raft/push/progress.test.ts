@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { simpleConfiguration } from "../configuration.ts";
 import { createProgress } from "../progress.ts";
 import { accepted, aLeads } from "../scripted/absent-boards.fixture.ts";
 import type { Cluster } from "../scripted/cluster.ts";
@@ -199,6 +200,42 @@ describe("pipelining", () => {
       lastIndex: 1,
     });
     expect(appendsToB(cluster)).toMatchObject([{ prevIndex: 1, entries: [{ data: "lost" }, { data: "refused" }] }]);
+  });
+
+  test.each([
+    { about: "an acknowledged append", prevIndex: 2, lastIndex: 2 },
+    { about: "a log that has grown since", prevIndex: 3, lastIndex: 1 },
+  ])("given a late rejection of $about, then pipelining continues", ({ prevIndex, lastIndex }) => {
+    const cluster = aLeads(three);
+    cluster.propose("a", "x");
+    cluster.inject(accepted(cluster, "b", 2));
+    for (const data of ["y", "z"]) cluster.propose("a", data);
+    cluster.drop();
+    const conflict = { conflictTerm: 0, conflictIndex: 0 };
+    cluster.inject({ type: "appendRejected", from: "b", to: "a", term: 1, prevIndex, lastIndex, ...conflict });
+    expect(cluster.messages()).toEqual([]);
+    expect(cluster.raft("a").followers()[0]).toMatchObject({ sending: "replicate" });
+  });
+
+  test("given a follower that has been slow or silent for long, then a lost append is still resent within an election timeout", () => {
+    const cluster = aLeads(["a"], { initial: simpleConfiguration(["a"], ["b"]) });
+    cluster.inject(accepted(cluster, "b", 1));
+    cluster.propose("a", "slow");
+    cluster.advance("a", 5_000);
+    cluster.inject(accepted(cluster, "b", 2));
+    cluster.propose("a", "lost");
+    for (let timeouts = 0; timeouts < 3; timeouts += 1) {
+      cluster.drop();
+      for (let each = 0; each < 12; each += 1) exchangeHeartbeat(cluster);
+      expect(appendsToB(cluster)).toHaveLength(1);
+    }
+  });
+
+  test("given a limit in bytes that is reached exactly, then nothing more is sent", () => {
+    const cluster = aLeads(three, { options: { inFlightBytesMax: 66 } });
+    cluster.inject(accepted(cluster, "b", 1));
+    for (const data of ["x", "y", "z"]) cluster.propose("a", data);
+    expect(cluster.raft("a").pending).toMatchObject({ appendsInFlight: 2, bytesInFlight: 66 });
   });
 
   test("given a new commit index, when heartbeats are sent, then each also carries the follower's match index", () => {
