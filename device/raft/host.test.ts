@@ -136,6 +136,44 @@ describe.each(replicationKinds)("what a core reports to its host, with %s", (rep
   });
 });
 
+describe("the fields of events that reports use", () => {
+  test.each<{ reason?: string }>([{}, { reason: "maintenance" }])(
+    "given a transfer with %o, then its events carry that, and the cause",
+    (why) => {
+      const cluster = ledByA("push");
+      cluster.raft("a").transfer("b", why.reason);
+      cluster.advance("a", 0);
+      cluster.settle();
+      expect(cluster.board("a").events.filter(({ type }) => type === "transfer")).toStrictEqual([
+        { type: "transfer", to: "b", phase: "begun", ...why },
+        { type: "transfer", to: "b", phase: "asked" },
+      ]);
+      expect(cluster.board("b").events).toContainEqual(
+        expect.objectContaining({ role: "candidate", cause: "transfer" }),
+      );
+    },
+  );
+
+  test("a leader of a joint configuration reports its votes in each half, and later the loss of its majority", () => {
+    const joint = { ...initial, votersOutgoing: ["a", "b"] };
+    const cluster = ledByA("push", { initial: joint, boards: ["a", "b"] });
+    cluster.advance("a", 600);
+    const votes = [
+      { granted: 2, voters: 3 },
+      { granted: 2, voters: 2 },
+    ];
+    expect(
+      cluster
+        .board("a")
+        .events.filter(({ type }) => type === "role")
+        .slice(-2),
+    ).toMatchObject([
+      { role: "leader", votes },
+      { role: "follower", cause: "noMajority" },
+    ]);
+  });
+});
+
 describe("a host that breaks its contract", () => {
   test.each<[string, (raft: Raft) => unknown]>([
     ["sets the time back", (raft) => raft.setTime(0)],

@@ -117,3 +117,21 @@ test("both boards report a transfer while it lasts, and its end once", () => {
   const sent = cluster.board("a").events.filter(({ type }) => type === "snapshotSent");
   expect(sent).toEqual([{ type: "snapshotSent", to: "c", index: 3 }]);
 });
+
+test("given a transfer, when late entries bring the follower far enough, then it ends and is not reported as sent", () => {
+  const cluster = parkedAtA({ partBytes: 2 });
+  cluster.propose("a", "one");
+  const late = theOne(cluster, { to: "c" });
+  cluster.drop({ to: "c" });
+  cluster.propose("a", "two");
+  cluster.settle();
+  cluster.compact("a", 1);
+  cluster.advance("c", 75);
+  expect(fetchParts(cluster)).toEqual(["3/0"]);
+  cluster.drop();
+  cluster.inject(late);
+  cluster.settle();
+  expect(cluster.member("c")).toMatchObject({ appliedIndex: 3, snapshotIndex: 0 });
+  for (const id of ["a", "c"]) expect(cluster.raft(id).pending).toMatchObject({ snapshotTransfers: 0 });
+  expect(cluster.board("a").events.map(({ type }) => type)).not.toContain("snapshotSent");
+});
