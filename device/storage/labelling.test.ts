@@ -75,3 +75,38 @@ test.each([
     }
   },
 );
+
+test.each([
+  ["a command of a newer machine", { entries: [entryFor("cache", 1), entryFor("kv", 2)] }, 3],
+  ["an identity", { founding: { id: "c1" } }, 6],
+  ["a restored identity", { founding: { id: "c1", lineage: { index: 1, roots: null } } }, 8],
+  ["an entry without a command", { entries: [{ kind: "empty", index: 1, term: 1 }] }, 1],
+])("given %s, then its label is stored, also after an older version stored it", (_, content, label) => {
+  for (const stored of [options, {}]) {
+    const disk = formattedDisk();
+    const { storage } = openReady(disk, stored);
+    save(disk, storage, content);
+    expect([storage.label, labelOf(disk)]).toEqual(stored === options ? [label, label] : [1, 1]);
+    expect([openReady(disk, options).storage.label, labelOf(disk)]).toEqual([label, label]);
+  }
+});
+
+test("given a label that a caller has asked for, then it is written once, and never falls", () => {
+  const disk = formattedDisk();
+  const { storage } = openReady(disk, options);
+  for (const labelMin of [5, 5, 4]) save(disk, storage, { labelMin });
+  save(disk, storage, { entries: [entryFor("cache", 1)] });
+  expect([openReady(disk, options).storage.label, openReady(disk).storage.label]).toEqual([5, 5]);
+  expect(disk.journal.filter((line) => line === "replace boot")).toHaveLength(1);
+});
+
+test("given a label that cannot be stored, then its content is not written, and all later saves fail", () => {
+  const disk = formattedDisk();
+  const { storage } = openReady(disk, options);
+  const error = { kind: "full", message: "The disk is full." } as const;
+  disk.error = error;
+  expect(save(disk, storage, { entries: [entryFor("cache", 1)] })).toEqual({ ok: false, error });
+  disk.error = null;
+  expect(save(disk, storage, { entries: [entryFor("kv", 2)] })).toEqual({ ok: false, error });
+  expect(openReady(disk, options).recovered.entries).toEqual([]);
+});

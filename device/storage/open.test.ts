@@ -2,7 +2,19 @@ import { describe, expect, test } from "vitest";
 import { formatStorage, openStorage } from "./index.ts";
 import { MemoryDisk } from "./memory-disk.fixture.ts";
 import { snapshotPartsFile } from "./snapshot-file.ts";
-import { boot, commands, compact, formattedDisk, openDisk, openReady, save, voted } from "./storage.fixture.ts";
+import {
+  batch,
+  boot,
+  commands,
+  compact,
+  finished,
+  formattedDisk,
+  openDisk,
+  openReady,
+  save,
+  snapshotAt,
+  voted,
+} from "./storage.fixture.ts";
 import type { Opened } from "./storage.ts";
 
 describe("a disk is opened", () => {
@@ -120,5 +132,71 @@ describe("a disk is opened", () => {
     for (const file of ["log-12", "notes", "snapshot-latest"]) disk.files.set(file, new Uint8Array(2));
     expect(openReady(disk).recovered.foreignFiles).toEqual(["log-12", "notes", "snapshot-latest"]);
     expect([...disk.files.keys()]).toEqual(expect.arrayContaining(["log-12", "notes", "snapshot-latest"]));
+  });
+
+  test("given names that almost match those of stored files, then opening and formatting leave these files alone", () => {
+    const disk = formattedDisk();
+    save(disk, openReady(disk).storage, { snapshot: snapshotAt(9) });
+    const similar = [...disk.files.keys()].flatMap((file) => [
+      `old.${file}`,
+      `${file}.old`,
+      `${file}${"0".repeat(16)}`,
+    ]);
+    for (const file of similar) disk.files.set(file, new Uint8Array(2));
+    expect(openReady(disk).recovered.foreignFiles).toEqual(similar.sort());
+    finished(disk, (done) => formatStorage(disk, boot, done));
+    expect(openReady(disk).recovered.foreignFiles).toEqual(similar);
+  });
+
+  test("given nothing but a snapshot, then that is damage, and not a new disk", () => {
+    const disk = new MemoryDisk();
+    disk.files.set("snapshot-0000000000000009-1", new Uint8Array(2));
+    expect(openDisk(disk)).toMatchObject({ kind: "damaged", damage: { file: "boot" } });
+  });
+});
+
+describe("a member's identity and progress", () => {
+  test("given initial members and a cluster identity, then both outlast the first segment", () => {
+    const disk = new MemoryDisk();
+    const owner = { ...boot, founders: ["ada", "grace"] };
+    finished(disk, (done) => formatStorage(disk, owner, done, { id: "c1" }));
+    const { storage } = openReady(disk, { segmentBytesMax: 1 });
+    // Older versions would ignore the initial members.
+    expect(storage.label).toBe(7);
+    save(disk, storage, { entries: commands(1, 2) });
+    compact(disk, storage, 2, 0);
+    expect(disk.files.has("log-0000000000000001")).toBe(false);
+    expect(openReady(disk)).toMatchObject({ boot: owner, storage: { founding: { id: "c1" } } });
+  });
+
+  test.each([
+    ["a term", { hardState: voted(2) }, true],
+    ["a vote", { hardState: { term: 1, votedFor: "ada" } }, true],
+    ["an entry", { entries: commands(1, 1) }, true],
+    ["a snapshot", { snapshot: snapshotAt(9) }, true],
+    ["an identity", { founding: { id: "c1" } }, true],
+    ["the same hard state", { hardState: voted(1) }, false],
+    ["nothing", {}, false],
+  ])("given a save of %s, then only a durable change is progress, and a restart is none", (_, change, isChange) => {
+    const disk = formattedDisk();
+    const { storage } = openReady(disk);
+    save(disk, storage, { hardState: voted(1) });
+    const before = storage.progress;
+    storage.save(batch(change), () => {});
+    expect([storage.progress, storage.founding]).toEqual([before, null]);
+    disk.settle();
+    expect(Math.sign(storage.progress - before)).toBe(isChange ? 1 : 0);
+    const { progress, founding } = storage;
+    expect(openReady(disk).storage).toMatchObject({ progress, founding });
+    save(disk, openReady(disk, { segmentBytesMax: 1 }).storage, {});
+    expect(openReady(disk).storage).toMatchObject({ progress, founding });
+  });
+
+  test("given that all segments with changes are removed, then progress does not fall after a restart", () => {
+    const disk = formattedDisk();
+    const { storage } = openReady(disk, { segmentBytesMax: 1 });
+    save(disk, storage, { entries: commands(1, 5) });
+    compact(disk, storage, 5, 0);
+    expect(openReady(disk).storage.progress).toBeGreaterThanOrEqual(storage.progress);
   });
 });

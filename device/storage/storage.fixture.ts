@@ -2,7 +2,7 @@
 
 import type { Entry, HardState, Snapshot, SnapshotPart, StatePart } from "../raft/types.ts";
 import type { BootRecord } from "./boot-record.ts";
-import type { Disk, DiskResult } from "./disk.ts";
+import type { Disk, DiskResult, Done } from "./disk.ts";
 import { formatStorage } from "./format.ts";
 import { MemoryDisk } from "./memory-disk.fixture.ts";
 import { openStorage } from "./open.ts";
@@ -82,8 +82,9 @@ export function startCompaction(
   storage.compact(snapshot, stateOf(snapshot)[Symbol.iterator](), trailingEntries, done);
 }
 
-function finished(disk: MemoryDisk, ask: (done: (result: DiskResult<null>) => void) => void): DiskResult<null> {
-  const results: DiskResult<null>[] = [];
+/** Makes a request, completes all operations, and returns its result. */
+export function finished<Value = null>(disk: MemoryDisk, ask: (done: Done<Value>) => void): DiskResult<Value> {
+  const results: DiskResult<Value>[] = [];
   ask((result) => results.push(result));
   disk.settle();
   const [result] = results;
