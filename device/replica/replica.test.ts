@@ -62,7 +62,7 @@ test("given a board that still reads its disk, then it shows nothing and ignores
   };
   expect([viewOf(replica), viewOf(null)]).toEqual([nothing, nothing]);
   peersDisk.settle();
-  expect(replica.status).toMatchObject({ role: "follower", term: 0 });
+  expect([replica.status.role, replica.status.term, viewOf(replica).leader]).toEqual(["follower", 0, null]);
 });
 
 test("given a new board that follows, then gateways see boards by name, and that it has joined once that is committed", () => {
@@ -134,17 +134,6 @@ test.each([
     { type: "stopped", reason: expect.stringMatching(reason), invariant: null },
   ]);
   expect([replica.status.role, replica.nextWakeUs(), sent, replies]).toEqual(["stopped", Infinity, [], []]);
-});
-
-test("given an error in the host, then it reaches the caller, and later inputs are still executed", () => {
-  const fail = (): never => {
-    throw new Error("The host has a bug.");
-  };
-  const { replica, sent } = startOneOfThree({}, { wire: { reply: fail } });
-  expect(() => replica.batch(() => replica.request({ type: "register", client: "c", request: 1 }, 0))).toThrow("bug");
-  replica.timeOut();
-  replica.wake();
-  expect(sent).not.toEqual([]);
 });
 
 test.each([

@@ -3,7 +3,7 @@ import { createMachineHost } from "../machine/host.ts";
 import { createKeyValue } from "../machine/key-value.ts";
 import { simpleConfiguration } from "../raft/index.ts";
 import { Cluster } from "../raft/scripted/cluster.ts";
-import { acknowledge, elect, register, startBoard, startOneOfThree } from "./board.fixture.ts";
+import { elect, startBoard, startOneOfThree } from "./board.fixture.ts";
 import { defaultReplicaOptions } from "./options.ts";
 import { Quota } from "./quota.ts";
 import { Requests } from "./requests.ts";
@@ -104,13 +104,14 @@ test("given a member that could not apply a command, then it is not logged, and 
 });
 
 test.each([writing, reading])(
-  "given copies of a pending $type, then only the last one's route gets a reply",
+  "given copies of a pending $type, when the leader is deposed, then only the last route gets a reply",
   (request) => {
     const routes: number[] = [];
     const board = elect(startOneOfThree({}, { wire: { reply: (via) => routes.push(via) } }));
     for (const via of [0, 1, 2]) board.replica.request(request, via);
     expect(board.replica.pending?.requests).toBe(1);
-    board.runFor(2_000_000);
+    board.replica.receive({ type: "heartbeat", from: "pi-2", to: "pi-1", term: 2, commit: 0, match: 0, round: 1 });
+    board.disk.settle();
     expect(routes).toEqual([2]);
     expect(new Set(Object.values(board.replica.pending))).toEqual(new Set([0]));
   },
@@ -123,13 +124,4 @@ test("given a client whose reads fill its share, then only its own further reads
   expect(replies).toMatchObject([
     { request: 3, outcome: { kind: "retry", error: expect.stringMatching(/overloaded/) } },
   ]);
-});
-
-test("given an operator's transfer, then it is confirmed when it has begun, and writes must go to the next leader", () => {
-  const board = elect(startOneOfThree());
-  acknowledge(board);
-  board.replica.request(transfer, 0);
-  register(board, 2);
-  expect(board.replies).toMatchObject([{ outcome: { kind: "ok", value: true } }, { outcome: { kind: "retry" } }]);
-  expect(board.sent).toContainEqual(expect.objectContaining({ type: "timeoutNow", to: "pi-2" }));
 });

@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import type { Json } from "../json.ts";
 import { createMachineHost } from "../machine/host.ts";
 import { decodeCommand, encodeCommand, type LogCommand } from "../machine/log-command.ts";
@@ -12,6 +12,7 @@ const timeoutMs = 4_000;
 function leader(rules = upkeepRules) {
   const machines = createMachineHost({ machines: createMachines });
   const proposals: (LogCommand | null)[] = [];
+  const onActive = vi.fn();
   let nowUs = 0;
   const raft = {
     role: "leader" as RoleName,
@@ -35,6 +36,7 @@ function leader(rules = upkeepRules) {
     clock: { monotonicUs: () => nowUs, wallMs: () => nowUs / 1_000 },
     membersFormat: () => Infinity,
     rules,
+    onActive,
   });
   apply(encodeCommand({ kind: "register", client: "c", timeMs: 0 }));
   let request = 0;
@@ -42,6 +44,7 @@ function leader(rules = upkeepRules) {
     raft,
     upkeep,
     proposals,
+    onActive,
     open(): number {
       request += 1;
       const command: Json = { steps: [{ op: "open", timeoutMs, password: "", identities: [] }] };
@@ -82,12 +85,13 @@ describe("given a leader with sessions", () => {
   });
 
   test("when another term begins, then each session gets its full timeout again", () => {
-    const { raft, open, pass, proposals } = leader();
-    open();
+    const { raft, open, pass, proposals, onActive } = leader();
+    const session = open();
     pass(3_900);
     raft.term = 2;
     pass(4_000);
     expect(proposals).toEqual([]);
+    expect(onActive.mock.calls, "once in each term").toEqual(Array(2).fill([session, 0]));
     pass(600);
     expect(proposals).toHaveLength(1);
   });

@@ -137,6 +137,7 @@ describe.each([
     const board = start();
     board.replica.receive(claimFor(board.replica), stampOf({}));
     answerProbe(board, committed);
+    expect(board.events.at(-1)).toMatchObject({ type: "stopped", reason: expect.stringContaining("latest disk") });
     expect(startBoard("pi-1", boards, board.disk).replica.status.role).toBe("stopped");
   });
 });
@@ -200,6 +201,15 @@ test.each([stampOf({}), stampOf({ founding: null }), null])(
   },
 );
 
+test.each([{ founding: { id: "a", isTentative: true } }, { isBlank: true }])(
+  "given a running directory with %j, then it has no data to protect, and empty directories may bootstrap",
+  (fields) => {
+    const board = startBoard("pi-1", boards);
+    board.replica.stampReported("pi-2", stampOf(fields));
+    expect(countsEmptyDirectory(board)).toBe(true);
+  },
+);
+
 describe("given an edited list of boards", () => {
   /** The data directory of a follower in a cluster that an earlier release has bootstrapped. */
   function earlierDirectory() {
@@ -243,6 +253,13 @@ test("given a doubted board, then it probes each other board once per election t
     replica.receive({ type: "forwardReply", from: "pi-2", to: "pi-1", reply }, stampOf({}));
   }
   expect(replica.status.role).toBe("follower");
+});
+
+test("given a doubted board, then it still warns a member whose directory is outdated", () => {
+  const { replica, sent } = startFollower();
+  replica.receive({ ...noticeFor(replica), from: "pi-3" }, stampOf({ member: "pi-3" }));
+  replica.receive(heartbeat(1), stampOf({ life: 2, started: 8 }));
+  expect(sent).toMatchObject([{ type: "wentBack", to: "pi-2" }]);
 });
 
 test("given a claim, then it outlasts a restart of its sender, but the new process does not prolong it", () => {

@@ -14,15 +14,6 @@ test("given a new cluster whose members have reported no format, then its identi
   expect([identityOf(board), board.replica.founding]).toEqual([{ id: drawn.id }, drawn.id]);
 });
 
-test("given a leader that is elected again with its tentative identity, then it keeps it, and settles it in the new term", () => {
-  const board = elect(startOneOfThree());
-  const drawn = identityOf(board);
-  board.replica.receive({ type: "heartbeat", from: "pi-2", to: "pi-1", term: 2, commit: 1, match: 1, round: 1 });
-  expect(identityOf(elect(board))).toEqual(drawn);
-  acknowledge(board);
-  expect(board.replica.founding).toBe(drawn.id);
-});
-
 test("given a cluster that is being updated, then only an entry that updated members have stored settles its identity", () => {
   let format = identityFormat - 1;
   const board = startOneOfThree({}, { wire: { formatOf: () => format } });

@@ -50,6 +50,8 @@ test.each([
     /b, c.*only copy.*recover/,
     { a: {}, b: { ...blank, member: "b#2" }, c: { role: "opening", damage: "x" } },
   ],
+  ["a", "majorityLost", /b, c is gone/, { a: {}, b: { ...blank, member: "b#2" }, c: { strangers: ["a"] } }],
+  ["a", "majorityLost", /b, c is gone/, { a: { strangers: ["c"] }, b: { ...blank, doubtedBy: ["a"] }, c: {} }],
   ["b", "doubted", /a may hold the only copy.*recover/, { a: {}, b: { ...blank, doubtedBy: ["a"] } }],
   ["b", "doubted", /remove that disk and keep it/, { a: {}, b: { doubtedBy: ["a"] } }],
   [
