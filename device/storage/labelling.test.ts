@@ -109,4 +109,5 @@ test("given a label that cannot be stored, then its content is not written, and 
   disk.error = null;
   expect(save(disk, storage, { entries: [entryFor("kv", 2)] })).toEqual({ ok: false, error });
   expect(openReady(disk, options).recovered.entries).toEqual([]);
+  expect(storage.label).toBe(1);
 });

@@ -64,7 +64,7 @@ export class LabellingWriter implements Writer {
     this.#waiting = waiting;
     this.#raise(label, (result) => {
       this.#raised = result;
-      this.#label = label;
+      if (result.ok) this.#label = label;
       this.#waiting = null;
       for (const save of waiting) this.save(...save);
     });
