@@ -6,16 +6,19 @@ const upTo = (count) => Array.from({ length: count }, (_, at) => at);
 
 /** Sifts with a suite whose case fails if `fails(changes, case)`, and counts the cases that it runs. */
 async function sift(changeCount, caseCount, fails) {
-  const caught = [];
+  const caught: number[] = [];
   let runs = 0;
-  const suite = async (changes, cases) => {
+  const firstFailure = (changes, cases) => {
     for (const [at, each] of cases.entries()) {
       runs += 1;
       if (fails(changes, each)) return { by: `case ${each}`, suspects: [each], remaining: cases.slice(at) };
     }
     return null;
   };
-  const sieve = new Sieve(suite, (change) => caught.push(change));
+  const sieve = new Sieve(
+    async (changes, cases) => firstFailure(changes, cases),
+    (change) => caught.push(change),
+  );
   const survivors = await sieve.survivorsOf(upTo(changeCount), upTo(caseCount));
   return { survivors, caught, runs };
 }
