@@ -87,6 +87,7 @@ export class ChangedCheckout {
     const args = ["node_modules/vitest/vitest.mjs", "run", ...flags, ...files];
     const vitest = new Child(spawn(process.execPath, args, { cwd: this.#folder, stdio: "ignore" }));
     const limit = setTimeout(() => void vitest.end(), minutesMax * 60_000);
+    // It sends no messages, so this waits for its end.
     await vitest.receive();
     await vitest.end();
     clearTimeout(limit);
