@@ -27,7 +27,7 @@ export function adaptGarbageCollection(memoryBytes: number): void {
     const heapBytes = getHeapStatistics().used_heap_size;
     isLarge ||= heapBytes >= largeHeapBytes;
     setFlagsFromString(`--heap-growing-percent=${Math.max(20, Math.round((100 * garbageBytes) / heapBytes))}`);
-    // With 2, the space for new objects grows from 1 to 16 MB under load.
+    // With 2, the space for new objects grows under load: with 4 GB of memory, from 1 to 16 MB on Node 20, and to 64 MB on Node 24.
     setFlagsFromString(`--semi-space-growth-factor=${isSmall && !isLarge ? 1 : 2}`);
   }
 
