@@ -81,6 +81,8 @@ export class VoteChecks {
         return null;
       case "vote":
         this.#votesRequested(message);
+        // No save shows a candidacy that a later term ended in the same turn, but its requests still leave.
+        this.#noteCandidate(message.from, message.term);
         this.#candidacyIn(message.term, message.from)?.asked.add(message.to);
         return this.#voted(message.from, message.term, message.from);
       case "preVoteReply":
@@ -154,6 +156,10 @@ export class VoteChecks {
     if (this.#candidacyIn(term, member) === undefined) {
       this.#candidacies.set(member, { term, asked: new Set([member]), granted: new Set([member]) });
     }
+    this.#noteCandidate(member, term);
+  }
+
+  #noteCandidate(member: MemberId, term: Term): void {
     this.#candidates.set(term, (this.#candidates.get(term) ?? new Set()).add(member));
     forgetOldest(this.#candidates, termsKept);
   }
