@@ -135,6 +135,8 @@ describe.skipIf(lacks(...classroomParts, "nft"))("three boards with a broker eac
     const healed = await type(`${inBackground} & ${cutOff}; npx adrift heal --bench firewall.yaml && wait $!`);
     expect(healed).toContain("pi-3 is whole.");
     room.laptop.sh("ip link set pi-1 down");
+    // A pulled cable shows only once the brokers have missed its board.
+    await type("until npx adrift status | grep -E '^pi-1 +offline'; do :; done");
     expect(await type("npx adrift heal")).toMatch(/Plug the cable pi-1.*shows no cut/s);
   });
 

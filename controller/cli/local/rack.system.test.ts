@@ -134,7 +134,7 @@ describe.skipIf(lacks(...rackParts))("in the folder of a rack", () => {
     await startUntil("cut leader --for 10m", `${leader} is cut`);
     await button(page, new RegExp(`^(?!${leader})pi-\\d leads`)).waitFor();
     await adrift("heal");
-    await button(page, new RegExp(`^${leader} follows`)).waitFor();
+    await button(page, new RegExp(`^${leader} follows pi-\\d, term`)).waitFor();
     expect(errors).toEqual([]);
   });
 
