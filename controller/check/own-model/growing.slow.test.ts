@@ -7,6 +7,7 @@ import { changing, growing, historyOf } from "./growing.fixture.ts";
 import { searchByGrowth } from "./growth.ts";
 import { GuardedModel } from "./guarded-model.ts";
 import { Orders } from "./orders.ts";
+import { breadthFirst } from "./searches.ts";
 
 /** Counted work is the same on every machine. These steps take a few seconds at most. */
 const check = (model, calls) => checkModel(model, calls, { nowMs: () => 0, limits: { configurationsMax: 150_000 } });
@@ -84,6 +85,16 @@ it("a model that copies only the answer to an addition is still seen to grow", (
   expect(claimsNoOrder({ initial: [], step }, calls)).toBe(true);
 });
 
+it("appends that read the same backwards are not taken to commute", () => {
+  const calls = [
+    { input: { type: "add", item: 1 }, start: 0, end: 1 },
+    { input: { type: "add", item: 4 }, start: 2 },
+    { input: { type: "add", item: 1 }, start: 3, end: 4 },
+    { input: { type: "read" }, output: [1, 4, 1], start: 5, end: 6 },
+  ];
+  expect(claimsNoOrder(growing.list.model, calls)).toBe(false);
+});
+
 /** Each has the calls that change its state, and what a read shows. Many look as if they only grew. */
 const small = {
   list: { initial: [], changes: [append] },
@@ -125,16 +136,25 @@ function claimsNoOrder(model, calls) {
   return next.value === "outgrown";
 }
 
+/** Tries all orders. The whole checker is no reference, because it may itself conclude from growth. */
+function hasNoOrder(model, calls) {
+  const budget = new Budget(checkLimits, null);
+  const orders = new Orders(new GuardedModel(model), timeCalls(calls).timed, budget);
+  const attempt = breadthFirst(orders, budget);
+  let next = attempt.next();
+  while (!next.done) next = attempt.next();
+  return next.value && orders.farthest.open.length > 0;
+}
+
 it("the argument from growth never contradicts the exhaustive search", () => {
-  const seeds = inject("isThorough") ? 2_000 : 100;
+  const seeds = inject("isThorough") ? 6_000 : 100;
   let claims = 0;
   for (const [name, subject] of Object.entries(small)) {
     for (let seed = 0; seed < seeds; seed += 1) {
       const { model, calls } = smallCase(subject, seed);
       if (!claimsNoOrder(model, calls)) continue;
       claims += 1;
-      const { verdict, reason } = check(model, calls);
-      expect([verdict, reason.includes("grew")], `${name}, seed ${seed}`).toEqual(["invalid", false]);
+      expect(hasNoOrder(model, calls), `${name}, seed ${seed}`).toBe(true);
     }
   }
   expect(claims).toBeGreaterThan(seeds);

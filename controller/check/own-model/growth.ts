@@ -123,16 +123,40 @@ class Attempt<State, Input, Output> {
     return true;
   }
 
-  /** Whether the order of the calls leaves no trace that a call shows, as in a set or a sum. Compares it with its reverse. */
+  /** Whether the order of the calls leaves no trace that a call shows, as in a set or a sum. */
   #commutes(): boolean {
-    const model = this.#model;
     const calls = this.#calls.map(withoutAnswer);
-    const [forwards = model.initial, backwards = model.initial] = [calls, calls.toReversed()].map((order) =>
-      order.reduce((state, call) => model.statesAfter(state, call)[0] ?? state, model.initial),
+    const { initial } = this.#model;
+    const [forwards, backwards] = [this.#after(initial, calls), this.#after(initial, calls.toReversed())];
+    return this.#areAlike(forwards, backwards, this.#calls) && this.#neighboursCommute(calls);
+  }
+
+  /** Swaps each change with the one before it. Reversing all calls is not enough: the appends 1, 4, 1 read the same backwards. */
+  #neighboursCommute(calls: readonly TimedCall<Input, Output>[]): boolean {
+    let state = this.#model.initial;
+    let previous: { readonly before: KeyedState<State>; readonly call: TimedCall<Input, Output> } | null = null;
+    for (const call of calls) {
+      const next = this.#after(state, [call]);
+      if (next.key === state.key) continue;
+      const swapped = previous === null ? next : this.#after(previous.before, [call, previous.call]);
+      if (!this.#areAlike(next, swapped, [this.#goal])) return false;
+      previous = { before: state, call };
+      state = next;
+    }
+    return true;
+  }
+
+  #after(start: KeyedState<State>, calls: readonly TimedCall<Input, Output>[]): KeyedState<State> {
+    return calls.reduce((state, call) => this.#model.statesAfter(state, call)[0] ?? state, start);
+  }
+
+  /** Whether the states differ only in the order of their elements, and none of these calls shows it. */
+  #areAlike(one: KeyedState<State>, other: KeyedState<State>, calls: readonly TimedCall<Input, Output>[]): boolean {
+    const model = this.#model;
+    return (
+      unorderedText(one.value) === unorderedText(other.value) &&
+      calls.every((call) => outputText(model.outputsOf(one, call)) === outputText(model.outputsOf(other, call)))
     );
-    const isAlike = (call: TimedCall<Input, Output>): boolean =>
-      outputText(model.outputsOf(forwards, call)) === outputText(model.outputsOf(backwards, call));
-    return unorderedText(forwards.value) === unorderedText(backwards.value) && this.#calls.every(isAlike);
   }
 
   /** An unanswered call may take effect many times here. That only adds orders, and saves remembering which are spent. */
