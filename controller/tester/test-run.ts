@@ -125,7 +125,9 @@ export class TestRun {
     const giveUpCalls = (node: string) =>
       this.#clients.giveUpWhere((call) => call.node === node && !this.#traffic.isHolding(call.client));
     const choice = this.#stopChoice(random.fork("stops"));
-    this.disks = new DiskFaults({ world, traffic: this.#traffic, directories, choice, seed, giveUpCalls, onStop });
+    // Before format 9, no fault touched a node's files.
+    const disks = { directories: predates(9, settings) ? null : directories, choice, seed };
+    this.disks = new DiskFaults({ world, traffic: this.#traffic, ...disks, giveUpCalls, onStop });
     const executor: Executor = new Executor(world, this.#traffic, liars, this.disks);
     this.#clients = new Clients(world, workload, (request) => this.#sendRequest(request));
     const requests = workload.start(random.fork("requests"), workloadSettings);

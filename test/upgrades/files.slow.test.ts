@@ -2,7 +2,7 @@
 
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, describe, expect, inject, test } from "vitest";
+import { afterAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import { createTestShell } from "../../controller/base/shell.fixture.ts";
 import { prepare } from "../../controller/runs/prepare.ts";
 import { enabledPorts } from "../../device/board/configuration/enabled-ports.ts";
@@ -112,14 +112,6 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     });
   });
 
-  test.runIf(isSince(release, "06df1a3b"))(
-    "then a run with a model, file operations and crashes is the same",
-    async () => {
-      const { status, out } = await adrift(["replay", "model", "--json"]);
-      expect([JSON.parse(out).same, status]).toEqual([true, 0]);
-    },
-  );
-
   test("then its built-in benches load, and its built-in experiments can run on them", () => {
     const yamlIn = (name: string) =>
       Array.from(readStored(release, name), ([name, text]) => ({ name, text: String(text) })).filter(({ name }) =>
@@ -149,3 +141,15 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     expect(data.boot).toBeGreaterThan(before);
   });
 });
+
+// Node 20 recorded it. On Node 26, its file operations take other virtual times, also with that release.
+test.runIf(Number.parseInt(process.versions.node, 10) <= 24)(
+  "a run of 0.5.0 with a model, file operations and power cuts is the same",
+  async () => {
+    const shell = createTestShell();
+    onTestFinished(() => shell.remove());
+    unpack(readStored("06df1a3b", "runs"), shell.folder);
+    const { status, out } = await shell.adrift(["replay", "model", "--json"]);
+    expect([JSON.parse(out).same, status]).toEqual([true, 0]);
+  },
+);
