@@ -137,7 +137,7 @@ describe("the examples in TypeScript", () => {
 
   test("compile in a strict project", () => {
     const files = examples.map((example, at) => {
-      const file = join(folder, `${at}-${fileNameOf(example)}`);
+      const file = join(folder, `${at}-${fileNameOf(example) ?? "unnamed.ts"}`);
       writeFileSync(file, withAbsoluteImports(example.text));
       return file;
     });

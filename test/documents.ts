@@ -79,6 +79,7 @@ export function fileNameOf({ notes }: Block): string | null {
 export function withAbsoluteImports(source: string): string {
   return source
     .replaceAll('from "./', `from "${root}`)
+    .replaceAll('from "adrift-raft/check"', `from "${root}controller/check/index.ts"`)
     .replaceAll('from "adrift-raft/node"', `from "${root}device/program/index.ts"`);
 }
 
