@@ -82,11 +82,12 @@ export function pulledOut(curve: Curve, length = pullLength): Curve {
 
 /** For each cable, the width that takes a click. It ends halfway to the next cable, or a click on that one would cut this one. */
 export function targetWidthsOf(cables: readonly PlacedCable[]): readonly number[] {
-  const lines = cables.map(({ curve }) => pointsOn(curve));
-  return cables.map(({ curve }, at) => {
-    // Cables to one switch are closest in their flat middle.
-    const middle = startOf(curve, 0.5)[3];
-    const gaps = lines.toSpliced(at, 1).map((line) => distanceToLine(middle, line));
+  const courses = cables.map(({ curve }) => ({ line: pointsOn(curve), middle: startOf(curve, 0.5)[3] }));
+  return courses.map((own, at) => {
+    // Two cables to one switch are closest in the flat middle of the shorter one.
+    const gaps = courses
+      .toSpliced(at, 1)
+      .flatMap((other) => [distanceToLine(own.middle, other.line), distanceToLine(other.middle, own.line)]);
     return Math.max(targetWidth.min, Math.min(targetWidth.max, ...gaps));
   });
 }

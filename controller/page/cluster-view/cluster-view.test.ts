@@ -51,6 +51,22 @@ test.each(sizes)("at $width × $height, a click on the middle of a cable cuts no
   }
 });
 
+test.each([2, 3, 4, 5, 6, 7, 8])("with %i boards, a wide target never covers the middle of another cable", (boards) => {
+  const lineWidth = 5;
+  for (let width = 400; width <= 1_900; width += 100) {
+    for (let height = 230; height <= 530; height += 30) {
+      const { cables } = place(wire(named("board", boards)), { width, height });
+      const widths = targetWidthsOf(cables);
+      for (const { name, curve } of cables) {
+        const gaps = cables.map((other) => distanceToLine(pointsOn(curve)[12], pointsOn(other.curve)));
+        // Where two lines touch, either may take the click.
+        const covering = cables.filter((_, at) => gaps[at] >= lineWidth && gaps[at] < widths[at] / 2);
+        expect(covering, `${name} at ${width} × ${height}`).toEqual([]);
+      }
+    }
+  }
+});
+
 describe("given a split of two against three", () => {
   const wiring = wire(
     [...named("board", 5), ...named("client", 1)],
