@@ -27,18 +27,18 @@ const setup: AgentSetup = {
 };
 const folder = mkdtempSync("/var/lib/adrift-nodes-");
 const workspace = new Workspace(folder, "pi-1", setup, new Overlay("pi-1", network, false));
-const { card, clock, unconfined } = workspace;
+const { disk, clock, unconfined } = workspace;
 assert.equal(unconfined, null);
-if (typeof card === "string") assert.fail(card);
+if (typeof disk === "string") assert.fail(disk);
 
 asNode("echo kept >flushed; sync flushed .; seq 1000 >unflushed");
-await card.cutPower(() => Promise.resolve(), createRandom("release"));
+await disk.cutPower(() => Promise.resolve(), createRandom("release"));
 assert.equal(asNode("cat flushed; seq 1000 | cmp -s - unflushed || echo lost"), "kept\nlost\n");
 process.stdout.write("A power cut loses only what was not flushed.\n");
 
-await card.setFull(true);
+await disk.setFull(true);
 assert.throws(() => asNode("seq 10000 >more"), /No space left/);
-await card.setFull(false);
+await disk.setFull(false);
 asNode("seq 10000 >more");
 process.stdout.write("A full disk rejects writes, and recovers.\n");
 
