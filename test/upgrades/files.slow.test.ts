@@ -18,7 +18,8 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
   afterAll(() => shell.remove());
   unpack(readStored(release, "runs"), folder);
   const runs = readdirSync(folder).filter((name) => !name.endsWith(".mjs"));
-  const runsOfOwnNodes = runs.filter((run) => run === "test" || run === "model");
+  const runsWithModel = ["model", "http"];
+  const runsOfOwnNodes = runs.filter((run) => run === "test" || runsWithModel.includes(run));
   const read = (...path: string[]): string => readFileSync(join(folder, ...path), "utf8");
 
   /** What `adrift open` puts into the page. */
@@ -67,7 +68,7 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
   });
 
   test.each(runs)("then the history of the %s run has its stored verdict", async (run) => {
-    const model = run === "model" ? ["--model", "model.mjs"] : [];
+    const model = runsWithModel.includes(run) ? ["--model", `${run}.mjs`] : [];
     const { out } = await adrift(["check", join(run, "history.jsonl"), ...model, "--json"]);
     const stored = JSON.parse(read(run, "verdict.json"));
     expect(JSON.parse(out).verdict).toBe((stored.history ?? stored).verdict);

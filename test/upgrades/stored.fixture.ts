@@ -5,7 +5,16 @@ import { dirname, join } from "node:path";
 import { brotliCompressSync, brotliDecompressSync } from "node:zlib";
 
 /** The commits of all releases, oldest first. */
-export const releases = ["22ce4df", "6f41f11", "d469036", "82f5a524", "877193d6", "979afcb1", "06df1a3b"] as const;
+export const releases = [
+  "22ce4df",
+  "6f41f11",
+  "d469036",
+  "82f5a524",
+  "877193d6",
+  "979afcb1",
+  "06df1a3b",
+  "f32f27a2",
+] as const;
 
 /** One of `releases`. */
 export type ReleaseName = (typeof releases)[number];

@@ -43,6 +43,19 @@ const counterModel = `export default { initial: 0, step: (count) => ({ state: co
 export const generate = () => ({ type: "next" });
 `;
 
+/** An HTTP server that asks the other node before it responds. */
+const relay = `import { createServer } from "node:http";
+const ask = () => fetch("http://" + process.env.ADRIFT_PEERS + "/peer", { signal: AbortSignal.timeout(300) });
+createServer(async ({ url }, response) => {
+  if (url !== "/peer") response.statusCode = await ask().then(({ status }) => status, () => 503);
+  response.end();
+}).listen(process.env.PORT);
+`;
+
+const relayModel = `export default { initial: null, step: (state) => ({ state, output: { status: 200 } }) };
+export const generate = () => ({ method: "GET", path: "/" });
+`;
+
 const name = releases.find((each) => each === process.argv[2]);
 if (name === undefined) throw new Error(`Name one of the releases: ${releases.join(", ")}.`);
 const files = new Map<string, Buffer>();
@@ -158,17 +171,30 @@ async function recordRuns(): Promise<void> {
     ...(isSince(release.name, "06df1a3b") && {
       model: "test --model model.mjs --node-count 1 --concurrency 2 --rate 2 --nemesis all counter.mjs".split(" "),
     }),
+    ...(isSince(release.name, "f32f27a2") && {
+      http: "test --model http.mjs --node-count 2 --rate 2 --nemesis partition -- node relay.mjs".split(" "),
+    }),
   };
   const folder = mkdtempSync(join(tmpdir(), "adrift-stored-"));
   try {
     writeFileSync(join(folder, "short.yaml"), experiment);
-    const programs = { "echo.mjs": echo, "counter.mjs": counter, "model.mjs": counterModel };
+    const programs = {
+      "echo.mjs": echo,
+      "counter.mjs": counter,
+      "model.mjs": counterModel,
+      "relay.mjs": relay,
+      "http.mjs": relayModel,
+    };
     for (const [file, text] of Object.entries(programs)) {
       writeFileSync(join(folder, file), text);
       files.set(`runs/${file}`, Buffer.from(text));
     }
     for (const [run, words] of Object.entries(commands)) {
-      await release.adrift(folder, words);
+      // The counter does not flush, so its run is invalid and shrunk where a power cut loses writes.
+      const isInvalid = run === "model" && isSince(release.name, "f32f27a2");
+      await release.adrift(folder, words).catch((error) => {
+        if (!isInvalid || error.code !== 1) throw error;
+      });
       add(`runs/${run}`, join(folder, "runs/latest"));
     }
   } finally {
