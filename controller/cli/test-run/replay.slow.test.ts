@@ -34,6 +34,19 @@ test.each([
   expect((await replay()).fingerprints.now).toBe(formerFingerprint);
 });
 
+test("a replay that differs names the run's version of Node, if that is another one", async () => {
+  writeFileSync(join(folder, "echo.mjs"), "export default () => ({ echo: ({ echo }) => ({ echo }) });");
+  await adrift("test -w echo --time-limit 1 echo.mjs".split(" "));
+  writeFileSync(join(folder, "echo.mjs"), "export default () => ({ echo: () => ({ echo: 0 }) });");
+  const replay = async () => (await adrift(["replay", "latest"])).out;
+  expect(await replay()).toMatch(/Was the program changed since\?\n$/);
+  const record = join(folder, "runs/latest/run.json");
+  writeFileSync(record, readFileSync(record, "utf8").replace(process.version, "v20.0.0"));
+  expect(await replay()).toContain(
+    `Node v20.0.0 recorded this run. A Node.js program may run differently on ${process.version}.`,
+  );
+});
+
 const server = `#!/usr/bin/env node
 import http from "node:http";
 export default http.createServer((_request, response) => response.end()).listen(process.env.PORT);

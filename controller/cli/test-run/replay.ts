@@ -49,7 +49,11 @@ function textOf(
     ? ""
     : " If not: another release of Adrift recorded this run, and its faults and times may differ.";
   const threads = hasThreads === true ? "The program's own scheduler orders its threads, so its runs may differ. " : "";
-  return `${title}${differences.map(differenceText).join("")}${threads}Was the program changed since?${release}\n`;
+  const node =
+    record.versions.node === process.version
+      ? ""
+      : `Node ${printable(record.versions.node)} recorded this run. A Node.js program may run differently on ${process.version}.\n`;
+  return `${title}${differences.map(differenceText).join("")}${threads}Was the program changed since?${release}\n${node}`;
 }
 
 /** Repeats one node, and prints what it writes to standard error. */
