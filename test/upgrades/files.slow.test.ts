@@ -143,14 +143,19 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
   });
 });
 
-// Node 20 recorded it. On Node 26, its file operations take other virtual times, also with that release.
-test.runIf(Number.parseInt(process.versions.node, 10) <= 24)(
-  "a run of 0.5.0 with a model, file operations and power cuts is the same",
-  async () => {
+// Node 20 recorded these runs, and no release repeats them on every Node: on Node 26 file operations take other virtual
+// times, and on Node 24 `fetch` makes other connection attempts.
+describe.each([
+  { release: "06df1a3b", run: "model", content: "file operations and power cuts", verdict: "valid", nodeMax: 24 },
+  { release: "f32f27a2", run: "model", content: "a write that a power cut loses", verdict: "invalid", nodeMax: 24 },
+  { release: "f32f27a2", run: "http", content: "HTTP servers and partitions", verdict: "valid", nodeMax: 20 },
+] as const)("given a run of $release with $content", ({ release, run, verdict, nodeMax }) => {
+  test.runIf(Number.parseInt(process.versions.node, 10) <= nodeMax)(`then its ${verdict} run is the same`, async () => {
     const shell = createTestShell();
     onTestFinished(() => shell.remove());
-    unpack(readStored("06df1a3b", "runs"), shell.folder);
-    const { status, out } = await shell.adrift(["replay", "model", "--json"]);
+    unpack(readStored(release, "runs"), shell.folder);
+    expect(JSON.parse(readFileSync(join(shell.folder, run, "verdict.json"), "utf8")).verdict).toBe(verdict);
+    const { status, out } = await shell.adrift(["replay", run, "--json"]);
     expect([JSON.parse(out).same, status]).toEqual([true, 0]);
-  },
-);
+  });
+});
