@@ -35,8 +35,9 @@ export function rackAccess(bench: Bench, folder: string): RackAccess {
 
 /** The brokers of a rack. @throws {BenchFailure} if one of them has no address. */
 export function rackBrokers(bench: Bench, isSecure: boolean): RackAccess["brokers"] {
-  return bench.brokers.map(({ name, node, address }) => {
-    const place = address ?? bench.boards.find((board) => board.name === node)?.address ?? null;
+  return bench.brokers.map((broker) => {
+    const { name } = broker;
+    const place = brokerPlace(bench, broker);
     if (place === null) {
       throw new BenchFailure(
         `The broker ${name} of ${bench.name} has no address. Add it to the bench's file, as in ` +
@@ -45,6 +46,11 @@ export function rackBrokers(bench: Bench, isSecure: boolean): RackAccess["broker
     }
     return { name, url: urlOf(place, isSecure) };
   });
+}
+
+/** A broker's address, or else that of its board; `null` if neither has one. */
+export function brokerPlace({ boards }: Bench, { node, address }: Bench["brokers"][number]): string | null {
+  return address ?? boards.find((board) => board.name === node)?.address ?? null;
 }
 
 function keysIn(folder: string): Keys | null {
