@@ -192,7 +192,7 @@ export class Board {
       carrier: settings.carrier,
       onInterval: () => {
         recorder.recordCommit(0);
-        obstacles.check(this.status);
+        obstacles.check(this.status, this.#links.machinesWithOtherKeys());
       },
     });
     this.#replica.start();

@@ -95,6 +95,44 @@ test("given a broker that refuses the client, then the connection tries again", 
   expect(failures).toEqual(["Connection refused: Server unavailable"]);
 });
 
+test("given a broker with other keys, then the connection reports its name until it stops answering", async () => {
+  const place = { name: "broker", host: "127.0.0.1", port: 0, webSocketPort: null, cluster: "c", boards: [] };
+  const broker = await startBroker({ ...place, keys: createTestAuthority().keysFor("broker") });
+  const failures: string[] = [];
+  const connection = new Connection({
+    url: `mqtts://127.0.0.1:${broker.port}`,
+    name: "test",
+    keys: createTestAuthority().keysFor("test"),
+    handlers: { up() {}, down() {}, message() {}, failed: (reason) => failures.push(reason) },
+  });
+  atEnd.push(() => connection.destroy());
+  await eventually(() => expect(failures.at(-1)).toBe("broker answers with other keys"));
+  expect([connection.foreignName, connection.isUp]).toEqual(["broker", false]);
+  await broker.close();
+  await eventually(() => expect(failures.at(-1)).toContain("ECONNREFUSED"));
+  expect(connection.foreignName).toBeNull();
+});
+
+test.each([
+  ["has expired", "127.0.0.1", -1, /expired/],
+  ["is for another host name", "localhost", 1, /does not match/],
+])("given a broker whose certificate %s, then it does not have other keys", async (_, host, days, reason) => {
+  const authority = createTestAuthority();
+  const place = { name: "broker", host: "127.0.0.1", port: 0, webSocketPort: null, cluster: "c", boards: [] };
+  const broker = await startBroker({ ...place, keys: authority.keysFor("broker", days) });
+  atEnd.push(() => broker.close());
+  const failures: string[] = [];
+  const connection = new Connection({
+    url: `mqtts://${host}:${broker.port}`,
+    name: "test",
+    keys: authority.keysFor("test"),
+    handlers: { up() {}, down() {}, message() {}, failed: (why) => failures.push(why) },
+  });
+  atEnd.push(() => connection.destroy());
+  await eventually(() => expect(failures.at(-1)).toMatch(reason));
+  expect(connection.foreignName).toBeNull();
+});
+
 test("given a busy process, when its encrypted connection times out, then it connects again", async () => {
   const authority = createTestAuthority();
   const place = { name: "broker", host: "127.0.0.1", port: 0, webSocketPort: null, keys: authority.keysFor("broker") };

@@ -12,12 +12,14 @@
 
 import { randomBytes } from "node:crypto";
 import { connect as connectTcp, isIP, type Socket } from "node:net";
-import { connect as connectTls, createSecureContext, type SecureContext } from "node:tls";
+import { connect as connectTls, createSecureContext, type PeerCertificate, type SecureContext } from "node:tls";
 import { type IClientOptions, MqttClient } from "mqtt";
 import { errorCode, messageOf } from "../errors.ts";
+import { printable } from "../printable.ts";
 import { hostIn, isResolving, sharedLookup } from "./host-names.ts";
 import type { Keys } from "./keys.ts";
 import { cacheLengthOf } from "./length-cache.ts";
+import { foreignNameIn } from "./other-keys.ts";
 import { PingPatience } from "./ping-patience.ts";
 import { resetSocket } from "./reset-socket.ts";
 
@@ -107,6 +109,8 @@ export class Connection implements BrokerConnection {
   #isEnded = false;
   #lastFailure = "";
   #isFailureReported = false;
+  /** Reset by the next handshake, and by an attempt that reaches no server. A slow handshake leaves it. */
+  #foreignName: string | null = null;
 
   /** Starts to connect. @throws {RangeError} for an `mqtts` URL without keys. */
   constructor(settings: ConnectionSettings) {
@@ -124,6 +128,11 @@ export class Connection implements BrokerConnection {
 
   get isUp(): boolean {
     return this.#isUp && !this.#isEnded;
+  }
+
+  /** The name in the broker's certificate while it answers with other keys; otherwise `null`. */
+  get foreignName(): string | null {
+    return this.#foreignName;
   }
 
   /** The IP address of this end of the connection; `null` while it is down. */
@@ -249,10 +258,7 @@ export class Connection implements BrokerConnection {
       noDelay: true,
       lookup: sharedLookup,
     });
-    const socket =
-      keys !== null && isSecure
-        ? connectTls({ socket: tcpSocket, host, secureContext: secureContextOf(keys) })
-        : tcpSocket;
+    const socket = keys !== null && isSecure ? this.#startTls(tcpSocket, host, keys) : tcpSocket;
     // MQTT.js does not report most errors of the socket, such as a rejected certificate.
     socket.on("error", (error) => this.#onError(error));
     this.#reset();
@@ -273,6 +279,25 @@ export class Connection implements BrokerConnection {
     this.#socket = socket;
     this.#patience = new PingPatience(socket);
     return socket;
+  }
+
+  #startTls(tcpSocket: Socket, host: string, keys: Keys): Socket {
+    const socket = connectTls({ socket: tcpSocket, host, secureContext: secureContextOf(keys) });
+    let presented: Partial<PeerCertificate> = {};
+    let isReached = false;
+    tcpSocket.once("connect", () => {
+      isReached = true;
+    });
+    // Node's own listener closes the socket if it rejects the certificate, which cannot be read after that.
+    socket.prependOnceListener("secure", () => {
+      presented = socket.getPeerCertificate();
+      this.#foreignName = null;
+    });
+    const onEnd = (): void => {
+      if (socket.authorizationError) this.#foreignName ??= foreignNameIn(presented, keys.authority);
+      else if (!isReached) this.#foreignName = null;
+    };
+    return socket.once("error", onEnd).once("close", onEnd);
   }
 
   #onConnect(): void {
@@ -301,13 +326,16 @@ export class Connection implements BrokerConnection {
 
   #onError(error: Error, isAbsent = errorCode(error) === "ECONNREFUSED"): void {
     this.#isFailureReported = true;
-    const host = hostIn(this.#settings.url);
-    const reason = isResolving(host)
-      ? `the name ${host} is slow to resolve, or unknown`
-      : messageOf(error) || String(error);
+    const reason = this.#reasonFor(error);
     if (reason === this.#lastFailure) return;
     this.#lastFailure = reason;
     this.#settings.handlers.failed?.(reason, isAbsent);
+  }
+
+  #reasonFor(error: Error): string {
+    if (this.#foreignName !== null) return `${printable(this.#foreignName)} answers with other keys`;
+    const host = hostIn(this.#settings.url);
+    return isResolving(host) ? `the name ${host} is slow to resolve, or unknown` : messageOf(error) || String(error);
   }
 }
 

@@ -18,9 +18,14 @@ import { commonNameOf } from "./read-keys.ts";
  */
 export function foreignNameIn({ raw }: Partial<PeerCertificate>, authority: string | null): string | null {
   if (raw === undefined) return null;
-  const certificate = new X509Certificate(raw);
-  const isOwn = authority !== null && certificate.verify(new X509Certificate(authority).publicKey);
-  return isOwn ? null : commonNameOf(certificate);
+  try {
+    const certificate = new X509Certificate(raw);
+    const isOwn = authority !== null && certificate.verify(new X509Certificate(authority).publicKey);
+    return isOwn ? null : commonNameOf(certificate);
+  } catch {
+    // A damaged authority shows nothing about the server's keys.
+    return null;
+  }
 }
 
 /** The same for the broker at a URL, by one handshake that needs no private key. `null` also if it does not answer in time. */

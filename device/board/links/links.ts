@@ -257,6 +257,16 @@ export class Links {
     return this.#links.map(({ broker, connection: { isUp, waitingBytes } }) => ({ broker, isUp, waitingBytes }));
   }
 
+  /** The other boards and the standalone brokers whose brokers answer with other keys. */
+  machinesWithOtherKeys(): readonly string[] {
+    return this.#links.flatMap((link) => {
+      const name = link.connection instanceof Connection ? link.connection.foreignName : null;
+      if (name === null || name === this.#settings.configuration.board) return [];
+      // Any other name belongs to a machine that has taken over the address.
+      return name === link.broker || this.#linkToPeer.get(name) === link ? [name] : [];
+    });
+  }
+
   /** Publishes an offline status on every broker, with the `failure` that ends the board, and disconnects. */
   async close(failure?: string): Promise<void> {
     this.#failure = failure;

@@ -19,3 +19,14 @@ test("a board logs an obstacle once it has lasted, and again only after a change
   expect(run(60, "b", "d")).toEqual(["unlisted: another board does not take part"]);
   expect(run(60)).toHaveLength(1);
 });
+
+test("a board whose broker has other keys logs that, and does not advise a recovery", () => {
+  const reasons: unknown[] = [];
+  const log = new ObstacleLog((_, { reason }) => reasons.push(reason));
+  for (let count = 0; count < 20; count += 1) log.check(own, ["hub"]);
+  expect(reasons).toEqual([
+    expect.stringMatching(/^a: it waits .* hub answers with other keys/),
+    expect.stringMatching(/^hub: it answers with other keys/),
+  ]);
+  expect(reasons.join()).not.toContain("recover");
+});

@@ -29,8 +29,8 @@ export class ObstacleLog {
     if (status !== null && this.#others.size < boardsMax) this.#others.set(from, { status, check: this.#check });
   }
 
-  /** Call as often as boards publish their statuses. */
-  check(own: BoardStatus): void {
+  /** Call as often as boards publish their statuses. @param otherKeys the machines that answer with other keys */
+  check(own: BoardStatus, otherKeys: readonly string[] = []): void {
     this.#check += 1;
     const name = boardOf(own.member);
     const statuses = new Map([[name, own]]);
@@ -40,8 +40,10 @@ export class ObstacleLog {
     }
     const before = this.#since;
     this.#since = new Map();
-    for (const { board, kind, what, cure } of obstaclesOf(statuses, (...words) => ["adrift", ...words].join(" "))) {
-      if (board !== name && (kind !== "unlisted" || own.boards?.includes(board))) continue;
+    const spell = (...words: readonly string[]): string => ["adrift", ...words].join(" ");
+    for (const { board, kind, what, cure } of obstaclesOf(statuses, spell, otherKeys)) {
+      const isIgnored = kind === "otherKeys" || (kind === "unlisted" && !own.boards?.includes(board));
+      if (board !== name && !isIgnored) continue;
       const reason = `${board}: ${what}. ${cure}`;
       const since = before.get(reason) ?? this.#check;
       this.#since.set(reason, since);

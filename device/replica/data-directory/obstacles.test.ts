@@ -16,9 +16,9 @@ const leads = { role: "leader", leader: "a" };
 const blank = { lastIndex: 0, founding: undefined };
 const withoutC = { ...leads, voters: ["a", "b"], pinned: ["c"] };
 
-function find(boards: object) {
+function find(boards: object, otherKeys: readonly string[] = []) {
   const statuses = new Map(Object.entries(boards).map(([member, own]) => [member, { ...base, member, ...own }]));
-  return obstaclesOf(statuses, (...words) => words.join(" "));
+  return obstaclesOf(statuses, (...words) => words.join(" "), otherKeys);
 }
 
 test.each([
@@ -65,4 +65,15 @@ test.each([
   const found = find(boards).find(({ board }) => board === name);
   expect(found?.kind).toBe(kind);
   expect(`${found?.what}. ${found?.cure}`).toMatch(text);
+  // The cluster may be serving on a board that answers with other keys.
+  for (const { cure } of find(boards, ["e"])) expect(cure).not.toContain('"recover"');
+});
+
+test("a board that answers with other keys is shown as that, and not as unreachable", () => {
+  expect(find({ a: {} }, ["b", "c"])).toMatchObject([
+    { board: "a", kind: "majorityAbsent", what: expect.stringMatching(/b, c answer with other keys$/) },
+    { board: "b", kind: "otherKeys", cure: expect.stringContaining("--new-keys") },
+    { board: "c", kind: "otherKeys" },
+  ]);
+  expect(find({ a: leads, b: {} }, ["c"])).toMatchObject([{ board: "c", kind: "otherKeys" }]);
 });

@@ -8,6 +8,7 @@ import type { BoardId } from "../identity.ts";
 export type Obstacle = {
   readonly board: BoardId;
   readonly kind:
+    | "otherKeys"
     | "damaged"
     | "doubted"
     | "replaced"
@@ -38,25 +39,51 @@ type View = {
   readonly peers: readonly BoardStatus[];
   /** Their leader, or else the one with the longest log. Its members count. */
   readonly best: BoardStatus;
+  readonly otherKeys: readonly string[];
   readonly spell: Spell;
 };
 
-type Found = Omit<Obstacle, "board"> | null;
+/** `lastResort` is the part of the cure that gives up the missing boards. */
+type Found = (Omit<Obstacle, "board"> & { readonly lastResort?: string }) | null;
 
-/** Finds at most one obstacle for each running board and each voter. An election among enough voters is no obstacle. */
-export function obstaclesOf(statuses: Statuses, spell: Spell): readonly Obstacle[] {
+/**
+ * Finds at most one obstacle for each running board and each voter. An election among enough voters is no obstacle.
+ *
+ * @param otherKeys the boards and standalone brokers that answer with other keys. The cluster may be serving there.
+ */
+export function obstaclesOf(statuses: Statuses, spell: Spell, otherKeys: readonly string[] = []): readonly Obstacle[] {
   const all = [...statuses.values()];
-  const boards = new Set([...statuses.keys(), ...all.flatMap(({ voters }) => voters.map(boardOf))]);
+  const boards = new Set([...statuses.keys(), ...all.flatMap(({ voters }) => voters.map(boardOf)), ...otherKeys]);
   const rank = ({ role, term }: BoardStatus): number => (role === "leader" ? term : -1);
-  return [...boards].sort().flatMap((board) => {
+  return [...boards].sort().flatMap((board): readonly Obstacle[] => {
+    if (otherKeys.includes(board)) {
+      return [{ board, kind: "otherKeys", what: "it answers with other keys", cure: otherKeysCure(spell) }];
+    }
     const strangers = strangersOf(board, statuses);
     const peers = all.filter(({ member }) => !strangers.includes(boardOf(member)));
     const [best] = peers.toSorted((one, other) => rank(other) - rank(one) || other.lastIndex - one.lastIndex);
     if (best === undefined) return [];
-    const view = { board, own: statuses.get(board), statuses, peers, best, spell };
+    const view = { board, own: statuses.get(board), statuses, peers, best, otherKeys, spell };
     const found = ofSuccessor(view) ?? ofDirectory(view) ?? ofVersion(view) ?? ofMembership(view) ?? ofMajority(view);
-    return found === null ? [] : [{ board, ...found }];
+    if (found === null) return [];
+    const { kind, what, cure, lastResort } = found;
+    const mayGiveUp = lastResort !== undefined && otherKeys.length === 0;
+    return [{ board, kind, what, cure: mayGiveUp ? `${cure} ${lastResort}` : cure }];
   });
+}
+
+/** Says that these machines answer with other keys, without a full stop. */
+export function otherKeysText(machines: readonly string[]): string {
+  return `${machines.toSorted().join(", ")} ${machines.length === 1 ? "answers" : "answer"} with other keys`;
+}
+
+/** What to do about other keys, whichever side has the old ones. */
+export function otherKeysCure(spell: Spell): string {
+  return (
+    "If the keys were replaced, use only the folder that has the new keys. " +
+    `There, "${spell("adopt", "USER@HOST", "--new-keys")}" gives them to a Pi that missed the change, and keeps its data. ` +
+    "Copy them to any other machine, and restart it: see docs/guide/keys.md."
+  );
 }
 
 /** The running boards that keep this one out, or that it keeps out. */
@@ -77,8 +104,8 @@ function ofSuccessor({ own }: View): Found {
 function ofDirectory({ own, best, spell }: View): Found {
   if (own?.damage !== undefined) {
     const what = `${own.damage}. It keeps its files until a majority works without it, and then rejoins`;
-    const cure = `Start the other boards. If a majority is lost for good, keep this board's data directory, and run "${spell("recover")}".`;
-    return { kind: "damaged", what, cure };
+    const lastResort = `If a majority is lost for good, keep this board's data directory, and run "${spell("recover")}".`;
+    return { kind: "damaged", what, cure: "Start the other boards.", lastResort };
   }
   if (own?.doubtedBy === undefined) return null;
   const accusers = namesOf(own.doubtedBy);
@@ -89,9 +116,10 @@ function ofDirectory({ own, best, spell }: View): Found {
   }
   const cure =
     own.lastIndex === 0
-      ? `This board's log is empty, so ${accusers} may hold the only copy of the data. Put this board's previous disk back, or continue from that copy with "${spell("recover")}".`
-      : `If ${accusers} started from a spare disk or missed a restore, remove that disk and keep it: this board then serves again. Otherwise put this board's latest disk back, or run "${spell("recover")}".`;
-  return { kind: "doubted", what, cure };
+      ? `This board's log is empty, so ${accusers} may hold the only copy of the data. Put this board's previous disk back.`
+      : `If ${accusers} started from a spare disk or missed a restore, remove that disk and keep it: this board then serves again. Otherwise put this board's latest disk back.`;
+  const lastResort = `If that disk is gone, run "${spell("recover")}".`;
+  return { kind: "doubted", what, cure, lastResort };
 }
 
 function ofVersion({ board, own, statuses, spell }: View): Found {
@@ -133,7 +161,7 @@ function ofMembership({ board, own, peers, best, spell }: View): Found {
   };
 }
 
-function ofMajority({ own, statuses, peers, best, spell }: View): Found {
+function ofMajority({ own, statuses, peers, best, otherKeys, spell }: View): Found {
   if (own === undefined || own.role === "opening" || own.leader !== null || best.role === "leader") return null;
   // A board among strangers is reported as foreign: the others may well have a majority.
   if (2 * peers.length <= statuses.size) return null;
@@ -146,19 +174,25 @@ function ofMajority({ own, statuses, peers, best, spell }: View): Found {
   const recover = `"${spell("recover")}" continues from the boards that are left, and shows what may be lost`;
   if (lost.length > 0 && 2 * lost.length >= voters.length) {
     const what = `it waits for a majority that is lost: the data of ${namesOf(lost)} is gone`;
-    const cure = `Keep the other disks, which may hold the only copy, and start their boards. Put the original disks back if you still have them. Otherwise ${recover}: see docs/guide/operating.md.`;
-    return { kind: "majorityLost", what, cure };
+    const cure =
+      "Keep the other disks, which may hold the only copy, and start their boards. Put the original disks back if you still have them.";
+    return { kind: "majorityLost", what, cure, lastResort: `Otherwise ${recover}: see docs/guide/operating.md.` };
   }
   const lacksMajority = absent.length > 0 && 2 * (absent.length + lost.length) >= voters.length;
   if (own.lastIndex === 0 && own.voters.includes(own.member) && best.lastIndex > 0) {
     const what = `it is an initial member with an empty log, and will not bootstrap a new cluster while ${boardOf(best.member)} has the data of an existing one`;
-    const cure = `Start that cluster's other boards. If they are lost for good, ${recover}. To bootstrap an empty cluster instead, stop ${boardOf(best.member)} and keep its data directory: it may be the only copy.`;
-    return { kind: "blankFounder", what, cure };
+    const cure = `Start that cluster's other boards. To bootstrap an empty cluster instead, stop ${boardOf(best.member)} and keep its data directory: it may be the only copy.`;
+    return { kind: "blankFounder", what, cure, lastResort: `If the other boards are lost for good, ${recover}.` };
   }
   if (!lacksMajority) return ofDoubtedVoters(voters, [...absent, ...lost], statuses, recover);
-  const what = `it waits for a majority of the ${voters.length} voters, and ${namesOf(absent)} cannot be reached`;
-  const cure = `Start the missing boards, and check their cables. Only if they are lost for good: ${recover}.`;
-  return { kind: "majorityAbsent", what, cure };
+  const waits = `it waits for a majority of the ${voters.length} voters`;
+  if (otherKeys.length > 0) {
+    const cure = "Give all machines the latest keys, and start any board that is down.";
+    return { kind: "majorityAbsent", what: `${waits}, and ${otherKeysText(otherKeys)}`, cure };
+  }
+  const what = `${waits}, and ${namesOf(absent)} cannot be reached`;
+  const cure = "Start the missing boards, and check their cables.";
+  return { kind: "majorityAbsent", what, cure, lastResort: `Only if they are lost for good: ${recover}.` };
 }
 
 /** `missing`: the voters that are absent or lost, but too few to explain the wait. */
@@ -173,8 +207,8 @@ function ofDoubtedVoters(
   );
   if (doubted.length === 0 || 2 * (missing.length + doubted.length) < voters.length) return null;
   const what = `it waits for a majority of the ${voters.length} voters, and ${namesOf([...missing, ...doubted])} cannot vote`;
-  const cure = `Keep all disks, and start each board with its latest one. Only if those are lost for good: ${recover}.`;
-  return { kind: "majorityAbsent", what, cure };
+  const cure = "Keep all disks, and start each board with its latest one.";
+  return { kind: "majorityAbsent", what, cure, lastResort: `Only if those are lost for good: ${recover}.` };
 }
 
 /** Whether a voter's board runs without the data that it voted with. */
