@@ -32,7 +32,13 @@ export type ClientBrokersHandlers = {
 };
 
 /** A broker, whether the client is connected to it, and the last failure to connect (`""`: none). */
-export type BrokerStanding = { readonly url: string; readonly isUp: boolean; readonly failure: string };
+export type BrokerStanding = {
+  readonly url: string;
+  readonly isUp: boolean;
+  readonly failure: string;
+  /** The name in its certificate, if it answers with the keys of another authority. */
+  readonly foreignName?: string;
+};
 
 type Link = { readonly url: string; readonly connection: Connection; failure: string };
 
@@ -62,7 +68,12 @@ export class ClientBrokers {
   }
 
   get brokers(): readonly BrokerStanding[] {
-    return this.#links.map(({ url, connection, failure }) => ({ url, isUp: connection.isUp, failure }));
+    return this.#links.map(({ url, connection: { isUp, foreignName }, failure }) => ({
+      url,
+      isUp,
+      failure,
+      ...(foreignName !== null && { foreignName }),
+    }));
   }
 
   publish(requests: readonly AnyRequest[], { board, again }: PublishOptions): void {

@@ -21,10 +21,13 @@ export class ConnectError extends Error {
   override readonly name = "ConnectError";
   /** `options`: an option is invalid; `unreachable`: no broker answered in time. */
   readonly reason: "options" | "unreachable";
+  /** Whether a broker did answer, but with the keys of another authority. More time does not help then. */
+  readonly hasOtherKeys: boolean;
 
-  constructor(reason: ConnectError["reason"], message: string) {
+  constructor(reason: ConnectError["reason"], message: string, hasOtherKeys = false) {
     super(message);
     this.reason = reason;
+    this.hasOtherKeys = hasOtherKeys;
   }
 }
 

@@ -32,7 +32,7 @@ import { GatewayWatch } from "./gateway-watch.ts";
 import { namesResolved } from "./host-names.ts";
 import type { Keys } from "./keys.ts";
 import { commonNameOf } from "./read-keys.ts";
-import { localNetworkAdvice, mdnsAdvice, otherAuthority } from "./system-advice.ts";
+import { localNetworkAdvice, mdnsAdvice } from "./system-advice.ts";
 
 export type { Call, CallOutcome } from "../client/client.ts";
 export type { TreeChange } from "../client/coordination/changes.ts";
@@ -188,11 +188,9 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
   // A lookup alone can take as long as the default, so only a limit that the caller chose includes it.
   const isDefault = options.connectWithinMs === undefined && deadlineMs === defaultDeadlineMs;
   if (await isUpInTime(client, connectWithinMs, namesResolved(isDefault ? urls : []))) return client;
+  const brokers = client.brokers();
   await client.close();
-  throw new ConnectError(
-    "unreachable",
-    `No broker of ${cluster} could be reached within ${connectWithinMs} ms: ${failuresOf(client.brokers())}`,
-  );
+  throw connectError(cluster, brokers, connectWithinMs);
 }
 
 function isUpInTime(client: ConnectedClient, withinMs: number, start: Promise<void>): Promise<boolean> {
@@ -207,15 +205,21 @@ function isUpInTime(client: ConnectedClient, withinMs: number, start: Promise<vo
   });
 }
 
-function failuresOf(brokers: readonly BrokerStanding[]): string {
-  const failures = brokers.map(({ url, failure }) => `${url} (${failure === "" ? "no answer" : failure})`);
+function connectError(cluster: string, brokers: readonly BrokerStanding[], withinMs: number): ConnectError {
+  const failures = brokers.map(({ url, failure }) => `${url} (${failure === "" ? "no answer" : failure})`).join("; ");
+  if (brokers.some(({ foreignName }) => foreignName !== undefined)) {
+    const cause =
+      "A certificate is from another authority: these are the keys of another bench, or one side has missed a change of keys.";
+    return new ConnectError("unreachable", `No broker of ${cluster} accepts these keys: ${failures}. ${cause}`, true);
+  }
   const closing = brokers.some(({ failure }) => closedByBroker.test(failure))
     ? " A broker that closes connections may be full, or may require the keys of its bench."
     : "";
-  const advice = brokers.some(({ failure }) => otherAuthority.test(failure))
-    ? "A broker has the keys of another bench. Use the keys with which it was set up."
-    : (mdnsAdvice(failures.join()) ?? "Check that the brokers are running and that this machine can reach them.");
-  return `${failures.join("; ")}.${closing} ${advice}${localNetworkAdvice(failures.join())}`;
+  const advice = mdnsAdvice(failures) ?? "Check that the brokers are running and that this machine can reach them.";
+  return new ConnectError(
+    "unreachable",
+    `No broker of ${cluster} could be reached within ${withinMs} ms: ${failures}.${closing} ${advice}${localNetworkAdvice(failures)}`,
+  );
 }
 
 /** Matches the failures that mean that the broker was reached and closed the connection. */

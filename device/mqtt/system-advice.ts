@@ -56,6 +56,3 @@ function hasMdnsModule(): boolean {
     return false;
   }
 }
-
-/** Matches OpenSSL's errors for a certificate that another authority has signed. */
-export const otherAuthority = /self.signed|unable to (get|verify)|certificate signature/i;

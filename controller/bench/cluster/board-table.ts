@@ -4,6 +4,7 @@ import type { ConnectedClient } from "../../../device/mqtt/client.ts";
 import type { BoardStatus, StatusEnvelope } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { isSameProcess } from "../../../device/transport/status-codec.ts";
+import type { Bench } from "../../../hardware/bench.ts";
 import type { BrokerAddress } from "./access.ts";
 import { askStatus } from "./questions.ts";
 
@@ -23,6 +24,8 @@ export type BoardRow = {
   readonly status: BoardStatus | null;
   /** Why it has stopped itself, according to its latest report. */
   readonly failure?: string;
+  /** It is not online, but answers with other keys than this machine's. It may well be serving. */
+  readonly hasOtherKeys?: true;
 };
 
 /** The cluster whose boards are observed. */
@@ -31,6 +34,8 @@ export type BoardTableSettings = {
   readonly brokers: readonly BrokerAddress[];
   /** The boards of the bench, if it is known. Others are added when they are reported. */
   readonly boards?: readonly string[];
+  /** Shows on which machine each broker runs. */
+  readonly rack?: { readonly bench: Pick<Bench, "brokers"> } | null;
   /** A monotonic clock. */
   readonly nowMs?: () => number;
 };
@@ -58,15 +63,17 @@ const graceMs = 1_000;
 export class BoardTable {
   readonly #client: BoardTableSettings["client"];
   readonly #brokers: BoardTableSettings["brokers"];
+  readonly #rack: BoardTableSettings["rack"];
   readonly #nowMs: () => number;
   readonly #entries = new Map<string, Entry>();
   /** By URL. */
   readonly #reached = new Map<string, ReachedBroker>();
   #leader: { readonly board: string; readonly term: number } | null = null;
 
-  constructor({ client, brokers, boards = [], nowMs = () => performance.now() }: BoardTableSettings) {
+  constructor({ client, brokers, boards = [], rack, nowMs = () => performance.now() }: BoardTableSettings) {
     this.#client = client;
     this.#brokers = brokers;
+    this.#rack = rack;
     this.#nowMs = nowMs;
     for (const board of boards) this.#entry(board);
     for (const { url, isUp } of client.brokers()) this.#onBroker(url, isUp);
@@ -86,6 +93,7 @@ export class BoardTable {
         brokers: this.#brokers.filter(({ name }) => this.isConnected(board, name) === true).map(({ name }) => name),
         status: entry.status,
         ...(entry.failure !== undefined && { failure: entry.failure }),
+        ...(this.#presenceOf(board, entry) !== "online" && this.#hasOtherKeys(board) && { hasOtherKeys: true }),
       }));
   }
 
@@ -181,6 +189,14 @@ export class BoardTable {
     return this.#reached.get(this.#brokers.find((broker) => broker.name === name)?.url ?? "");
   }
 
+  /** Whether the board's broker presents its certificate from another authority. Without a rack, any broker may be its own. */
+  #hasOtherKeys(board: string): boolean {
+    const isOnBoard = ({ name }: BrokerAddress): boolean =>
+      this.#rack?.bench.brokers.some((broker) => broker.name === name && broker.node === board) ?? true;
+    const urls = this.#brokers.filter(isOnBoard).map(({ url }) => url);
+    return this.#client.brokers().some(({ url, foreignName }) => foreignName === board && urls.includes(url));
+  }
+
   #presenceOf(board: string, { seenAtMs, knownSinceMs }: Entry): BoardRow["presence"] {
     const reports = [...this.#reached.values()].map(({ connected }) => connected.get(board));
     if (!reports.includes(true)) return reports.includes(false) ? "offline" : "unknown";
@@ -190,7 +206,12 @@ export class BoardTable {
   }
 }
 
+/** The names of the boards that answer with other keys. */
+export function namesWithOtherKeys(rows: readonly Pick<BoardRow, "board" | "hasOtherKeys">[]): readonly string[] {
+  return rows.filter(({ hasOtherKeys }) => hasOtherKeys).map(({ board }) => board);
+}
+
 /** Whether a board is online, and leads a cluster that has not been replaced. */
-export function isLeading({ presence, status }: BoardRow): boolean {
+export function isLeading({ presence, status }: Pick<BoardRow, "presence" | "status">): boolean {
   return presence === "online" && status?.role === "leader" && status.replacedBy === undefined;
 }

@@ -4,12 +4,12 @@ import { type Obstacle, strangersOf } from "../../../device/replica/data-directo
 import { benchCommand } from "../../base/advice.ts";
 import { listed } from "../../base/words.ts";
 import type { BoardStatuses } from "./agreement.ts";
-import type { BoardRow } from "./board-table.ts";
+import { type BoardRow, namesWithOtherKeys } from "./board-table.ts";
 
 /** What is wrong with a board's data directory, and the remedy. */
 export type DataProblem = Omit<Obstacle, "kind"> & { readonly kind: "foreign" | "copied" };
 
-type Rows = readonly Pick<BoardRow, "board" | "presence" | "status">[];
+type Rows = readonly Pick<BoardRow, "board" | "presence" | "status" | "hasOtherKeys">[];
 
 /** The statuses of the boards that are online. */
 export function onlineStatuses(rows: Rows): BoardStatuses {
@@ -21,14 +21,15 @@ export function onlineStatuses(rows: Rows): BoardStatuses {
 /** Finds the boards of another cluster, and those that run twice. */
 export function dataProblems(rows: Rows): readonly DataProblem[] {
   const statuses = onlineStatuses(rows);
+  const mayRecover = namesWithOtherKeys(rows).length === 0;
   return [...statuses].flatMap(([board, { copies }]) => [
-    ...foreignData(board, statuses),
+    ...foreignData(board, statuses, mayRecover),
     ...(copies === undefined ? [] : [copiedData(board, copies)]),
   ]);
 }
 
 /** Of two clusters, the one with fewer boards is reported, or both. It may still be the one with the wanted data. */
-function foreignData(board: string, statuses: BoardStatuses): readonly DataProblem[] {
+function foreignData(board: string, statuses: BoardStatuses, mayRecover: boolean): readonly DataProblem[] {
   // A replaced board has an obstacle of its own, and does not count against its successor.
   const isReplaced = (name: string): boolean => statuses.get(name)?.replacedBy !== undefined;
   const others = strangersOf(board, statuses).filter((other) => !isReplaced(other));
@@ -36,8 +37,11 @@ function foreignData(board: string, statuses: BoardStatuses): readonly DataProbl
   const what = `its data belongs to a cluster that was bootstrapped separately from that of ${listed(others)}, so it is kept out, with its data untouched`;
   const lengthOf = (name: string): number => statuses.get(name)?.lastIndex ?? 0;
   const isLonger = others.every((other) => lengthOf(other) < lengthOf(board));
+  const keep = mayRecover
+    ? `To continue from it, run "${benchCommand("recover", "--from", board)}".`
+    : "To continue from it, first give all boards the latest keys.";
   const cure =
-    `This board ${isLonger ? "has the longer log, and " : ""}may hold the only copy of its cluster's data. To continue from it, run "${benchCommand("recover", "--from", board)}". ` +
+    `This board ${isLonger ? "has the longer log, and " : ""}may hold the only copy of its cluster's data. ${keep} ` +
     `Otherwise put the board's own disk back. Or keep a copy of its data directory, and let it join without that data: "${benchCommand("flash", board)} --image FILE --node ARCHIVE --drive DRIVE --join" for an SD card. ` +
     "On an adopted board, stop the service adrift, move /var/lib/adrift aside, and adopt it again. " +
     `On this machine, stop the bench, and add "--rejoin ${board}" to its command.`;

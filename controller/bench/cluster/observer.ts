@@ -8,6 +8,7 @@ import { keyValueCall } from "../../../device/client/key-value-call.ts";
 import { type CallOutcome, ConnectError, type ConnectedClient, connect } from "../../../device/mqtt/client.ts";
 import { namesResolved } from "../../../device/mqtt/host-names.ts";
 import type { Keys } from "../../../device/mqtt/keys.ts";
+import { otherKeysCure } from "../../../device/replica/data-directory/obstacles.ts";
 import type { BoardTime, FlightRecord } from "../../../device/transport/envelope.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
@@ -82,7 +83,9 @@ export class ClusterObserver {
     await namesResolved(urls);
     const options = { cluster: bench.cluster, brokers: urls, connectWithinMs: patient(connectWithinMs), ...identity };
     const client = await connect(options).catch((error: unknown) => {
-      if (error instanceof ConnectError && error.reason === "unreachable") error.message += ` ${slowAdvice()}`;
+      if (error instanceof ConnectError && error.reason === "unreachable") {
+        error.message += ` ${error.hasOtherKeys ? otherKeysCure(benchCommand) : slowAdvice()}`;
+      }
       throw error;
     });
     return new ClusterObserver(settings, client);
@@ -92,7 +95,7 @@ export class ClusterObserver {
     const { bench, brokers, nowUs, keepsRecords = true } = settings;
     this.#settings = settings;
     this.#client = client;
-    this.boards = new BoardTable({ client, brokers, boards: bench.boards.map(({ name }) => name) });
+    this.boards = new BoardTable({ client, brokers, boards: this.#names(), rack: { bench } });
     this.#operator = new Operator(client, this.boards);
     client.onEvent((board, record) => {
       if (keepsRecords) this.#received.push({ board, record });

@@ -5,7 +5,7 @@ import { printable } from "../../../device/printable.ts";
 import { type Obstacle, obstaclesOf } from "../../../device/replica/data-directory/obstacles.ts";
 import { benchCommand, clientCommand } from "../../base/advice.ts";
 import { listed } from "../../base/words.ts";
-import type { BoardRow } from "./board-table.ts";
+import { type BoardRow, namesWithOtherKeys } from "./board-table.ts";
 import { type DataProblem, dataProblems, onlineStatuses } from "./misplaced-data.ts";
 
 /** Why a board does not take part, has lost records or has closed a connection, and the cure. */
@@ -26,11 +26,15 @@ export const refusedByBroker =
 
 /** Finds the problems. `spell` adds the options by which a client's command reaches this cluster. */
 export function problemsOf(
-  rows: readonly Pick<BoardRow, "board" | "presence" | "status" | "failure">[],
+  rows: readonly Pick<BoardRow, "board" | "presence" | "status" | "failure" | "hasOtherKeys">[],
   spell = clientCommand,
 ): readonly Problem[] {
   const statuses = onlineStatuses(rows);
-  const obstacles = obstaclesOf(statuses, (...words) => (words[0] === "members" ? spell : benchCommand)(...words));
+  const otherKeys = namesWithOtherKeys(rows);
+  const spellAny = (...words: readonly string[]): string => (words[0] === "members" ? spell : benchCommand)(...words);
+  const obstacles = obstaclesOf(statuses, spellAny, otherKeys);
+  // What the brokers have retained about a board with other keys is outdated.
+  const withOurKeys = rows.filter(({ hasOtherKeys }) => !hasOtherKeys);
   // An earlier release cannot show which cluster its data belongs to.
   const current = rows.filter((row) => !obstacles.some(({ board, kind }) => board === row.board && kind === "tooOld"));
   const closings = [...statuses].flatMap(([board, { closed }]): Problem[] => {
@@ -45,11 +49,11 @@ export function problemsOf(
     const cure = `Check its card or disk, and start any board that is down: it may have a copy. "${spell("backup", "FILE")}" saves all intact records, and names those that no board has.`;
     return [{ board, kind: "damagedRecords", what, cure }];
   });
-  const unseen = rows.flatMap(({ board, presence }): Problem[] => {
+  const unseen = withOurKeys.flatMap(({ board, presence }): Problem[] => {
     if (presence !== "unknown" || [...statuses.values()].some(({ pinned }) => pinned?.includes(board))) return [];
     return [{ board, kind: "unseen", what: "no broker has reported it", cure: `Start it. ${refusedByBroker}` }];
   });
-  const stopped = rows.flatMap(({ board, presence, failure }): Problem[] => {
+  const stopped = withOurKeys.flatMap(({ board, presence, failure }): Problem[] => {
     if (presence === "online" || failure === undefined) return [];
     return [{ board, kind: "stopped", what: "it has stopped itself", cure: printable(failure) }];
   });

@@ -8,15 +8,20 @@ import {
   type ConnectedClient,
   type ConnectOptions,
   connect,
+  DefiniteError,
+  IndefiniteError,
   type Keys,
 } from "../../../device/mqtt/client.ts";
 import { readKeys } from "../../../device/mqtt/read-keys.ts";
+import { printable } from "../../../device/printable.ts";
+import { otherKeysCure, otherKeysText } from "../../../device/replica/data-directory/obstacles.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
-import { initCommand } from "../../base/advice.ts";
+import { benchCommand, initCommand } from "../../base/advice.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { adrift } from "../../base/invocation.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { type RunningCluster, rackBrokers } from "../cluster/access.ts";
+import { machinesWithOtherKeys } from "../cluster/other-keys.ts";
 import { defaultKeyName } from "../keys/client-with-keys.ts";
 import { readUpFile } from "../local/up-file.ts";
 import { clientOfCopy } from "./client-copy.ts";
@@ -94,12 +99,37 @@ export async function withClient<Result>(
     deadlineMs: timeout,
     ...settings,
     ...(keys === null ? {} : { keys }),
-  }).catch((error: unknown) => {
+  }).catch(async (error: unknown) => {
     if (!(error instanceof ConnectError)) throw error;
     if (error.reason === "options") throw new UserError(error.message);
-    throw new BenchFailure(`${error.message} If they are only slow, raise --timeout.`);
+    throw new BenchFailure(await whyUnconnected(target, error));
   });
-  return await use(client).finally(() => client.close());
+  try {
+    return await use(client);
+  } catch (error) {
+    if (error instanceof DefiniteError || error instanceof IndefiniteError) error.message += otherKeysNote(client);
+    throw error;
+  } finally {
+    await client.close();
+  }
+}
+
+async function whyUnconnected(
+  { keys, rack }: RunningCluster,
+  { message, hasOtherKeys }: ConnectError,
+): Promise<string> {
+  if (hasOtherKeys) return `${message} ${otherKeysCure(benchCommand)}`;
+  // A client without keys has tried another port, and has seen no certificate.
+  const machines = keys === null && rack !== null ? await machinesWithOtherKeys(rack.bench, rack.folder) : [];
+  if (machines.length === 0) return `${message} If they are only slow, raise --timeout.`;
+  return `${otherKeysText(machines)}: this folder has none. Use the folder that has them. If it is lost, see docs/guide/keys.md.`;
+}
+
+/** Sentences to append to a failure, if no board has replied and the leader may have other keys. */
+function otherKeysNote(client: ConnectedClient): string {
+  const names = client.brokers().flatMap(({ foreignName }) => foreignName ?? []);
+  if (names.length === 0 || client.answeredBy() !== null) return "";
+  return ` ${otherKeysText(names.map((name) => printable(name)))}. ${otherKeysCure(benchCommand)}`;
 }
 
 /** The keys of the name that `--as` gives; `null` for a cluster without keys. A client's copy of a rack's folder needs no `--as`. */

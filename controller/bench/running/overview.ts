@@ -9,6 +9,7 @@ import type { RunningCluster } from "../cluster/access.ts";
 import { type BoardRow, BoardTable, isLeading } from "../cluster/board-table.ts";
 import { askMetadata } from "../cluster/redundancy.ts";
 import { type ClusterOptions, withClient } from "./find-cluster.ts";
+import { withLoginsTried } from "./rejected-login.ts";
 
 /** Retained statuses arrive immediately; this leaves time for boards that report a little later. */
 const listenMs = 300;
@@ -38,5 +39,5 @@ async function rowsOf(client: ConnectedClient, cluster: RunningCluster): Promise
   await namesResolved(cluster.brokers.map(({ url }) => url));
   await pause(patient(listenMs));
   await boards.ask(patient(answerMsMax));
-  return boards.rows();
+  return cluster.rack === null ? boards.rows() : await withLoginsTried(boards.rows(), cluster.rack);
 }

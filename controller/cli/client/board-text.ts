@@ -27,20 +27,21 @@ export function spaceOf(boards: readonly BoardRow[]): string | null {
 }
 
 /** A board as one line of text, for logs. */
-export function sentenceOf({ board, presence, status }: BoardRow): string {
+export function sentenceOf({ board, presence, status, hasOtherKeys }: BoardRow): string {
+  if (hasOtherKeys) return `${board}: answers with other keys`;
   if (status === null || presence !== "online") return `${board}: ${presence}`;
   const { role, term, leader } = status;
   if (role === "leader") return `${board}: leader, term ${term}`;
   return `${board}: ${wordOf(role)}, term ${term}, ${leader === null ? "knows no leader" : `led by ${leader}`}`;
 }
 
-function rowOf({ board, presence, status, lastSeenMs, brokers }: BoardRow): readonly Cell[] {
+function rowOf({ board, presence, status, lastSeenMs, brokers, hasOtherKeys }: BoardRow): readonly Cell[] {
   const isOnline = presence === "online";
   const dimmed: { readonly colour?: Colour } = isOnline ? {} : { colour: "dim" };
   const leads = isOnline && status?.role === "leader";
   return [
     { text: board, ...(leads ? { colour: "bold" } : dimmed) },
-    isOnline && status !== null ? roleCell(status) : { text: presence, colour: "red" },
+    isOnline && status !== null ? roleCell(status) : { text: hasOtherKeys ? "other keys" : presence, colour: "red" },
     { text: status === null ? "-" : String(status.term), ...dimmed },
     { text: status === null ? "-" : grouped(status.commitIndex), ...dimmed },
     { text: status?.leader ?? "-", ...dimmed },

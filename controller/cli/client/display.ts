@@ -57,8 +57,8 @@ export function changesInWords(out: Stream): Display {
 export function jsonLines(out: Stream): Display {
   const keyOf = (line: BoardRow): string => JSON.stringify({ ...line, lastSeenMs: null });
   const boards = changes(out, keyOf, (line) => {
-    const { board, presence, brokers, status } = line;
-    return `${JSON.stringify({ at: new Date().toISOString(), board, presence, brokers, status })}\n`;
+    const { board, presence, brokers, status, hasOtherKeys } = line;
+    return `${JSON.stringify({ at: new Date().toISOString(), board, presence, brokers, status, hasOtherKeys })}\n`;
   });
   return { ...boards, log: (story) => out.write(`${JSON.stringify({ at: new Date().toISOString(), story })}\n`) };
 }

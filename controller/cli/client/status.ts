@@ -5,7 +5,7 @@ import { drainingBoards } from "../../../device/removal/index.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import type { RunningCluster } from "../../bench/cluster/access.ts";
-import { isLeading } from "../../bench/cluster/board-table.ts";
+import { isLeading, namesWithOtherKeys } from "../../bench/cluster/board-table.ts";
 import { onlineStatuses } from "../../bench/cluster/misplaced-data.ts";
 import { drainProblem, type Problem, problemsOf } from "../../bench/cluster/problems.ts";
 import { toleranceOf, toleranceText } from "../../bench/cluster/redundancy.ts";
@@ -40,7 +40,8 @@ function print(
     out.write(`${JSON.stringify({ cluster, boards: rows, problems, survives }, null, 2)}\n`);
     return;
   }
-  if (rows.every(({ presence }) => presence === "unknown")) {
+  const hasOtherKeys = namesWithOtherKeys(rows).length > 0;
+  if (!hasOtherKeys && rows.every(({ presence }) => presence === "unknown")) {
     err.write(`The brokers answer, but no board of ${cluster} has ever reported its status there.\n`);
     return;
   }
@@ -51,7 +52,7 @@ function print(
   if (mixed !== null) err.write(warning);
   else if (statuses[0]?.replication === "pull") out.write("The boards use pull replication.\n");
   for (const text of textsOf(problems)) err.write(text);
-  if (!rows.some(isLeading)) err.write("No board leads.\n");
+  if (!rows.some(isLeading)) err.write(`No board ${hasOtherKeys ? "with these keys " : ""}leads.\n`);
 }
 
 /** Boards with the same problem share one text. */

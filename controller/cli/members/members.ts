@@ -1,9 +1,10 @@
 /** `adrift members`: lists, adds and removes the members of a running cluster. */
 
 import { drainingBoards } from "../../../device/removal/index.ts";
+import { otherKeysCure, otherKeysText } from "../../../device/replica/data-directory/obstacles.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
-import { clientCommand, rackCommand } from "../../base/advice.ts";
+import { benchCommand, clientCommand, rackCommand } from "../../base/advice.ts";
 import { confirms } from "../../base/answer.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { patient } from "../../base/patience.ts";
@@ -11,13 +12,14 @@ import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/s
 import { alignedRows } from "../../base/words.ts";
 import type { RunningCluster } from "../../bench/cluster/access.ts";
 import { leaderOf } from "../../bench/cluster/agreement.ts";
+import { isLeading, namesWithOtherKeys } from "../../bench/cluster/board-table.ts";
 import { onlineStatuses } from "../../bench/cluster/misplaced-data.ts";
 import { toleranceOf, withSharedBrokers } from "../../bench/cluster/redundancy.ts";
 import { findCluster } from "../../bench/running/find-cluster.ts";
-import { askOverview } from "../../bench/running/overview.ts";
+import { askBoards, askOverview } from "../../bench/running/overview.ts";
 import { type Change, planChange, surveyOf } from "../../bench/setup/members/change.ts";
 import { withChange } from "../../bench/setup/members/connect.ts";
-import { membersIn, votersText } from "../../bench/setup/members/plan.ts";
+import { type FullSurvey, membersIn, votersText } from "../../bench/setup/members/plan.ts";
 import type { ClientOptions } from "../client/options.ts";
 
 /** The command's first argument. */
@@ -43,7 +45,19 @@ export async function members(
   }
   const log = (sentence: string): void => shell.err.write(`${sentence}\n`);
   const request = { action, boards: [...new Set(named)], log, waitMs: options.wait };
-  return await withChange(target, options, request, (change) => changeMembers(shell, change, options));
+  return await withChange(target, options, request, async (change) => {
+    const survey = await surveyOf(change, patient(options.timeout)).catch(async (error: unknown) => {
+      const rows = error instanceof BenchFailure ? await askBoards(target, options) : [];
+      const otherKeys = namesWithOtherKeys(rows);
+      if (otherKeys.length === 0 || rows.some(isLeading)) throw error;
+      throw new BenchFailure(`No board with these keys leads, so nothing was changed. ${otherKeysNote(otherKeys)}`);
+    });
+    return await changeMembers(shell, change, survey, options);
+  });
+}
+
+function otherKeysNote(boards: readonly string[]): string {
+  return `${otherKeysText(boards)}. ${otherKeysCure(benchCommand)}`;
 }
 
 async function list({ out, err }: Shell, target: RunningCluster, options: MembersOptions): Promise<ExitStatus> {
@@ -53,19 +67,25 @@ async function list({ out, err }: Shell, target: RunningCluster, options: Member
   const draining = topics === null ? [] : drainingBoards(topics);
   const leading = leaderOf(statuses);
   const source = leading ?? [...statuses.values()].toSorted((one, other) => other.lastIndex - one.lastIndex)[0];
-  if (source === undefined) throw new BenchFailure(`No board of ${target.cluster} answers. Start the boards.`);
+  const otherKeys = namesWithOtherKeys(rows);
+  if (source === undefined) {
+    const none = `No board of ${target.cluster} answers. Start the boards.`;
+    throw new BenchFailure(otherKeys.length > 0 ? otherKeysNote(otherKeys) : none);
+  }
   const all = membersIn({ statuses, leader: source });
   const leader = leading && boardOf(leading.member);
   const cells = all.map(({ board, member, role, isUp }) => {
-    const state = board === leader ? "leads" : isUp ? "follows" : statuses.has(board) ? "takes no part" : "down";
+    const absence = otherKeys.includes(board) ? "other keys" : "down";
+    const state = board === leader ? "leads" : isUp ? "follows" : statuses.has(board) ? "takes no part" : absence;
     return [board, member ?? "-", role, draining.includes(board) ? `${state}, draining` : state];
   });
   const table = alignedRows([["BOARD", "MEMBER", "ROLE", "STATE"], ...cells], () => false).map((line) =>
     line.trimEnd(),
   );
   if (options.json === true)
-    out.write(`${JSON.stringify({ cluster: target.cluster, leader, members: all, draining, survives })}\n`);
+    out.write(`${JSON.stringify({ cluster: target.cluster, leader, members: all, draining, otherKeys, survives })}\n`);
   else out.write(`${table.join("\n")}\n${votersText(source.voters.map(boardOf), survives)}.\n`);
+  if (otherKeys.length > 0) err.write(`${otherKeysNote(otherKeys)}\n`);
   if (leader !== null) return exitStatus.done;
   err.write(
     `No board leads, so this list from ${boardOf(source.member)} may be outdated. See "${clientCommand("status")}".\n`,
@@ -73,8 +93,13 @@ async function list({ out, err }: Shell, target: RunningCluster, options: Member
   return exitStatus.failed;
 }
 
-async function changeMembers(shell: Shell, change: Change, options: MembersOptions): Promise<ExitStatus> {
-  const { plan, carryOut } = await planChange(change, await surveyOf(change, patient(options.timeout)));
+async function changeMembers(
+  shell: Shell,
+  change: Change,
+  survey: FullSurvey,
+  options: MembersOptions,
+): Promise<ExitStatus> {
+  const { plan, carryOut } = await planChange(change, survey);
   const survives = {
     before: withSharedBrokers(plan.survives.before, plan.before, change.rack?.bench),
     after: withSharedBrokers(plan.survives.after, plan.after, change.rack?.bench),

@@ -27,6 +27,7 @@ describe("a board", () => {
   it.each<[string, BoardReport, string, RegExp]>([
     ["that no broker has reported", { ...well, presence: "unknown" }, "wrong", /no broker has ever reported it/],
     ["that is offline", { ...well, presence: "offline" }, "wrong", /offline/],
+    ["with other keys", { ...well, presence: "offline", hasOtherKeys: true }, "wrong", /answers with other keys/],
     ["that does not answer", { ...well, clock: null }, "wrong", /does not answer/],
     ["that has stopped", { ...well, status: { ...status, role: "stopped" } }, "wrong", /impossible/],
     ["with an empty card", { ...well, status: { ...status, role: "joining" } }, "warning", /data directory is empty/],

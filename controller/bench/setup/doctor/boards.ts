@@ -15,7 +15,7 @@ import { judgeLink } from "./links.ts";
 import { judgeSupply, type UnderVoltageTime } from "./systems.ts";
 
 /** What the brokers and a board report. `clock` is `null` if the board does not answer. */
-export type BoardReport = Pick<BoardRow, "board" | "presence" | "status" | "failure"> & {
+export type BoardReport = Pick<BoardRow, "board" | "presence" | "status" | "failure" | "hasOtherKeys"> & {
   readonly clock: ClockDifference | null;
   /** How often its link was briefly down in the last hour. */
   readonly linkDrops: number;
@@ -52,6 +52,7 @@ export type BoardPlace = "service" | "process";
 /** Judges one board. @param ours the version of Adrift on this machine */
 export function judgeBoard(report: BoardReport, ours: string, place: BoardPlace): readonly Finding[] {
   const { board, presence, status, clock } = report;
+  if (report.hasOtherKeys) return problemsOf([report]).map(judgeProblem);
   if (presence === "unknown") {
     const cure =
       place === "service"
@@ -103,11 +104,16 @@ export function judgeCluster(reports: readonly BoardReport[]): readonly Finding[
   const mixed = mixedReplication(answering.flatMap(({ status }) => status ?? []));
   if (mixed !== null) findings.push(wrong("replication", mixed.what, mixed.cure));
   const statuses = new Map(answering.flatMap(({ board, status }) => (status === null ? [] : [[board, status]])));
-  findings.push(...problemsOf(answering, rackCommand).map(judgeProblem));
+  const withOtherKeys = reports.filter(({ hasOtherKeys }) => hasOtherKeys);
+  const problems = problemsOf([...answering, ...withOtherKeys], rackCommand);
+  // `judgeBoard` reports the other keys themselves.
+  findings.push(...problems.filter(({ kind }) => kind !== "otherKeys").map(judgeProblem));
   const leader = leaderOf(statuses);
   if (leader === null) {
     const cure = `More than half of the voters must reach each other: see the boards and brokers, and "${rackCommand("status")}".`;
-    findings.push(wrong("leader", "no board leads, so nothing can be written", cure));
+    const what =
+      withOtherKeys.length > 0 ? "no board with these keys leads" : "no board leads, so nothing can be written";
+    findings.push(wrong("leader", what, cure));
   } else {
     findings.push(ok("leader", `${boardOf(leader.member)}, term ${leader.term}`), ...quotaFindings(leader, answering));
   }

@@ -14,6 +14,8 @@ import { patient } from "../../../base/patience.ts";
 export type ProbeResult =
   /** It did not accept a connection. */
   | { readonly kind: "unreachable"; readonly reason: string }
+  /** Its certificate, which has this name, is from another authority. */
+  | { readonly kind: "otherKeys"; readonly name: string }
   /** It accepted a connection, but did not deliver messages. */
   | { readonly kind: "silent" }
   | {
@@ -56,6 +58,8 @@ export async function probeBroker(probe: BrokerProbe): Promise<ProbeResult> {
     clients.push(subscriber, publisher);
     const failures = await Promise.all(clients.map((client) => client.failure()));
     const [reason] = failures.filter((failure) => failure !== null);
+    const { foreignName } = subscriber.connection;
+    if (foreignName !== null) return { kind: "otherKeys", name: foreignName };
     if (reason !== undefined) return { kind: "unreachable", reason };
     await subscriber.subscribe(topic);
     return await measure(

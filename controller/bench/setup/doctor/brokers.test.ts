@@ -46,13 +46,22 @@ describe("a broker", () => {
     ["no answer", /cable plugged in/],
     ["connack timeout", /does not answer/],
     ["Hostname/IP does not match certificate's altnames", /adrift init/],
-    ["self-signed certificate in certificate chain", /another authority/],
     ["certificate has expired", /not valid today/],
     ["wrong version number", /Another program listens/],
     ["the broker closed the connection before it accepted the client", /Do both sides have the keys/],
   ])("given that it cannot be reached (%s), then the advice fits the reason", (reason, advice) => {
     expect(judge({ kind: "unreachable", reason })).toMatchObject([
       { condition: "wrong", what: expect.stringContaining(reason), advice: expect.stringMatching(advice) },
+    ]);
+  });
+
+  it("given one with other keys, then it is not called unreachable", () => {
+    expect(judgeBoardBroker("inbox-1", { kind: "otherKeys", name: "pi-1" }, timing)).toMatchObject([
+      {
+        condition: "wrong",
+        what: expect.stringMatching(/^it answers with other keys.*another authority/),
+        advice: expect.stringContaining("--new-keys"),
+      },
     ]);
   });
 

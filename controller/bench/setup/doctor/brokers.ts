@@ -1,7 +1,9 @@
 /** Judges the brokers: whether each accepts us, delivers messages, and is fast enough for Raft. */
 
 import { isIP } from "node:net";
-import { localNetworkAdvice, mdnsAdvice, otherAuthority } from "../../../../device/mqtt/system-advice.ts";
+import { localNetworkAdvice, mdnsAdvice } from "../../../../device/mqtt/system-advice.ts";
+import { printable } from "../../../../device/printable.ts";
+import { otherKeysCure } from "../../../../device/replica/data-directory/obstacles.ts";
 import type { Timing } from "../../../../hardware/bench.ts";
 import { benchCommand, initCommand } from "../../../base/advice.ts";
 import { withoutFetching } from "../../../base/invocation.ts";
@@ -41,6 +43,10 @@ export function judgeBroker(
           adviceFor(start, result.reason) + localNetworkAdvice(result.reason),
         ),
       ];
+    case "otherKeys": {
+      const what = `it answers with other keys: its certificate for ${printable(result.name)} is from another authority`;
+      return [wrong(where, what, otherKeysCure(benchCommand))];
+    }
     case "silent":
       return [
         wrong(
@@ -125,9 +131,6 @@ function adviceFor(start: readonly string[], reason: string): string {
   }
   if (/altname|not in the cert/i.test(reason)) {
     return `Its certificate is for other addresses: "${initCommand()}" makes one with this. Restart the broker with that one.`;
-  }
-  if (otherAuthority.test(reason)) {
-    return "Its certificate is from another authority. It needs the keys of this bench's folder.";
   }
   if (/expired|not yet valid/i.test(reason))
     return "Its certificate is not valid today. Check both clocks, and the keys.";
