@@ -7,7 +7,7 @@ export type { Backup, DirectoryDisks, Loss, NewCluster, Origin, Records } from "
 export { needsConfirmation, type ReplacementStep, type Settlement, settlementOf } from "./consent.ts";
 export { recordsFolder } from "./event-log-records.ts";
 export { type PlacedPartition, partitionsOf } from "./event-log-state.ts";
-export { checkNoLeader, checkRecovery } from "./lost-majority.ts";
+export { checkNoLeader, checkRecovery, checkSameKeys } from "./lost-majority.ts";
 export { checkNoSecondCluster, chooseCluster } from "./new-cluster.ts";
 export { isOlderCopy, readProgress } from "./older-copies.ts";
 export {

@@ -23,6 +23,19 @@ export type Recovery = {
 /** `older`: the members that cannot vote, because their data is an older copy. */
 export type RecoveryVerdict = { readonly refusal: Refusal | null; readonly older: readonly MemberId[] };
 
+/**
+ * Refuses to leave out a board that answers with other keys, whatever the operator says: its cluster may be serving. The same
+ * holds for all absent boards if a standalone broker has other keys, since that hides their statuses.
+ */
+export function checkSameKeys(
+  { founders, absent, otherKeys = [] }: Pick<Survey, "founders" | "absent" | "otherKeys">,
+  rules: RestoreRules = restoreRules,
+): Refusal | null {
+  const machines = otherKeys.filter((machine) => !founders.includes(machine));
+  if (machines.length === 0 || absent.length === 0 || !rules.refuses("otherKeys")) return null;
+  return { kind: "otherKeys", machines };
+}
+
 /** Refuses while a board leads, unless `from` is not in its cluster: new boards may have bootstrapped an empty one. */
 export function checkNoLeader({ statuses }: Survey, from?: string, rules: RestoreRules = restoreRules): Refusal | null {
   const [leader] = [...statuses.values()]

@@ -23,10 +23,13 @@ export type Survey = {
   readonly without: readonly string[];
   /** The boards that answer, by name. */
   readonly statuses: ReadonlyMap<string, RunningBoard>;
+  /** The boards and standalone brokers that answer with other keys. Default: none. */
+  readonly otherKeys?: readonly string[];
 };
 
 /** Why a command must not replace the boards' data. */
 export type Refusal =
+  | { readonly kind: "otherKeys"; readonly machines: readonly string[] }
   | { readonly kind: "workingMajority"; readonly leader: RunningBoard }
   /** The best log belongs to a cluster of another name. */
   | { readonly kind: "otherCluster"; readonly best: Survivor; readonly expected: string }

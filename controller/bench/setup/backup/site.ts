@@ -15,6 +15,8 @@ export type Site = {
   readonly stopsBoards?: true;
   /** The boards that run now. Empty if no broker answers. */
   statuses(): Promise<BoardStatuses>;
+  /** The boards and standalone brokers that answer with other keys now. Omitted if no board is absent. */
+  otherKeys?(): Promise<readonly string[]>;
   /** Called when all new data is in place, before any board can start. May be called more than once. */
   onInstalled?(): Promise<void>;
   close(): Promise<void>;

@@ -1,6 +1,6 @@
 /** One call of `restore` or `recover`: its boards, its question, and its last line. */
 
-import type { Survey } from "../../../../device/backup/index.ts";
+import { checkSameKeys, type Survey } from "../../../../device/backup/index.ts";
 import { commandWith, rackCommand } from "../../../base/advice.ts";
 import { confirms } from "../../../base/answer.ts";
 import { BenchFailure } from "../../../base/bench.ts";
@@ -8,6 +8,7 @@ import { type ExitStatus, exitStatus, type Shell } from "../../../base/shell.ts"
 import type { BoardStatuses } from "../../cluster/agreement.ts";
 import type { Site } from "../backup/site.ts";
 import { findSite, type RestoreOptions, withFolderRack } from "./find-site.ts";
+import { enforce } from "./refusals.ts";
 
 /** What each step of either command needs. */
 export type Call = { readonly shell: Shell; readonly site: Site; readonly options: RestoreOptions };
@@ -24,10 +25,13 @@ export async function runCall(
   return exitStatus.done;
 }
 
-/** The boards of a call, as input for the decisions. */
-export function surveyOf({ site, options: { without = [] } }: Call, statuses: BoardStatuses): Survey {
+/** The boards of a call, as input for the decisions. @throws {BenchFailure} if other keys hide some of them */
+export async function surveyOf({ site, options: { without = [] } }: Call, statuses: BoardStatuses): Promise<Survey> {
   const { cluster, founders, absent } = site;
-  return { cluster, founders: founders.map(({ board }) => board), absent, without, statuses };
+  const otherKeys = (await site.otherKeys?.()) ?? [];
+  const survey = { cluster, founders: founders.map(({ board }) => board), absent, without, statuses, otherKeys };
+  enforce(checkSameKeys(survey));
+  return survey;
 }
 
 /** Precedes every change to a folder. Returns `false` in a dry run. @throws {BenchFailure} if the operator declines */

@@ -3,26 +3,33 @@
 import { existsSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { checkSameKeys } from "../../../../device/backup/index.ts";
+import type { BoardConfiguration } from "../../../../device/board/configuration/configuration.ts";
 import { readBoardConfiguration } from "../../../../device/board/configuration/read-configuration.ts";
 import { readTextFile } from "../../../../device/board/text-file.ts";
 import { messageOf } from "../../../../device/errors.ts";
 import { ConnectError, connect, type Keys } from "../../../../device/mqtt/client.ts";
+import { foreignNameAt } from "../../../../device/mqtt/other-keys.ts";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { orElse, realPath, removePath } from "../../../base/file-system.ts";
 import { adrift } from "../../../base/invocation.ts";
 import { findBenchHere } from "../../../base/named-files.ts";
+import { patient } from "../../../base/patience.ts";
 import { UserError } from "../../../base/shell.ts";
 import { listed } from "../../../base/words.ts";
 import { type RackAccess, rackAccess } from "../../cluster/access.ts";
 import type { BoardStatuses } from "../../cluster/agreement.ts";
+import { handshakeMsMax, machinesWithOtherKeys } from "../../cluster/other-keys.ts";
 import { askStatus } from "../../cluster/questions.ts";
 import { rackHosts } from "../../cutters/hosts/command-host.ts";
 import { readUpFile } from "../../local/up-file.ts";
-import { rackHere, readRack } from "../../running/find-rack.ts";
+import { type Rack, rackHere, readRack } from "../../running/find-rack.ts";
+import { rejectsLogin } from "../../running/rejected-login.ts";
 import { dataFoldersIn, LocalFolder } from "../backup/folders.ts";
 import { openRackFolder } from "../backup/rack-folder.ts";
 import type { BoardFolder, Site } from "../backup/site.ts";
+import { enforce } from "./refusals.ts";
 
 /** The options of both commands. */
 export type RestoreOptions = {
@@ -79,7 +86,8 @@ async function siteOfUp(base: string, data: string, file: string | undefined): P
 }
 
 async function siteOfRack(base: string, file: string, without: readonly string[]): Promise<Site> {
-  const { bench, benchFile, folder } = await readRack(file, base);
+  const rack = await readRack(file, base);
+  const { bench, benchFile, folder } = rack;
   if (bench.boards.every(({ address }) => address === null)) {
     throw new UserError(
       `The boards of ${benchFile.name} have no addresses. Add --data for a local cluster, or --config for boards that you start by hand.`,
@@ -97,6 +105,9 @@ async function siteOfRack(base: string, file: string, without: readonly string[]
       founders.push(await openRackFolder(board, hosts.hostOf(board), scratch));
     } catch (error) {
       await close();
+      const opened = founders.map((each) => each.board);
+      const absent = names.filter((name) => !opened.includes(name));
+      enforce(checkSameKeys({ founders: opened, absent, otherKeys: await otherKeysOnRack(rack, absent) }));
       throw new BenchFailure(
         `${messageOf(error)}\nNothing was changed. If ${board} is off or gone, add --without ${board}.`,
       );
@@ -111,8 +122,18 @@ async function siteOfRack(base: string, file: string, without: readonly string[]
     absent,
     stopsBoards: true,
     statuses: () => askAll(cluster, names, access),
+    ...(absent.length > 0 && { otherKeys: () => otherKeysOnRack(rack, absent) }),
     close,
   };
+}
+
+/** Asks all brokers, and the SSH servers of the absent boards. */
+async function otherKeysOnRack(rack: Rack, absent: readonly string[]): Promise<readonly string[]> {
+  const byBroker = await machinesWithOtherKeys(rack.bench, rack.folder);
+  const byLogin = absent.map(async (board) =>
+    !byBroker.includes(board) && (await rejectsLogin(rack, board)) ? [board] : [],
+  );
+  return [...byBroker, ...(await Promise.all(byLogin)).flat()];
 }
 
 function siteByHand(files: readonly string[], without: readonly string[]): Site {
@@ -138,6 +159,7 @@ function siteByHand(files: readonly string[], without: readonly string[]): Site 
   }
   const names = first.boards.map(({ name }) => name);
   boardsWithout(names, without);
+  const absent = names.filter((name) => !all.some(({ board }) => board === name));
   const readKeys = (): Keys | null =>
     paths && {
       authority: readTextFile(paths.authority),
@@ -148,10 +170,23 @@ function siteByHand(files: readonly string[], without: readonly string[]): Site 
     cluster,
     founders: all.map(({ board, data }) => new LocalFolder(board, data)),
     former: [],
-    absent: names.filter((name) => !all.some(({ board }) => board === name)),
+    absent,
     statuses: () => askAll(cluster, names, { brokers, keys: orElse(readKeys, null) }),
+    ...(absent.length > 0 && { otherKeys: () => otherKeysByHand(first) }),
     close: async () => {},
   };
+}
+
+/** Asks the brokers that a board's configuration lists. */
+async function otherKeysByHand({ boards, brokers, keys }: BoardConfiguration): Promise<readonly string[]> {
+  const authority = keys && orElse(() => readTextFile(keys.authority), null);
+  if (authority === null) return [];
+  const found = brokers.map(async ({ name: broker, url }) => {
+    const name = await foreignNameAt(url, authority, patient(handshakeMsMax));
+    const owners = [broker, ...boards.filter(({ inbox }) => inbox === broker).map((board) => board.name)];
+    return owners.filter((owner) => owner === name);
+  });
+  return [...new Set((await Promise.all(found)).flat())];
 }
 
 function readConfiguration(file: string) {

@@ -45,7 +45,7 @@ export async function recoverFrom(
 ): Promise<void> {
   const { shell, site } = call;
   const takeSurvey = async (): Promise<Survey> => {
-    const survey = surveyOf(call, await site.statuses());
+    const survey = await surveyOf(call, await site.statuses());
     enforce(checkNoLeader(survey, knownFrom(call, copies)));
     return survey;
   };

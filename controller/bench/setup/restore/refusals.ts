@@ -1,7 +1,9 @@
 /** The messages with which `restore` and `recover` refuse. */
 
 import type { Refusal } from "../../../../device/backup/index.ts";
+import { otherKeysCure, otherKeysText } from "../../../../device/replica/data-directory/obstacles.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
+import { benchCommand } from "../../../base/advice.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { listed } from "../../../base/words.ts";
 
@@ -14,6 +16,12 @@ export function enforce(refusal: Refusal | null): void {
 
 function refusalText(refusal: Refusal): string {
   switch (refusal.kind) {
+    case "otherKeys":
+      return (
+        `${otherKeysText(refusal.machines)}, so the cluster may be serving there. Nothing was changed.\n` +
+        `${otherKeysCure(benchCommand)}\n` +
+        "If you have removed Adrift from such a Pi, adopt it again, or switch it off."
+      );
     case "workingMajority": {
       const { member, strangers } = refusal.leader;
       const advice =

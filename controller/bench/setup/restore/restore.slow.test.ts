@@ -5,6 +5,7 @@ import { backupOfDirectories, type UsedDirectory } from "../../../../device/back
 import { openDataFolder } from "../../../../device/board/disk/data-folder.ts";
 import { finishTask } from "../../../../device/board/disk/finish-task.ts";
 import { startBroker } from "../../../../device/broker/embedded-broker.ts";
+import { createTestAuthority } from "../../../../device/mqtt/certificates.fixture.ts";
 import { sealText } from "../../../../device/storage/sealed-text.ts";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { readStored, unpack } from "../../../../test/upgrades/stored.fixture.ts";
@@ -222,6 +223,31 @@ test("boards that do not answer count as lost only with --without", async () => 
   expect((await adrift("restore data --config board.yaml")).err).toContain("could go on as a second cluster");
   expect(await adrift("recover --config board.yaml --without pi-2 --without pi-3")).toMatchObject({ status: 0 });
   expect((await directories())[0].configuration.voters).toEqual(["pi-1"]);
+});
+
+test.each([
+  ["a board", "pi-2"],
+  ["a standalone broker", "broker"],
+])("no board can be left out while %s answers with other keys", async (_, machine) => {
+  const place = { name: "broker", host: "127.0.0.1", port: 0, webSocketPort: null, cluster: "rack", boards };
+  const broker = await startBroker({ ...place, keys: createTestAuthority().keysFor(machine) });
+  onTestFinished(() => broker.close());
+  for (const [file, text] of Object.entries(createTestAuthority().keysFor("pi-1"))) writeFileSync(at(file), text);
+  const keys = { authority: "authority", certificate: "certificate", privateKey: "privateKey" };
+  const brokers = [{ name: "broker", url: `mqtts://127.0.0.1:${broker.port}` }];
+  const own = { board: "pi-1", cluster: "rack", data: "data/pi-1", brokers, keys };
+  writeFileSync(
+    at("board.yaml"),
+    JSON.stringify({ ...own, boards: boards.map((name) => ({ name, inbox: "broker" })) }),
+  );
+  const before = await identities();
+  const lines = ["recover", "recover --without pi-2 --without pi-3", "restore data --without pi-2 --without pi-3"];
+  for (const line of lines) {
+    const { status, err } = await adrift(`${line} --config board.yaml --yes`);
+    expect([status, err]).toEqual([1, expect.stringContaining(`${machine} answers with other keys`)]);
+    expect(err).not.toContain("--without");
+  }
+  expect(await identities()).toEqual(before);
 });
 
 /** Three data directories are written and renamed, one log is set aside, six folders move in, and four names are removed. */
