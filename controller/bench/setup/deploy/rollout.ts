@@ -1,6 +1,7 @@
 /** Decides which boards of a rack an update includes, and with which settings, and rolls it out. */
 
 import { dirname, resolve } from "node:path";
+import { protocols } from "../../../../device/gateway/protocols.ts";
 import { type Bench, parseBench } from "../../../../hardware/bench.ts";
 import type { Replication } from "../../../../hardware/model.ts";
 import { BenchFailure } from "../../../base/bench.ts";
@@ -112,7 +113,7 @@ export async function previewRollout(
         current,
         runsIt: current === program.sha256,
         settings,
-        changesPorts: settings.some((key) => wordsFor(key) === "its ports"),
+        changesPorts: protocols.some(({ name }) => settings.includes(name)),
         changesReplication: settings.includes("raft"),
         handsOver: leads,
         obstacle: why,
