@@ -95,6 +95,7 @@ describe("given three boards of which the first leads", () => {
     const outcomes = await deploy(names, rack.parts());
     expect(outcomes.map(({ outcome }) => outcome)).toEqual(["left", "undone", "left"]);
     expect(outcomes[1]?.detail).toMatch(/^b did not follow a leader within 0\.3 s\..*ADRIFT_PATIENCE/);
+    expect(outcomes[1]?.detail).toContain("b does not answer.");
     expect([rack.log, rack.programs.get("b")]).toEqual([["b"], "old"]);
   });
 

@@ -1,11 +1,14 @@
 /** Updates the program and the settings of boards, one board after the other, while the others keep serving. */
 
 import { setTimeout as pause } from "node:timers/promises";
+import { rackCommand } from "../../../base/advice.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { patient, slowAdvice } from "../../../base/patience.ts";
 import { leaderOf } from "../../cluster/agreement.ts";
 import type { ClusterObserver } from "../../cluster/observer.ts";
 import { askMetadata } from "../../cluster/redundancy.ts";
+import { whyBehind, whyNoLeader } from "../members/absence.ts";
+import { Progress } from "../members/progress.ts";
 import type { BoardProgram } from "./board-program.ts";
 import { effectsOfRestart, hasCaughtUp, inOrder, isLeader, successorOf, whyNotWithout } from "./order.ts";
 import type { Program } from "./program.ts";
@@ -19,7 +22,7 @@ export type DeployParts = {
   readonly cluster: Pick<ClusterObserver, "statuses" | "carryOut" | "query">;
   /** By board. */
   readonly programs: ReadonlyMap<string, Pick<BoardProgram, Exclude<keyof BoardProgram, "whyNotChangeTo">>>;
-  /** How long a restarted board may take to follow the leader. */
+  /** How long a restarted board may go without progress before it follows the leader. */
   readonly followMsMax: number;
   /** Receives a sentence for each step. */
   readonly log: (sentence: string) => void;
@@ -147,16 +150,19 @@ export async function awaitReturn(board: string, epoch: number | null, parts: Re
 async function awaitOthers(board: string, { cluster, log }: RestartParts): Promise<void> {
   let asked: string | null = null;
   let commitIndex: number | null = null;
-  await awaitNoObstacle(patient(agreementMsMax), async () => {
+  await awaitNoObstacle(patient(agreementMsMax), log, async (progress) => {
     const statuses = await cluster.statuses();
     commitIndex ??= leaderOf(statuses)?.commitIndex ?? null;
-    const obstacle = whyNotWithout(board, statuses, commitIndex ?? 0);
+    for (const other of statuses.keys()) progress.lags(other, statuses, commitIndex);
+    const obstacle =
+      leaderOf(statuses) === null ? whyNoLeader(statuses) : whyNotWithout(board, statuses, commitIndex ?? 0);
+    if (obstacle !== null) return `${progress.waiting(obstacle)} ${statusAdvice()}`;
     const successor = isLeader(board, statuses) ? successorOf(board, statuses) : null;
-    if (obstacle !== null || successor === null) return obstacle;
+    if (successor === null) return null;
     if (successor !== asked) log(`${board}: hands over to ${successor}`);
     asked = successor;
     const failure = await cluster.carryOut({ kind: "transferLeadership", board: successor });
-    return failure ?? `${board} does not hand over to ${successor}.`;
+    return `${progress.waiting(failure ?? `${board} does not hand over to ${successor}.`)} ${statusAdvice()}`;
   });
 }
 
@@ -165,7 +171,7 @@ async function awaitReplicas(board: string, parts: RestartParts): Promise<number
   const { cluster, log, followMsMax, isInterrupted } = parts;
   let epoch: number | null = null;
   let hasWaited = false;
-  await awaitNoObstacle(patient(followMsMax), async () => {
+  await awaitNoObstacle(patient(followMsMax), log, async () => {
     const [statuses, topics] = await Promise.all([cluster.statuses(), askMetadata(cluster)]);
     const effects = effectsOfRestart(board, statuses, topics);
     const own = typeof topics === "string" ? undefined : topics.boardNamed(board);
@@ -184,31 +190,44 @@ async function awaitReplicas(board: string, parts: RestartParts): Promise<number
 
 /** Until a restarted board registers, the metadata shows its former replicas. It never does if it has lost the event log's port. */
 async function awaitRegistration(board: string, formerEpoch: number, { cluster, log }: RestartParts): Promise<void> {
-  await awaitNoObstacle(patient(agreementMsMax), async () => {
+  await awaitNoObstacle(patient(agreementMsMax), log, async (progress) => {
     const topics = await askMetadata(cluster);
-    if (typeof topics === "string") return topics;
-    return topics.boardNamed(board)?.epoch === formerEpoch ? `${board}: has not returned to the event log` : null;
+    if (typeof topics === "string") return progress.waiting(topics);
+    if (topics.boardNamed(board)?.epoch !== formerEpoch) return null;
+    progress.waiting(`${board} must still return to the event log.`);
+    return `${board}: has not returned to the event log`;
   }).catch((error: unknown) => log(reasonOf(error)));
 }
 
 /** Waits until a restarted board follows the leader, and has applied what was committed when it began to. */
-async function awaitFollowing(board: string, { cluster, followMsMax }: RestartParts): Promise<void> {
+async function awaitFollowing(board: string, { cluster, log, followMsMax }: RestartParts): Promise<void> {
   let commitIndex: number | null = null;
-  await awaitNoObstacle(patient(followMsMax), async () => {
+  await awaitNoObstacle(patient(followMsMax), log, async (progress) => {
     const statuses = await cluster.statuses();
     commitIndex ??= leaderOf(statuses)?.commitIndex ?? null;
     if (commitIndex !== null && hasCaughtUp(board, statuses, commitIndex)) return null;
-    return `${board} did not follow a leader within ${patient(followMsMax) / 1_000} s. ${slowAdvice()}`;
+    progress.lags(board, statuses, commitIndex);
+    const reason = progress.waiting(whyBehind(board, statuses, commitIndex ?? 0));
+    const failure = `${board} did not follow a leader within ${patient(followMsMax) / 1_000} s.`;
+    return `${failure} ${reason} See "journalctl -u adrift" there. ${slowAdvice()}`;
   });
 }
 
-/** Repeats a check until it finds no obstacle. @throws {BenchFailure} with the last obstacle, after `msMax` */
-export async function awaitNoObstacle(msMax: number, findObstacle: () => Promise<string | null>): Promise<void> {
-  const untilMs = performance.now() + msMax;
-  for (let obstacle = await findObstacle(); obstacle !== null; obstacle = await findObstacle()) {
-    if (performance.now() >= untilMs) throw new BenchFailure(obstacle);
+/** Repeats a check until it finds no obstacle. @throws {BenchFailure} with the last obstacle, after `msMax` without progress */
+async function awaitNoObstacle(
+  msMax: number,
+  log: RestartParts["log"],
+  findObstacle: (progress: Progress) => Promise<string | null>,
+): Promise<void> {
+  const progress = new Progress(log);
+  for (let obstacle = await findObstacle(progress); obstacle !== null; obstacle = await findObstacle(progress)) {
+    if (progress.stalledMs >= msMax) throw new BenchFailure(obstacle);
     await pause(pollEveryMs);
   }
+}
+
+function statusAdvice(): string {
+  return `Check the boards with "${rackCommand("status")}".`;
 }
 
 /** The message of an expected failure. Rethrows any other error. */

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { type TopicsCommand, TopicsMachine } from "../../../../device/machine/topics/index.ts";
 import type { BoardStatus } from "../../../../device/transport/envelope.ts";
 import { parseBench } from "../../../../hardware/bench.ts";
-import { type Change, planChange, surveyOf, watchCommitment } from "./change.ts";
+import { admitMembers, type Change, planChange, surveyOf, watchCommitment } from "./change.ts";
 import { type FullSurvey, planAddition, votersText } from "./plan.ts";
 
 const voters = ["a", "b", "c"];
@@ -130,4 +130,14 @@ test("a change is complete only when the entry after its joint configuration is 
     isCommitted(surveyWith({ a: { commitIndex, lastIndex: commitIndex + 1 } })),
   );
   expect(answers).toEqual([false, false, true]);
+});
+
+test.each<[Parameters<typeof surveyWith>[0], string]>([
+  [{ d: null }, "d cannot vote yet. d does not answer."],
+  [{ d: { role: "joining", leader: null } }, "d answers, but receives nothing from the leader a."],
+  [{ d: { doubtedBy: ["a"] } }, "The data of d may be stale"],
+  [{ a: null, c: null }, "No board leads. There is no answer from a and c."],
+])("given %j, then an admission ends at its shorter limit, with the reason", async (changes, text) => {
+  const change = { ...removalOf(["d"], [1], surveyWith(changes)), waitMs: Infinity, idleMs: 0 };
+  await expect(admitMembers(change, () => false)).rejects.toThrow(text);
 });

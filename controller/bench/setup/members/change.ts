@@ -13,15 +13,16 @@ import {
 } from "../../../../device/removal/index.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
 import type { Bench } from "../../../../hardware/bench.ts";
-import { benchCommand, clientCommand } from "../../../base/advice.ts";
+import { clientCommand } from "../../../base/advice.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { patient } from "../../../base/patience.ts";
 import { UserError } from "../../../base/shell.ts";
 import { listed } from "../../../base/words.ts";
-import { leaderOf } from "../../cluster/agreement.ts";
+import { type BoardStatuses, isInAgreement, leaderOf } from "../../cluster/agreement.ts";
 import type { Refusal } from "../../cluster/operator.ts";
 import { askMetadata, clusterStateOf } from "../../cluster/redundancy.ts";
 import type { DeployParts } from "../deploy/deploy.ts";
+import { whyBehind, whyNoLeader } from "./absence.ts";
 import { planIntroduction, type Rack } from "./introduction.ts";
 import {
   boardsIn,
@@ -46,6 +47,8 @@ export type Change = Pick<DeployParts, "cluster" | "log"> & {
   readonly rack: Rack | null;
   /** How long a step may go without progress. */
   readonly waitMs: number;
+  /** A shorter limit for an addition during which no board reads or copies data, which shows no progress. */
+  readonly idleMs?: number;
 };
 
 /** A plan, and the way to carry it out. */
@@ -125,54 +128,81 @@ export async function admitMembers(change: Change, isInterrupted: () => boolean)
   await repeat(
     change,
     isInterrupted,
-    untilCommitted((survey) => add(change, survey)),
+    untilCommitted((survey, progress) => add(change, survey, progress)),
+    change.idleMs,
   );
   const registeredByMs = performance.now() + Math.min(waitMs, patient(registrationMsMax));
   await repeat(change, isInterrupted, async ({ statuses, topics }, progress) => {
     const call = cancelDrain(topics, boards);
-    if (call !== null) return (await change.submit(call)) ?? "The removal is not cancelled yet.";
+    if (call !== null) return progress.waiting((await change.submit(call)) ?? "The removal is not cancelled yet.");
     const moves = movesUnderWay(topics, clusterStateOf(statuses, topics).up);
     if (moves.length > 0) return progress.moving(moves, statuses);
     const absent = boards.filter((board) => topics.boardNamed(board)?.isFenced !== false);
     if (topics.boards.length === 0 || absent.length === 0) return null;
     const absence = `The event log has no replicas on ${listed(absent)} yet. Check that its port is on there.`;
-    if (performance.now() < registeredByMs) return absence;
+    if (performance.now() < registeredByMs) return progress.waiting(`${listed(absent)} must still join the event log.`);
     log(absence);
     return null;
   });
 }
 
 /** Repeats a step until it is complete, and returns its last survey. @throws {BenchFailure} after `waitMs` without progress */
-async function repeat({ cluster, log, waitMs }: Change, isInterrupted: () => boolean, step: Step): Promise<FullSurvey> {
+async function repeat(
+  { cluster, log, waitMs }: Change,
+  isInterrupted: () => boolean,
+  step: Step,
+  idleMs = waitMs,
+): Promise<FullSurvey> {
   const progress = new Progress(log);
+  let busyAtMs = performance.now();
   while (!isInterrupted()) {
-    const survey = await trySurvey(cluster);
+    const statuses = await cluster.statuses();
+    const survey = await trySurvey(cluster, statuses, progress);
     const obstacle = typeof survey === "string" ? survey : await step(survey, progress);
     if (obstacle === null && typeof survey !== "string") return survey;
-    if (obstacle !== null && progress.stalledMs >= waitMs) throw new BenchFailure(obstacle);
+    if (isLoadingData(statuses)) busyAtMs = performance.now();
+    const isIdle = Math.min(progress.stalledMs, performance.now() - busyAtMs) >= idleMs;
+    if (obstacle !== null && (isIdle || progress.stalledMs >= waitMs)) throw new BenchFailure(obstacle);
     await pause(pollEveryMs);
   }
   throw new BenchFailure("Stopped, as you asked.");
 }
 
 /** Returns a sentence if the cluster does not answer. */
-async function trySurvey(cluster: Change["cluster"]): Promise<FullSurvey | string> {
-  const statuses = await cluster.statuses();
+async function trySurvey(
+  cluster: Change["cluster"],
+  statuses: BoardStatuses,
+  progress: Progress,
+): Promise<FullSurvey | string> {
   const leader = leaderOf(statuses);
-  if (leader === null) return noLeader();
+  if (leader === null) return `${progress.waiting(whyNoLeader(statuses))} ${noLeaderAdvice()}`;
   const topics = await askMetadata(cluster);
-  return typeof topics === "string" ? topics : { statuses, leader, topics };
+  return typeof topics === "string" ? progress.waiting(topics) : { statuses, leader, topics };
 }
 
-async function add({ boards, cluster }: Change, survey: Survey): Promise<string | null> {
+/** Whether a board reads its log, or follows the leader from behind. A snapshot on its way shows only as the latter. */
+function isLoadingData(statuses: BoardStatuses): boolean {
+  const commitIndex = leaderOf(statuses)?.commitIndex ?? 0;
+  return [...statuses].some(
+    ([board, { role, appliedIndex }]) =>
+      role === "opening" || (isInAgreement(board, statuses) && appliedIndex < commitIndex),
+  );
+}
+
+async function add({ boards, cluster }: Change, survey: Survey, progress: Progress): Promise<string | null> {
   const voters = boardsIn(survey, ({ role, isUp }) => role === "voter" && isUp);
   const waiting = boards.filter((board) => !voters.includes(board));
   const [lack = null] = unlisted(survey, boards);
-  if (waiting.length === 0 || lack !== null) return lack;
+  if (lack !== null) return progress.waiting(lack);
+  if (waiting.length === 0) return null;
   // All other boards ask to join by themselves, which proves that the leader can reach them.
   const barred = waiting.filter((board) => survey.leader.pinned?.includes(board) && survey.statuses.has(board));
   const refusal = barred.length === 0 ? null : await cluster.carryOut({ kind: "addMembers", boards: barred });
-  return refusal ?? `${listed(waiting)} cannot vote yet. "${clientCommand("status")}" shows the progress.`;
+  if (refusal !== null) return progress.waiting(refusal);
+  const { statuses, leader } = survey;
+  for (const board of waiting) progress.lags(board, statuses, leader.commitIndex);
+  const reasons = progress.waiting(waiting.map((board) => whyBehind(board, statuses, leader.commitIndex)).join(" "));
+  return `${listed(waiting)} cannot vote yet. ${reasons} "${clientCommand("status")}" shows more, and so does "journalctl -u adrift" on a board.`;
 }
 
 async function remove(
@@ -187,14 +217,14 @@ async function remove(
       return progress.waiting(obstacleText(step.obstacle));
     case "drain":
       progress.begins(`draining ${listed(plan.boards)}`);
-      return (await change.submit(step.call)) ?? "The drain has only begun.";
+      return progress.waiting((await change.submit(step.call)) ?? "The drain has only begun.");
     case "wait":
-      if (step.moves.length === 0) return `The event log has yet to notice the removal of ${listed(plan.boards)}.`;
-      return progress.moving(step.moves, survey.statuses);
+      if (step.moves.length > 0) return progress.moving(step.moves, survey.statuses);
+      return progress.waiting(`The event log has yet to notice the removal of ${listed(plan.boards)}.`);
     case "leave": {
       progress.begins(`removing ${listed(step.boards)}`);
       const refusal = await change.cluster.carryOut({ kind: "removeMembers", boards: step.boards });
-      return refusal ?? `${boardOf(survey.leader.member)} has only begun the change.`;
+      return progress.waiting(refusal ?? `${boardOf(survey.leader.member)} has only begun the change.`);
     }
     case "done":
       return null;
@@ -218,7 +248,9 @@ function untilCommitted(step: Step): Step {
   return async (survey, progress) => {
     const obstacle = await step(survey, progress);
     if (obstacle !== null) isCommitted = watchCommitment();
-    return obstacle ?? (isCommitted(survey) ? null : "The change is not committed yet.");
+    if (obstacle !== null || isCommitted(survey)) return obstacle;
+    const down = boardsIn(survey, ({ isUp }) => !isUp).map((board) => whyBehind(board, survey.statuses, 0));
+    return progress.waiting(["The change is not committed yet.", ...down].join(" "));
   };
 }
 
@@ -235,6 +267,6 @@ export function watchCommitment(): (survey: Survey) => boolean {
   };
 }
 
-function noLeader(): string {
-  return `No board leads, and only a majority can change the members. Start the boards that are down. If they are lost for good, use "${benchCommand("recover")}".`;
+function noLeaderAdvice(): string {
+  return `Only a majority can change the members. Start the boards that are down. If they are lost for good, "${clientCommand("status")}" shows what to do.`;
 }

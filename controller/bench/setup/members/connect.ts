@@ -14,7 +14,7 @@ import type { Change } from "./change.ts";
 export async function withChange<Result>(
   target: RunningCluster,
   options: ClusterOptions,
-  wanted: Pick<Change, "action" | "boards" | "log" | "waitMs">,
+  wanted: Pick<Change, "action" | "boards" | "log" | "waitMs" | "idleMs">,
   work: (change: Change) => Promise<Result>,
 ): Promise<Result> {
   const use = async (client: ConnectedClient) => {
