@@ -1,19 +1,19 @@
 /** An adoption from its logins to its end: observe, plan, execute. All machines are checked before any is changed. */
 
 import { existsSync } from "node:fs";
-import { isIP } from "node:net";
 import { dirname, resolve } from "node:path";
 import { printable } from "../../../../device/printable.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { UserError } from "../../../base/shell.ts";
-import { listed } from "../../../base/words.ts";
-import { rackBrokers, splitAddress } from "../../cluster/access.ts";
 import { type NodeArchive, readNodeArchive } from "../cards/node-archive.ts";
-import { execute } from "./execute.ts";
+import { execute, installedMachines } from "./execute.ts";
+import { checkNetwork } from "./firewall.ts";
+import { hostNameWarnings } from "./host-names.ts";
 import { type ConnectedMachine, runInstaller } from "./install.ts";
-import { dataPath, inspect, type Machine, unresolvedOn } from "./machine.ts";
+import { dataPath, inspect, type Machine } from "./machine.ts";
 import { downloadNode, nodeReleaseUrl } from "./node-download.ts";
 import { observeBootstrap, observeCluster, observeFolder } from "./observe.ts";
+import { refuse } from "./obstacles.ts";
 import { type Permissions, planAdoption } from "./plan.ts";
 import { planRemoval, planUninstall } from "./removal-plan.ts";
 import { type AskPassword, type Route, Session } from "./session.ts";
@@ -56,7 +56,7 @@ export async function withMachines<Result>(
     // One at a time, because SSH and sudo may prompt.
     for (const route of routes) {
       log(`Checking ${printable(route.login)}`);
-      const session = new Session(route.login);
+      const session = new Session(route.login, log);
       sessions.push(session);
       await session.becomeRoot(passwords(route.login));
       if (!isRemoval) await runInstaller(session, "check");
@@ -108,7 +108,7 @@ export async function prepareAdoption(
       : await archivesFor(machines, (platform) => readNodeArchive(resolve(base, node), node, platform));
   const { bench, steps } = plan;
   return {
-    plan: { ...plan, notes: [...plan.notes, ...(await unknownNames(plan))] },
+    plan: { ...plan, notes: [...plan.notes, ...(await checkSurroundings(plan, folder, log))] },
     async carryOut() {
       const archives = given ?? (await downloadArchives(log, machines));
       await execute(steps, { bench, folder, path, days, archives, record: decision.note, log });
@@ -136,25 +136,27 @@ function observeBench(base: string, file: string, machines: Machines) {
   return { path, folder: dirname(path), files: observeFolder(path, file, machines) };
 }
 
-/** A name may exist only on this machine. It is no obstacle, since it may also be that of a board that is still off. */
-async function unknownNames({ bench, steps }: Plan<ConnectedMachine>): Promise<readonly string[]> {
-  const hosts = rackBrokers(bench, true).map(({ url }) => splitAddress(new URL(url).host).host);
-  const warnings: string[] = [];
-  for (const { machine, board } of steps.filter((step) => step.kind === "install")) {
-    const own = bench.boards.find(({ name }) => name === board)?.address;
-    const names = hosts.filter((host) => isIP(host) === 0 && host !== own);
-    const unknown = await unresolvedOn(machine.session, names);
-    if (unknown.length === 0) continue;
-    warnings.push(`Warning: ${board} cannot resolve ${listed(unknown)}. Use addresses that all boards can reach.`);
-  }
-  return warnings;
+/** Returns the warnings about ports and names. @throws {UserError} if the boards could not reach each other */
+async function checkSurroundings(
+  { bench, steps }: Plan<ConnectedMachine>,
+  folder: string,
+  log: Log,
+): Promise<readonly string[]> {
+  log("Checking ports and names");
+  const named = installedMachines(steps);
+  const { obstacles, warnings } = await checkNetwork(bench, named, folder);
+  const names = await Promise.all([...named].map(([board, machine]) => hostNameWarnings(bench, board, machine)));
+  const all = [...warnings, ...names.flat()];
+  // A warning may explain an obstacle.
+  if (obstacles.length > 0) refuse([...obstacles, ...all]);
+  return all;
 }
 
 function downloadArchives(log: Log, machines: Machines): Promise<ReadonlyMap<Machine, NodeArchive>> {
   const withoutNode = machines.filter(({ node }) => node === null);
   return archivesFor(withoutNode, (platform) => {
     log(`Downloading Node for ${printable(platform)}`);
-    return downloadNode(platform, nodeReleaseUrl());
+    return downloadNode(platform, nodeReleaseUrl(), { log });
   }).catch((error: unknown) => {
     if (!(error instanceof BenchFailure) || withoutNode.some(({ canInstallNode }) => !canInstallNode)) throw error;
     log(`${error.message}\nContinuing with the package nodejs, which the boards install with apt.`);

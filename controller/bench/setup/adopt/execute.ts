@@ -6,6 +6,7 @@ import { readTextFileOrNull } from "../../../../device/board/text-file.ts";
 import { printable } from "../../../../device/printable.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { unwritable } from "../../../base/named-files.ts";
+import { patient } from "../../../base/patience.ts";
 import { createFile, replaceFile } from "../../../base/whole-file.ts";
 import { listed } from "../../../base/words.ts";
 import { type Hosts, rackHosts } from "../../cutters/hosts/command-host.ts";
@@ -21,7 +22,9 @@ import { whyNotWithout } from "../deploy/order.ts";
 import { checkLogin } from "../doctor/logins.ts";
 import { admitMembers, removeMembers } from "../members/change.ts";
 import { withCluster } from "./connect.ts";
+import { checkNetwork, unreachableBrokers } from "./firewall.ts";
 import { type ConnectedMachine, type Installer, runInstaller, stageBoard } from "./install.ts";
+import { SessionFailure } from "./session.ts";
 import { type RestartStep, type Step, withRoster } from "./steps.ts";
 
 /** What the steps need. `path` is that of the bench's file, and `days` the validity of new certificates. */
@@ -30,18 +33,46 @@ export type Executor = Installer & { readonly path: string; readonly days: numbe
 type StepOf<Kind extends Step["kind"]> = Extract<Step<ConnectedMachine>, { readonly kind: Kind }>;
 
 const followMsMax = 60_000;
+/** An optional wait only saves the clients a pause, so it is short. */
+const optionalMsMax = 20_000;
 
 /** Ctrl-C ends the process at once, since every step can be repeated. */
 const isInterrupted = (): boolean => false;
 
 /** @throws {BenchFailure} at the first step that fails */
 export async function execute(steps: readonly Step<ConnectedMachine>[], executor: Executor): Promise<void> {
-  try {
-    for (const step of steps) await take(step, executor);
-  } catch (error) {
-    if (!(error instanceof BenchFailure)) throw error;
-    throw new BenchFailure(`${error.message}\nWhen that is resolved, repeat this command. No data is deleted.`);
+  for (const step of steps) {
+    try {
+      await take(step, executor);
+    } catch (error) {
+      if (!(error instanceof BenchFailure)) throw error;
+      const mayBeNetwork = waitsForCluster(step) && !(error instanceof SessionFailure);
+      const causes = mayBeNetwork ? await networkFaults(steps, executor) : [];
+      const advice = "When that is resolved, repeat this command. No data is deleted.";
+      throw new BenchFailure([error.message, ...causes.map(printable), advice].join("\n"));
+    }
   }
+}
+
+/** The machines that these steps install, by their boards. */
+export function installedMachines(steps: readonly Step<ConnectedMachine>[]): ReadonlyMap<string, ConnectedMachine> {
+  return new Map(steps.filter((step) => step.kind === "install").map(({ board, machine }) => [board, machine]));
+}
+
+function waitsForCluster(step: Step): boolean {
+  return "turn" in step ? step.turn !== "now" : step.kind === "admit" || step.kind === "dismiss";
+}
+
+/** What may have kept the cluster from answering. The network may have changed since the plan was made. */
+async function networkFaults(steps: readonly Step<ConnectedMachine>[], executor: Executor): Promise<readonly string[]> {
+  const { bench, folder, log } = executor;
+  log("Checking ports and names");
+  const checking = checkNetwork(bench, installedMachines(steps), folder).catch((error: unknown) => {
+    if (error instanceof SessionFailure) return { obstacles: [], warnings: [] };
+    throw error;
+  });
+  const { obstacles, warnings } = await checking;
+  return [...(obstacles.length > 0 ? obstacles : await unreachableBrokers(bench)), ...warnings];
 }
 
 async function take(step: Step<ConnectedMachine>, executor: Executor): Promise<void> {
@@ -151,9 +182,10 @@ async function checkLogins({ boards }: StepOf<"checkLogins">, hosts: Hosts): Pro
 async function admit({ boards, isOptional }: StepOf<"admit">, executor: Executor): Promise<void> {
   executor.log(`waiting for the votes of ${listed(boards)}`);
   try {
-    await withCluster(executor, (change) => admitMembers({ ...change, boards }, isInterrupted));
+    const limit = isOptional ? { waitMs: patient(optionalMsMax) } : {};
+    await withCluster(executor, (change) => admitMembers({ ...change, ...limit, boards }, isInterrupted));
   } catch (error) {
     if (!isOptional || !(error instanceof BenchFailure)) throw error;
-    executor.log(error.message);
+    executor.log(`${error.message}\nContinuing without them, so the cluster may pause.`);
   }
 }

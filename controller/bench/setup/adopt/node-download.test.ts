@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { downloadNode } from "./node-download.ts";
@@ -10,6 +10,8 @@ const name = "node-v24.1.0-linux-arm64.tar.gz";
 const sums = `${"0".repeat(64)}  node-v24.1.0-darwin-arm64.tar.gz
 ${createHash("sha256").update("node").digest("hex")}  ${name}
 `;
+
+const quiet = { log: () => undefined };
 
 async function serve(files: Readonly<Record<string, string>>): Promise<string> {
   const server = createServer(({ url = "" }, response) => {
@@ -22,7 +24,7 @@ async function serve(files: Readonly<Record<string, string>>): Promise<string> {
 }
 
 test("the archive of the board's platform is downloaded", async () => {
-  const { content } = await downloadNode("linux-arm64", await serve({ "SHASUMS256.txt": sums, [name]: "node" }));
+  const { content } = await downloadNode("linux-arm64", await serve({ "SHASUMS256.txt": sums, [name]: "node" }), quiet);
   expect(String(content)).toBe("node");
 });
 
@@ -31,5 +33,18 @@ test.each([
   ["a missing archive", { "SHASUMS256.txt": sums }, /404.*--node/],
   ["a hotel's login page", { "SHASUMS256.txt": "<html>" }, /lists no archive.*--node/],
 ])("given %s, then the error advises --node", async (_, files, message) => {
-  await expect(downloadNode("linux-arm64", await serve(files))).rejects.toThrow(message);
+  await expect(downloadNode("linux-arm64", await serve(files), quiet)).rejects.toThrow(message);
+});
+
+test.each([
+  ["sends no header", () => undefined],
+  ["stops in the middle of a file", (response: ServerResponse) => response.write("0")],
+])("given a server that %s, then the download ends with that reason", async (_, answer) => {
+  const server = createServer((_request, response) => answer(response));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => server.close().closeAllConnections());
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  await expect(downloadNode("linux-arm64", url, { ...quiet, silenceMs: 100 })).rejects.toThrow(
+    /no data for 0.1 s.*--node/,
+  );
 });

@@ -4,7 +4,16 @@ import { createHash } from "node:crypto";
 import { messageOf } from "../../../../device/errors.ts";
 import { printable } from "../../../../device/printable.ts";
 import { BenchFailure } from "../../../base/bench.ts";
+import { patient } from "../../../base/patience.ts";
 import type { NodeArchive } from "../cards/node-archive.ts";
+import { Progress } from "../members/progress.ts";
+
+/** How long the server may send nothing. */
+const silenceMsMax = 30_000;
+const reportEveryMs = 5_000;
+
+/** What a download reports to, and its limit. */
+export type Watch = { readonly log: (line: string) => void; readonly silenceMs?: number };
 
 /** The URL of the folder with the latest Node 24. node-gyp reads the same variable. */
 export function nodeReleaseUrl(): string {
@@ -13,15 +22,15 @@ export function nodeReleaseUrl(): string {
 }
 
 /** Downloads the archive for a platform, such as `linux-arm64`, and verifies its checksum. @throws {BenchFailure} */
-export async function downloadNode(platform: string, releaseUrl: string): Promise<NodeArchive> {
+export async function downloadNode(platform: string, releaseUrl: string, watch: Watch): Promise<NodeArchive> {
   // Not every system can unpack xz.
   const ending = `-${platform}.tar.gz`;
   try {
-    const sums = String(await download(`${releaseUrl}SHASUMS256.txt`));
+    const sums = String(await download(`${releaseUrl}SHASUMS256.txt`, watch));
     const entries = [...sums.matchAll(/^([0-9a-f]{64}) {2}(node-[\w.-]+)$/gm)];
     const [, sum, name] = entries.find(([line]) => line.endsWith(ending)) ?? [];
     if (name === undefined) throw new Error(`SHASUMS256.txt lists no archive for ${platform}`);
-    const content = await download(`${releaseUrl}${name}`);
+    const content = await download(`${releaseUrl}${name}`, watch);
     if (createHash("sha256").update(content).digest("hex") !== sum) throw new Error(`${name} has a wrong checksum`);
     return { packing: "gz", content };
   } catch (error) {
@@ -34,9 +43,25 @@ export async function downloadNode(platform: string, releaseUrl: string): Promis
   }
 }
 
-async function download(url: string): Promise<Buffer> {
-  const response = await fetch(url);
-  const content = Buffer.from(await response.arrayBuffer());
-  if (!response.ok) throw new Error(`HTTP status ${response.status}`);
-  return content;
+async function download(url: string, { log, silenceMs = patient(silenceMsMax) }: Watch): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  const stop = new AbortController();
+  const silence = setTimeout(() => stop.abort(new Error(`no data for ${silenceMs / 1_000} s`)), silenceMs);
+  const progress = new Progress(log);
+  const reports = setInterval(() => {
+    const megabytes = chunks.reduce((sum, { length }) => sum + length, 0) / 1e6;
+    progress.show(printable(`waiting for ${url}: ${megabytes.toFixed(1)} MB so far`));
+  }, reportEveryMs);
+  try {
+    const response = await fetch(url, { signal: stop.signal });
+    for await (const chunk of response.body ?? []) {
+      chunks.push(chunk);
+      silence.refresh();
+    }
+    if (!response.ok) throw new Error(`HTTP status ${response.status}`);
+    return Buffer.concat(chunks);
+  } finally {
+    clearTimeout(silence);
+    clearInterval(reports);
+  }
 }
