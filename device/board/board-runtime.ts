@@ -246,7 +246,12 @@ function describe({ role, term, leader, commitIndex, damage }: BoardStatus): str
   return `${roleAndLeader} in term ${term}, committed up to ${commitIndex}`;
 }
 
-function ownBrokerOf({ serves, cluster, boards }: BoardConfiguration, keys: Keys | null, log: Log): OwnBroker | null {
+/** The broker that this board serves, not started yet; `null` if it serves none. */
+export function ownBrokerOf(
+  { serves, cluster, boards }: BoardConfiguration,
+  keys: Keys | null,
+  log: Log,
+): OwnBroker | null {
   if (serves === null) return null;
   const { broker: name, host, port, webSocketPort } = serves;
   return new OwnBroker(name, async () => {
@@ -265,7 +270,8 @@ function ownBrokerOf({ serves, cluster, boards }: BoardConfiguration, keys: Keys
   });
 }
 
-function readKeyTexts({ authority, certificate, privateKey }: NonNullable<BoardConfiguration["keys"]>): Keys {
+/** Reads the PEM files that a configuration names. */
+export function readKeyTexts({ authority, certificate, privateKey }: NonNullable<BoardConfiguration["keys"]>): Keys {
   return {
     authority: readTextFile(authority),
     certificate: readTextFile(certificate),

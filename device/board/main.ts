@@ -5,6 +5,7 @@
  * its supervisor restarts it. This is safe, because the Raft log is on the disk.
  */
 
+import { existsSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { messageOf, stackOf } from "../errors.ts";
 import { protocols } from "../gateway/protocols.ts";
@@ -13,15 +14,21 @@ import { BoardRuntime } from "./board-runtime.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { defaultConfigurationPath, readBoardConfiguration } from "./configuration/read-configuration.ts";
 import { provision } from "./disk/data-folder.ts";
+import { findUnfitStorage, type UnfitStorage } from "./disk/unfit-storage.ts";
 import { adaptGarbageCollection } from "./garbage-collection.ts";
 import { memoryBytesHere } from "./memory.ts";
 import type { Order, OrderReport } from "./orders.ts";
+import { reportRefusal } from "./refusal.ts";
 import { createLog, type Log } from "./telemetry/log.ts";
 import { version } from "./version.ts";
 
 const exitStatus = { failed: 1, usage: 64, fault: 70 } as const;
 /** The process exits after this time even if the shutdown is not complete. */
 const shutdownMsMax = 1_900;
+/** How long a board reports an absent disk before it exits. Only a restart gives it a sandbox with that disk. */
+const absentDiskMs = 10_000;
+/** Only the installer of a rack's boards writes this file, and has done so in every release. */
+const installedNamePath = "/etc/adrift/name";
 
 const usage = `Usage: node board.mjs [--config FILE]
 
@@ -40,7 +47,30 @@ async function main(): Promise<void> {
   if (options.provision) return await provisionData(configuration);
   const log = createLog(configuration.logLevel, configuration.board);
   exitOnUnexpectedErrors(log);
+  try {
+    const unfit = isServiceOfRack(options) ? findUnfitStorage(configuration.data) : null;
+    await (unfit === null ? run(configuration, log, options) : refuse(configuration, log, unfit));
+  } catch (error) {
+    log.fatal({ reason: messageOf(error) }, "this board cannot start");
+    print("stderr", `${messageOf(error)}\n`);
+    process.exit(exitStatus.failed);
+  }
+}
 
+/** Whether systemd has started the board that `adrift flash` or `adrift adopt` has installed. Other boards may use any folder. */
+function isServiceOfRack({ config }: Options): boolean {
+  return (
+    process.env["NOTIFY_SOCKET"] !== undefined && config === defaultConfigurationPath && existsSync(installedNamePath)
+  );
+}
+
+async function refuse(configuration: BoardConfiguration, log: Log, { kind, reason }: UnfitStorage): Promise<void> {
+  log.fatal({ reason }, "this board does not take part");
+  shutDownOnSignals(await reportRefusal({ configuration, log, environment: process.env }, reason), log);
+  if (kind === "absent") setTimeout(() => process.exit(exitStatus.failed), absentDiskMs);
+}
+
+async function run(configuration: BoardConfiguration, log: Log, options: Options): Promise<void> {
   const runtime = await BoardRuntime.open({
     configuration,
     log,
@@ -51,12 +81,8 @@ async function main(): Promise<void> {
       log.fatal({ reason }, "this board cannot continue");
       process.exit(exitStatus.failed);
     },
-  }).catch((error: unknown) => {
-    log.fatal({ reason: messageOf(error) }, "this board cannot start");
-    print("stderr", `${messageOf(error)}\n`);
-    process.exit(exitStatus.failed);
   });
-  shutDownOnSignals(runtime, log);
+  shutDownOnSignals(() => runtime.shutDown(), log);
   if (process.send !== undefined) followParent(runtime, options.orders);
   const { boot, brokerPort: port, metricsPort, ports } = runtime;
   const protocolPorts = Object.fromEntries(protocols.map(({ name }) => [`${name}Port`, ports.get(name) ?? null]));
@@ -133,14 +159,14 @@ function exitOnUnexpectedErrors(log: Log): void {
   process.on("unhandledRejection", exit);
 }
 
-function shutDownOnSignals(runtime: BoardRuntime, log: Log): void {
+function shutDownOnSignals(close: () => Promise<void>, log: Log): void {
   let isShuttingDown = false;
   const shutDown = (signal: string): void => {
     if (isShuttingDown) return;
     isShuttingDown = true;
     log.info({ signal }, "shutting down");
     setTimeout(() => process.exit(exitStatus.failed), shutdownMsMax).unref();
-    void runtime.shutDown().then(() => process.exit(0));
+    void close().then(() => process.exit(0));
   };
   process.on("SIGTERM", shutDown);
   process.on("SIGINT", shutDown);
