@@ -5,7 +5,8 @@
 # It reports errors on the console, in the journal, by SOS on the green LED, and in adrift-failed.txt on the boot partition, which
 # any laptop can read.
 #
-# "adrift adopt" runs the same installation on a running system, with adopt.sh in front of this text, and shows the errors itself.
+# "adrift adopt" runs the same installation on a running system, with storage.sh and adopt.sh in front of this text, and shows the
+# errors itself.
 set -eu
 umask 022
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin
@@ -77,6 +78,7 @@ first_boot() {
   go_on_with_newest
   make_reachable
   check_files '.*'
+  . "$card/storage.sh"
   check_system
   set_clock
   keep_clock
@@ -127,8 +129,10 @@ check_system() {
   case $(os_release VERSION_ID) in
     [0-9] | 10 | 11) fail "This is Raspberry Pi OS Bullseye or an older one, but a board needs Bookworm or a newer one. $new_system" ;;
   esac
-  if [ "$(findmnt -no FSTYPE "$root/" 2>/dev/null || true)" = overlay ]; then
-    fail "The root file system is an overlay, which loses the board's log at each start. Switch it off (raspi-config, Performance, Overlay File System)."
+  problem=$(storage_problem "$root/var/lib/adrift")
+  if [ -n "$problem" ]; then fail "$problem"; fi
+  if [ "$(run findmnt -no FSTYPE "$root/" || true)" = overlay ]; then
+    fail "The data directory is on a disk, but the root file system is an overlay, which would lose the installation at a reboot. $overlay_off You may switch it on again afterwards."
   fi
 }
 
@@ -201,7 +205,8 @@ install_service() {
   fi
   run systemd-sysusers "$root/usr/lib/sysusers.d/adrift.conf"
   install -d -m 700 "$root/var/lib/adrift"
-  run chown adrift:adrift "$root/var/lib/adrift"
+  # With the slash, this and the other commands follow a link to another disk.
+  run find "$root/var/lib/adrift/" -maxdepth 0 ! -user adrift -exec chown -R adrift: {} +
 }
 
 # For a machine that is nothing but a board.
@@ -373,18 +378,19 @@ create_log() {
   if [ ! -f "$card/founds" ]; then return; fi
   # Only the latest cluster's data is kept, and only if that leaves most of the free space to the new one.
   find "$backups" -mindepth 2 -maxdepth 2 -name var ! -path "*/$(cat "$card/card")/*" -exec rm -rf {} +
-  if [ $((4 * $(du -sk "$root/var/lib/adrift" | cut -f1))) -lt "$(df -k --output=avail "$backups" | tail -n 1)" ]; then
+  if [ $((4 * $(du -sk "$root/var/lib/adrift/" | cut -f1))) -lt "$(df -k --output=avail "$backups" | tail -n 1)" ]; then
     keep_copies /var/lib/adrift
   fi
-  find "$root/var/lib/adrift" -mindepth 1 -delete
+  find "$root/var/lib/adrift/" -mindepth 1 -delete
   rm -rf "$root/var/lib/adrift-nodes"
   provision "$root/etc/adrift/board.yaml"
 }
 
+# Runs as root, because outside its sandbox the board's user may be unable to follow a link.
 provision() {
-  run setpriv --reuid=adrift --regid=adrift --clear-groups \
-    "$root/opt/adrift/bin/node" "$root/opt/adrift/board.mjs" --config "$1" --provision ||
+  run "$root/opt/adrift/bin/node" "$root/opt/adrift/board.mjs" --config "$1" --provision ||
     fail "The board's log could not be created: see above."
+  run chown -R adrift: "$root/var/lib/adrift/"
 }
 
 # Removes the keys first, so that an interrupted cleanup does not leave them on the card.

@@ -40,6 +40,7 @@ const images = fileURLToPath(new URL("../../../../hardware/image/", import.meta.
 const systemFiles = [
   "install-first-boot.sh",
   "first-boot.sh",
+  "storage.sh",
   "adrift-first-boot.service",
   "adrift.service",
   "adrift-back-off.conf",
@@ -105,7 +106,12 @@ export function adoptionFiles(
 
 /** The text of the script that installs a board's files on a running system. */
 export function readInstaller(): string {
-  return ["adopt.sh", "first-boot.sh"].map((name) => readFileSync(`${images}${name}`, "utf8")).join("\n");
+  return ["storage.sh", "adopt.sh", "first-boot.sh"].map((name) => readFileSync(`${images}${name}`, "utf8")).join("\n");
+}
+
+/** The text of the shell functions by which the installer checks the storage of a data directory. */
+export function readStorageCheck(): string {
+  return readFileSync(`${images}storage.sh`, "utf8");
 }
 
 /** Each writing has its own folder, so that a second one keeps the copies of the first. */
