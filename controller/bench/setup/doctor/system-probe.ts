@@ -3,11 +3,12 @@
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
+import { readStorageCheck } from "../cards/board-files.ts";
 
 /** The fact `kernel` if `dmesg` fails. An empty one means that the log has no errors. */
 export const unreadableLog = "dmesg has failed";
 
-/** Each command only reads, and may be missing. */
+/** Each command only reads, and may be missing. `storage.sh` defines the functions that they call. */
 const commands = {
   model: "tr -d '\\0' </proc/device-tree/model",
   versions: "grep ^PRETTY_NAME= /etc/os-release; uname -srm; /opt/adrift/bin/node --version",
@@ -18,8 +19,13 @@ const commands = {
     // A weak supply is logged every few seconds, and must not displace the errors of the card.
     "dmesg | grep -iE 'under-?voltage' | tail -n 5; " +
     "dmesg | grep -iE 'mmc.*(error|timeout)|I/O error|EXT4-fs error|read-only|out of memory' | tail -n 40",
-  space: "df -Pk / /var/lib/adrift",
-  mounts: "grep -E '^[^ ]+ /(var/lib/adrift)? ' /proc/mounts",
+  space: 'df -Pk / "$data"',
+  mounts:
+    'for point in / $(findmnt -rn -o TARGET -T "$data" | uniq | grep -vx /); do grep -F " $point " /proc/mounts; done',
+  storage: '[ -f /etc/adrift/board.yaml ] && storage_problem "$data"',
+  storageRisk: '[ -f /etc/adrift/board.yaml ] && storage_risk "$data"',
+  // systemd ends with this status if it cannot set up a StateDirectory, which the unit had up to version 0.6.0.
+  rejectedLink: "[ -L /var/lib/adrift ] && systemctl show --property=ExecMainStatus --value adrift | grep -x 238",
   wifi: "cat /sys/class/net/wl*/operstate",
   certificates: "sed -n '/BEGIN CERTIFICATE/,/END CERTIFICATE/p' /etc/adrift/keys/*.pem",
   firstBoot: "cat /boot/firmware/adrift-failed.txt",
@@ -29,6 +35,10 @@ const commands = {
 /** The output of each command; empty if it has failed. */
 export type SystemFacts = Readonly<Record<keyof typeof commands, string>>;
 
+/** Sets what `storage.sh` takes from the installer, and the data directory. */
+const preamble = `root=; run() { "$@"; }
+  data=$(sed -n 's/^data: *//p' /etc/adrift/board.yaml 2>/dev/null | grep -m 1 ^/ || echo /var/lib/adrift)`;
+
 const separator = "--- adrift ---";
 const probeMsMax = 20_000;
 
@@ -36,7 +46,7 @@ const probeMsMax = 20_000;
 export async function probeSystem(host: Pick<CommandHost, "run">): Promise<SystemFacts | null> {
   const script = Object.values(commands).map((command) => `(${command}) 2>/dev/null; echo '${separator}'`);
   const result = await host
-    .run(asRoot(["sh", "-c", script.join("; ")]), "", abortedAfter(probeMsMax))
+    .run(asRoot(["sh", "-c", [preamble, readStorageCheck(), ...script].join("\n")]), "", abortedAfter(probeMsMax))
     .catch(() => null);
   if (result?.status !== 0) return null;
   const outputs = result.out.split(separator);

@@ -4,6 +4,7 @@
  *   github.com/raspberrypi/firmware/issues/615. Its error is from raspberrypi/utils (commit a30e7c7), vcgencmd/vcgencmd.c.
  *   The bare number is from raspberrypi/linux (commit 005b552), `get_throttled_show` in drivers/firmware/raspberrypi.c.
  * - `alarm` and `kernel`: Linux 6.1, drivers/hwmon/raspberrypi-hwmon.c, and `blk_print_req_error` in block/blk-mq.c.
+ * - `storage` and `storageRisk`: `cards/storage-check.system.test.ts` produces them from real mounts.
  * - `space` and `mounts`: `test/guests/fakes.system.test.ts` judges those of a real system.
  */
 
@@ -25,6 +26,9 @@ const well: SystemFacts = {
   kernel: "",
   space: space(5_000_000),
   mounts: "/dev/root / ext4 rw,noatime,errors=remount-ro 0 0",
+  storage: "",
+  storageRisk: "",
+  rejectedLink: "",
   wifi: "down",
   certificates: "",
   firstBoot: "",
@@ -53,6 +57,9 @@ test.each<[Partial<SystemFacts>, string, string]>([
   [{ kernel: "I/O error, dev mmcblk0, sector 8" }, "warning", "errors of the card"],
   [{ space: space(0) }, "wrong", "is full"],
   [{ space: space(100_000) }, "warning", "nearly full"],
+  [{ storage: "It is on an overlay.\nSwitch it off.", storageRisk: "Another.\nMind it." }, "wrong", "overlay"],
+  [{ storageRisk: "It is not in fstab.\nAdd it." }, "warning", "fstab"],
+  [{ rejectedLink: "238" }, "wrong", "is a link"],
   [{ wifi: "up" }, "warning", "Wi-Fi"],
   [{ certificates: "-----BEGIN CERTIFICATE-----\ntorn" }, "wrong", "damaged"],
   [{ firstBoot: "Node does not run here." }, "wrong", "first boot"],

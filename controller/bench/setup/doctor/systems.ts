@@ -16,7 +16,7 @@ export type UnderVoltageTime = "now" | "earlier" | null;
 
 /** Judges one board's system. */
 export function judgeSystem(board: string, facts: SystemFacts): readonly Finding[] {
-  const findings = [...judgeFirmware(board, facts), ...judgeCard(board, facts), ...judgeCertificates(board, facts)];
+  const findings = [judgeFirmware, judgeStorage, judgeCard, judgeCertificates].flatMap((judge) => judge(board, facts));
   if (facts.firstBoot !== "") findings.push(wrong(board, "its first boot has failed", facts.firstBoot));
   if (/^up$/m.test(facts.wifi)) {
     const cure = `Switch it off there: ${wifiOffCommand}`;
@@ -56,6 +56,17 @@ function judgeFirmware(board: string, { throttled, alarm, kernel }: SystemFacts)
 function flagsIn(throttled: string): number | null {
   const [, digits] = /^(?:throttled=0x)?([\da-f]+)$/im.exec(throttled) ?? [];
   return digits === undefined ? null : Number.parseInt(digits, 16);
+}
+
+function judgeStorage(board: string, { storage, storageRisk, rejectedLink }: SystemFacts): readonly Finding[] {
+  const [what = "", cure = null] = storage.split("\n");
+  if (what !== "") return [wrong(board, what, cure)];
+  if (rejectedLink !== "") {
+    const what = "/var/lib/adrift is a link, with which the service of an earlier release does not start";
+    return [wrong(board, what, "Adopt it again, which keeps its data. Or mount the disk there instead.")];
+  }
+  const [risk = "", precaution = ""] = storageRisk.split("\n");
+  return risk === "" ? [] : [warning(board, risk, precaution)];
 }
 
 function judgeCard(board: string, { mounts, space, kernel }: SystemFacts): readonly Finding[] {
