@@ -23,6 +23,7 @@ import { unattended } from "../../cutters/person.ts";
 import { takenByBrltty } from "../../cutters/relay/brltty.ts";
 import { staleBenches } from "../../local/stale-benches.ts";
 import { netnsLeftovers } from "../../netns/leftovers.ts";
+import { withLoginsTried } from "../../running/rejected-login.ts";
 import { probeBoards } from "./board-probe.ts";
 import { type BoardPlace, type BoardReport, cardsUnchecked, judgeBoard, judgeCluster } from "./boards.ts";
 import { probeBroker } from "./broker-probe.ts";
@@ -165,8 +166,9 @@ function mqttChecks(
   const run = async (): Promise<readonly Finding[]> => {
     if (found.kind === "unusable") return [unchecked("all", "the brokers accept only valid keys", "See the keys.")];
     const places = brokers.flatMap(({ name, url }) => (url === null ? [] : [{ name, url }]));
-    const reports = await probeBoards({ bench, brokers: places, keys }).catch(() => null);
-    if (reports === null) return [unchecked("all", "no broker can be reached", "See the brokers.")];
+    const probed = await probeBoards({ bench, brokers: places, keys }).catch(() => null);
+    if (probed === null) return [unchecked("all", "no broker accepts a connection", "See the brokers.")];
+    const reports = await withLoginsTried(probed, { bench, folder });
     for (const report of reports) evidence.boards.set(report.board, report);
     const cards = reports.some(({ clock }) => clock !== null) ? [cardsUnchecked()] : [];
     const runsAs = (name: string): BoardPlace =>
