@@ -58,6 +58,17 @@ export function settledIdOf(founding: ClusterIdentity | null): string | null {
   return founding === null || founding.isTentative ? null : founding.id;
 }
 
+/**
+ * Whether data with this identity is of another cluster than a running one.
+ *
+ * @param runningId the settled id that its boards report; `null` if they are from before identities
+ */
+export function isOfOtherCluster(founding: ClusterIdentity | null, runningId: string | null): boolean {
+  const id = settledIdOf(founding);
+  if (id === null) return false;
+  return runningId === null ? founding?.isInherited !== true : id !== runningId;
+}
+
 /** Parses an identity; `null` if `value` is not one. */
 export function parseIdentity(value: unknown): ClusterIdentity | null {
   const { id, isTentative, isInherited, lineage } = objectOr(value);

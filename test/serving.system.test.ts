@@ -1,14 +1,15 @@
 /** Boards that must serve no client, as real processes: removed ones, and those of a replaced cluster. */
 
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, renameSync, writeFileSync } from "node:fs";
 import { connect as connectTcp, type Socket } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { startAdrift } from "../controller/base/adrift-process.fixture.ts";
 import { reservePort } from "../controller/base/ports.ts";
 import { findPrograms } from "../controller/bench/local/programs.ts";
+import { adoptionNote } from "../device/board/adoption.ts";
 import { connect } from "../device/mqtt/client.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";
 
@@ -148,4 +149,39 @@ test("given an old majority beside a recovered board, then only that board serve
   start("pi-1");
   await expect.poll(() => statusOf("pi-1"), patience).toMatchObject({ founding: (await statusOf("pi-2")).founding });
   expect(await read()).toBe("new");
+});
+
+test("given a recovered board that an adoption brings, then it does not start, and the running cluster keeps serving", async () => {
+  const { cwd, client, start, stop, statusOf, expectShut, adrift } = await startCluster();
+  const note = join(cwd, "pi-2/log", adoptionNote);
+  const words = [(await findPrograms()).board, "--config", "pi-2.yaml"];
+  const expectRefusal = (): void => {
+    const { status, stderr } = spawnSync(process.execPath, words, { cwd, encoding: "utf8", timeout: patience.timeout });
+    expect([status, stderr]).toEqual([1, expect.stringContaining("another cluster than the one that was running")]);
+  };
+  await expect.poll(async () => (await statusOf("pi-1")).founding, patience).toBeDefined();
+  const { founding } = await statusOf("pi-1");
+  await stop(...boards);
+  expect(await adrift("recover --config pi-2.yaml --without pi-1 --without pi-3 --yes")).toMatchObject({ status: 0 });
+
+  // The adoption has seen the cluster, which is down by now.
+  writeFileSync(note, `${founding}\n`);
+  expectRefusal();
+
+  // It has seen none, so the board looks for itself, and remembers what it finds.
+  writeFileSync(note, "\n");
+  start("pi-1", "pi-3");
+  await vi.waitFor(() => client.write("x", "later"), patience);
+  expectRefusal();
+  expect(await vi.waitFor(() => client.read("x"), patience)).toBe("later");
+  await stop("pi-1", "pi-3");
+  expectRefusal();
+
+  // Without a running cluster the board starts, and from then on stops old boards as any restored one does.
+  writeFileSync(note, "\n");
+  start("pi-2");
+  await expect.poll(() => existsSync(note), patience).toBe(false);
+  await vi.waitFor(() => client.write("x", "new"), patience);
+  start("pi-1", "pi-3");
+  for (const board of ["pi-1", "pi-3"]) await expectShut(board, { replacedBy: "pi-2" });
 });

@@ -3,6 +3,7 @@
 import type { ProtocolName } from "../gateway/protocols.ts";
 import type { Keys } from "../mqtt/keys.ts";
 import type { BoardStatus } from "../transport/envelope.ts";
+import { checkAdoption } from "./adoption.ts";
 import { Board } from "./board.ts";
 import { BoardClock } from "./board-clock.ts";
 import { type CarrierWatch, watchCarrier } from "./carrier.ts";
@@ -58,6 +59,7 @@ export class BoardRuntime {
     const { configuration } = settings;
     const keys = configuration.keys === null ? null : readKeyTexts(configuration.keys);
     const folder = await openDataFolder(configuration.data);
+    await checkAdoption(configuration, keys, folder.logFolder);
     const metrics = new OptionalMetrics(configuration.metricsPort);
     const [disk, flight] = await Promise.all([
       openFileDisk(folder.logFolder, { observeFlush: metrics.observeFlush }),
