@@ -9,6 +9,7 @@ import { commandsIn, User } from "./user.fixture.ts";
 const files = [
   "controller/bench/local/init-cluster.ts",
   "controller/bench/setup/restore/call.ts",
+  "controller/bench/setup/adopt/amendments.ts",
   "controller/bench/setup/adopt/matching.ts",
   "controller/bench/setup/adopt/plan.ts",
   "controller/bench/setup/adopt/remarks.ts",

@@ -9,7 +9,8 @@ import { listed } from "../../base/words.ts";
 import { adminUser } from "../../bench/keys/ssh-logins.ts";
 import { wifiOffCommand } from "../../bench/rack/find-bypasses.ts";
 import type { AdoptionRequest } from "../../bench/setup/adopt/adopt.ts";
-import { dataPath, type Machine } from "../../bench/setup/adopt/machine.ts";
+import { dataPath } from "../../bench/setup/adopt/installation.ts";
+import type { Machine } from "../../bench/setup/adopt/machine.ts";
 import { nodeReleaseUrl } from "../../bench/setup/adopt/node-download.ts";
 import type { Adoption, Plan } from "../../bench/setup/adopt/steps.ts";
 
@@ -37,8 +38,9 @@ export function showAdoption(shell: Shell, plan: Plan, request: AdoptionRequest)
   out.write(`Boards of the bench ${bench.name}:\n`);
   for (const { machine, board, role } of adoptions) {
     out.write(`  ${printable(machine.login)} → ${board}, at ${addressOf(board)}: ${roles[role]}\n`);
-    out.write(`      Node: ${printable(request.node ?? nodeOf(machine))}\n`);
+    showDetails(shell, [...(plan.changes.get(board) ?? []), `Node: ${request.node ?? nodeOf(machine)}`]);
   }
+  showConfigured(shell, plan);
   out.write(installation);
   if (bench.cables.some((cable) => isOpenedByRelays(bench, cable))) {
     out.write("  As an exception, a link through a relay is limited to 100 Mb/s.\n");
@@ -80,6 +82,8 @@ export function showRemoval(shell: Shell, plan: Plan, request: AdoptionRequest):
     `This deletes the service, /opt/adrift, /etc/adrift and the account ${adminUser}.\n` +
       `The data stays in ${dataPath}, with its user adrift.\n`,
   );
+  if (plan.changes.size > 0) out.write("Boards that stay:\n");
+  showConfigured(shell, plan);
   if (plan.steps.some(({ kind }) => kind === "writeBench")) out.write(`Here: ${fileChange(plan, request)}.\n`);
   showLines(shell, [...plan.notes, ...plan.afterwards, ...plan.losses]);
 }
@@ -87,6 +91,21 @@ export function showRemoval(shell: Shell, plan: Plan, request: AdoptionRequest):
 /** Prints the result of `--remove`. */
 export function showRemoved(shell: Shell, plan: Plan): void {
   showLines(shell, [...uninstalled(plan).map(({ login }) => `${login}: Adrift is removed.`), ...plan.afterwards]);
+}
+
+/** Prints the boards that are not named, but get a new list of boards. */
+function showConfigured(shell: Shell, { steps, changes }: Plan): void {
+  for (const { board } of steps.filter((step) => step.kind === "configure")) {
+    shell.out.write(`  ${board}: keeps its data, version, ports and quota, and is restarted\n`);
+    showDetails(shell, changes.get(board) ?? []);
+  }
+}
+
+function showDetails(shell: Shell, lines: readonly string[]): void {
+  showLines(
+    shell,
+    lines.map((line) => `      ${line}`),
+  );
 }
 
 function showLines({ out }: Shell, lines: readonly string[]): void {

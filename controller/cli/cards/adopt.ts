@@ -44,8 +44,8 @@ function checkOptions(options: AdoptOptions): void {
   if ([options.join, options.found, options.remove].filter(Boolean).length > 1) {
     throw new UserError("Give only one of --join, --found and --remove.");
   }
-  if (options.remove && (options.replace || options.newKeys)) {
-    throw new UserError("--remove installs nothing. Omit --replace and --new-keys.");
+  if (options.remove && (options.replace || options.newKeys || options.setAside)) {
+    throw new UserError("--remove installs nothing. Omit --replace, --new-keys and --set-aside.");
   }
   if (options.keepMembers && !options.remove) throw new UserError("--keep-members applies only to --remove.");
   if (options.sudoPasswordStdin && !options.yes && !options.dryRun) {

@@ -42,6 +42,7 @@ export function addCardCommands(program: Command, shell: Shell, exitWith: ExitWi
     .option("--found", "for boards that have all lost their data: bootstrap a new, empty cluster")
     .option("--replace", "let new machines take the places of the members that do not answer")
     .option("--new-keys", "for lost or leaked keys: replace all keys of the cluster, and keep its data")
+    .option("--set-aside", "adopt a machine without its data, if that is a copy, another cluster's or unreadable")
     .option("--remove", "drain and remove these members, uninstall Adrift, and keep the data")
     .option("--keep-members", "with --remove: only uninstall, without a membership change")
     .option(

@@ -9,8 +9,9 @@ import { type NodeArchive, readNodeArchive } from "../cards/node-archive.ts";
 import { execute, installedMachines } from "./execute.ts";
 import { checkNetwork } from "./firewall.ts";
 import { hostNameWarnings } from "./host-names.ts";
-import { type ConnectedMachine, runInstaller } from "./install.ts";
-import { dataPath, inspect, type Machine } from "./machine.ts";
+import { type ConnectedMachine, type Installer, runInstaller } from "./install.ts";
+import { dataPath } from "./installation.ts";
+import { inspect } from "./machine.ts";
 import { downloadNode, nodeReleaseUrl } from "./node-download.ts";
 import { observeBootstrap, observeCluster, observeFolder } from "./observe.ts";
 import { refuse } from "./obstacles.ts";
@@ -99,7 +100,7 @@ export async function prepareAdoption(
     files,
     request.found ? "found" : request.join ? "join" : null,
   );
-  const observed = bootstrap.hasBegun ? await observeCluster(folder, files, log) : files;
+  const observed = bootstrap.hasBegun || request.found ? await observeCluster(folder, files, log) : files;
   const plan = planAdoption(observed, bootstrap, request);
   const { node } = request;
   const given =
@@ -152,7 +153,7 @@ async function checkSurroundings(
   return all;
 }
 
-function downloadArchives(log: Log, machines: Machines): Promise<ReadonlyMap<Machine, NodeArchive>> {
+function downloadArchives(log: Log, machines: Machines): Promise<Installer["archives"]> {
   const withoutNode = machines.filter(({ node }) => node === null);
   return archivesFor(withoutNode, (platform) => {
     log(`Downloading Node for ${printable(platform)}`);
@@ -168,11 +169,11 @@ function downloadArchives(log: Log, machines: Machines): Promise<ReadonlyMap<Mac
 async function archivesFor(
   machines: Machines,
   load: (platform: string) => Promise<NodeArchive>,
-): Promise<ReadonlyMap<Machine, NodeArchive>> {
-  const archives = new Map<Machine, NodeArchive>();
+): Promise<Installer["archives"]> {
+  const archives = new Map<string, NodeArchive>();
   for (const platform of new Set(machines.map((machine) => machine.platform))) {
     const archive = await load(platform);
-    for (const machine of machines) if (machine.platform === platform) archives.set(machine, archive);
+    for (const machine of machines) if (machine.platform === platform) archives.set(machine.identity, archive);
   }
   return archives;
 }

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
 import { type BenchText, withAddress, withBoard, withoutBoard } from "./bench-edits.ts";
-import { blankMachine } from "./rack-model.fixture.ts";
 
 const text = `# Room 12.
 name: lab
@@ -33,12 +32,13 @@ test.each([
   ["a Markdown fence", `\`\`\`yaml\n${text}\`\`\`\n`],
 ])("a file with %s is edited like a plain one", (_form, written) => {
   const edit = (file: BenchText) =>
-    withoutBoard(withBoard(withAddress(file, "two", "192.0.2.9"), "three", blankMachine("three")), "one").bench;
+    withoutBoard(withBoard(withAddress(file, "two", "192.0.2.9"), { name: "three", address: "three.local" }), "one")
+      .bench;
   expect(edit(fileOf(written))).toEqual(edit(fileOf(text)));
 });
 
 test("a new board gets a broker, and taking it out restores the file", () => {
-  const grown = withBoard(fileOf(text), "three", blankMachine("three"));
+  const grown = withBoard(fileOf(text), { name: "three", address: "three.local" });
   expect(grown.bench.boards[2]).toMatchObject({ name: "three", address: "three.local", inbox: "inbox-3" });
   expect(withoutBoard(grown, "three").text).toBe(text);
 });
@@ -51,7 +51,7 @@ test.each(["one", "two"])("when %s is taken out, then all comments stay", (board
 
 test("the short form of the boards is written out, and a shared broker stays the only one", () => {
   const short = fileOf("boards: 2 # for now\nbrokers: [{ name: hub, address: 192.0.2.7 }]\n");
-  const { text: after, bench } = withBoard(withAddress(short, "pi-2", "b.local"), "true", blankMachine("c"));
+  const { text: after, bench } = withBoard(withAddress(short, "pi-2", "b.local"), { name: "true", address: "c.local" });
   expect(bench.boards.map(({ name, address, inbox }) => [name, address, inbox])).toEqual([
     ["pi-1", null, "hub"],
     ["pi-2", "b.local", "hub"],
@@ -67,5 +67,7 @@ test("a board takes its listed cable along", () => {
 
 test("a board for which the switch has no port is refused", () => {
   const full = fileOf(text.replace("[router]", "[{ name: router, ports: 2 }]"));
-  expect(() => withBoard(full, "three", blankMachine("three"))).toThrow(/Adding the board three.*All ports of router/s);
+  expect(() => withBoard(full, { name: "three", address: "three.local" })).toThrow(
+    /Adding the board three.*All ports of router/s,
+  );
 });

@@ -6,8 +6,7 @@ import { findWord } from "../../../../device/spelling/words.ts";
 import { type Bench, parseBench, YamlFileError } from "../../../../hardware/bench.ts";
 import { UserError } from "../../../base/shell.ts";
 import { splitAddress } from "../../cluster/access.ts";
-import type { Machine } from "./machine.ts";
-import { brokerAddress, freeName, withPort } from "./new-bench.ts";
+import { freeName, withPort } from "./new-bench.ts";
 
 /** A bench's file with what it describes. `name` is for messages. */
 export type BenchText = { readonly name: string; readonly text: string; readonly bench: Bench };
@@ -25,24 +24,43 @@ export function withAddress(file: BenchText, board: string, host: string): Bench
   });
 }
 
+/** A board for the bench's file. Without an `inbox`, a broker of its own gets a free name. */
+export type NewBoard = {
+  readonly name: string;
+  readonly address: string;
+  readonly inbox?: string;
+  /** That of its own broker, unless the port is the usual one. */
+  readonly brokerAddress?: string | undefined;
+};
+
 /** Adds a board that is connected like the last one. It runs a broker if all others do. */
-export function withBoard(file: BenchText, name: string, machine: Machine): BenchText {
+export function withBoard(file: BenchText, board: NewBoard): BenchText {
+  const { name, address } = board;
   const { boards, brokers, switches, cables } = file.bench;
   const last = boards.at(-1);
-  const runsBroker = boards.every((board) => brokers.some(({ node }) => node === board.name));
+  const runsBroker = boards.every((other) => brokers.some(({ node }) => node === other.name));
   const ends = cables.find((cable) => cable.ends.some(({ node }) => node === last?.name))?.ends ?? [];
   const entry = {
     name,
-    address: machine.host,
-    inbox: runsBroker || brokers.length === 1 ? undefined : last?.inbox,
+    address,
+    inbox: runsBroker || brokers.length === 1 ? undefined : (board.inbox ?? last?.inbox),
     switch: switches.length === 1 ? undefined : ends.find(({ node }) => node !== last?.name)?.node,
   };
-  const inbox = freeName("inbox", boards.length + 1, namesIn(file.bench));
+  const inbox = board.inbox ?? freeName("inbox", boards.length + 1, namesIn(file.bench));
   return edited(file, `Adding the board ${name}`, (document) => {
     append(document, listOf(document, "boards", file.bench), entry);
     if (!runsBroker) return;
-    const broker = { name: inbox, board: name, address: brokerAddress(machine) };
+    const broker = { name: inbox, board: name, address: board.brokerAddress };
     append(document, listOf(document, "brokers", file.bench), broker);
+  });
+}
+
+/** Opens the port of a protocol. @param choice `true`, or its settings */
+export function withProtocol(file: BenchText, protocol: string, choice: unknown): BenchText {
+  return edited(file, `Adding the protocol ${protocol}`, (document) => {
+    const key = keyIn(document.contents, "protocols");
+    if (!isMap(document.get(key))) document.set(key, document.createNode({}));
+    document.setIn([key, protocol], document.createNode(choice));
   });
 }
 

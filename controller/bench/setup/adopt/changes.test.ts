@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
-import { blankMachine, type Pi, RackModel } from "./rack-model.fixture.ts";
+import { blankMachine, type Pi } from "./model-boards.fixture.ts";
+import { RackModel } from "./rack-model.fixture.ts";
 import type { Plan } from "./steps.ts";
 
 let rack: RackModel;
@@ -24,7 +25,15 @@ function restartsIn({ steps }: Plan): readonly string[] {
 /** A machine of a second cluster with the same names. */
 function stranger(changes: Partial<Pi>): Pi {
   const authority = { publicKey: "other", expiresAtMs: 0 };
-  return { ...three, login: "pi@stranger", host: "stranger.local", founding: "f2", authority, ...changes };
+  return {
+    ...three,
+    login: "pi@stranger",
+    host: "stranger.local",
+    identity: "stranger",
+    founding: { id: "f2" },
+    authority,
+    ...changes,
+  };
 }
 
 describe("one more Pi", () => {
@@ -92,7 +101,7 @@ describe("given a board that does not answer", () => {
 test("given a lost majority, when new Pis are adopted, then the plan names the loss and the way to recover", () => {
   rack.folder.text += "protocols: { kafka: true }\n";
   for (const pi of [two, three]) rack.switchOff(pi);
-  const { losses, afterwards, steps } = rack.plan([rack.plugIn("two"), rack.plugIn("three")]);
+  const { losses, afterwards, steps } = rack.plan([rack.plugIn("two"), rack.plugIn("three")], { replace: true });
   expect(losses).toEqual([expect.stringContaining("Records are lost with the former data of two and three")]);
   expect(afterwards).toEqual([expect.stringContaining("recover")]);
   expect(steps.map(({ kind }) => kind)).not.toContain("admit");

@@ -14,6 +14,9 @@ export type Draft<M extends Machine = Machine> = {
   readonly others: readonly string[];
 };
 
+/** The result of a check. Any obstacle prevents the adoption, and the user must confirm the losses. */
+export type Findings = { readonly obstacles: readonly string[]; readonly losses: readonly string[] };
+
 /** A board whose address the plan changes. */
 export type Move = { readonly board: string; readonly from: string; readonly to: string };
 

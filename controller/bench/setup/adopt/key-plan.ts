@@ -3,7 +3,7 @@
 import { listed } from "../../../base/words.ts";
 import { isSameAuthority } from "../../keys/authority-id.ts";
 import type { Matches } from "./matching.ts";
-import { answers, membersOf, type Observed } from "./observed.ts";
+import { answers, isSilent, membersOf, type Observed } from "./observed.ts";
 import { refuse } from "./obstacles.ts";
 
 /** `createsAuthority` is false if the boards get the keys that the folder has already. */
@@ -14,11 +14,12 @@ export function planNewKeys(observed: Observed, matches: Matches): KeyPlan {
   const { bench, cluster, clients } = observed;
   const createsAuthority = !hasUnusedKeys(observed);
   const { voters, all } = membersOf(observed);
-  const answering = bench.boards.map(({ name }) => name).filter((board) => answers(cluster, board));
+  const answering = bench.boards.map(({ name }) => name).filter((board) => !isSilent(cluster, board));
   const unnamed = [...new Set([...all, ...answering])].filter((board) => !matches.has(board));
   // A board that answers has the folder's keys.
   const left = unnamed.filter((board) => createsAuthority || !answers(cluster, board));
-  const running = left.filter((board) => answers(cluster, board));
+  // Boards with other keys may be a cluster that has a quorum, and that a further set of keys would split.
+  const running = createsAuthority ? left.filter((board) => !isSilent(cluster, board)) : [];
   if (running.length > 0) refuse([`The old keys would go on working on ${listed(running)}. Name all boards that run.`]);
   if (2 * voters.filter((board) => left.includes(board)).length >= voters.length) {
     refuse([`New keys need a majority of the boards. Name ${listed(left)} too, or a new machine for each dead one.`]);

@@ -4,11 +4,13 @@ import { isIP } from "node:net";
 import type { Board } from "../../../../hardware/bench.ts";
 import { rackCommand } from "../../../base/advice.ts";
 import { listed } from "../../../base/words.ts";
-import { isInAgreement } from "../../cluster/agreement.ts";
 import { type BenchText, namesIn, withAddress, withBoard } from "./bench-edits.ts";
-import { boardOnDisk, type Machine } from "./machine.ts";
-import { freeName, ownNameOf } from "./new-bench.ts";
-import { answers, type Bootstrap, membersOf, type Observed } from "./observed.ts";
+import type { Draft } from "./draft.ts";
+import { boardOnDisk } from "./installation.ts";
+import type { Machine } from "./machine.ts";
+import { runsElsewhere } from "./misfits.ts";
+import { brokerAddress, freeName, ownNameOf } from "./new-bench.ts";
+import { answers, type Bootstrap, isSilent, membersOf, type Observed } from "./observed.ts";
 import { refuse } from "./obstacles.ts";
 
 /** The machine of each named board. */
@@ -31,7 +33,7 @@ export function matchBoards<M extends Machine>(
   const boardOf = new Map<M, string>();
   const unmatched = (): readonly M[] => machines.filter((machine) => !boardOf.has(machine));
   const unnamed = (): readonly Board[] => bench.boards.filter(({ name }) => ![...boardOf.values()].includes(name));
-  const silent = (): readonly Board[] => unnamed().filter(({ name }) => !answers(cluster, name));
+  const silent = (): readonly Board[] => unnamed().filter(({ name }) => isSilent(cluster, name));
   const match = (find: (machine: M) => string | null | undefined): void => {
     for (const machine of unmatched()) {
       const board = find(machine) ?? null;
@@ -40,7 +42,7 @@ export function matchBoards<M extends Machine>(
   };
 
   match(boardOnDisk);
-  match((machine) => unnamed().find((board) => hasAddressOf(machine, board))?.name);
+  match((machine) => unnamed().find((board) => hasAddressOf(machine, board, observed))?.name);
   match((machine) => silent().find((board) => hasNameOf(machine, board))?.name);
   refuse([...boardOf].flatMap(([machine, board]) => conflictsOf(machine, board, boardOf, observed)));
   if (!hasBegun) {
@@ -50,8 +52,7 @@ export function matchBoards<M extends Machine>(
 
   const members = membersOf(observed).all;
   const vacancies = () => silent().flatMap(({ name }) => (members.includes(name) ? [name] : []));
-  // A user who names every board that answers has named the whole cluster.
-  const isMeant = mayReplace || silent().length === unnamed().length;
+  const isMeant = mayReplace || namesWholeCluster(observed, [...boardOf.values()]);
   refuse(unclearPlaces(unmatched(), vacancies(), isMeant));
   match(() => vacancies()[0]);
   match((machine) => {
@@ -63,12 +64,23 @@ export function matchBoards<M extends Machine>(
   return new Map(pairs.map(([machine, board]) => [board, machine]));
 }
 
+/** The replacements for which only a host name speaks. Many Pis have the same, and the board may only be off. */
+export function unmeantReplacements({ observed, adoptions }: Draft, mayReplace: boolean): readonly string[] {
+  const named = adoptions.map(({ board }) => board);
+  if (mayReplace || namesWholeCluster(observed, named)) return [];
+  return adoptions.flatMap(({ machine, board, role }) => {
+    if (role !== "replaces" || machine.data !== "none" || isMachineOf(machine, board, observed)) return [];
+    return `${machine.login}: It has the host name of ${board}, but is not known as that board. If ${board} is only off, start it, and rename this machine. If it is dead, add --replace.`;
+  });
+}
+
 /** The bench's file with all named boards, at addresses that lead to their machines. */
 export function benchWith(matches: Matches, { file, bench, cluster }: Observed): BenchText {
   let edited: BenchText = { ...file, bench };
   for (const [name, machine] of matches) {
     const board = bench.boards.find((each) => each.name === name);
-    if (board === undefined) edited = withBoard(edited, name, machine);
+    if (board === undefined)
+      edited = withBoard(edited, { name, address: machine.host, brokerAddress: brokerAddress(machine) });
     else if (!keepsAddress(machine, board)) edited = withAddress(edited, name, machine.host);
   }
   for (const board of bench.boards.filter(({ name }) => !matches.has(name))) {
@@ -80,6 +92,20 @@ export function benchWith(matches: Matches, { file, bench, cluster }: Observed):
     edited = withAddress(edited, board.name, `${board.name}.${isTaken ? "invalid" : "local"}`);
   }
   return edited;
+}
+
+/** A user who names every board that answers has named the whole cluster. */
+function namesWholeCluster({ machines, bench, cluster }: Observed, named: readonly string[]): boolean {
+  const hasMember = machines.some(({ data }) => data === "used");
+  return hasMember && bench.boards.every(({ name }) => named.includes(name) || isSilent(cluster, name));
+}
+
+/** Whether a machine without data has the board's IP address, or is the one that has run it at its address. */
+function isMachineOf(machine: Machine, name: string, { bench, hostKeys }: Observed): boolean {
+  const board = bench.boards.find((each) => each.name === name);
+  if (board === undefined || !keepsAddress(machine, board)) return false;
+  const hasHostKey = hostKeys.get(name)?.some((key) => machine.hostKeys.includes(key)) === true;
+  return isIP(board.address ?? "") !== 0 || hasHostKey || wasInstalledAs(machine, name);
 }
 
 function isAt({ host, addresses }: Machine, { address }: Board): boolean {
@@ -95,8 +121,12 @@ function wasInstalledAs({ settings }: Machine, board: string): boolean {
   return settings?.configuration.board === board;
 }
 
-function hasAddressOf(machine: Machine, board: Board): boolean {
-  return isAt(machine, board) || (isCalled(machine, board) && wasInstalledAs(machine, board.name));
+function hasAddressOf(machine: Machine, board: Board, { cluster }: Observed): boolean {
+  if (isAt(machine, board)) return true;
+  // A copy of the board's card has its host name and its settings too.
+  return (
+    isCalled(machine, board) && wasInstalledAs(machine, board.name) && !runsElsewhere(machine, board.name, cluster)
+  );
 }
 
 function hasNameOf(machine: Machine, board: Board): boolean {
@@ -115,18 +145,13 @@ function conflictsOf(
   boardOf: ReadonlyMap<Machine, string>,
   { cluster }: Observed,
 ): readonly string[] {
-  const { login, data, owner } = machine;
+  const { login, data } = machine;
   const [first = machine] = [...boardOf].find(([, other]) => other === board) ?? [];
-  if (first !== machine) return [`${login}: ${first.login} has the data of ${board} too. Name only one of them.`];
-  if (data === "none" && answers(cluster, board) && !wasInstalledAs(machine, board)) {
-    return [runsElsewhereText(machine, board)];
-  }
-  const running = isInAgreement(board, cluster.statuses) ? cluster.statuses.get(board)?.member : undefined;
-  if (owner === null || running === undefined || running === owner.member) return [];
-  return [
-    `${login}: It has earlier data of ${board}, which another machine has replaced. To use it as a new board, stop its ` +
-      "service adrift, and move /var/lib/adrift aside.",
-  ];
+  if (first !== machine)
+    return [`${login}: ${first.login} has the data of ${board} too, so one card is a copy. Name only the original.`];
+  if (data !== "none") return [];
+  const isStranger = answers(cluster, board) && !wasInstalledAs(machine, board);
+  return isStranger || runsElsewhere(machine, board, cluster) ? [runsElsewhereText(machine, board)] : [];
 }
 
 function unclearPlaces(spares: readonly Machine[], vacancies: readonly string[], isMeant: boolean): readonly string[] {

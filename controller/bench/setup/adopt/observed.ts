@@ -6,7 +6,8 @@ import type { Bench } from "../../../../hardware/bench.ts";
 import { type BoardStatuses, leaderOf } from "../../cluster/agreement.ts";
 import type { AuthorityId } from "../../keys/authority-id.ts";
 import type { FullSurvey } from "../members/plan.ts";
-import type { Machine, Settings } from "./machine.ts";
+import type { Installation, Settings } from "./installation.ts";
+import type { Machine } from "./machine.ts";
 
 /** What the folder's keys reach of the cluster, at the addresses in the bench's file. */
 export type ObservedCluster = {
@@ -14,16 +15,33 @@ export type ObservedCluster = {
   /** `null` without a leader. */
   readonly survey: FullSurvey | null;
   readonly formatOf: (board: string) => number | undefined;
-  /** The `board.yaml` of each board that accepts the bench's SSH login, unless a named machine has its data. */
-  readonly settings: ReadonlyMap<string, Settings>;
+  /** The boot number of each board's process. Of two with one name, that of the one with a leader. */
+  readonly boots: ReadonlyMap<string, number>;
+  /** The machine at each board's address, if it accepts the bench's SSH login, and is installed as that board. */
+  readonly residents: ReadonlyMap<string, Resident>;
+  /** The boards that answer at their addresses, but with other keys than the folder's. */
+  readonly otherKeys: readonly string[];
 };
+
+/** A machine that is installed as a board. It may also be a named one. */
+export type Resident = Installation & { readonly settings: Settings };
 
 /** The named machines, the folder and the cluster. */
 export type Observed<M extends Machine = Machine> = {
   readonly machines: readonly M[];
-  /** The bench's file, or the text for a missing one. `name` is for messages. */
-  readonly file: { readonly name: string; readonly text: string; readonly isMissing: boolean };
+  /**
+   * The bench's file. `name` is for messages. `stored` is what the folder has, if anything, and `text` what the plan starts from.
+   * `amendments` explain what `text` has taken over from the boards.
+   */
+  readonly file: {
+    readonly name: string;
+    readonly stored: string | null;
+    readonly text: string;
+    readonly amendments: readonly string[];
+  };
   readonly bench: Bench;
+  /** The version of Adrift that the named machines get. */
+  readonly version: string;
   /** The folder's authority, if it can sign. */
   readonly authority: AuthorityId | null;
   /** The clients that have a key in the folder. */
@@ -46,12 +64,19 @@ export const silentCluster: ObservedCluster = {
   statuses: new Map(),
   survey: null,
   formatOf: () => undefined,
-  settings: new Map(),
+  boots: new Map(),
+  residents: new Map(),
+  otherKeys: [],
 };
 
-/** Whether a board runs, by MQTT or by SSH. */
-export function answers({ statuses, settings }: ObservedCluster, board: string): boolean {
-  return statuses.has(board) || settings.has(board);
+/** Whether a board answers the folder's keys, by MQTT or by SSH. */
+export function answers({ statuses, residents }: ObservedCluster, board: string): boolean {
+  return statuses.has(board) || residents.has(board);
+}
+
+/** Whether a board gives no sign of life, not even with other keys. */
+export function isSilent(cluster: ObservedCluster, board: string): boolean {
+  return !answers(cluster, board) && !cluster.otherKeys.includes(board);
 }
 
 /** The boards in the latest configuration that a board reports. Without a report, those of the bench. */

@@ -6,10 +6,10 @@ import { createTestShell } from "../../../base/shell.fixture.ts";
 import { type AuthorityId, authorityIn } from "../../keys/authority-id.ts";
 import { type Intent, recordPath } from "../cards/card-record.ts";
 import type { Machine } from "./machine.ts";
+import { blankMachine } from "./model-boards.fixture.ts";
 import { newBenchText } from "./new-bench.ts";
 import { observeBootstrap, observeFolder } from "./observe.ts";
 import { planAdoption } from "./plan.ts";
-import { blankMachine } from "./rack-model.fixture.ts";
 
 const names = ["one", "two", "three"];
 const shell = createTestShell();
@@ -37,7 +37,7 @@ function observe(changes: Partial<Machine>, intent: Intent) {
 
 function initialMembers(changes: Partial<Machine> = {}, intent: Intent = null): readonly string[] {
   const { observed, bootstrap } = observe(changes, intent);
-  const { steps } = planAdoption(observed, bootstrap, intent === "found" ? { found: true } : {});
+  const { steps } = planAdoption(observed, bootstrap, intent === "found" ? { found: true } : { replace: true });
   return steps.flatMap((step) => (step.kind === "install" && step.role === "bootstraps" ? [step.board] : []));
 }
 

@@ -3,21 +3,27 @@
  * earlier attempts: a board is what its disk says, and its address, keys and membership are brought in line with that. So after an
  * interruption, the same command observes what is left to do, and plans that.
  *
- * Invariant: data stays with its board and its cluster. No step deletes any, a machine with data is never installed as another
- * board, and no board gets a second log with a vote. What a cluster gives up with a replaced member is in `losses`.
+ * Invariants: data stays with its board and its cluster. No step deletes any, a machine is installed as another board only after
+ * its data is set aside, and no board gets a second log with a vote. A cluster that has a quorum keeps it, so no machine is adopted
+ * whose cluster is another one, or unknown. All that the user gives up is in `losses`.
  */
 
-import type { ClusterState } from "../../../../device/removal/index.ts";
+import { type ClusterState, canGo } from "../../../../device/removal/index.ts";
 import { rackCommand } from "../../../base/advice.ts";
+import { listed } from "../../../base/words.ts";
 import { clusterStateOf } from "../../cluster/redundancy.ts";
 import { replicationIn } from "../../cluster/replication.ts";
+import { closedPorts, downgrades, listChanges } from "./changes.ts";
 import { type Draft, movedBoards, replacedBoards } from "./draft.ts";
 import { planNewKeys } from "./key-plan.ts";
 import type { Machine } from "./machine.ts";
-import { benchWith, matchBoards } from "./matching.ts";
+import { benchWith, matchBoards, unmeantReplacements } from "./matching.ts";
+import { type SetAside, settleMisfits } from "./misfits.ts";
 import { type Bootstrap, memberIdOf, membersOf, type Observed } from "./observed.ts";
 import { dataObstacles, refuse, systemObstacles } from "./obstacles.ts";
-import { absentBoards, addressNotes, lostRecords, whyNoVotes } from "./remarks.ts";
+import { checkQuota } from "./quota.ts";
+import { absentBoards, addressNotes, lostRecords, otherKeysAdvice, sharedHostNames, whyNoVotes } from "./remarks.ts";
+import { checkRivals } from "./rivals.ts";
 import {
   type Adoption,
   inTurns,
@@ -30,24 +36,37 @@ import {
 } from "./steps.ts";
 
 /** The options that widen what a plan may do. */
-export type Permissions = { readonly found?: true; readonly replace?: true; readonly newKeys?: true };
+export type Permissions = {
+  readonly found?: true;
+  readonly replace?: true;
+  readonly newKeys?: true;
+  readonly setAside?: true;
+};
 
 /** @throws {UserError} with the obstacles on all machines */
 export function planAdoption<M extends Machine>(
-  observed: Observed<M>,
+  given: Observed<M>,
   bootstrap: Bootstrap,
-  { found, replace, newKeys }: Permissions,
+  permissions: Permissions,
 ): Plan<M> {
-  const { machines, file } = observed;
-  refuse(machines.flatMap((machine) => dataObstacles(machine, observed, newKeys === true)));
+  const { found, replace, newKeys } = permissions;
+  refuse(given.machines.flatMap(dataObstacles));
+  const { observed, asides } = settleMisfits(given, {
+    takesOver: newKeys === true,
+    maySetAside: permissions.setAside === true,
+  });
+  const { file } = observed;
   const matches = matchBoards(observed, bootstrap, replace === true);
   const { text, bench } = benchWith(matches, observed);
-  const adoptions = [...matches].map(([board, machine]) => adoptionOf(machine, board, observed, bootstrap));
+  const adoptions = [...matches].map(([board, machine]) => adoptionOf(machine, board, observed, bootstrap, asides));
   const others = membersOf(observed).all.filter((board) => !matches.has(board));
   const draft = { observed, bench, adoptions, others };
-  refuse([...unfitMachines(draft), ...missingData(draft, bootstrap, found === true)]);
+  const quota = checkQuota(draft);
+  const rivals = checkRivals(draft, replace === true);
+  refuse([...unfitMachines(draft), ...missingData(draft, bootstrap, found === true), ...quota.obstacles]);
+  refuse(unmeantReplacements(draft, replace === true));
   const keys = newKeys ? planNewKeys(observed, matches) : null;
-  if (bootstrap.hasBegun) refuse(unreachableMembers(draft));
+  if (bootstrap.hasBegun) refuse([...rivals.obstacles, ...threatsToQuorum(draft), ...unreachableMembers(draft)]);
 
   const misaddressed = misaddressedBoards(draft);
   // Boards with old and new keys cannot talk, so none can stand in for another.
@@ -57,8 +76,7 @@ export function planAdoption<M extends Machine>(
   const boards = [...matches.keys()];
 
   const steps: Step<M>[] = [];
-  const before = file.isMissing ? null : file.text;
-  if (text !== before) steps.push({ kind: "writeBench", before, text });
+  if (text !== file.stored) steps.push({ kind: "writeBench", before: file.stored, text });
   if (keys?.createsAuthority) steps.push({ kind: "renewKeys" });
   steps.push({ kind: "createMissingKeys" });
   steps.push(...(misaddressed.length === 0 ? withStandIns(restarts) : restarts));
@@ -67,8 +85,17 @@ export function planAdoption<M extends Machine>(
   return {
     bench,
     steps,
-    losses: [...lostRecords(draft), ...(keys?.losses ?? [])],
-    notes: [...addressNotes(draft), ...restartNotes(restarts)],
+    changes: listChanges(restarts, observed, bench),
+    losses: [
+      ...downgrades(draft),
+      ...closedPorts(draft),
+      ...quota.losses,
+      ...rivals.losses,
+      ...[...asides.values()].flatMap((loss) => loss ?? []),
+      ...lostRecords(draft),
+      ...(keys?.losses ?? []),
+    ],
+    notes: [...file.amendments, ...addressNotes(draft), ...sharedHostNames(draft), ...restartNotes(restarts)],
     afterwards: [...absentBoards(draft, bootstrap), ...(hindrance === null ? [] : [hindrance])],
   };
 }
@@ -78,18 +105,25 @@ function adoptionOf<M extends Machine>(
   board: string,
   observed: Observed,
   bootstrap: Bootstrap,
+  asides: SetAside,
 ): Adoption<M> {
   // The first releases keep the initial members only in board.yaml, and the folder's record may be a later guess.
   const own = machine.data === "used" ? machine.settings?.configuration.founders : undefined;
-  return { machine, board, role: roleOf(machine, board, observed, bootstrap), founders: own ?? bootstrap.founders };
+  return {
+    machine,
+    board,
+    role: roleOf(machine, board, observed, bootstrap),
+    founders: own ?? bootstrap.founders,
+    setsAside: asides.has(machine.identity),
+    runningCluster: observed.cluster.survey?.leader.founding ?? null,
+  };
 }
 
 function roleOf({ data, owner }: Machine, board: string, observed: Observed, { missing }: Bootstrap): Adoption["role"] {
   if (data !== "used" && missing.includes(board)) return "bootstraps";
   if (!membersOf(observed).all.includes(board)) return "joins";
   const member = memberIdOf(observed.cluster, board);
-  const isOtherMember = owner !== null && member !== null && member !== owner.member;
-  return data === "none" || isOtherMember ? "replaces" : "continues";
+  return owner === null || (member !== null && member !== owner.member) ? "replaces" : "continues";
 }
 
 function unfitMachines({ bench, adoptions }: Draft): readonly string[] {
@@ -99,28 +133,69 @@ function unfitMachines({ bench, adoptions }: Draft): readonly string[] {
   });
 }
 
-function missingData({ bench, adoptions }: Draft, { founders }: Bootstrap, isNewCluster: boolean): readonly string[] {
+function missingData(
+  { observed, bench, adoptions }: Draft,
+  { founders }: Bootstrap,
+  isNewCluster: boolean,
+): readonly string[] {
   const isBlank = adoptions.length === bench.boards.length && adoptions.every(({ machine }) => machine.data !== "used");
   if (isNewCluster && !isBlank) {
     return ["--found needs all boards of the bench, each without data. To continue a cluster, omit it."];
+  }
+  const withData = [...observed.cluster.statuses].filter(([, { lastIndex }]) => lastIndex > 0).map(([board]) => board);
+  if (isNewCluster && withData.length > 0) {
+    return [
+      `--found starts an empty cluster, but this one still runs on ${listed(withData)}. To continue it, omit --found.`,
+    ];
   }
   const voters = adoptions.filter(({ machine, role }) => role === "bootstraps" || machine.data !== "none");
   if (!isBlank || 2 * voters.length > founders.length) return [];
   return ["No board has data, so there is no cluster to join. To start a new, empty one, use --found."];
 }
 
+/** Why the boards that are not named would be cut off, or left without a majority. */
+function threatsToQuorum(draft: Draft): readonly string[] {
+  const { observed, bench, others } = draft;
+  const { statuses, survey } = observed.cluster;
+  const file = observed.file.name;
+  const unlisted = others.filter((board) => bench.boards.every(({ name }) => name !== board));
+  if (unlisted.length > 0) {
+    return [
+      `${file} lacks the members ${listed(unlisted)}. Add them, or use "${rackCommand("members", "remove", "BOARD")}".`,
+    ];
+  }
+  const replication = bench.raft?.replication ?? "push";
+  const unlike = [...statuses].filter(
+    ([board, status]) => others.includes(board) && replicationIn(status) !== replication,
+  );
+  const [[board] = []] = unlike;
+  if (board !== undefined) {
+    return [
+      `${file} has the replication "${replication}", but ${board} uses the other one. Correct that file, or name all boards.`,
+    ];
+  }
+  const replaced = replacedBoards(draft);
+  const cluster = survey && clusterStateOf(survey.statuses, survey.topics);
+  const needed = replaced.filter((each) => cluster?.up.includes(each));
+  if (cluster === null || needed.length === 0 || canGo(cluster, needed).hasMajority) return [];
+  return [
+    `The cluster has no majority without the present data of ${listed(needed)}. First start or add other boards.`,
+  ];
+}
+
 /** The members whose `board.yaml` must change, but cannot be read. A silent one can learn of new addresses later. */
 function unreachableMembers(draft: Draft): readonly string[] {
   const { observed, adoptions, others } = draft;
-  const { statuses, settings } = observed.cluster;
+  const { statuses, residents, otherKeys } = observed.cluster;
   const joining = adoptions.filter(({ role }) => role === "joins");
-  const unread = others.filter((board) => !settings.has(board));
+  const unread = others.filter((board) => !residents.has(board));
   return unread.flatMap((other) => {
     const status = statuses.get(other);
     const lacksBoard = joining.some(({ board }) => status?.boards?.includes(board) !== true);
     if (status !== undefined && (lacksBoard || movedBoards(draft).length > 0)) {
       return [`${other} needs the new list of boards, but the bench's SSH login does not work there. Name it too.`];
     }
+    if (lacksBoard && otherKeys.includes(other)) return [otherKeysAdvice([other])];
     const cure = `Start it, or run "${rackCommand("members", "remove", other)}".`;
     return lacksBoard ? [`${other} does not answer, and must list each new board. ${cure}`] : [];
   });
@@ -130,7 +205,7 @@ function restartsOf<M extends Machine>({ observed, bench, adoptions, others }: D
   // The bench's other boards stay out, since a listed board joins by itself.
   const roster = { present: [...others, ...adoptions.map(({ board }) => board)], gone: [] };
   const outdated = others.filter((board) => {
-    const text = observed.cluster.settings.get(board)?.text;
+    const text = observed.cluster.residents.get(board)?.settings.text;
     return text !== undefined && withRoster(bench, roster, text) !== text;
   });
   return [
@@ -144,7 +219,7 @@ function misaddressedBoards(draft: Draft): readonly string[] {
   const { observed, bench, adoptions, others } = draft;
   const texts = [
     ...adoptions.map(({ machine, role }) => (role === "continues" ? machine.settings?.text : undefined)),
-    ...others.map((board) => observed.cluster.settings.get(board)?.text),
+    ...others.map((board) => observed.cluster.residents.get(board)?.settings.text),
   ].filter((text) => text !== undefined);
   const isMislisted = (board: string): boolean =>
     texts.some((text) => withRoster(bench, { present: [board], gone: [] }, text) !== text);

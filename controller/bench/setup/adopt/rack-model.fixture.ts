@@ -1,17 +1,17 @@
-/**
- * For tests: Pis, a folder and a cluster as plain data, on which plans run without I/O. Two boards talk if they have the same keys,
- * and each lists the other at its present address. Each voter has a topic of its name, with one replica.
- */
+/** For tests: an operator's folder and commands, which run on modelled boards without I/O. */
 
 import { strict as assert } from "node:assert";
-import { stringify } from "yaml";
-import { TopicsMachine } from "../../../../device/machine/topics/index.ts";
-import type { BoardStatus } from "../../../../device/transport/envelope.ts";
+import { formatBoardConfiguration } from "../../../../device/board/configuration/format-configuration.ts";
+import { lineageOf } from "../../../../device/cluster-identity.ts";
 import { boardOf } from "../../../../device/transport/message-codec.ts";
 import { type Bench, parseBench } from "../../../../hardware/bench.ts";
 import { rackBrokers } from "../../cluster/access.ts";
+import { leaderOf } from "../../cluster/agreement.ts";
 import { type AuthorityId, isSameAuthority } from "../../keys/authority-id.ts";
-import { type Machine, parseSettings } from "./machine.ts";
+import { configurationOf } from "../cards/board-card.ts";
+import { withAmendedBench } from "./amendments.ts";
+import { noData, parseSettings } from "./installation.ts";
+import { blankMachine, type Cluster, lists, ModelBoards, type Pi } from "./model-boards.fixture.ts";
 import { newBenchText } from "./new-bench.ts";
 import { type Observed, type ObservedCluster, silentCluster } from "./observed.ts";
 import { type Permissions, planAdoption } from "./plan.ts";
@@ -19,38 +19,42 @@ import { recoveredBenchText } from "./recovered-bench.ts";
 import { planRemoval } from "./removal-plan.ts";
 import { type Adoption, type Plan, type RestartStep, type Step, withRoster } from "./steps.ts";
 
-/** A machine whose state the model changes. */
-export type Pi = { -readonly [Field in keyof Machine]: Machine[Field] };
-
 /** The operator's folder. `record`: the boards that have had their first log; `null` without a record. */
-type Folder = { text: string | null; authority: AuthorityId | null; record: string[] | null };
+export type Folder = {
+  text: string | null;
+  authority: AuthorityId | null;
+  record: string[] | null;
+  hostKeys?: Readonly<Record<string, readonly string[]>>;
+};
 
-/** A machine that has never run Adrift. */
-export function blankMachine(hostName: string, host = `${hostName}.local`): Pi {
-  return {
-    ...{ login: `pi@${hostName}`, host, port: 22, identity: hostName, hostName, addresses: [] },
-    ...{ platform: "linux-arm64", node: null, canInstallNode: false, hostKeys: [`ssh-ed25519 ${hostName}`] },
-    ...{ usedPorts: [22], hasWifi: false, freeMegabytes: 1_000, dataPath: null, pendingCard: null },
-    ...{ data: "none", owner: null, founding: null, authority: null, settings: null },
-  };
-}
+/** A step has waited in vain, so the command would end with an error. */
+export class FailedStep extends Error {}
 
-export class RackModel {
-  /** The machines that are switched on. */
-  pis: Pi[] = [];
+const version = "1.0.0";
+const benches = new Map<string, Bench>();
+
+export class RackModel extends ModelBoards {
   folder: Folder = { text: null, authority: null, record: null };
-  /** As member ids. */
-  voters: readonly string[] = [];
-  #removed: readonly string[] = [];
   #founders: readonly string[] = [];
   readonly #hadLog = new Set<string>();
   #serial = 0;
 
+  /** The latest cluster's voters, as member ids. */
+  get voters(): readonly string[] {
+    return this.clusters.at(-1)?.voters ?? [];
+  }
+
   /** Switches a new machine on. */
   plugIn(hostName: string, host?: string): Pi {
-    const pi = blankMachine(hostName, host);
+    const pi = blankMachine(hostName, host, `${hostName}-${++this.#serial}`);
     this.pis.push(pi);
     return pi;
+  }
+
+  /** Switches on a machine with a copy of another's card. */
+  plugInCopy(original: Pi, host: string): Pi {
+    const pi = this.plugIn(original.hostName, host);
+    return Object.assign(pi, { ...original, login: pi.login, identity: pi.identity, host, boot: ++this.#serial });
   }
 
   switchOff(pi: Pi): void {
@@ -58,32 +62,55 @@ export class RackModel {
   }
 
   plan(named: readonly Pi[], permissions: Permissions = {}): Plan<Pi> {
-    const observed = this.#observe(named);
+    const observed = this.observe(named);
     const { record } = this.folder;
-    const founders = this.voters.length === 0 ? observed.bench.boards.map(({ name }) => name) : this.#founders;
+    const founders = this.clusters.length === 0 ? observed.bench.boards.map(({ name }) => name) : this.#founders;
     const hasBegun = record !== null || named.some(({ data }) => data === "used");
     const missing = record === null && hasBegun ? [] : founders.filter((board) => !record?.includes(board));
     return planAdoption(observed, { hasBegun, founders, missing }, permissions);
   }
 
   planRemoval(named: readonly Pi[]): Plan<Pi> {
-    return planRemoval(this.#observe(named));
+    return planRemoval(this.observe(named));
   }
 
-  /** Takes a plan's first steps, and asserts what each relies on. */
+  /** Takes a plan's first steps, and asserts what each relies on. @throws {FailedStep} */
   run({ steps, bench }: Plan<Pi>, count = steps.length): void {
     for (const step of steps.slice(0, count)) {
       this.#take(step, bench);
-      this.#admitWaiting();
+      this.admitWaiting();
     }
   }
 
-  /** A voter that talks with a majority of them, even `without` one board. */
+  /** Gives these machines a new cluster with the shared writes of `source`, as `restore` and `recover` do. */
+  restore(pis: readonly Pi[], source: Pi): void {
+    const former = [source, ...pis].filter(({ hasEntries }) => hasEntries).map(({ founding }) => founding);
+    const founding = { id: `f${++this.#serial}`, lineage: lineageOf(this.#serial, former) };
+    const writes = source.writes.filter(({ board }) => board === null);
+    const voters = pis.map((pi) => {
+      const { cluster = "", board = "" } = pi.settings?.configuration ?? {};
+      const data = { data: "used", owner: { cluster, board, member: board }, founding, hasEntries: true, writes };
+      Object.assign(pi, { ...data, unreadable: null, boot: ++this.#serial });
+      return board;
+    });
+    this.clusters.push({ founding, voters, removed: [] });
+  }
+
+  /** The leader that the folder's commands find. */
   leader(without?: string): Pi | undefined {
-    const voting = this.pis.filter(
-      ({ owner }) => this.voters.includes(owner?.member ?? "") && owner?.board !== without,
-    );
-    return voting.find((pi) => 2 * voting.filter((other) => talk(pi, other)).length > this.voters.length);
+    return this.leaderOf(this.#ownCluster(), without);
+  }
+
+  /** What `observeCluster` finds. */
+  observe(machines: readonly Pi[]): Observed<Pi> {
+    const { authority, text: stored } = this.folder;
+    const text = stored ?? recoveredBenchText(machines) ?? newBenchText(machines);
+    const bench = benchIn(text);
+    const file = { name: "bench.yaml", stored, text, amendments: [] };
+    const hostKeys = new Map(bench.boards.map(({ name }) => [name, this.folder.hostKeys?.[name] ?? []]));
+    const folder = { machines, file, bench, version, authority, clients: [], hostKeys };
+    const amended = withAmendedBench({ ...folder, cluster: this.#observeCluster(bench) });
+    return { ...amended, cluster: this.#observeCluster(amended.bench) };
   }
 
   #take(step: Step<Pi>, bench: Bench): void {
@@ -99,11 +126,11 @@ export class RackModel {
         this.folder.authority ??= this.#newAuthority();
         return;
       case "install":
-        this.#checkTurn(step);
+        this.#awaitTurn(step);
         this.#install(step, bench);
         return;
       case "configure": {
-        this.#checkTurn(step);
+        this.#awaitTurn(step);
         const pi = this.#loginOn(step.board, bench);
         assert(pi?.settings, `the bench's login works on ${step.board}`);
         pi.settings = parseSettings(withRoster(bench, step.roster, pi.settings.text));
@@ -113,15 +140,15 @@ export class RackModel {
         for (const board of step.boards) assert(this.#loginOn(board, bench), `the bench's login works on ${board}`);
         return;
       case "admit":
-        this.#removed = this.#removed.filter((board) => !step.boards.includes(board));
-        this.#admitWaiting();
-        for (const board of step.boards) assert(this.#follows(this.#loginOn(board, bench)), `${board} votes`);
+        this.#admit(step.boards, bench);
         return;
-      case "dismiss":
-        assert(this.leader(), "a removal has a leader");
-        this.#removed = [...this.#removed, ...step.removal.boards];
-        this.voters = this.voters.filter((member) => !step.removal.boards.includes(boardOf(member)));
+      case "dismiss": {
+        const cluster = this.#ownCluster();
+        assert(cluster, "a removal has a leader");
+        cluster.removed = [...cluster.removed, ...step.removal.boards];
+        cluster.voters = cluster.voters.filter((member) => !step.removal.boards.includes(boardOf(member)));
         return;
+      }
       case "uninstall":
         step.machine.settings = null;
         return;
@@ -130,44 +157,46 @@ export class RackModel {
     }
   }
 
-  #checkTurn({ board, turn }: RestartStep): void {
-    if (turn !== "now") assert(this.leader(), `the cluster has a leader before ${board} restarts`);
-    if (turn === "checked") assert(this.leader(board), `the cluster can do without ${board}`);
+  #awaitTurn({ board, turn }: RestartStep): void {
+    if (turn !== "now" && !this.leader()) throw new FailedStep(`The cluster has no leader before ${board} restarts.`);
+    if (turn === "checked" && !this.leader(board)) throw new FailedStep(`The cluster cannot do without ${board}.`);
   }
 
-  #install({ machine, board, role, founders }: Adoption<Pi>, bench: Bench): void {
-    const { cluster } = bench;
-    assert.equal(machine.owner?.board ?? board, board, "data stays with its board");
+  #admit(boards: readonly string[], bench: Bench): void {
+    const cluster = this.#ownCluster();
+    if (cluster !== undefined) cluster.removed = cluster.removed.filter((board) => !boards.includes(board));
+    this.admitWaiting();
+    const followers = this.followersOf(cluster);
+    const waiting = boards.find((board) => followers.every((pi) => pi !== this.#loginOn(board, bench)));
+    if (waiting !== undefined) throw new FailedStep(`${waiting} does not vote.`);
+  }
+
+  #install({ machine: { identity }, board, role, founders, setsAside }: Adoption<Pi>, bench: Bench): void {
+    const pi = this.pis.find((each) => each.identity === identity);
+    const listed = bench.boards.find(({ name }) => name === board);
+    assert(pi && listed);
+    if (setsAside) Object.assign(pi, { ...noData, writes: [] });
+    assert.equal(pi.owner?.board ?? board, board, "data stays with its board");
     if (role === "bootstraps") {
       assert(!this.#hadLog.has(board), `${board} gets only one log with a vote`);
-      if (this.voters.length === 0) this.voters = this.#founders = founders;
+      this.#founders = founders;
+      this.clusters[0] ??= { founding: { id: "f0" }, voters: founders, removed: [] };
+      Object.assign(pi, { founding: this.clusters[0].founding, hasEntries: true });
     }
     this.#hadLog.add(board);
+    this.folder.hostKeys = { ...this.folder.hostKeys, [board]: pi.hostKeys };
     // A record that was lost gives no board a first log again.
     this.folder.record = [...(this.folder.record ?? (role === "bootstraps" ? [] : this.#founders)), board];
-    machine.owner ??= { cluster, board, member: role === "bootstraps" ? board : `${board}.${++this.#serial}` };
-    const boards = bench.boards.map(({ name, inbox }) => ({ name, inbox }));
-    const keys = { authority: "a.pem", certificate: "c.pem", privateKey: "k.pem" };
-    const serves = { broker: boards.find(({ name }) => name === board)?.inbox, host: "0.0.0.0", port: 8883 };
-    const text = stringify({ board, cluster, boards, founders, brokers: rackBrokers(bench, true), serves, keys });
-    const settings = parseSettings(text);
-    assert(settings, text);
-    Object.assign(machine, { data: "used", founding: "f1", authority: this.folder.authority, settings });
-  }
-
-  /** A board that the leader reaches joins by itself, in the place of its earlier identity. */
-  #admitWaiting(): void {
-    const leader = this.leader();
-    for (const pi of this.pis) {
-      const { owner } = pi;
-      if (leader === undefined || owner === null || this.#removed.includes(owner.board) || !talk(leader, pi)) continue;
-      this.voters = [...this.voters.filter((member) => boardOf(member) !== owner.board), owner.member];
-    }
-  }
-
-  #follows(pi: Pi | undefined): boolean {
-    const leader = this.leader();
-    return pi !== undefined && leader !== undefined && talk(leader, pi) && this.voters.includes(pi.owner?.member ?? "");
+    pi.owner ??= {
+      cluster: bench.cluster,
+      board,
+      member: role === "bootstraps" ? board : `${board}.${++this.#serial}`,
+    };
+    const settings = parseSettings(
+      formatBoardConfiguration(configurationOf(bench, listed, rackBrokers(bench, true), founders)),
+    );
+    assert(settings);
+    Object.assign(pi, { data: "used", authority: this.folder.authority, settings, version, boot: ++this.#serial });
   }
 
   #newAuthority(): AuthorityId {
@@ -175,75 +204,58 @@ export class RackModel {
     return { publicKey: `key ${this.#serial}`, expiresAtMs: this.#serial };
   }
 
-  #loginOn(board: string, { boards }: Bench): Pi | undefined {
+  #ownCluster(): Cluster | undefined {
+    const answering = this.#answering(benchIn(this.folder.text ?? ""));
+    return this.clusters.find((cluster) => answering.some((pi) => pi === this.leaderOf(cluster)));
+  }
+
+  /** The machine at a board's address, if it is installed as that board. */
+  #at(board: string, { boards }: Bench): Pi | undefined {
     const address = boards.find(({ name }) => name === board)?.address;
-    return this.#withOurKeys().find((pi) => pi.host === address && pi.owner?.board === board);
+    return this.pis.find(({ host, settings }) => host === address && settings?.configuration.board === board);
   }
 
-  #withOurKeys(): readonly Pi[] {
-    return this.pis.filter((pi) => pi.settings !== null && isSameAuthority(pi.authority, this.folder.authority));
+  #loginOn(board: string, bench: Bench): Pi | undefined {
+    const pi = this.#at(board, bench);
+    return isSameAuthority(pi?.authority ?? null, this.folder.authority) ? pi : undefined;
   }
 
-  #observe(machines: readonly Pi[]): Observed<Pi> {
-    const { authority } = this.folder;
-    const text = this.folder.text ?? recoveredBenchText(machines) ?? newBenchText(machines);
-    const bench = parseBench(text, "bench.yaml");
-    const file = { name: "bench.yaml", text, isMissing: this.folder.text === null };
-    const hostKeys = new Map(bench.boards.map(({ name }) => [name, []]));
-    return { machines, file, bench, authority, clients: [], hostKeys, cluster: this.#observeCluster(bench) };
+  /** The boards that are connected to a broker that the folder reaches. */
+  #answering(bench: Bench): readonly Pi[] {
+    const own = this.running.filter(({ authority }) => isSameAuthority(authority, this.folder.authority));
+    const brokers = own.filter((pi) => pi === this.#at(pi.owner?.board ?? "", bench));
+    return own.filter((pi) => brokers.some((broker) => pi === broker || lists(pi, broker)));
   }
 
   #observeCluster(bench: Bench): ObservedCluster {
-    const reached = bench.boards.flatMap(({ name }) => this.#loginOn(name, bench) ?? []);
-    const answering = this.#withOurKeys().filter((pi) => reached.some((broker) => pi === broker || lists(pi, broker)));
-    const statuses = new Map(answering.map((pi) => [pi.owner?.board ?? "", this.#statusOf(pi)]));
-    const leader = statuses.get(this.leader()?.owner?.board ?? "");
+    if (this.folder.authority === null) return silentCluster;
+    const names = bench.boards.map(({ name }) => name);
+    const answering = new Map(this.#answering(bench).map((pi) => [pi.owner?.board ?? "", pi]));
+    const statuses = new Map([...answering].map(([board, pi]) => [board, this.statusOf(pi)]));
+    const leader = leaderOf(statuses);
+    const cluster = this.clusters.find(({ founding }) => founding.id === leader?.founding);
+    const { running } = this;
     return {
-      ...silentCluster,
       statuses,
-      survey: leader === undefined ? null : { statuses, leader, topics: this.#topics() },
+      survey: leader === null || cluster === undefined ? null : { statuses, leader, topics: this.topicsOf(cluster) },
       formatOf: () => 8,
-      settings: new Map(
-        reached.flatMap(({ settings }) => (settings ? [[settings.configuration.board, settings]] : [])),
+      boots: new Map([...answering].map(([board, { boot }]) => [board, boot ?? 0])),
+      residents: new Map(
+        names.flatMap((board) => {
+          const pi = this.#loginOn(board, bench);
+          return pi?.settings ? [[board, { ...pi, settings: pi.settings }]] : [];
+        }),
+      ),
+      otherKeys: names.filter(
+        (board) => running.some((pi) => pi === this.#at(board, bench)) && !this.#loginOn(board, bench),
       ),
     };
   }
-
-  #statusOf(pi: Pi): BoardStatus {
-    const leader = this.leader();
-    return {
-      ...{ term: 1, commitIndex: 5, appliedIndex: 5, lastIndex: 5, version: "1", carrier: null, founding: "f1" },
-      member: pi.owner?.member ?? "",
-      role: pi === leader ? "leader" : "follower",
-      leader: this.#follows(pi) ? (leader?.owner?.member ?? null) : null,
-      ...{ voters: this.voters, learners: [], pinned: this.#removed },
-      boards: pi.settings?.configuration.boards.map(({ name }) => name) ?? [],
-    };
-  }
-
-  #topics(): TopicsMachine {
-    const topics = new TopicsMachine();
-    const members = this.voters.map(boardOf);
-    const registration = { op: "register", epoch: 0, boot: "1", disk: "1", timeoutMs: 3_000, damaged: [] } as const;
-    let index = 0;
-    const context = () => ({ index: ++index, timeMs: 0, client: "" });
-    for (const board of members) topics.apply({ ...registration, board, members }, context());
-    for (const { name, number } of topics.boards) {
-      const topic = { name, partitions: 1, replicas: 1, settings: {}, assignment: [[number]] };
-      topics.apply({ op: "create", ...topic }, context());
-    }
-    return topics;
-  }
 }
 
-function talk(one: Pi, other: Pi): boolean {
-  if (one === other) return one.settings !== null;
-  return isSameAuthority(one.authority, other.authority) && lists(one, other) && lists(other, one);
-}
-
-function lists({ settings }: Pi, { owner, host }: Pi): boolean {
-  const inbox = settings?.configuration.boards.find(({ name }) => name === owner?.board)?.inbox;
-  return (
-    settings?.configuration.brokers.some(({ name, url }) => name === inbox && url === `mqtts://${host}:8883`) === true
-  );
+/** Parsing would take most of a test's time. */
+function benchIn(text: string): Bench {
+  const bench = benches.get(text) ?? parseBench(text, "bench.yaml");
+  benches.set(text, bench);
+  return bench;
 }

@@ -4,8 +4,8 @@ import { parseBench } from "../../../../hardware/bench.ts";
 import { temporaryFolder } from "../../../../test/folders.fixture.ts";
 import { createRunKeys } from "../../keys/key-folder.ts";
 import { boardCard } from "../cards/board-card.ts";
-import { parseSettings } from "./machine.ts";
-import { blankMachine } from "./rack-model.fixture.ts";
+import { parseSettings } from "./installation.ts";
+import { blankMachine } from "./model-boards.fixture.ts";
 import { recoveredBenchText } from "./recovered-bench.ts";
 
 const boards =

@@ -24,23 +24,57 @@ export function recoveredBenchText(machines: readonly Machine[]): string | null 
 }
 
 function textFrom(configuration: BoardConfiguration, all: readonly BoardConfiguration[]): string {
-  const brokers = configuration.brokers.map(({ name, url }) => ({
-    name,
-    board: boardThatRuns(name, configuration, all),
-    ...splitAddress(new URL(url).host),
-  }));
-  const advertised = enabledPorts(configuration).flatMap(({ settings }) => settings.addresses ?? []);
+  const brokers = brokersIn(configuration, all);
   return benchText({
     settings: stringify(settingsIn(configuration)),
-    boards: configuration.boards.map(({ name, inbox }) => {
-      const own = brokers.find(({ board }) => board === name);
-      const address = own?.host ?? advertised.find(({ board }) => board === name)?.host ?? `${name}.local`;
-      return { name, address, inbox: own?.name === inbox ? undefined : inbox };
-    }),
-    brokers: brokers.map(({ name, board, host, port }) => {
-      const isImplied = board !== undefined && port === defaultSecurePort;
-      return { name, board, address: isImplied ? undefined : withPort(host, port) };
-    }),
+    boards: configuration.boards.map(({ name, inbox }) => ({
+      name,
+      address: addressIn(configuration, name, brokers) ?? `${name}.local`,
+      inbox: brokers.find(({ board }) => board === name)?.name === inbox ? undefined : inbox,
+    })),
+    brokers: brokers.map(({ name, board, address }) => ({ name, board, address })),
+  });
+}
+
+/** A broker in a board's settings. `address` is for the bench's file, unless that of its `board` implies it. */
+export type ListedBroker = {
+  readonly name: string;
+  readonly board: string | undefined;
+  readonly host: string;
+  readonly address: string | undefined;
+};
+
+/** The brokers that a board lists. @param all the settings of all known boards, which show who runs them */
+export function brokersIn(
+  configuration: BoardConfiguration,
+  all: readonly BoardConfiguration[],
+): readonly ListedBroker[] {
+  return configuration.brokers.map(({ name, url }) => {
+    const board = boardThatRuns(name, configuration, all);
+    const { host, port } = splitAddress(new URL(url).host);
+    const isImplied = board !== undefined && port === defaultSecurePort;
+    return { name, board, host, address: isImplied ? undefined : withPort(host, port) };
+  });
+}
+
+/** The address at which a board lists another one; `null` if that has neither a broker nor a port for clients. */
+export function addressIn(
+  configuration: BoardConfiguration,
+  name: string,
+  brokers: readonly ListedBroker[],
+): string | null {
+  const advertised = enabledPorts(configuration).flatMap(({ settings }) => settings.addresses ?? []);
+  return [...brokers, ...advertised].find(({ board }) => board === name)?.host ?? null;
+}
+
+/** A board's open ports, as the entries of `protocols` in the bench's file. */
+export function protocolsIn(configuration: BoardConfiguration): readonly (readonly [name: string, choice: unknown])[] {
+  return enabledPorts(configuration).map(({ protocol, settings }) => {
+    const defaults = new Map(Object.entries({ port: protocol.port, ...protocol.defaults }));
+    const chosen = Object.entries(settings).filter(
+      ([key, value]) => defaults.has(key) && !isDeepStrictEqual(value, defaults.get(key)),
+    );
+    return [protocol.name, chosen.length === 0 ? true : Object.fromEntries(chosen)];
   });
 }
 
@@ -59,13 +93,7 @@ function boardThatRuns(
 /** The inverse of `settingsOf`, without defaults. */
 function settingsIn(configuration: BoardConfiguration): object {
   const { cluster, timing, raft, quotaMegabytes } = configuration;
-  const protocols = enabledPorts(configuration).map(({ protocol, settings }) => {
-    const defaults = new Map(Object.entries({ port: protocol.port, ...protocol.defaults }));
-    const chosen = Object.entries(settings).filter(
-      ([key, value]) => defaults.has(key) && !isDeepStrictEqual(value, defaults.get(key)),
-    );
-    return [protocol.name, chosen.length === 0 ? true : Object.fromEntries(chosen)];
-  });
+  const protocols = protocolsIn(configuration);
   return {
     name: cluster,
     timing,

@@ -1,12 +1,13 @@
 /** What the user must know before an adoption: what is lost, what changes, and what is left to do. */
 
 import { canGo } from "../../../../device/removal/index.ts";
+import { otherKeysCure, otherKeysText } from "../../../../device/replica/data-directory/obstacles.ts";
 import { benchCommand } from "../../../base/advice.ts";
 import { listed } from "../../../base/words.ts";
 import { clusterStateOf, partitionsText } from "../../cluster/redundancy.ts";
 import { servedProtocols } from "../../protocol-ports.ts";
 import { type Draft, movedBoards, replacedBoards } from "./draft.ts";
-import { answers, type Bootstrap, membersOf } from "./observed.ts";
+import { answers, type Bootstrap, isSilent, memberIdOf, membersOf, type ObservedCluster } from "./observed.ts";
 
 /** The partitions whose only copy was on a replaced board. */
 export function lostRecords(draft: Draft): readonly string[] {
@@ -33,16 +34,32 @@ export function addressNotes(draft: Draft): readonly string[] {
   return movedBoards(draft).map(({ board, from, to }) => `The address of ${board} changes from ${from} to ${to}.`);
 }
 
+/** Copies of a card share their host name, and at each boot, either may get `NAME.local`. */
+export function sharedHostNames({ bench, adoptions }: Draft): readonly string[] {
+  return adoptions.flatMap(({ machine: { login, hostName }, board }) => {
+    const other = bench.boards.find(({ name, address }) => name !== board && address === `${hostName}.local`);
+    if (other === undefined) return [];
+    return `Warning: ${login} has the host name of ${other.name}, and may take its address at the next boot. Rename it first.`;
+  });
+}
+
 /** The members that need an adoption of their own. */
 export function absentBoards(draft: Draft, { missing }: Bootstrap): readonly string[] {
   const { observed, others } = draft;
   const founders = others.filter((board) => missing.includes(board));
   const silent = others.filter((board) => !founders.includes(board) && !answers(observed.cluster, board));
-  const outdated = movedBoards(draft).length === 0 ? [] : silent;
+  const rekeyed = silent.filter((board) => !isSilent(observed.cluster, board));
+  const outdated = movedBoards(draft).length === 0 ? [] : silent.filter((board) => !rekeyed.includes(board));
   return [
     ...(founders.length === 0 ? [] : [`These initial members are still missing: ${founders.join(", ")}.`]),
+    ...(rekeyed.length === 0 ? [] : [otherKeysAdvice(rekeyed)]),
     ...outdated.map((board) => `${board} does not answer, and keeps the old addresses. Adopt it when it is back.`),
   ];
+}
+
+/** The sentences about boards that answer with other keys. */
+export function otherKeysAdvice(boards: readonly string[]): string {
+  return `${otherKeysText(boards)}. ${otherKeysCure(benchCommand)}`;
 }
 
 /** Why the named boards will not vote when the last step ends, and what to do then; `null` if they will. */
@@ -55,13 +72,20 @@ export function whyNoVotes(draft: Draft, { missing }: Bootstrap, hasNewKeys: boo
   }
   const able = [
     ...adoptions.filter(({ role }) => role === "bootstraps" || role === "continues").map(({ board }) => board),
-    ...others.filter((board) => answers(observed.cluster, board)),
+    ...others.filter((board) => answers(observed.cluster, board) && hasItsVote(observed.cluster, board)),
   ];
   const { voters } = membersOf(observed);
   const absent = voters.filter((board) => !able.includes(board));
   if (2 * absent.length < voters.length) return null;
   const lack = `Without ${listed(absent)}, the cluster has no majority.`;
   if (absent.every((board) => missing.includes(board))) return `${lack} It starts when you have adopted them too.`;
+  if (absent.some((board) => observed.cluster.otherKeys.includes(board))) return lack;
   const recover = `"${benchCommand("recover")}" continues from the others, and loses the writes that only they had`;
   return `${lack} Bring them back with their data. If that is gone for good, ${recover}.`;
+}
+
+/** A board that has lost its data runs as a new member, which only a majority can admit. */
+function hasItsVote(cluster: ObservedCluster, board: string): boolean {
+  const status = cluster.statuses.get(board);
+  return status === undefined || status.member === memberIdOf(cluster, board);
 }

@@ -6,11 +6,13 @@
 import { rackCommand } from "../../../base/advice.ts";
 import { listed } from "../../../base/words.ts";
 import { clusterStateOf, withSharedBrokers } from "../../cluster/redundancy.ts";
-import { isSameAuthority } from "../../keys/authority-id.ts";
 import { planMemberRemoval } from "../members/change.ts";
 import { type FullSurvey, inboxOf, membersIn, votersText } from "../members/plan.ts";
 import { type BenchText, withoutBoard } from "./bench-edits.ts";
-import { boardOnDisk, type Machine } from "./machine.ts";
+import { listChanges } from "./changes.ts";
+import { boardOnDisk } from "./installation.ts";
+import type { Machine } from "./machine.ts";
+import { misfitOf } from "./misfits.ts";
 import { memberIdOf, membersOf, type Observed } from "./observed.ts";
 import { refuse } from "./obstacles.ts";
 import { inTurns, type Plan, type Restart, restartNotes, type Step, withRoster } from "./steps.ts";
@@ -38,20 +40,22 @@ export function planRemoval<M extends Machine>(observed: Observed<M>): Plan<M> {
   const edited = leaving.reduce<BenchText>(withoutBoard, { ...file, bench });
   const restarts = restartsWithout(leaving, staying, { ...observed, bench: edited.bench }, survey);
   const survives = withSharedBrokers(plan.survives.after, plan.after, edited.bench);
-  const unread = staying.filter((board) => !cluster.settings.has(board));
+  const unread = staying.filter((board) => !cluster.residents.has(board));
   return {
     bench: edited.bench,
     steps: [
       { kind: "dismiss", removal },
       ...restarts,
       ...uninstall.steps,
-      { kind: "writeBench", before: file.text, text: edited.text },
+      { kind: "writeBench", before: file.stored, text: edited.text },
     ],
+    changes: listChanges(restarts, observed, edited.bench),
     // The notes of a membership change include its losses.
     losses: [],
     notes: [
       `The cluster first drains and removes ${listed(leaving)}. That leaves ${votersText(plan.after, survives)}.`,
       ...plan.notes,
+      ...file.amendments,
       ...restartNotes(restarts),
     ],
     afterwards: unread.map(
@@ -64,17 +68,18 @@ export function planRemoval<M extends Machine>(observed: Observed<M>): Plan<M> {
 export function planUninstall<M extends Machine>({ machines, bench }: Observed<M>): Plan<M> {
   const steps = machines.map((machine): Step<M> => ({ kind: "uninstall", machine }));
   const notes = ["The membership does not change: a cluster still counts each of its boards."];
-  return { bench, steps, losses: [], notes, afterwards: [] };
+  return { bench, steps, changes: new Map(), losses: [], notes, afterwards: [] };
 }
 
-/** The board of this bench that a machine is; `null` for another cluster's data, and for that of a replaced member. */
-function ownBoardOf(machine: Machine, { bench, authority, cluster }: Observed): string | null {
-  const board = bench.boards.find(({ name }) => name === boardOnDisk(machine));
-  if (board === undefined || !isSameAuthority(machine.authority, authority)) return null;
-  const { founding = null } = cluster.survey?.leader ?? {};
-  if (founding !== null && machine.founding !== null && founding !== machine.founding) return null;
-  const member = memberIdOf(cluster, board.name);
-  return member === null || member === machine.owner?.member ? board.name : null;
+/** The board of this bench that a machine is; `null` for another cluster's data, for a copy, and for that of a replaced member. */
+function ownBoardOf(machine: Machine, observed: Observed): string | null {
+  const { bench, cluster } = observed;
+  const board = bench.boards.find(({ name }) => name === boardOnDisk(machine))?.name;
+  if (board === undefined) return null;
+  if (machine.unreadable !== null) return cluster.residents.get(board)?.identity === machine.identity ? board : null;
+  const member = memberIdOf(cluster, board);
+  const isOwn = misfitOf(machine, observed, false) === null && (member === null || member === machine.owner?.member);
+  return isOwn ? board : null;
 }
 
 function neededBrokers({ bench }: Observed, leaving: readonly string[], staying: readonly string[]): readonly string[] {
@@ -93,7 +98,7 @@ function restartsWithout(
 ) {
   const roster = { present: [], gone: leaving };
   const restarts = staying.flatMap((board): readonly Restart<never>[] => {
-    const text = cluster.settings.get(board)?.text;
+    const text = cluster.residents.get(board)?.settings.text;
     return text === undefined || withRoster(bench, roster, text) === text ? [] : [{ kind: "configure", board, roster }];
   });
   const { voters, up, topics } = clusterStateOf(survey.statuses, survey.topics);

@@ -3,7 +3,8 @@
 import fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { parseBench } from "../../../../hardware/bench.ts";
-import { type Pi, RackModel } from "./rack-model.fixture.ts";
+import type { Pi } from "./model-boards.fixture.ts";
+import { RackModel } from "./rack-model.fixture.ts";
 import type { Plan } from "./steps.ts";
 
 /** The choices of one event. `picks` select Pis, and `stops` are the steps after which the command is interrupted. */

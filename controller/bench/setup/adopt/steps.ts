@@ -14,6 +14,8 @@ export type Plan<M extends Machine = Machine> = {
   /** The bench afterwards. */
   readonly bench: Bench;
   readonly steps: readonly Step<M>[];
+  /** What changes on each board that restarts, in lines such as `Version: 0.5.0 → 0.6.0`. */
+  readonly changes: ReadonlyMap<string, readonly string[]>;
   /** What the user gives up by confirming, in sentences. */
   readonly losses: readonly string[];
   readonly notes: readonly string[];
@@ -53,6 +55,10 @@ export type Adoption<M extends Machine = Machine> = {
   readonly role: "bootstraps" | "continues" | "replaces" | "joins";
   /** For its `board.yaml`. */
   readonly founders: readonly string[];
+  /** Whether its present data moves to `set-aside/` first. */
+  readonly setsAside: boolean;
+  /** The id of the cluster that was seen running, which the board compares with its data; `null` if none was. */
+  readonly runningCluster: string | null;
 };
 
 /** The boards that a `board.yaml` must list at their addresses, and those that it must not list. */

@@ -70,7 +70,8 @@ export function boardCard(
   };
 }
 
-function configurationOf(
+/** The `board.yaml` of a rack's board. @throws {UserError} if two of its ports collide */
+export function configurationOf(
   bench: Bench,
   { name, console }: Board,
   brokers: readonly BrokerAddress[],
