@@ -5,6 +5,7 @@ import { ExactNumber, parseExact, stringifyExact } from "../../device/node/exact
 import type { Body, Message, Turn } from "../../device/node/index.ts";
 import { isReport } from "../../device/node/raft-reports.ts";
 import { messagesPerTurnMax } from "../../device/node/turns.ts";
+import type { TurnTimes, UncheckedLine } from "../../device/program/protocol/lines.ts";
 import type { BegunTurn, Death, Host, HostStart, TurnInput } from "../../sim/nodes/node-host.ts";
 import type { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { count } from "../base/words.ts";
@@ -131,7 +132,7 @@ export class ProcessHost implements Host {
     }
     // Time would stand still if a node could answer each wake with another one for the same instant.
     this.#open = { begun, messages: [], wakeMsMin: line === null ? atMs + 1 : 0, length: 0, done };
-    const times = { ...(this.#command.hasWallClock && { skew: clockMs - atMs }), at: atMs };
+    const times: TurnTimes = this.#command.hasWallClock ? { skew: clockMs - atMs, at: atMs } : { at: atMs };
     this.#process.send(stringifyExact({ ...(line ?? { src: "bench", dest: id, body: { type: "wake" } }), ...times }));
   }
 
@@ -183,7 +184,7 @@ export class ProcessHost implements Host {
     const { id } = this.#start;
     const message = this.#excessAfter(line) ?? parseMessage(id, line, this.#command);
     if (message instanceof NodeFailure) this.#fail(message);
-    else if (message.dest === "bench" && !isReport(message)) this.#receiveForBench(message.body);
+    else if (message.dest === "bench" && !isReport(message)) this.#receiveForBench(message.body as UncheckedLine);
     else if (message.dest === initiator) this.#begin(message);
     else this.#forward(message);
   }
@@ -221,19 +222,19 @@ export class ProcessHost implements Host {
   }
 
   /** Handles a line for the bench itself. */
-  #receiveForBench(body: Body): void {
-    if (typeof body["obstacle"] === "string") this.#fail(new OutsideWorld(body["obstacle"]));
+  #receiveForBench(body: UncheckedLine): void {
+    if (typeof body.obstacle === "string") this.#fail(new OutsideWorld(body.obstacle));
     if (body.type === "turns") this.#isPreloaded = true;
-    if (body.type === "caveat") this.#listener.onCaveat?.(String(body["caveat"]));
+    if (body.type === "caveat") this.#listener.onCaveat?.(String(body.caveat));
     if (body.type === "save") this.#save(body);
     if (body.type === "file") this.#noteFileCall(body);
-    if (body.type === "outside") this.#noteOutsideFile(body["use"], String(body["path"]));
+    if (body.type === "outside") this.#noteOutsideFile(body.use, String(body.path));
     if (body.type === "socket" && this.#isPreloaded)
       this.#open?.messages.push({ src: this.#start.id, dest: "bench", body });
     if (body.type === "leader") this.#noteLeader(body);
     if (body.type !== "turn") return;
-    this.#noteAwaiting(this.#isPreloaded && body["awaits"] === true);
-    const wake: unknown = body["wake"] ?? null;
+    this.#noteAwaiting(this.#isPreloaded && body.awaits === true);
+    const wake: unknown = body.wake ?? null;
     const askedMs = wake instanceof ExactNumber ? Number(wake.text) : wake;
     if (askedMs !== null && typeof askedMs !== "number") {
       const text = `${this.#start.id} ended a turn with the "wake" ${stringifyExact(askedMs)}. It must be a time in ms, or null.`;
@@ -244,7 +245,7 @@ export class ProcessHost implements Host {
     // `at` is a whole number, so a timer is due only at the next one.
     const wakeMs = askedMs === null || askedMs > wakeMsMax ? null : Math.max(wakeMsMin, Math.ceil(askedMs));
     // The state is saved as a text, so that its numbers keep their digits.
-    const save = "save" in body ? stringifyExact(body["save"]) : this.#open?.save;
+    const save = "save" in body ? stringifyExact(body.save) : this.#open?.save;
     this.#end({ messages, wakeMs, ...(save !== undefined && { save }) });
   }
 
@@ -276,7 +277,7 @@ export class ProcessHost implements Host {
     this.#isAwaiting = isAwaiting;
   }
 
-  #noteLeader({ leads }: Body): void {
+  #noteLeader({ leads }: UncheckedLine): void {
     const { onLeader } = this.#tools;
     if (onLeader === undefined) return;
     if (typeof leads === "boolean") onLeader(leads);
@@ -284,10 +285,10 @@ export class ProcessHost implements Host {
   }
 
   /** Lines are read in order, so the state is safe before any later message leaves. */
-  #save(body: Body): void {
+  #save(body: UncheckedLine): void {
     if (!("state" in body)) this.#fail(new NodeFailure(`${this.#start.id} sent bench "save" without a "state".`));
-    else if (this.#open === null) this.#tools.onSave?.(stringifyExact(body["state"]));
-    else this.#open.save = stringifyExact(body["state"]);
+    else if (this.#open === null) this.#tools.onSave?.(stringifyExact(body.state));
+    else this.#open.save = stringifyExact(body.state);
   }
 
   #end(outcome: Turn | Death): void {

@@ -2,6 +2,7 @@
 
 import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Message } from "../../device/node/message.ts";
+import type { FileCall } from "../../device/program/protocol/files.ts";
 import type { Bench } from "../../hardware/model.ts";
 import type { BegunTurn } from "../../sim/nodes/node-host.ts";
 import type { MessageLog, Witness } from "../../sim/nodes/nodes.ts";
@@ -9,7 +10,6 @@ import type { ExperimentFile } from "../experiment/file/schema.ts";
 import type { ScheduledFault } from "../experiment/model.ts";
 import type { ServerSettings } from "../experiment/programs/server-settings.ts";
 import type { latencyDistributions } from "../experiment/programs/workload-names.ts";
-import type { FileCall } from "./disk/file-call.ts";
 import type { Tried } from "./faults/exploration.ts";
 import { excerpt } from "./line-break.ts";
 import type { StageCase } from "./workload/stages/schedule.ts";

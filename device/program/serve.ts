@@ -16,6 +16,7 @@ import {
   type Turn,
   type Turns,
 } from "../node/turns.ts";
+import type { BenchLine, TurnTimes } from "./protocol/lines.ts";
 
 /** Set by the preload. */
 const virtualTime: { wallClockMs(): number } | undefined = Reflect.get(process, Symbol.for("adrift.virtualTime"));
@@ -57,7 +58,7 @@ function variable(name: string): string | undefined {
 }
 
 /** With turns, each line has the time at which it arrives. */
-type TimedMessage = Message & { readonly at?: number };
+type TimedMessage = Message & Partial<TurnTimes>;
 
 class ServedNode implements EventLoop {
   readonly #id: string;
@@ -79,7 +80,7 @@ class ServedNode implements EventLoop {
     this.#write = write;
     const lacksPreload = turns === true && virtualTime === undefined && !isFormerRun;
     this.#keepsTurns = isFormerRun || (lacksPreload && benchSeed === undefined);
-    if (lacksPreload && this.#keepsTurns) this.#print("bench", { type: "caveat", caveat: withoutEnvironment });
+    if (lacksPreload && this.#keepsTurns) this.#report({ type: "caveat", caveat: withoutEnvironment });
     const loop = isFormerRun ? undefined : this;
     this.#turns = startProgram((node) => this.#start(program, node), { id, ids, saved, seed }, loop);
     if (this.#keepsTurns) this.#answerInit();
@@ -152,7 +153,7 @@ class ServedNode implements EventLoop {
 
   #noteAsynchronousWork(): void {
     const obstacle = "the program is asynchronous and lacks ADRIFT_SEED, so `node.save` has no effect";
-    if (this.#keepsTurns) this.#print("bench", { type: "turns", obstacle });
+    if (this.#keepsTurns) this.#report({ type: "turns", obstacle });
   }
 
   #answerInit(): void {
@@ -164,7 +165,7 @@ class ServedNode implements EventLoop {
     const turn = this.#turns.turn(atMs ?? this.atMs(), message, atMs ?? this.clockMs());
     // Maelstrom has no bench, and so cannot save.
     if (!this.#keepsTurns && turn.save !== undefined && benchSeed !== undefined) {
-      this.#print("bench", { type: "save", state: turn.save });
+      this.#report({ type: "save", state: turn.save });
     }
     for (const { dest, body } of turn.messages) this.#print(dest, body);
     if (this.#keepsTurns) this.#endTurn(turn);
@@ -172,7 +173,7 @@ class ServedNode implements EventLoop {
   }
 
   #endTurn({ wakeMs, save }: Turn): void {
-    this.#print("bench", { type: "turn", wake: wakeMs, ...(save !== undefined && { save }) });
+    this.#report({ type: "turn", wake: wakeMs, ...(save !== undefined && { save }) });
   }
 
   #setTimer({ wakeMs }: Turn): void {
@@ -181,6 +182,10 @@ class ServedNode implements EventLoop {
     const delayMs = Math.min(Math.max(1, wakeMs - this.atMs()), delayMsMax);
     this.#timer = setTimeout(() => this.#act(undefined, null), delayMs);
     if (this.#hasEnded) this.#timer.unref();
+  }
+
+  #report(line: BenchLine): void {
+    this.#print("bench", line);
   }
 
   #print(dest: string, body: Body): void {

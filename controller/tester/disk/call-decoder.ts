@@ -2,8 +2,8 @@
 
 import { existsSync, lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { join } from "node:path";
+import type { FileCall } from "../../../device/program/protocol/files.ts";
 import { readBytes } from "../../base/file-system.ts";
-import type { FileCall } from "./file-call.ts";
 import type { FileTree, Inode } from "./file-tree.ts";
 import type { Operation, Path } from "./operation.ts";
 import { realEntries } from "./real-files.ts";

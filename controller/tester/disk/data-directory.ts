@@ -6,9 +6,9 @@
  * never used again, and a power cut is only a crash.
  */
 
+import type { FileCall } from "../../../device/program/protocol/files.ts";
 import type { Random } from "../../../device/random.ts";
 import { CallDecoder, UnreportedChange } from "./call-decoder.ts";
-import type { FileCall } from "./file-call.ts";
 import { FileTree } from "./file-tree.ts";
 import type { NodeDirectory, StopPoint, StoppedDisk } from "./node-directory.ts";
 import { type Fate, type Operation, operationText, type Path } from "./operation.ts";

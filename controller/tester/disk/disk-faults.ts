@@ -1,5 +1,6 @@
 /** Carries out crashes and power cuts on the nodes' files, and stops nodes in the middle of their file operations. */
 
+import type { FileCall } from "../../../device/program/protocol/files.ts";
 import { createRandom } from "../../../device/random.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import { sectorBytes } from "../../../sim/kernel/tears.ts";
@@ -7,7 +8,6 @@ import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { RecordedStop } from "../../experiment/file/schema.ts";
 import type { Traffic } from "../traffic.ts";
 import type { Bypass, DiskStop, DrawnEntry, IdleFault, NodeFault } from "../workload/test-result.ts";
-import type { FileCall } from "./file-call.ts";
 import type { NodeDirectories, StopPoint } from "./node-directory.ts";
 import { type Operation, operationText, pathText } from "./operation.ts";
 import type { Opportunity, StopChoice, StopKind } from "./stop-choice.ts";

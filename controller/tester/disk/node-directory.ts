@@ -1,7 +1,7 @@
 /** What a test run needs of its nodes' data directories. `TestRun` also works in a browser, so it must not depend on real files. */
 
+import type { FileCall } from "../../../device/program/protocol/files.ts";
 import type { Random } from "../../../device/random.ts";
-import type { FileCall } from "./file-call.ts";
 import type { Fate, Operation, Path } from "./operation.ts";
 
 /** The directories of one run. A node without a process has none. */

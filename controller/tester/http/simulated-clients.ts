@@ -1,10 +1,10 @@
 /** Turns the requests of a test run's clients into HTTP over the simulated network, and the responses into their answers. */
 
 import type { Body, Message } from "../../../device/node/message.ts";
+import type { StreamEvent } from "../../../device/program/protocol/sockets.ts";
 import { type HttpRequest, isHttpRequest } from "../../check/workloads/http-calls.ts";
 import { serverPort } from "../sockets/addresses.ts";
 import { bytesOf, dataOf } from "../sockets/payload.ts";
-import type { StreamEvent } from "../sockets/socket-calls.ts";
 import type { SocketNetwork } from "../sockets/socket-network.ts";
 import type { TcpEndpoint } from "../sockets/tcp-endpoint.ts";
 import {

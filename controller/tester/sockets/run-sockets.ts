@@ -2,6 +2,7 @@
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body, Message } from "../../../device/node/message.ts";
+import type { Listening, SocketCall } from "../../../device/program/protocol/sockets.ts";
 import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { listed } from "../../base/words.ts";
@@ -10,7 +11,7 @@ import { excerpt } from "../line-break.ts";
 import { NodeFailure, Runaway, type TestSettings } from "../settings.ts";
 import type { Traffic } from "../traffic.ts";
 import { serverPort } from "./addresses.ts";
-import { isSocketCall, type Listening, type SocketCall } from "./socket-calls.ts";
+import { isSocketCall } from "./socket-calls.ts";
 import { SocketNetwork } from "./socket-network.ts";
 
 /** The parts of a test run that its sockets use. */

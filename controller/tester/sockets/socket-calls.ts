@@ -1,97 +1,52 @@
-/**
- * What passes between a program and its node's simulated kernel: calls on sockets, and their events. No call has a result,
- * since the program checks its own addresses and ports.
- */
+/** Checks the calls on sockets that a program sends to the bench. */
 
+import type { KeepAlive, Place, SocketCall } from "../../../device/program/protocol/sockets.ts";
 import { isPlain } from "../../check/own-model/data.ts";
 
-/** An IP address and a port. */
-export type Place = { readonly address: string; readonly port: number };
-
-/** When an idle connection is probed, and how many unanswered probes break it. */
-export type KeepAlive = { readonly idleSeconds: number; readonly intervalSeconds: number; readonly probes: number };
-
-/** A socket that accepts connections, or receives datagrams. */
-export type Listening = {
-  readonly protocol: "tcp" | "udp";
-  readonly addresses: readonly string[];
-  readonly port: number;
-};
-
-/** A datagram. A connected socket learns if nothing listens at `remote`. */
-export type Datagram = {
-  readonly local: Place;
-  readonly remote: Place;
-  readonly isConnected: boolean;
-  readonly base64: string;
-};
-
-/** `id` names a socket of one process. */
-export type SocketCall = { readonly id: number } & (
-  | ({ readonly call: "listen" } & Listening)
-  | { readonly call: "connect"; readonly local: Place; readonly remote: Place }
-  | { readonly call: "write"; readonly base64: string }
-  /** The program has read this many further bytes, so the peer may send as many more. */
-  | { readonly call: "read"; readonly bytes: number }
-  | { readonly call: "keepAlive"; readonly keepAlive: KeepAlive | null }
-  | ({ readonly call: "send" } & Datagram)
-  | { readonly call: "end" | "close" | "reset" }
-);
-
-/** What happens to one end of a connection. `data` has one character for each byte. */
-export type StreamEvent =
-  | { readonly kind: "connected" | "end" }
-  | { readonly kind: "data"; readonly data: string }
-  | { readonly kind: "window"; readonly bytes: number }
-  | { readonly kind: "error"; readonly code: "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT" };
-
-/** An event as the program gets it. */
-export type SocketEvent = { readonly id: number } & (
-  | Exclude<StreamEvent, { readonly kind: "data" }>
-  | { readonly kind: "data"; readonly base64: string }
-  | { readonly kind: "accepted"; readonly acceptedId: number; readonly local: Place; readonly remote: Place }
-  | { readonly kind: "datagram"; readonly remote: Place; readonly base64: string }
-);
-
 type Check = (value: unknown) => boolean;
+
+/** The names of a call's own fields. */
+type FieldOf<Name> = Exclude<keyof (SocketCall & { readonly call: Name }), "call" | "id">;
 
 const isText: Check = (value) => typeof value === "string";
 const isBase64: Check = (value) =>
   typeof value === "string" && value.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(value);
-const isPlace = having({ address: isText, port: Number.isInteger });
-const isKeepAlive = having({
+const isPlace = having<keyof Place>({ address: isText, port: Number.isInteger });
+const isKeepAlive = having<keyof KeepAlive>({
   idleSeconds: Number.isInteger,
   intervalSeconds: Number.isInteger,
   probes: Number.isInteger,
 });
 
-const checks: { readonly [Name in SocketCall["call"]]: Check } = {
-  listen: having({
+const checks: { readonly [Name in SocketCall["call"]]: Readonly<Record<FieldOf<Name>, Check>> } = {
+  listen: {
     protocol: (value) => value === "tcp" || value === "udp",
     addresses: (value) => Array.isArray(value) && value.every(isText),
     port: Number.isInteger,
-  }),
-  connect: having({ local: isPlace, remote: isPlace }),
-  write: having({ base64: isBase64 }),
-  read: having({ bytes: Number.isInteger }),
-  keepAlive: having({ keepAlive: (value) => value === null || isKeepAlive(value) }),
-  send: having({
+  },
+  connect: { local: isPlace, remote: isPlace },
+  write: { base64: isBase64 },
+  read: { bytes: Number.isInteger },
+  keepAlive: { keepAlive: (value) => value === null || isKeepAlive(value) },
+  send: {
     local: isPlace,
     remote: isPlace,
     isConnected: (value) => typeof value === "boolean",
     base64: isBase64,
-  }),
-  end: having({}),
-  close: having({}),
-  reset: having({}),
+  },
+  end: {},
+  close: {},
+  reset: {},
 };
-const checksByName: ReadonlyMap<unknown, Check> = new Map(Object.entries(checks));
+const checksByName: ReadonlyMap<unknown, Check> = new Map(
+  Object.entries(checks).map(([name, fields]) => [name, having<string>(fields)]),
+);
 
 /** Whether a line has the fields of its call. The preload writes these lines, but a program can print one too. */
 export function isSocketCall(body: unknown): body is SocketCall {
   return isPlain(body) && Number.isInteger(body["id"]) && checksByName.get(body["call"])?.(body) === true;
 }
 
-function having(fields: Readonly<Record<string, Check>>): Check {
-  return (value) => isPlain(value) && Object.entries(fields).every(([name, check]) => check(value[name]));
+function having<Field extends string>(fields: Readonly<Record<Field, Check>>): Check {
+  return (value) => isPlain(value) && Object.entries<Check>(fields).every(([name, check]) => check(value[name]));
 }

@@ -1,12 +1,20 @@
 /** The kernels of all nodes of a test run: they carry out the calls on sockets, and wake the programs with the events. */
 
+import type { Wake } from "../../../device/program/protocol/lines.ts";
+import type {
+  Datagram,
+  Listening,
+  Place,
+  SocketCall,
+  SocketEvent,
+  StreamEvent,
+} from "../../../device/program/protocol/sockets.ts";
 import { Fingerprint } from "../../../sim/kernel/fingerprint.ts";
 import type { Loss, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { simulatedAddress } from "./addresses.ts";
 import { Conversation } from "./conversation.ts";
 import { PacketTrace, type TraceLog } from "./packet-trace.ts";
 import { payloadFields } from "./payload.ts";
-import type { Datagram, Listening, Place, SocketCall, SocketEvent, StreamEvent } from "./socket-calls.ts";
 import { type EndpointParts, TcpEndpoint } from "./tcp-endpoint.ts";
 import { Wire, type WireParts } from "./wire.ts";
 
@@ -212,7 +220,8 @@ export class SocketNetwork {
     queue.at(queue.nowUs, () => {
       const { node, events } = process;
       process.events = [];
-      if (this.#processes.get(node) === process) this.#parts.world.notify(node, { type: "sockets", events });
+      if (this.#processes.get(node) === process)
+        this.#parts.world.notify(node, { type: "sockets", events } satisfies Wake);
     });
   }
 

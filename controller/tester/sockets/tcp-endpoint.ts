@@ -9,9 +9,9 @@
  * and the machine is back.
  */
 
+import type { KeepAlive, StreamEvent } from "../../../device/program/protocol/sockets.ts";
 import { noTicket, type Ticket } from "../../../sim/kernel/queue.ts";
 import type { PacketTrace } from "./packet-trace.ts";
-import type { KeepAlive, StreamEvent } from "./socket-calls.ts";
 import type { Reception, Wire } from "./wire.ts";
 
 /** What an end belongs to. */

@@ -2,8 +2,6 @@
 /**
  * Reports each system call that changes the node's data directory, and blocks until the bench has looked at its effect. So the
  * bench knows what was not flushed, and can kill the process between any two calls, even synchronous ones.
- *
- * The reports are those of `controller/tester/disk/file-call.ts`. They name no content: the bench reads it from the real files.
  */
 
 const { closeSync, constants, fsyncSync, openSync, readdirSync, realpathSync } = require("node:fs");

@@ -1,0 +1,29 @@
+/** The lines that a program and the bench exchange besides Maelstrom's messages. Both sides import only types from here. */
+
+import type { FileCall } from "./files.ts";
+import type { SocketCall, SocketEvent } from "./sockets.ts";
+
+/** The body of a line for the bench. After a `file` line, the program blocks until it gets an empty line. */
+export type BenchLine = Notice | ({ readonly type: "file" } & FileCall) | ({ readonly type: "socket" } & SocketCall);
+
+type Notice =
+  /** Announces that the program keeps turns. With an `obstacle`, it asks for real time instead. */
+  | { readonly type: "turns"; readonly obstacle?: string }
+  /** Ends a turn. `wake` is the time of the next one, in ms. `awaits` is set while operations are pending. */
+  | { readonly type: "turn"; readonly wake: number | null; readonly awaits?: true; readonly save?: unknown }
+  | { readonly type: "caveat"; readonly caveat: string }
+  /** A process has opened a file outside its data directory, where no power cut reaches it. */
+  | { readonly type: "outside"; readonly use: "read" | "write"; readonly path: string }
+  | { readonly type: "save"; readonly state: unknown }
+  | { readonly type: "leader"; readonly leads: boolean };
+
+/** A `BenchLine` as the bench receives it. Any program can print one, so each value needs a check. */
+export type UncheckedLine = { readonly type?: BenchLine["type"] } & { readonly [Field in FieldOf<Notice>]?: unknown };
+
+type FieldOf<Union> = Union extends unknown ? keyof Union : never;
+
+/** The last fields of a line that begins a turn: how far the wall clock is ahead, and the virtual time, both in ms. */
+export type TurnTimes = { readonly skew?: number; readonly at: number };
+
+/** The body of a turn that the bench begins itself, for a timer or for sockets. */
+export type Wake = { readonly type: "wake" } | { readonly type: "sockets"; readonly events: readonly SocketEvent[] };

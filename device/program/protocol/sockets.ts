@@ -1,0 +1,52 @@
+/**
+ * What passes between a program and its node's simulated kernel: calls on sockets, and their events. No call has a result,
+ * since the program checks its own addresses and ports.
+ */
+
+/** An IP address and a port. */
+export type Place = { readonly address: string; readonly port: number };
+
+/** When an idle connection is probed, and how many unanswered probes break it. */
+export type KeepAlive = { readonly idleSeconds: number; readonly intervalSeconds: number; readonly probes: number };
+
+/** A socket that accepts connections, or receives datagrams. */
+export type Listening = {
+  readonly protocol: "tcp" | "udp";
+  readonly addresses: readonly string[];
+  readonly port: number;
+};
+
+/** A datagram. A connected socket learns if nothing listens at `remote`. */
+export type Datagram = {
+  readonly local: Place;
+  readonly remote: Place;
+  readonly isConnected: boolean;
+  readonly base64: string;
+};
+
+/** `id` names a socket of one process. */
+export type SocketCall = { readonly id: number } & (
+  | ({ readonly call: "listen" } & Listening)
+  | { readonly call: "connect"; readonly local: Place; readonly remote: Place }
+  | { readonly call: "write"; readonly base64: string }
+  /** The program has read this many further bytes, so the peer may send as many more. */
+  | { readonly call: "read"; readonly bytes: number }
+  | { readonly call: "keepAlive"; readonly keepAlive: KeepAlive | null }
+  | ({ readonly call: "send" } & Datagram)
+  | { readonly call: "end" | "close" | "reset" }
+);
+
+/** What happens to one end of a connection. `data` has one character for each byte. */
+export type StreamEvent =
+  | { readonly kind: "connected" | "end" }
+  | { readonly kind: "data"; readonly data: string }
+  | { readonly kind: "window"; readonly bytes: number }
+  | { readonly kind: "error"; readonly code: "ECONNREFUSED" | "ECONNRESET" | "ETIMEDOUT" };
+
+/** An event as the program gets it. */
+export type SocketEvent = { readonly id: number } & (
+  | Exclude<StreamEvent, { readonly kind: "data" }>
+  | { readonly kind: "data"; readonly base64: string }
+  | { readonly kind: "accepted"; readonly acceptedId: number; readonly local: Place; readonly remote: Place }
+  | { readonly kind: "datagram"; readonly remote: Place; readonly base64: string }
+);
