@@ -80,7 +80,7 @@ run_part() {
     gate-*) tests with_node "$oldest_node" npm run test:system -- --project "$1" "${files[@]}" ;;
     recommended-node) tests with_node "$recommended_node" npm run test:system -- --project gate-alone ;;
     newest-node) tests with_node "$newest_node" npx vitest run "${node_dependent[@]}" ;;
-    newest-preload) tests with_node "$newest_node" npm run test:system -- virtual-time tester/disk tester/sockets ;;
+    newest-preload) tests with_node "$newest_node" npm run test:system -- virtual-time tester/world ;;
     # Simulations give the same results on every version of Node, and the newest one is the fastest.
     thorough) tests with_node "$newest_node" npm run test:system -- --project thorough ;;
     campaign) check with_node "$newest_node" npx adrift fuzz --seeds 1000 --from "$ADRIFT_TEST_SEED" --no-strength ;;

@@ -44,16 +44,16 @@ const directWriters = [
   "controller/bench/running/hold.ts",
   "device/program/serve.ts",
   // Its output goes to a node's log.
-  "controller/tester/http/adapter-server.ts",
+  "controller/tester/clients/http/adapter-server.ts",
   "controller/bench/agents/agent-process.ts",
   "controller/course/grader/grader-process.ts",
   // It keeps a user's function from writing to them.
-  "controller/tester/program/captured-output.ts",
+  "controller/tester/programs/modules/captured-output.ts",
 ];
 
 const usersOfMathRandom = [
   // They have it in the text of a program under test.
-  "controller/cli/test-run/test.system.test.ts",
+  "controller/cli/tester/test.system.test.ts",
   "controller/course/judge/judge.system.test.ts",
   "controller/tester/boards/boards.system.test.ts",
   "test/lint/purity.test.ts",

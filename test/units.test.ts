@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { createTestShell } from "../controller/base/shell.fixture.ts";
 import { wholeNumber } from "../controller/cli/options.ts";
-import { availabilityOption } from "../controller/cli/test-run/options.ts";
+import { availabilityOption } from "../controller/cli/tester/options.ts";
 import { parseExperiment } from "../controller/experiment/experiment.ts";
 import { parseProgramExperiment } from "../controller/experiment/programs/program-experiment.ts";
 import { readBoardConfiguration } from "../device/board/configuration/read-configuration.ts";

@@ -2,7 +2,7 @@
 
 import { expect } from "vitest";
 import { MachineStalls } from "../experiment/analysis/machine-stalls.ts";
-import { watchMachine } from "../tester/machine-watch.ts";
+import { watchMachine } from "../tester/run/machine-watch.ts";
 
 /** What did not happen in time, and the recorded stall that explains it, if there is one. */
 export type Miss = { readonly what: string; readonly stall: string | undefined };

@@ -39,9 +39,9 @@ import { addRackCommands } from "./rack/commands.ts";
 import { respellArguments } from "./respell-arguments.ts";
 import { serviceCommands } from "./services/commands.ts";
 import { addSpeedCommand } from "./speed/commands.ts";
-import { addTestCommand } from "./test-run/commands.ts";
-import { numberFrom } from "./test-run/options.ts";
-import type { ReplayOptions } from "./test-run/replay.ts";
+import { addTestCommand } from "./tester/commands.ts";
+import { numberFrom } from "./tester/options.ts";
+import type { ReplayOptions } from "./tester/replay.ts";
 
 /** All commands of `adrift`, ready to run. */
 export type CommandLine = {

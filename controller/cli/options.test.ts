@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { leaseOption, minutesOption, seedOption } from "./options.ts";
-import { numberFrom } from "./test-run/options.ts";
+import { numberFrom } from "./tester/options.ts";
 
 test("a time is a number in the option's unit, or a duration", () => {
   expect(["1.5", "90 s", "1m30s"].map(minutesOption)).toEqual([1.5, 1.5, 1.5]);

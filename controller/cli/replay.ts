@@ -15,7 +15,7 @@ import { runFiles } from "../runs/run-folder.ts";
 import { readRunFolder, type StoredExperiment } from "../runs/stored-run.ts";
 import { replaySchedule } from "./campaign/replay-schedule.ts";
 import { comparisonWord, differenceText } from "./replay-text.ts";
-import type { ReplayOptions } from "./test-run/replay.ts";
+import type { ReplayOptions } from "./tester/replay.ts";
 
 /** Repeats a stored run and prints whether it is identical, or else the first difference and a likely reason. */
 export async function replay(
@@ -26,7 +26,7 @@ export async function replay(
 ): Promise<ExitStatus> {
   const stored = readRunFolder(given, shell.folder);
   if (stored.kind === "program") {
-    const { replayTestRun } = await import("./test-run/replay.ts");
+    const { replayTestRun } = await import("./tester/replay.ts");
     return replayTestRun(shell, stored, options, program);
   }
   if (options.node !== undefined)

@@ -40,7 +40,7 @@ export async function run(shell: Shell, given: string | undefined, options: RunO
   if (given !== undefined) {
     const file = findExperiment(given, shell.folder);
     if (hasProgram(file.text)) {
-      const { runProgramFile } = await import("./test-run/run-file.ts");
+      const { runProgramFile } = await import("./tester/run-file.ts");
       return runProgramFile(shell, file, options, junit);
     }
   }

@@ -7,7 +7,7 @@ import { z } from "zod";
 import { plainText } from "../../device/spelling/words.ts";
 import { replaceFile } from "../base/whole-file.ts";
 import { hasProgram } from "../experiment/programs/program-experiment.ts";
-import { goFilesIn, goVersionMin } from "../tester/program/go-build.ts";
+import { goFilesIn, goVersionMin } from "../tester/programs/go-build.ts";
 import type { Lab } from "./lab.ts";
 import { fileIn, readProgram, startFolderOf } from "./lab-programs.ts";
 import type { SecondRun } from "./labs/03-cut-the-leaders-cable/learners-experiment.ts";

@@ -28,7 +28,7 @@ import { awaitedWords } from "../experiment/report/hardware-story.ts";
 import type { LinkEvent, RealRun, StepEvent } from "../experiment/run-result.ts";
 import { PagePerson } from "../page/live/page-person.ts";
 import type { WatchedRun } from "../page/live/watched-run.ts";
-import { watchMachine } from "../tester/machine-watch.ts";
+import { watchMachine } from "../tester/run/machine-watch.ts";
 import type { Prepared } from "./prepare.ts";
 import type { RunFolder } from "./run-folder.ts";
 import { type FinishedRun, openJournal, openRunFolder, storeRun } from "./store.ts";

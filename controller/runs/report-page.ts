@@ -10,7 +10,7 @@ import { readSingleFile } from "../page/single-file.ts";
 import { openedRunOf } from "./opened-run.ts";
 import { runFiles } from "./run-folder.ts";
 import { readRunFolder } from "./stored-run.ts";
-import { openedTestRunOf } from "./test-run/opened-test-run.ts";
+import { openedTestRunOf } from "./tester/opened-test-run.ts";
 
 /** Without the page, the report is still complete, so a failure is only reported. @param folder The path of the run's folder */
 export async function addPageToReport(folder: string, { err }: Pick<Shell, "err">): Promise<void> {

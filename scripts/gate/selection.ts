@@ -32,7 +32,7 @@ const entrances = [command, "controller/runs"];
 const systemSubjects: Readonly<Record<string, string>> = {
   "controller/bench": "controller/bench",
   "controller/cli/members": "controller/bench",
-  "controller/cli/test-run": "controller/tester",
+  "controller/cli/tester": "controller/tester",
   "controller/course": "controller/course",
   "controller/experiment": "controller/experiment",
   "device/board": "controller/bench",

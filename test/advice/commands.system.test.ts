@@ -43,13 +43,13 @@ test.each([
   ["run", "[cli/run.ts]", nothing],
   ["run short.yaml", "[cli/run.ts]", nothing],
   ["run short.yaml --open", "[cli/run.ts]", run],
-  ["run own.yaml --open", "[cli/test-run/run-file.ts]", () => user.type("run own.yaml", 0)],
+  ["run own.yaml --open", "[cli/tester/run-file.ts]", () => user.type("run own.yaml", 0)],
   ["replay latest", "of a real run [cli/replay.ts]", storedWith({ kind: "local" })],
   ["replay latest", "of a changed run [cli/replay.ts]", storedWith({ fingerprint: "0123456789abcdef" })],
-  ["replay latest", "of real nodes [runs/test-run/repeat.ts]", testRun("--real -- python3 echo.py")],
-  ["replay latest --node n0", "[runs/test-run/repeat.ts]", testRun("echo.mjs")],
-  ["test --leave-db-running", "[cli/test-run/jepsen-options.ts]", testRun("-- python3 echo.py")],
-  ["test", "[tester/program/find-program.ts]", nothing],
+  ["replay latest", "of real nodes [runs/tester/repeat.ts]", testRun("--real -- python3 echo.py")],
+  ["replay latest --node n0", "[runs/tester/repeat.ts]", testRun("echo.mjs")],
+  ["test --leave-db-running", "[cli/tester/jepsen-options.ts]", testRun("-- python3 echo.py")],
+  ["test", "[tester/programs/find-program.ts]", nothing],
   ["serve --host 0.0.0.0", "[cli/options.ts]", run],
   ["plan", "[cli/plan/plan.ts]", nothing],
   [
@@ -168,7 +168,7 @@ test("on the advised bench, both groups have a broker [cli/local/faults.ts]", as
   expect(await user.type(partition, 0)).not.toContain("isolated");
 });
 
-test("advice leads from a run to the rack's broker [runs/test-run/board-runs.ts, cluster/access.ts, bench/rack/open.ts, setup/doctor/brokers.ts]", async () => {
+test("advice leads from a run to the rack's broker [runs/tester/board-runs.ts, cluster/access.ts, bench/rack/open.ts, setup/doctor/brokers.ts]", async () => {
   const file = "my rack/lab.yaml";
   user.write(file, `boards: 1\nbrokers: [{ name: hub, address: "127.0.0.1:${await freePort()}" }]\n`);
   const own = `test -w echo --bench 'rack:${file}' -- python3 echo.py`;

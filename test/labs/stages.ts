@@ -7,11 +7,11 @@ import { CleanupProcess } from "../../controller/base/child/cleanup-process.ts";
 import { allChecks } from "../../controller/course/labs/checks.ts";
 import { loadLearner } from "../../controller/course/script/learner.ts";
 import { translate } from "../../controller/page/labs/translate.ts";
-import { judgeTestRun } from "../../controller/tester/analysis/judge.ts";
-import { findCommand } from "../../controller/tester/program/find-program.ts";
-import { runTest } from "../../controller/tester/run-test.ts";
+import type { StageCase } from "../../controller/tester/plan/stage-schedule.ts";
+import { findCommand } from "../../controller/tester/programs/find-program.ts";
+import { runTest } from "../../controller/tester/run/execute.ts";
 import { stageSettings } from "../../controller/tester/stages/in-process.ts";
-import type { StageCase } from "../../controller/tester/workload/stages/schedule.ts";
+import { judgeTestRun } from "../../controller/tester/verdict/judge.ts";
 import { root, type Source } from "../fuzz/source.ts";
 
 /** The first case that a Raft in TypeScript or Python fails; `undefined` if it passes all. */

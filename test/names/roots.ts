@@ -25,10 +25,10 @@ const printers = {
   init: ["keys/init.ts"],
   lab: ["lab/lab.ts", "lab/class.ts"],
   plan: ["plan/plan.ts"],
-  replay: ["replay.ts", "test-run/replay.ts"],
+  replay: ["replay.ts", "tester/replay.ts"],
   run: ["run.ts", "plan/dry-run.ts"],
   status: ["client/status.ts"],
-  test: ["test-run/run-plan.ts"],
+  test: ["tester/run-plan.ts"],
   tree: ["client/tree.ts"],
   watch: ["client/display.ts"],
 };

@@ -3,7 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { orElse } from "../../controller/base/file-system.ts";
-import { familyOf } from "../../controller/tester/process-meter.ts";
+import { familyOf } from "../../controller/tester/programs/process/meter.ts";
 
 const periodNs = 4_000_000;
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { rules } from "../../check/raft/rules.ts";
-import { Transcript } from "../../tester/transcript.ts";
+import { Transcript } from "../../tester/programs/process/transcript.ts";
 import { diagnoseRun } from "./command-diagnosis.ts";
 
 function shownRule(rule, hasThreads) {

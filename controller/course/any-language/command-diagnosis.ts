@@ -3,9 +3,9 @@
 import { sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { shortened } from "../../base/words.ts";
-import type { Transcript } from "../../tester/transcript.ts";
-import type { StageCase } from "../../tester/workload/stages/schedule.ts";
-import type { ProgramFailure, TestResult } from "../../tester/workload/test-result.ts";
+import type { StageCase } from "../../tester/plan/stage-schedule.ts";
+import type { Transcript } from "../../tester/programs/process/transcript.ts";
+import type { ProgramFailure, TestResult } from "../../tester/run/result.ts";
 import type { Failure } from "../check.ts";
 import { chainTo, type Link, roundOf, sentenceOf } from "../diagnosis/causes.ts";
 import { causesMax, type Diagnosis, withoutAdvice } from "../diagnosis/diagnose.ts";

@@ -2,15 +2,15 @@
 
 import { z } from "zod";
 import { type Shell, UserError } from "../../base/shell.ts";
-import { findCommand } from "../../tester/program/find-program.ts";
-import { BuildFailure } from "../../tester/program/go-build.ts";
-import type { ProgramCommand } from "../../tester/program-process.ts";
+import { stageNames } from "../../tester/plan/stage-names.ts";
+import { findCommand } from "../../tester/programs/find-program.ts";
+import { BuildFailure } from "../../tester/programs/go-build.ts";
+import type { ProgramCommand } from "../../tester/programs/process/supervisor.ts";
+import { Transcript } from "../../tester/programs/process/transcript.ts";
 import type { ReportedTestRun } from "../../tester/report/figures.ts";
 import { failureOf, stageSettings } from "../../tester/stages/in-process.ts";
 import type { StagePlan } from "../../tester/stages/stage-runs.ts";
-import { runTests } from "../../tester/test-runs.ts";
-import { Transcript } from "../../tester/transcript.ts";
-import { stageNames } from "../../tester/workload/stages/names.ts";
+import { runTests } from "../../tester/test.ts";
 import type { LabFailure } from "../grade.ts";
 import { type Hint, hintsFor } from "../hint.ts";
 import type { Lab } from "../lab.ts";

@@ -4,8 +4,8 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/index.ts";
 import { isReport, MalformedReport, ReportReader } from "../../../device/node/raft-reports.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
-import type { Transcript } from "../../tester/transcript.ts";
-import type { TestResult } from "../../tester/workload/test-result.ts";
+import type { Transcript } from "../../tester/programs/process/transcript.ts";
+import type { TestResult } from "../../tester/run/result.ts";
 import type { NodeStep } from "../diagnosis/journal.ts";
 import { receivingText } from "../diagnosis/message-text.ts";
 

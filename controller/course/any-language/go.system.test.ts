@@ -7,7 +7,7 @@ import { blocksOf, readDocument, root } from "../../../test/documents.ts";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacksRecentGo } from "../../../test/go.fixture.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
-import { findCommand } from "../../tester/program/find-program.ts";
+import { findCommand } from "../../tester/programs/find-program.ts";
 import { findLab } from "../lab-folders.ts";
 import { readProgram } from "../lab-programs.ts";
 import { failureIn } from "../session.ts";

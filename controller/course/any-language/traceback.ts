@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { isAbsolute, join } from "node:path";
-import { goHeadline, readGoReport } from "../../tester/program/go-report.ts";
+import { goHeadline, readGoReport } from "../../tester/programs/go-report.ts";
 
 /** The report of an uncaught error. */
 export type Traceback = {

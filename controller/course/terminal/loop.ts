@@ -9,7 +9,7 @@ import { commandText } from "../../base/command-text.ts";
 import type { Interruption, Stream } from "../../base/shell.ts";
 import { terminal } from "../../base/terminal.ts";
 import { count, listed } from "../../base/words.ts";
-import { goVersionMin, MissingGo } from "../../tester/program/go-build.ts";
+import { goVersionMin, MissingGo } from "../../tester/programs/go-build.ts";
 import type { Grade, LabFailure } from "../grade.ts";
 import type { Hint } from "../hint.ts";
 import { DebuggedRun } from "../judge/debugged-run.ts";

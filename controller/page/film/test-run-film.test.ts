@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { RaftReport } from "../../../device/node/raft-reports.ts";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
-import { meshBench } from "../../tester/node-bench.ts";
+import { meshBench } from "../../tester/plan/node-bench.ts";
 import { boardAt } from "../tab/bench/board-state.ts";
 import { openingUs } from "../tab/branch.ts";
 import { boardLogAt } from "../tab/log-view/state.ts";

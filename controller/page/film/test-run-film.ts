@@ -11,11 +11,11 @@ import { listed } from "../../base/words.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { Judged } from "../../check/workloads/calls.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
-import { lossReasons } from "../../tester/analysis/judge.ts";
-import { hasReports, nodeLanesOf, termOf } from "../../tester/analysis/node-lanes.ts";
-import { bodyText, flightRemark } from "../../tester/report/body-text.ts";
 import type { testDocument } from "../../tester/report/document.ts";
 import { faultLines, reportedStoryOf } from "../../tester/report/reported-story.ts";
+import { bodyText, flightRemark } from "../../tester/verdict/body-text.ts";
+import { lossReasons } from "../../tester/verdict/judge.ts";
+import { hasReports, nodeLanesOf, termOf } from "../../tester/verdict/node-lanes.ts";
 import { Columns } from "./columns.ts";
 import {
   type FilmContradiction,

@@ -16,7 +16,7 @@ import { LabsFolder } from "../../course/work/labs-folder.ts";
 import type { Workspace } from "../../course/workspace.ts";
 import { servePage } from "../../page/server.ts";
 import type { SiteFile } from "../../page/site.ts";
-import { findCommand } from "../../tester/program/find-program.ts";
+import { findCommand } from "../../tester/programs/find-program.ts";
 
 /** Where the page is served, and whether a browser is opened. */
 export type PageOptions = { readonly port: number; readonly browser: boolean };

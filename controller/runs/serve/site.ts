@@ -12,7 +12,7 @@ import { openedRunOf } from "../opened-run.ts";
 import { repeat } from "../repeat.ts";
 import { runFiles } from "../run-folder.ts";
 import { readFrom, readRunFolder, type StoredExperiment } from "../stored-run.ts";
-import { openedTestRunOf } from "../test-run/opened-test-run.ts";
+import { openedTestRunOf } from "../tester/opened-test-run.ts";
 
 /** The page for these runs; `null` after Ctrl-C. A schedule of the core alone has no bench, so its report is the page. */
 export async function siteOf(runs: readonly string[], choice: BenchChoice, shell: Shell): Promise<Site | null> {

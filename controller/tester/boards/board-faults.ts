@@ -11,11 +11,11 @@ import { BenchDriver, type CableAction, returnWithinUs } from "../../bench/bench
 import { createFaultInjector } from "../../experiment/fault-injector.ts";
 import { faultActions } from "../../experiment/planner/fault-actions.ts";
 import { adapterFaultName, adapterKind } from "../../experiment/programs/adapter-kinds.ts";
-import { ExperimentPlan } from "../faults/experiment-plan.ts";
-import { drawnKinds, Nemesis } from "../faults/nemesis.ts";
-import type { FaultChange, FaultPlan } from "../faults/plan.ts";
-import { RecordedPlan } from "../faults/recorded-plan.ts";
-import type { TestSettings } from "../settings.ts";
+import { ExperimentPlan } from "../plan/faults/experiment-plan.ts";
+import { drawnKinds, Nemesis } from "../plan/faults/nemesis.ts";
+import type { FaultChange, FaultPlan } from "../plan/faults/plan.ts";
+import { RecordedPlan } from "../plan/faults/recorded-plan.ts";
+import type { TestSettings } from "../plan/settings.ts";
 import { AdapterFaults } from "./adapter-faults.ts";
 import { FaultLog } from "./fault-log.ts";
 import { directActions, directBench } from "./network.ts";

@@ -8,7 +8,7 @@ import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { netnsRackParts, startNetnsRack } from "../../bench/netns/rack.fixture.ts";
 import { missOfTestRun, repeatAfterStall } from "../../bench/stalls.fixture.ts";
-import { writeProject } from "../program/project.fixture.ts";
+import { writeProject } from "../programs/project.fixture.ts";
 import { counterProject } from "./http-servers.fixture.ts";
 
 const withModel = "test --model model.mjs --node-count 2 --rate 30 --time-limit 4";

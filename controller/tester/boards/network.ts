@@ -9,8 +9,8 @@ import { faultActions, pairwise } from "../../experiment/planner/fault-actions.t
 import { brokerCutter } from "../../experiment/planner/means.ts";
 import type { NetworkLimits } from "../../experiment/programs/server-settings.ts";
 import type { Planner } from "../../experiment/separation.ts";
-import { localAddresses } from "../http/local-ports.ts";
-import { nodeBench } from "../node-bench.ts";
+import { nodeBench } from "../plan/node-bench.ts";
+import { localAddresses } from "../programs/local-ports.ts";
 import type { NetworkSetup } from "./protocol.ts";
 
 /** Why a netns bench or a rack cannot cut the nodes' own traffic, or must not carry it; `null` if it can. */

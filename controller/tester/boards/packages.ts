@@ -4,8 +4,8 @@ import { existsSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import { objectOr } from "../../../device/json.ts";
-import type { Project } from "../program/compile-project.ts";
-import { filesIn, foldersUpFrom, readManifest } from "../program/project-files.ts";
+import type { Project } from "../programs/modules/compile-project.ts";
+import { filesIn, foldersUpFrom, readManifest } from "../programs/project-files.ts";
 import { isLink, type Selection } from "./shipment-parts.ts";
 
 /** Hidden files, secrets, other packages, and what only editors and browsers read. */

@@ -2,8 +2,8 @@ import { symlinkSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
-import { compileProject } from "../program/compile-project.ts";
-import { writeProject } from "../program/project.fixture.ts";
+import { compileProject } from "../programs/modules/compile-project.ts";
+import { writeProject } from "../programs/project.fixture.ts";
 import { packProject } from "./project-shipment.ts";
 
 const around = { "data/table.csv": "", ".env": "", "keys/a": "", "tls.pem": "", "runs/1/run.json": "" };

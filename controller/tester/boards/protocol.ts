@@ -8,8 +8,8 @@ import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { BenchAction } from "../../base/bench-action.ts";
 import type { CommonSetup, Greeting } from "../../bench/agents/payloads.ts";
 import type { NetworkLimits } from "../../experiment/programs/server-settings.ts";
-import type { NodeAddress } from "../sockets/addresses.ts";
-import type { BypassWay, ProgramFailure } from "../workload/test-result.ts";
+import type { NodeAddress } from "../programs/addresses.ts";
+import type { BypassWay, ProgramFailure } from "../run/result.ts";
 
 /** A program as it is sent to boards. Paths are relative, with `/`. */
 export type Shipment = {

@@ -2,7 +2,7 @@ import { mkdirSync, realpathSync, symlinkSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
-import { writeProject } from "../program/project.fixture.ts";
+import { writeProject } from "../programs/project.fixture.ts";
 import { packServer } from "./server-shipment.ts";
 
 function project(files: { readonly [path: string]: string }): string {

@@ -2,7 +2,7 @@
 
 import { lstatSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { foldersUpFrom, portablePath } from "../program/project-files.ts";
+import { foldersUpFrom, portablePath } from "../programs/project-files.ts";
 import type { ShippedFile } from "./protocol.ts";
 
 /** The size of a program that boards accept. */

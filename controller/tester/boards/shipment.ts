@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, relative, resolve, sep } from "node:path";
 import { readBytes } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
-import { entriesMax, filesIn, portablePath } from "../program/project-files.ts";
+import { entriesMax, filesIn, portablePath } from "../programs/project-files.ts";
 import type { Shipment, ShippedFile } from "./protocol.ts";
 import { bytesOf, mibMax, shippedFile } from "./shipment-parts.ts";
 

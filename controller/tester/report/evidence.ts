@@ -3,9 +3,9 @@
 import { groupBy } from "../../../device/lists.ts";
 import { count, grouped, listed } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import { effectTexts, type FaultEffects, faultEffects, reachedFaults } from "../analysis/fault-reach.ts";
-import { kindsTried } from "../analysis/faults.ts";
-import { nodeFaultKinds, type TestResult } from "../workload/test-result.ts";
+import { nodeFaultKinds, type TestResult } from "../run/result.ts";
+import { effectTexts, type FaultEffects, faultEffects, reachedFaults } from "../verdict/fault-reach.ts";
+import { kindsTried } from "../verdict/faults.ts";
 
 /** How many requests were sent, and how many of them succeeded. */
 type Answers = { readonly sent: number; readonly ok: number };

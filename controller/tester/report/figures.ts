@@ -6,12 +6,12 @@ import { count, grouped, shortened } from "../../base/words.ts";
 import { countOutcomes } from "../../check/history/operations.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
-import type { TestCosts } from "../analysis/costs.ts";
-import { faultEffects, unreachedKinds } from "../analysis/fault-reach.ts";
-import { idleSentence, kindsTried, unreachedSentence } from "../analysis/faults.ts";
-import type { JudgedTestRun } from "../analysis/judge.ts";
+import type { TestResult } from "../run/result.ts";
 import type { Shrunk } from "../shrink/variant.ts";
-import type { TestResult } from "../workload/test-result.ts";
+import type { TestCosts } from "../verdict/costs.ts";
+import { faultEffects, unreachedKinds } from "../verdict/fault-reach.ts";
+import { idleSentence, kindsTried, unreachedSentence } from "../verdict/faults.ts";
+import type { JudgedTestRun } from "../verdict/judge.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
 export type ReportedTestRun = {

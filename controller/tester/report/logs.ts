@@ -3,7 +3,7 @@
 import { seconds } from "../../base/words.ts";
 import { excerpt } from "../../check/history/history.ts";
 import { type Markup, markup } from "../../experiment/report/markup.ts";
-import type { TestResult } from "../workload/test-result.ts";
+import type { TestResult } from "../run/result.ts";
 import { logPlot } from "./plots.ts";
 import { faultLines } from "./reported-story.ts";
 

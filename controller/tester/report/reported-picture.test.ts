@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { meshBench } from "../node-bench.ts";
+import { meshBench } from "../plan/node-bench.ts";
 import { tryCase } from "../stages/in-process.ts";
 import { reportedPicture } from "./reported-picture.ts";
 

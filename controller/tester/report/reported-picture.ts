@@ -7,9 +7,9 @@ import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { BoardSpan } from "../../experiment/analysis/chronicle.ts";
 import type { Figure, LogsFigure } from "../../experiment/report/figure.ts";
 import { drawTimeline, type Timeline } from "../../experiment/report/lanes.ts";
-import { hasReports, type NodeSpan, nodeLanesOf } from "../analysis/node-lanes.ts";
-import { ReportedLog } from "../analysis/reported-log.ts";
-import type { TestResult } from "../workload/test-result.ts";
+import type { TestResult } from "../run/result.ts";
+import { hasReports, type NodeSpan, nodeLanesOf } from "../verdict/node-lanes.ts";
+import { ReportedLog } from "../verdict/reported-log.ts";
 
 /** A test run, with the first property that it has broken. */
 export type ReportedRaft = {

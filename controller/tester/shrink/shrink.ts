@@ -8,8 +8,8 @@
 
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
-import { hangPromise } from "../analysis/hangs.ts";
-import type { JudgedTestRun } from "../analysis/judge.ts";
+import { hangPromise } from "../verdict/hangs.ts";
+import type { JudgedTestRun } from "../verdict/judge.ts";
 import { cutAfter, type Variant, type VariantRun, withEarlyEnd } from "./variant.ts";
 
 /** Yields the variants to run. Receives their runs, or `null` for one that could not be completed. */

@@ -3,13 +3,13 @@
 import { isDeepStrictEqual } from "node:util";
 import { YamlFileError } from "../../../hardware/bench.ts";
 import { UserError } from "../../base/shell.ts";
-import { suspectOf, worksWithOthers } from "../analysis/hangs.ts";
-import { judgeTestRun } from "../analysis/judge.ts";
-import { withUndeliveredFailed } from "../analysis/undelivered.ts";
-import { readLogs, restoreLogs } from "../report/node-logs.ts";
-import type { TestTools } from "../run-test.ts";
-import { OutsideWorld, type TestSettings } from "../settings.ts";
-import type { TestResult } from "../workload/test-result.ts";
+import { OutsideWorld, type TestSettings } from "../plan/settings.ts";
+import type { TestTools } from "../run/execute.ts";
+import { readLogs, restoreLogs } from "../run/node-logs.ts";
+import type { TestResult } from "../run/result.ts";
+import { suspectOf, worksWithOthers } from "../verdict/hangs.ts";
+import { judgeTestRun } from "../verdict/judge.ts";
+import { withUndeliveredFailed } from "../verdict/undelivered.ts";
 import { Shrinker } from "./shrink.ts";
 import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
 

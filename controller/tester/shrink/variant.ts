@@ -5,10 +5,10 @@ import { groupBy } from "../../../device/lists.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import { count } from "../../base/words.ts";
 import { faultsSpelledFor, parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
-import type { JudgedTestRun } from "../analysis/judge.ts";
-import type { TestSettings } from "../settings.ts";
-import type { DrawnEntry, TestResult } from "../workload/test-result.ts";
-import type { Slot } from "../workload/workload.ts";
+import type { TestSettings } from "../plan/settings.ts";
+import type { Slot } from "../plan/workloads/workload.ts";
+import type { DrawnEntry, TestResult } from "../run/result.ts";
+import type { JudgedTestRun } from "../verdict/judge.ts";
 
 /** What differs from the original run. Times count from the clients' start. */
 export type Variant = {

@@ -5,19 +5,19 @@ import { noTicket, type Ticket } from "../../../sim/kernel/queue.ts";
 import type { Flight, NodeWorld, ReportEvent } from "../../../sim/nodes/nodes.ts";
 import { grouped, listed } from "../../base/words.ts";
 import { slackOf } from "../../check/raft/boots.ts";
-import type { Clients } from "../clients.ts";
-import type { Load } from "../load.ts";
-import { predates, type TestSettings } from "../settings.ts";
-import type { Traffic } from "../traffic.ts";
-import { isLaterStage } from "../workload/stages/names.ts";
+import type { Clients } from "../clients/clients.ts";
+import type { Load } from "../clients/load.ts";
+import { predates, type TestSettings } from "../plan/settings.ts";
+import { isLaterStage } from "../plan/stage-names.ts";
 import {
   type LaterVerb,
   parseSchedule,
   type ScheduleStep,
   type StageCase,
   type StageRecord,
-} from "../workload/stages/schedule.ts";
-import type { NodeFault } from "../workload/test-result.ts";
+} from "../plan/stage-schedule.ts";
+import type { NodeFault } from "../run/result.ts";
+import type { Traffic } from "../world/traffic.ts";
 import { audit } from "./audit.ts";
 import { ClusterView } from "./cluster-view.ts";
 import { rejoin, staySmall, uncompactedMax } from "./costs.ts";

@@ -4,19 +4,19 @@ import type { Program } from "../../../device/node/index.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
 import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
-import { judgeTestRun } from "../analysis/judge.ts";
-import type { StoryStep } from "../analysis/raft-story.ts";
-import { meshBench } from "../node-bench.ts";
-import { NodeFailure, type TestSettings } from "../settings.ts";
-import { TestRun } from "../test-run.ts";
-import { linearizableStore } from "../workload/registers.ts";
-import type { StageName } from "../workload/stages/names.ts";
-import { casesOfStage } from "../workload/stages/plots.ts";
-import type { StageCase } from "../workload/stages/schedule.ts";
-import type { TestResult } from "../workload/test-result.ts";
+import { meshBench } from "../plan/node-bench.ts";
+import { NodeFailure, type TestSettings } from "../plan/settings.ts";
+import type { StageName } from "../plan/stage-names.ts";
+import type { StageCase } from "../plan/stage-schedule.ts";
+import { linearizableStore } from "../plan/workloads/registers.ts";
+import type { TestResult } from "../run/result.ts";
+import { TestRun } from "../run/run.ts";
+import { judgeTestRun } from "../verdict/judge.ts";
+import type { StoryStep } from "../verdict/raft-story.ts";
+import { casesOfStage } from "./schedules/plots.ts";
 import { propertyOf, type Search, type StageRun, search, shrink } from "./search.ts";
 
-export { drawnCase } from "../workload/stages/plots.ts";
+export { drawnCase } from "./schedules/plots.ts";
 
 /** Why a program fails a stage. */
 export type StageFailure = {

@@ -1,8 +1,8 @@
 /** Searches a stage for a failure, and then for the smallest schedule that shows it. The caller runs each case. */
 
-import type { JudgedTestRun } from "../analysis/judge.ts";
-import { type StageCase, scheduleOf, wordsOf } from "../workload/stages/schedule.ts";
-import type { TestResult } from "../workload/test-result.ts";
+import { type StageCase, scheduleOf, wordsOf } from "../plan/stage-schedule.ts";
+import type { TestResult } from "../run/result.ts";
+import type { JudgedTestRun } from "../verdict/judge.ts";
 
 /** A run of a case. */
 export type StageRun = { readonly stageCase: StageCase; readonly result: TestResult; readonly judged: JudgedTestRun };

@@ -4,10 +4,10 @@ import type { Body, Message } from "../../../device/node/message.ts";
 import { answerText } from "../../check/raft/commands.ts";
 import { rules } from "../../check/raft/rules.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import { readAnswer } from "../clients.ts";
-import type { Load } from "../load.ts";
-import type { Traffic } from "../traffic.ts";
-import { linearizableStore } from "../workload/registers.ts";
+import { readAnswer } from "../clients/clients.ts";
+import type { Load } from "../clients/load.ts";
+import { linearizableStore } from "../plan/workloads/registers.ts";
+import type { Traffic } from "../world/traffic.ts";
 import {
   type Asked,
   elect,

@@ -2,18 +2,18 @@
 
 import type { Program } from "../../../device/node/index.ts";
 import type { MessageLog, Witness } from "../../../sim/nodes/nodes.ts";
-import { judgeTestRun } from "../analysis/judge.ts";
-import { runGuarded } from "../drive.ts";
-import { withGuard } from "../guarded.ts";
-import { type NodeLogs, readLogs, restoreLogs } from "../report/node-logs.ts";
-import { type NodeProgram, runTest, type TestTools } from "../run-test.ts";
-import type { TestSettings } from "../settings.ts";
-import { Transcript } from "../transcript.ts";
-import type { StageName } from "../workload/stages/names.ts";
-import { casesForCalls, casesOfStage, drawnCase } from "../workload/stages/plots.ts";
-import type { StageCase } from "../workload/stages/schedule.ts";
-import type { TestResult } from "../workload/test-result.ts";
+import type { TestSettings } from "../plan/settings.ts";
+import type { StageName } from "../plan/stage-names.ts";
+import type { StageCase } from "../plan/stage-schedule.ts";
+import { withGuard } from "../programs/modules/guard.ts";
+import { Transcript } from "../programs/process/transcript.ts";
+import { runGuarded } from "../run/driver.ts";
+import { type NodeProgram, runTest, type TestTools } from "../run/execute.ts";
+import { type NodeLogs, readLogs, restoreLogs } from "../run/node-logs.ts";
+import type { TestResult } from "../run/result.ts";
+import { judgeTestRun } from "../verdict/judge.ts";
 import { runInProcess, stageSettings } from "./in-process.ts";
+import { casesForCalls, casesOfStage, drawnCase } from "./schedules/plots.ts";
 import { type Search, type SearchResult, type Shrinking, type StageRun, search } from "./search.ts";
 
 /** A stage, and what the user has fixed of its cases. */

@@ -4,11 +4,11 @@ import { createRandom } from "../../../device/random.ts";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { slackOf } from "../../check/raft/boots.ts";
 import { checkReports } from "../../check/raft/check-reports.ts";
-import { tryProgram } from "../test-run.fixture.ts";
-import { basicStageNames } from "../workload/stages/names.ts";
-import { casesForCalls, casesOfStage } from "../workload/stages/plots.ts";
+import { basicStageNames } from "../plan/stage-names.ts";
+import { tryProgram } from "../run/run.fixture.ts";
 import { drawnCase, runInProcess, searchStage, stageSettings, tryCase } from "./in-process.ts";
 import { raftOf, type Style } from "./raft.fixture.ts";
+import { casesForCalls, casesOfStage } from "./schedules/plots.ts";
 
 const styles: readonly Style[] = [
   { timeoutMs: 5_000, reports: "whole log", dummy: "at 0", forwards: "as client" },

@@ -6,7 +6,9 @@ import type { Node, Program } from "../../../../device/node/index.ts";
 import { isReport, MalformedReport, ReportReader } from "../../../../device/node/raft-reports.ts";
 import { count, listed, seconds } from "../../../base/words.ts";
 import type { RaftProperty } from "../../../check/raft/violation.ts";
-import { meshBench } from "../../../tester/node-bench.ts";
+import { meshBench } from "../../../tester/plan/node-bench.ts";
+import { type StageName, stageNames } from "../../../tester/plan/stage-names.ts";
+import type { StageCase } from "../../../tester/plan/stage-schedule.ts";
 import { reportedFigures, reportedPicture } from "../../../tester/report/reported-picture.ts";
 import {
   drawnCase,
@@ -16,8 +18,6 @@ import {
   stageSettings,
   tryCase,
 } from "../../../tester/stages/in-process.ts";
-import { type StageName, stageNames } from "../../../tester/workload/stages/names.ts";
-import type { StageCase } from "../../../tester/workload/stages/schedule.ts";
 import type { Check, Failure, Outcome } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import { ifTraced, linesOf } from "../../scenes/tracing.ts";

@@ -1,6 +1,6 @@
 /** Where the nodes are in each kind of network. */
 
-import { type NodeAddress, namedAddresses } from "../../sockets/addresses.ts";
+import { type NodeAddress, namedAddresses } from "../../programs/addresses.ts";
 import type { NetworkSetup } from "../protocol.ts";
 
 /** The IP address of each node, by its name. */

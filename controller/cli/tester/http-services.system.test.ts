@@ -1,0 +1,193 @@
+/** HTTP servers and their sockets in the simulator, and what changes a test to real time. */
+
+import { mkdirSync, symlinkSync } from "node:fs";
+import { createServer } from "node:net";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, onTestFinished, test } from "vitest";
+import { createModelRuns } from "../../runs/tester/model-runs.fixture.ts";
+
+const { folder, run, write, read } = createModelRuns();
+
+/** Each key is written once, and every node must have it in the end. */
+const model = `
+  export default {
+    initial: false,
+    step: (has, { method }) => ({ state: has || method === "PUT", output: { status: has || method === "PUT" ? 200 : 404 } }),
+    partition: ({ path }) => path,
+  };
+  export const generate = (_random, { index }) => ({ method: "PUT", path: "/keys/" + index });
+  export const finalReads = (calls) => calls.map(({ input }) => ({ method: "GET", path: input.path }));`;
+
+/** A server whose `put` decides the status of a write. */
+const server = (put = "200", more = "", listen = "process.env.PORT") => `
+  import http from "node:http";
+  const keys = new Set();
+  const peers = process.env.ADRIFT_PEERS.split(",").filter(Boolean);
+  const tell = (peer, key) => fetch("http://" + peer + "/replicate", { method: "POST", body: key, signal: AbortSignal.timeout(300) });
+  const insist = (peer, key) => tell(peer, key).catch(() => setTimeout(insist, 500, peer, key));
+  http.createServer(async (request, response) => {
+    const key = request.method === "POST" ? String(Buffer.concat(await request.toArray())) : request.url;
+    if (request.method !== "GET") keys.add(key);
+    response.writeHead(request.method === "PUT" ? ${put} : keys.has(key) ? 200 : 404).end();
+  }).listen(${listen});
+  console.log("a server may print anything");
+  ${more}`;
+
+const replicating = (how: string) => `(await Promise.allSettled(peers.map((peer) => ${how}(peer, key))), 200)`;
+
+async function testServer(source: string, options = "", exported = "", command = "node server.mjs") {
+  write("model.mjs", model + exported);
+  write("server.mjs", source);
+  const nodes = options.includes("--node-count") ? "" : "--node-count 1";
+  const { out, err } = await run(
+    `test --json --model model.mjs --time-limit 2 --rate 10 ${nodes} ${options} -- ${command}`,
+  );
+  if (out === "") throw new Error(err);
+  return JSON.parse(out);
+}
+
+const partition = "--node-count 2 --nemesis partition";
+
+test("a partition loses a write that is replicated only once, and the run repeats", async () => {
+  const result = await testServer(server(replicating("tell")), partition);
+  expect(result).toMatchObject({ verdict: "invalid", time: "virtual", difference: null });
+  expect(result.promises[0].diagram).toMatch(/GET \/keys\/\d+ → 404 +expected 200/);
+  expect(JSON.parse((await run("replay latest --json")).out).same).toBe(true);
+  const repeated = JSON.parse((await run(`run ${join(result.run, "faults.yaml")} --json`)).out);
+  expect(repeated.fingerprint).toBe(result.fingerprint);
+});
+
+test("a server that tries again is valid, and its timeline shows requests instead of segments", async () => {
+  const { verdict, evidence } = await testServer(server(replicating("insist")), partition);
+  expect(verdict).toBe("valid");
+  expect(evidence.effects.messagesLostAtCuts).toBeGreaterThan(0);
+  expect(read("report.html")).toContain("POST /replicate → 200");
+  expect(read("n0.log")).toContain("a server may print anything");
+});
+
+test("a 5xx may have had an effect, unless outcomeOf says that it had none", async () => {
+  const source = server("keys.size % 2 === 0 ? 503 : 200");
+  expect(await testServer(source)).toMatchObject({ verdict: "valid", figures: { fail: 0 } });
+  const exported = `export const outcomeOf = ({ status }) => (status === 503 ? "fail" : undefined);`;
+  expect(await testServer(source, "", exported)).toMatchObject({ verdict: "invalid", figures: { info: 0 } });
+  expect(JSON.parse((await run("replay latest --json")).out).same).toBe(true);
+});
+
+test("a route that always fails leaves the verdict unknown, and other errors get a caveat", async () => {
+  const nested = model.replace('"/keys/" + index', '"/keys/" + index + (index % 2 === 0 ? "/share" : "")');
+  write("nested.mjs", nested);
+  write("server.mjs", server('key.endsWith("/share") ? 500 : 200'));
+  const { out } = await run("test --json --model nested.mjs --node-count 1 --time-limit 2 -- node server.mjs");
+  expect(JSON.parse(out).promises.at(-1)).toMatchObject({
+    verdict: "unknown",
+    reason: expect.stringContaining('"PUT /keys/…/share"'),
+  });
+  const { verdict, caveats } = await testServer(server("keys.size === 2 ? 504 : 200"));
+  expect([verdict, caveats.join()]).toEqual(["valid", expect.stringContaining("1 request got an error status")]);
+});
+
+test("a compressed response is no wrong answer", async () => {
+  const source = `import http from "node:http"; import { gzipSync } from "node:zlib";
+    http.createServer((_, response) => response.setHeader("content-encoding", "gzip").end(gzipSync(""))).listen(process.env.PORT);`;
+  const { verdict, promises } = await testServer(source);
+  expect([verdict, JSON.stringify(promises)]).toEqual(["unknown", expect.stringContaining("is compressed")]);
+});
+
+test("a caveat says if restarts have left no time to confirm anything", async () => {
+  write("echo.mjs", model.replace(/export const finalReads.*/, ""));
+  write("server.mjs", `await new Promise((resolve) => setTimeout(resolve, 3000)); ${server()}`);
+  const options = "--node-count 1 --time-limit 5 --nemesis crash --nemesis-interval 0.5";
+  const { out } = await run(`test --json --model echo.mjs ${options} -- node server.mjs`);
+  expect(JSON.parse(out).caveats.join()).toContain("there was little to lose");
+});
+
+test("a crash loses what is only in memory", async () => {
+  expect(await testServer(server(), "--nemesis crash")).toMatchObject({ verdict: "invalid", time: "virtual" });
+});
+
+test("npm and tsx may start the server", async () => {
+  mkdirSync(join(folder, "node_modules/.bin"), { recursive: true });
+  const tsx = fileURLToPath(new URL("../../../node_modules/.bin/tsx", import.meta.url));
+  symlinkSync(tsx, join(folder, "node_modules/.bin/tsx"));
+  write("package.json", JSON.stringify({ scripts: { start: "tsx typed.mts" } }));
+  write("typed.mts", `enum Status { ok = 200 } ${server("Status.ok")}`);
+  expect(await testServer("", "", "", "npm start")).toMatchObject({
+    verdict: "valid",
+    time: "virtual",
+    difference: null,
+  });
+});
+
+test.each([
+  ["on another port", server("200", "", "3000"), "", /n0 .*PORT/],
+  [
+    "only on localhost",
+    server(replicating("insist"), "", 'process.env.PORT, "localhost"'),
+    "--node-count 2",
+    /0\.0\.0\.0/,
+  ],
+])("a server that listens %s is told what to change", async (_where, source, options, advice) => {
+  expect((await testServer(source, options)).failure.message).toMatch(advice);
+});
+
+test.each([
+  ["TLS", `(await import("node:tls")).connect(Number(process.env.PORT), "localhost").on("error", () => {});`],
+  ["HTTP/2", `(await import("node:http2")).connect("http://localhost:" + process.env.PORT).on("error", () => {});`],
+  ["Unix socket", `(await import("node:net")).connect("missing.sock").on("error", () => {});`],
+])("a server that uses %s runs in real time, and the output says why", async (reason, source) => {
+  // Final reads would wait for ten seconds.
+  write("model.mjs", model.replace(/export const finalReads.*/, ""));
+  write("server.mjs", server("200", source));
+  const { status, out } = await run("test --model model.mjs --node-count 1 --time-limit 1 -- node server.mjs");
+  expect(out.replaceAll(/\s+/g, " ")).toMatch(new RegExp(`in real time, because [^.]*${reason}`));
+  expect(status).toBe(0);
+});
+
+test("an error of the only server is reported as such, even before it listens", async () => {
+  const source = `await new Promise((resolve) => setTimeout(resolve, 10)); throw new Error("no configuration");`;
+  expect((await testServer(source)).failure.lastErrors.join()).toContain("Error: no configuration");
+});
+
+test("a database outside the test is reached only in real time, where a partition proves nothing", async () => {
+  const ports: string[] = [];
+  const database = createServer((socket) =>
+    socket.on("data", (port) => ports.push(String(port))).on("error", () => {}),
+  );
+  await new Promise<void>((resolve) => database.listen(0, "127.0.0.1", resolve));
+  onTestFinished(() => void database.close());
+  const { port } = database.address() as { port: number };
+  const connect = `(await import("node:net")).connect(${port}, "127.0.0.1").write(process.env.PORT);`;
+  const { verdict, time, promises } = await testServer(server(replicating("insist"), connect), partition);
+  expect([verdict, time, promises.at(-1).reason]).toEqual(["unknown", "real", expect.stringContaining("netns")]);
+  expect(
+    ports.map((each) => each === "8080"),
+    "whether each connection came from a simulated node",
+  ).toEqual([false, false]);
+});
+
+test("a partition reaches the datagrams of a program on standard input and output", async () => {
+  const gossip = (repeats: boolean) => `
+    import dgram from "node:dgram";
+    import { createInterface } from "node:readline";
+    const elements = new Set();
+    const socket = dgram.createSocket("udp4", (list) => JSON.parse(list).forEach((each) => elements.add(each))).bind("9000");
+    const [peer] = process.env.ADRIFT_PEERS.split(":");
+    const spread = (list) => socket.send(JSON.stringify(list), 9000, peer);
+    if (${repeats}) setInterval(() => spread([...elements]), 500);
+    createInterface({ input: process.stdin }).on("line", (line) => {
+      const { src, dest, body: { type, msg_id, element } } = JSON.parse(line);
+      if (type === "add") elements.add(element) && spread([element]);
+      const body = { type: type + "_ok", in_reply_to: msg_id, ...(type === "read" && { value: [...elements] }) };
+      console.log(JSON.stringify({ src: dest, dest: src, body }));
+    });`;
+  for (const repeats of [false, true]) {
+    write("gossip.mjs", gossip(repeats));
+    const { out } = await run(`test --json -w g-set --time-limit 3 ${partition} -- node gossip.mjs`);
+    expect(JSON.parse(out)).toMatchObject({
+      verdict: repeats ? "valid" : "invalid",
+      time: "virtual",
+      difference: null,
+    });
+  }
+});

@@ -1,0 +1,84 @@
+/** `adrift replay` for a run of a learner's nodes: repeats it from its seed, or one of its nodes alone. */
+
+import { stringifyExact } from "../../../device/node/exact-json.ts";
+import { printable } from "../../../device/printable.ts";
+import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
+import { version } from "../../base/version.ts";
+import { count } from "../../base/words.ts";
+import type { Difference } from "../../runs/comparison.ts";
+import { labels } from "../../runs/schemas.ts";
+import type { StoredTestRun } from "../../runs/stored-run.ts";
+import { repeatNode, repeatTestRun } from "../../runs/tester/repeat.ts";
+import { NodeFailure } from "../../tester/plan/settings.ts";
+import type { TestResult } from "../../tester/run/result.ts";
+import { comparisonWord, differenceText } from "../replay-text.ts";
+
+/** The options of `adrift replay`. */
+export type ReplayOptions = { readonly json?: true; readonly node?: string };
+
+/** Prints whether the repetition is identical, or else the first difference. */
+export async function replayTestRun(
+  shell: Shell,
+  testRun: StoredTestRun,
+  options: ReplayOptions,
+  program: readonly string[],
+): Promise<ExitStatus> {
+  if (options.node !== undefined) return replayOne(shell, testRun, options.node, program);
+  const { seed, fingerprint } = testRun.record;
+  const { result, differences, isSame } = await repeatTestRun(shell, testRun);
+  if (options.json === true) {
+    const fingerprints = { kept: fingerprint, now: result.fingerprint };
+    const document = { same: isSame, seed, fingerprints, differences, run: testRun.path };
+    shell.out.write(`${JSON.stringify(document, null, 2)}\n`);
+  } else if (isSame === null) shell.out.write("Stopped before the end: the runs were not compared.\n");
+  else shell.out.write(textOf(testRun, result, differences, isSame, shell));
+  return isSame === null ? exitStatus.unknown : isSame ? exitStatus.done : exitStatus.failed;
+}
+
+function textOf(
+  { record }: StoredTestRun,
+  { events, fingerprint, hasThreads }: TestResult,
+  differences: readonly Difference[],
+  isSame: boolean,
+  shell: Shell,
+): string {
+  const title = `${comparisonWord(isSame, shell.out)}  ${printable(`${record.workload}, seed ${record.seed}`)}\n\n`;
+  if (isSame) return `${title}All ${events.length} events and the fingerprint ${fingerprint} are identical.\n`;
+  const isOwn = record.format === labels.at(-1) && record.versions.adrift === version;
+  const release = isOwn
+    ? ""
+    : " If not: another release of Adrift recorded this run, and its faults and times may differ.";
+  const threads = hasThreads === true ? "The program's own scheduler orders its threads, so its runs may differ. " : "";
+  const node =
+    record.versions.node === process.version
+      ? ""
+      : `Node ${printable(record.versions.node)} recorded this run. A Node.js program may run differently on ${process.version}.\n`;
+  return `${title}${differences.map(differenceText).join("")}${threads}Was the program changed since?${release}\n${node}`;
+}
+
+/** Repeats one node, and prints what it writes to standard error. */
+async function replayOne(
+  shell: Shell,
+  testRun: StoredTestRun,
+  node: string,
+  program: readonly string[],
+): Promise<ExitStatus> {
+  try {
+    const { same, difference } = await repeatNode(shell, testRun, node, program);
+    shell.out.write(
+      `${comparisonWord(difference === null, shell.out)}  ${node} printed the same ${count(same, "message")} as in the run`,
+    );
+    if (difference === null) shell.out.write(".\n");
+    else {
+      const { kept, now } = difference;
+      shell.out.write(
+        `, and then:\n  kept  ${stringifyExact(kept)}\n  now   ${now === null ? "(nothing more)" : stringifyExact(now)}\n`,
+      );
+    }
+    return difference === null ? exitStatus.done : exitStatus.failed;
+  } catch (error) {
+    if (!(error instanceof NodeFailure)) throw error;
+    shell.out.write(`${error.message}\n`);
+    return exitStatus.failed;
+  }
+}

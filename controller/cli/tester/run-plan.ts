@@ -1,0 +1,113 @@
+/** Executes a plan, stores its last run, and prints the verdict. */
+
+import { existsSync } from "node:fs";
+import { join, relative } from "node:path";
+import { stringifyExact } from "../../../device/node/exact-json.ts";
+import type { MessageLog } from "../../../sim/nodes/nodes.ts";
+import { painter } from "../../base/paint.ts";
+import { createProgressBar } from "../../base/progress.ts";
+import type { ExitStatus, Shell } from "../../base/shell.ts";
+import type { JunitFile } from "../../runs/junit-file.ts";
+import { testRunSuite } from "../../runs/junit-suites.ts";
+import { addPageToReport } from "../../runs/report-page.ts";
+import { storeFaults } from "../../runs/tester/faults-file.ts";
+import { repetitionOf } from "../../runs/tester/stage.ts";
+import { openTestFolder, openTestJournal, storeTestRun, type TestInputs } from "../../runs/tester/store.ts";
+import { meshBench } from "../../tester/plan/node-bench.ts";
+import { testDocument } from "../../tester/report/document.ts";
+import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import { reportedText } from "../../tester/report/reported-text.ts";
+import { testText } from "../../tester/report/text.ts";
+import { sizeText } from "../../tester/shrink/variant.ts";
+import { runTests, type TestPlan, type TestWatcher } from "../../tester/test.ts";
+import { statusOf } from "../status.ts";
+
+/** How a plan is shown and stored. */
+export type PlanOutput = Omit<TestInputs, "startedAt"> & {
+  readonly json: boolean;
+  readonly junit: JunitFile | null;
+  /** Whether to print what nodes write to standard error. */
+  readonly showsErrors: boolean;
+  /** Whether to print messages when they are sent, and when they are received. */
+  readonly showsMessages?: { readonly send: boolean; readonly recv: boolean };
+};
+
+/** `report.html` has the whole story. */
+const storyLinesMax = 12;
+
+/** Returns the exit status for the verdict. */
+export async function runPlan(
+  shell: Shell,
+  plan: TestPlan,
+  { json, junit, showsErrors, showsMessages, ...inputs }: PlanOutput,
+): Promise<ExitStatus> {
+  const startedAt = new Date();
+  const interruption = shell.noteInterruption();
+  const bar = createProgressBar(shell.err, inputs.name);
+  const progress = { run: 1, of: plan.runs };
+  const onMessage: MessageLog = (step, { src, dest, body }, atUs) => {
+    if (showsMessages?.[step] !== true) return;
+    bar.clear();
+    shell.err.write(
+      `${(atUs / 1_000_000).toFixed(4).padStart(9)} s  ${step}  ${stringifyExact({ src, dest, body })}\n`,
+    );
+  };
+  const addSuite =
+    junit && ((testRun: ReportedTestRun) => junit.add(testRunSuite(testRun, inputs.name, shell.commandLine)));
+  const watcher: TestWatcher = {
+    onPassed: addSuite,
+    openJournal: (testRun) => openTestJournal(folder, testRun, { ...inputs, startedAt }, shell),
+    onMessage,
+    write: (text: string) => {
+      bar.clear();
+      shell.err.write(text);
+    },
+    onRealTime: (why) => watcher.write?.(`The test begins again in real time, because ${why}.\n`),
+    onRun: (run: number, of: number) => {
+      Object.assign(progress, { run, of });
+    },
+    onProgress: (doneUs: number) => {
+      const run = `run ${progress.run} of ${progress.of}`;
+      const time = `${Math.round(doneUs / 1_000_000)} s`;
+      if (plan.stage !== undefined) bar.show(progress.run / progress.of, run);
+      else bar.show(doneUs / plan.settings.durationUs, plan.runs > 1 ? `${run}, ${time}` : time);
+    },
+    onShrinking: (share, smallest) => bar.show(share, `shrinking a failure: ${sizeText(smallest)}`),
+    isInterrupted: () => interruption.isRequested,
+    onErrorLine: showsErrors ? (node: string, line: string) => shell.err.write(`${node} | ${line}\n`) : undefined,
+  };
+  const folder = openTestFolder({ ...inputs, startedAt }, shell);
+  const finished = await runTests(plan, watcher, folder?.path).catch((error: unknown) => {
+    folder?.abandon();
+    throw error;
+  });
+  bar.clear();
+  const { options = inputs.options, command } = repetitionOf(finished.result, inputs.words, inputs.options) ?? {};
+  const path = folder && storeTestRun(folder, finished, { ...inputs, options, startedAt }, shell);
+  const repeat = command ?? (path && storeFaults(shell, path, finished, { ...inputs, settings: plan.settings }));
+  if (json) {
+    shell.out.write(`${stringifyExact({ ...testDocument(finished), repeat, run: path }, 2)}\n`);
+  } else {
+    const layout = { columns: Math.min(shell.out.columns, 120), paint: painter(shell.out.isColoured) };
+    const { result, judged } = finished;
+    // A stage chooses its own number of nodes.
+    const bench = plan.stage === undefined ? plan.settings.bench : meshBench(result.nodes);
+    shell.out.write(
+      reportedText({ result, violation: judged.violation, bench }, { ...layout, linesMax: storyLinesMax }),
+    );
+    shell.out.write(testText(finished, layout));
+    if (repeat !== null && finished.judged.verdict === "invalid") shell.out.write(`\nRepeat this run:\n  ${repeat}\n`);
+    if (path !== null) {
+      const [node = "n0"] = finished.result.nodes;
+      const isServer = plan.settings.workload.http !== undefined;
+      const hasLog = (plan.program.kind !== "file" && !isServer) || existsSync(join(path, `${node}.log`));
+      const wrote = isServer ? "printed" : "wrote to standard error";
+      const logs = hasLog ? `, and ${node}.log has what ${node} ${wrote}` : "";
+      shell.out.write(`\n${relative(shell.folder, join(path, "report.html"))} shows the messages${logs}.\n`);
+    }
+  }
+  addSuite?.(finished);
+  junit?.write();
+  if (path !== null && finished.result.nodes.length > 0) await addPageToReport(path, shell);
+  return statusOf(finished.judged.verdict);
+}

@@ -1,0 +1,52 @@
+/** `adrift test`: runs a workload on a learner's nodes, and prints the verdict. */
+
+import type { ExitStatus, Shell } from "../../base/shell.ts";
+import { JunitFile } from "../../runs/junit-file.ts";
+import { findWorkload, workloadNameOf } from "../../runs/tester/find-workload.ts";
+import { nodeNamesOf } from "../../runs/tester/node-names.ts";
+import { getsNetwork, planFor, planOf } from "../../runs/tester/plan.ts";
+import { nodesOf } from "../../runs/tester/settings.ts";
+import type { TestOptions } from "../../runs/tester/test-options.ts";
+import { findNodeBench } from "../../tester/plan/find-bench.ts";
+import { runPlan } from "./run-plan.ts";
+import { checkStrayOptions } from "./stray-options.ts";
+
+/** Tests the program in `words`, or in `--bin`, and stores the last run. @param flags The names of all options */
+export async function test(
+  shell: Shell,
+  words: readonly string[],
+  given: TestOptions,
+  flags: readonly string[],
+): Promise<ExitStatus> {
+  for (const warning of checkStrayOptions(words, flags)) shell.err.write(`${warning}\n`);
+  const { testCount, junit: junitPath, network, ...others } = given;
+  const junit = JunitFile.open(shell.folder, junitPath);
+  const chosen = { ...others, runs: testCount ?? given.runs, nodeNames: nodeNamesOf(given, shell.folder) };
+  const found = findNodeBench(chosen.bench, nodesOf(chosen), shell.folder);
+  const bench = found.file;
+  const workload = await findWorkload(chosen, shell);
+  const options: TestOptions = getsNetwork(workload, found, network === true) ? { ...chosen, network: true } : chosen;
+  const isHttp = workload.http !== undefined;
+  const plan = await planFor(shell, found, { words, bin: options.bin, folder: shell.folder, isHttp }, (program) =>
+    planOf(program, workload, options, bench, found.nodes),
+  );
+  if ("ended" in plan) return plan.ended;
+  const name = workloadNameOf(options);
+  const { json = false, logStderr: showsErrors = false } = options;
+  const showsMessages = { send: options.logNetSend === true, recv: options.logNetRecv === true };
+  return runPlan(
+    shell,
+    { ...plan, mayShrink: options.model !== undefined },
+    {
+      name,
+      workload: name,
+      words,
+      options,
+      bench,
+      json,
+      junit,
+      showsErrors,
+      showsMessages,
+    },
+  );
+}

@@ -1,0 +1,79 @@
+/** Leaves the faults of a failing run of `--nemesis` in its folder, as an experiment. A shrunk run adds its requests. */
+
+import { writeFileSync } from "node:fs";
+import { join, relative, sep } from "node:path";
+import { Document } from "yaml";
+import { messageOf } from "../../../device/errors.ts";
+import { formatDurationUs } from "../../../sim/kernel/duration.ts";
+import { commandText } from "../../base/command-text.ts";
+import { adrift, withoutFetching } from "../../base/invocation.ts";
+import type { Shell } from "../../base/shell.ts";
+import { recordedOptions } from "../../experiment/file/schema.ts";
+import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
+import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import type { DrawnEntry } from "../../tester/run/result.ts";
+import type { TestPlan } from "../../tester/test.ts";
+import { kindsTried } from "../../tester/verdict/faults.ts";
+import type { TestOptions } from "./test-options.ts";
+
+type Test = Pick<TestPlan, "settings"> & { readonly words: readonly string[]; readonly options: Partial<TestOptions> };
+
+/** Returns the command that runs the experiment; `null` if there is none. */
+export function storeFaults(shell: Shell, runFolder: string, testRun: ReportedTestRun, test: Test): string | null {
+  const { judged, result, realTime } = testRun;
+  const isOfModel = test.options.model !== undefined && realTime === null;
+  if (judged.verdict !== "invalid" || !(isOfModel || (result.drawn ?? []).length > 0)) return null;
+  const { bench } = test.options;
+  const path = join(runFolder, "faults.yaml");
+  const name = relative(shell.folder, path);
+  const command = `${adrift} ${commandText(["run", name, ...(bench === undefined ? [] : ["--bench", bench])])}`;
+  const experiment = experimentText(testRun, test, relative(runFolder, shell.folder).replaceAll(sep, "/"));
+  const text = `# The faults of a failing run. Delete lines of "faults" and "stops" to find those that matter.\n# ${withoutFetching(command)}\n${experiment}`;
+  try {
+    writeFileSync(path, text);
+    // Some options have wider limits than an experiment.
+    parseProgramExperiment(text, name);
+    return command;
+  } catch (error) {
+    shell.err.write(`The faults of this run cannot be repeated as an experiment: ${messageOf(error)}\n`);
+    return null;
+  }
+}
+
+function experimentText(testRun: ReportedTestRun, { settings, words, options }: Test, folder: string): string {
+  const { result, seed, shrunk } = testRun;
+  const { bin, model, network, memoryLimit, startLimit, allowLostWrites } = options;
+  const kind = model === undefined ? options.workload : undefined;
+  const document = new Document();
+  const inOneLine = (value: unknown, comment?: string) =>
+    Object.assign(document.createNode(value, { flow: true }), { comment: comment && ` ${comment}` });
+  const tried = kindsTried(result);
+  const keepsAll = result.failure !== null || shrunk !== undefined;
+  const linesOf = (wanted: DrawnEntry["list"]) =>
+    result.drawn
+      ?.filter(({ list, kind }) => list === wanted && (kind === undefined || tried.has(kind) || keepsAll))
+      // The text of a stop names a file operation of the whole run, which a shrunk one may not have.
+      .map(({ list, fields, text }) => inOneLine(fields, shrunk !== undefined && list === "stops" ? undefined : text));
+  document.contents = document.createNode({
+    program: inOneLine(bin === undefined ? words : [/[/\\]/.test(bin) ? bin : `./${bin}`, ...words]),
+    folder,
+    model,
+    nodes: options.nodeCount ?? (options.nodeNames && inOneLine(options.nodeNames)),
+    ...{ network, memoryLimit, allowLostWrites },
+    startLimit: startLimit && `${startLimit}s`,
+    latency: options.latency ? `${options.latency}ms` : undefined,
+    duration: formatDurationUs((shrunk?.variant ?? settings).durationUs),
+    seed,
+    workload: inOneLine({ kind, clients: settings.clientCount, operationsPerSecond: options.rate }),
+    faults: linesOf("faults"),
+    recorded: {
+      allFaults: settings.hasAllFaults,
+      ...Object.fromEntries(Object.entries(options).filter(([option]) => option in recordedOptions)),
+      ...(shrunk && { availability: undefined, requests: shrunk.variant.slots?.map((slot) => inOneLine(slot)) }),
+      leaders: linesOf("leaders"),
+      newKeys: linesOf("newKeys"),
+      stops: linesOf("stops"),
+    },
+  });
+  return document.toString({ lineWidth: 0 });
+}

@@ -1,0 +1,86 @@
+/** Finds the workload of a test: a built-in one, or that of a model file. */
+
+import { existsSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import { isAsyncFunction, isGeneratorFunction } from "node:util/types";
+import { closest } from "../../../hardware/suggestion.ts";
+import { type Shell, UserError } from "../../base/shell.ts";
+import { requireModel } from "../../check/own-model/guarded-model.ts";
+import { ModelError } from "../../check/own-model/model.ts";
+import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
+import { workloads } from "../../tester/plan/workloads/index.ts";
+import {
+  type ModelFile,
+  modelWorkload,
+  type RunUserCode,
+  rehearse,
+  speaksHttp,
+} from "../../tester/plan/workloads/own-model.ts";
+import type { Workload } from "../../tester/plan/workloads/workload.ts";
+import { loadModelExports } from "../../tester/programs/modules/load-program.ts";
+import { checkTimeoutMs, runModel } from "../checker/model-file.ts";
+
+/** What the options or an experiment select. `model` is a path, and takes precedence. */
+export type WorkloadChoice = { readonly workload: WorkloadName; readonly model?: string | undefined };
+
+/** Shorter than the limit of a file with a function, within which the generator runs. */
+const callMsMax = 5_000;
+const timeoutMsMax = 60_000;
+
+/** The name under which a run is stored. */
+export function workloadNameOf({ workload, model }: WorkloadChoice): WorkloadName | "model" {
+  return model === undefined ? workload : "model";
+}
+
+/** Runs the model file, if there is one. @throws {UserError} if that is at fault, as do the functions of its workload */
+export async function findWorkload(
+  { workload, model }: WorkloadChoice,
+  { folder, err }: Pick<Shell, "folder" | "err">,
+): Promise<Workload> {
+  if (model === undefined) return workloads[workload];
+  const path = resolve(folder, model);
+  if (!existsSync(path)) throw new UserError(`There is no model file ${path}. Give the path of a .js or .ts file.`);
+  const name = basename(path);
+  const exported = await loadModelExports(path, name, (text) => err.write(text));
+  const run: RunUserCode = (task, work) =>
+    task === "check" ? runModel(name, checkTimeoutMs(), work) : runModel(name, callMsMax, work, task);
+  const plain = run("check", () => modelFileOf(exported));
+  const file = speaksHttp(plain, run) ? { ...plain, http: run("check", () => httpExportsOf(exported)) } : plain;
+  rehearse(file, run);
+  return modelWorkload(file, run);
+}
+
+function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
+  const { default: model, generate, finalReads = () => [], mayWait, timeoutMs = 1_000 } = exported;
+  // A misspelt `finalReads` would hide lost data, and a misspelt `mayWait` would fail a correct lock.
+  refuseMisspelt(exported, ["finalReads", "mayWait"]);
+  requireFunction(generate, 'generate(random) { return { type: "get", key: random.between(0, 5) }; }');
+  requireFunction(finalReads, 'finalReads(calls) { return [{ type: "get", key: 0 }]; }');
+  if (mayWait !== undefined) requireFunction(mayWait, 'mayWait(request) { return request.type === "lock"; }');
+  requireModel(model);
+  if (typeof timeoutMs !== "number" || !Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > timeoutMsMax) {
+    throw new ModelError(`timeoutMs must be a whole number from 1 to ${timeoutMsMax}.`);
+  }
+  return { model, generate, finalReads, mayWait, timeoutMs };
+}
+
+function httpExportsOf(exported: Readonly<Record<string, unknown>>): NonNullable<ModelFile["http"]> {
+  const { outcomeOf } = exported;
+  refuseMisspelt(exported, ["outcomeOf"]);
+  if (outcomeOf === undefined) return {};
+  requireFunction(outcomeOf, 'outcomeOf({ status }) { return status === 503 ? "fail" : undefined; }');
+  return { outcomeOf };
+}
+
+function refuseMisspelt(exported: Readonly<Record<string, unknown>>, optional: readonly string[]): void {
+  const missing = optional.filter((name) => !(name in exported));
+  for (const name of Object.keys(exported)) {
+    const meant = closest(name, missing);
+    if (meant !== null) throw new ModelError(`It exports "${name}". Did you mean "${meant}"?`);
+  }
+}
+
+function requireFunction(value: unknown, example: string): asserts value is (...given: unknown[]) => unknown {
+  if (typeof value === "function" && !isAsyncFunction(value) && !isGeneratorFunction(value)) return;
+  throw new ModelError(`Beside the model, export a plain function, without async or *:\n  export function ${example}`);
+}

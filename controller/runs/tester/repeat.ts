@@ -1,0 +1,170 @@
+/** Repeats a stored test run from its seed, or one of its nodes alone. */
+
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { stringifyExact } from "../../../device/node/exact-json.ts";
+import { printable } from "../../../device/printable.ts";
+import { fingerprintOf, type NodeEvent } from "../../../sim/nodes/nodes.ts";
+import { CleanupProcess } from "../../base/child/cleanup-process.ts";
+import { commandText } from "../../base/command-text.ts";
+import { adrift, asCalled } from "../../base/invocation.ts";
+import { type Shell, UserError } from "../../base/shell.ts";
+import { LogFile } from "../../bench/local/log-file.ts";
+import { isHttpResponse } from "../../check/workloads/http-calls.ts";
+import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
+import { predates } from "../../tester/plan/settings.ts";
+import { workloads } from "../../tester/plan/workloads/index.ts";
+import { scriptedWorkload } from "../../tester/plan/workloads/own-model.ts";
+import type { RequestScript } from "../../tester/plan/workloads/workload.ts";
+import { findCommand, isModule } from "../../tester/programs/find-program.ts";
+import type { TestResult } from "../../tester/run/result.ts";
+import { settingsOfVariant, type Variant } from "../../tester/shrink/variant.ts";
+import { runTests, type TestPlan } from "../../tester/test.ts";
+import { isOfSocket } from "../../tester/verdict/socket-traffic.ts";
+import { DataDirectories } from "../../tester/world/disk/data-directories.ts";
+import { Comparison, type Difference } from "../comparison.ts";
+import { runFiles } from "../run-folder.ts";
+import { requestScriptSchema, testVerdictSchema } from "../schemas.ts";
+import { parseLines, readJson, type StoredTestRun } from "../stored-run.ts";
+import { planOfFile } from "./file-plan.ts";
+import { findProgram, planOf } from "./plan.ts";
+import { type NodeReplay, replayNode } from "./replay-node.ts";
+import type { TestOptions } from "./test-options.ts";
+
+/** A repeated test run. `isSame` is `null` if it was interrupted. */
+export type RepeatedTestRun = {
+  readonly result: TestResult;
+  readonly differences: readonly Difference[];
+  readonly isSame: boolean | null;
+};
+
+/** Repeats a stored test run, and compares the two. */
+export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promise<RepeatedTestRun> {
+  requireRepeatable(testRun);
+  const { fingerprint } = testRun.record;
+  const interruption = shell.noteInterruption();
+  const watcher = {
+    onRun: () => undefined,
+    onProgress: () => undefined,
+    isInterrupted: () => interruption.isRequested,
+  };
+  const plan = planOfStored(shell, testRun);
+  const settings = { ...plan.settings, storedFormat: testRun.record.format };
+  const { result: repeated } = await runTests({ ...plan, settings }, watcher);
+  const result = predates(8, settings) && repeated.failure !== null ? withStoredErrors(repeated, testRun) : repeated;
+  const differences = result.interrupted ? [] : compare(testRun, result);
+  const isSame = result.interrupted ? null : differences.length === 0 && result.fingerprint === fingerprint;
+  return { result, differences, isSame };
+}
+
+/** Gives a node its stored messages again. A `program` replaces the stored one. @throws {NodeFailure} if it fails */
+export async function repeatNode(
+  shell: Shell,
+  testRun: StoredTestRun,
+  node: string,
+  program: readonly string[],
+): Promise<NodeReplay> {
+  const { record } = testRun;
+  const options = record.options as Partial<TestOptions>;
+  const { experiment: file } = testRun;
+  const events = parseLines<NodeEvent>(testRun, "events");
+  const hasSockets = events.some(
+    (each) => each.kind === "message" && (isOfSocket(each) || isHttpResponse(each.message.body)),
+  );
+  if (hasSockets || (options.network ?? (file && parseProgramExperiment(file.text, file.name, file).network)) != null) {
+    throw new UserError(
+      "The nodes of this run used the network, whose bytes are not recorded, so none can be repeated alone.",
+    );
+  }
+  const folder = resolve(shell.folder, record.programFolder ?? "");
+  const ids = [...new Set(events.flatMap((event) => (event.kind === "starts" ? [event.node] : [])))];
+  if (!ids.includes(node)) throw new UserError(`There is no node "${node}" in this run. It had ${ids.join(", ")}.`);
+  const { bin, words } = program.length > 0 ? { words: program } : { bin: options.bin, words: record.words };
+  if (bin === undefined && isModule(words, folder)) {
+    throw new UserError(
+      `${words[0]} exports a function, so no node can be repeated alone. "${adrift} replay ${commandText([testRun.path])}" repeats the whole run.`,
+    );
+  }
+  const command = findCommand(bin, words, folder);
+  const cleanup = new CleanupProcess();
+  const logFolder = mkdtempSync(join(tmpdir(), "adrift-test-run-"));
+  cleanup.remove(logFolder);
+  try {
+    const recorded = {
+      node,
+      ids,
+      seed: record.seed,
+      events,
+      keepsTurns: record.fingerprint !== null,
+      storedFormat: record.format,
+    };
+    const onErrorLine = (_node: string, line: string) => shell.err.write(`${line}\n`);
+    const tools = { cleanup, log: new LogFile(join(logFolder, "node.log")), onErrorLine };
+    const withData = new DataDirectories(cleanup).commandFor(node, command);
+    return await replayNode(recorded, withData, tools);
+  } finally {
+    await cleanup.release();
+  }
+}
+
+/** @throws {UserError} for a run in real time, and for one that was stopped early. */
+function requireRepeatable({ record, path }: StoredTestRun): void {
+  const { interrupted } = readJson(path, runFiles.verdict, testVerdictSchema);
+  if (record.fingerprint !== null && !interrupted) return;
+  const why = interrupted
+    ? "This run was stopped early, so a whole one cannot be compared with it."
+    : "This run was in real time, so it cannot be repeated exactly.";
+  throw new UserError(
+    `${why} \`--node n0\` repeats one node alone, with the messages that it received. The same command runs everything again, ` +
+      `with the same requests and faults:\n  ${printable(asCalled(record.commandLine))}`,
+  );
+}
+
+/**
+ * Before format 8, a node's failure was stored with its stack trace, which names lines of that release. So only the node
+ * and the time of a failure can be compared.
+ */
+function withStoredErrors(result: TestResult, testRun: StoredTestRun): TestResult {
+  const storedEvents = parseLines<NodeEvent>(testRun, "events");
+  const events = result.events.map((event, at) => {
+    const stored = storedEvents[at];
+    return event.kind === "fails" && stored?.kind === "fails" ? { ...event, error: stored.error } : event;
+  });
+  return { ...result, events, fingerprint: fingerprintOf(events) };
+}
+
+function compare({ events }: StoredTestRun, result: TestResult): readonly Difference[] {
+  const comparison = new Comparison(runFiles.events, events);
+  for (const event of result.events) comparison.add(stringifyExact(event));
+  return comparison.finish();
+}
+
+/** Rebuilds the plan of a stored test run. */
+function planOfStored(shell: Shell, testRun: StoredTestRun): TestPlan {
+  const { record, experiment, bench } = testRun;
+  // A model file may have changed or moved, so it is never loaded.
+  const script = scriptOfStored(testRun);
+  const workload = record.workload === "model" ? scriptedWorkload(script) : workloads[record.workload];
+  const { seed, words, programFolder = "" } = record;
+  const isHttp = workload.http !== undefined;
+  if (experiment !== null) {
+    const program = findProgram({ words, folder: resolve(shell.folder, programFolder), isHttp });
+    // The simulator has ignored the settings for the network of boards.
+    const { network: _, ...simulated } = parseProgramExperiment(experiment.text, experiment.name, experiment);
+    return planOfFile(simulated, experiment.name, bench, program, workload, seed);
+  }
+  const options = { ...(record.options as TestOptions), seed, runs: 1 };
+  const plan = planOf(findProgram({ words, bin: options.bin, folder: shell.folder, isHttp }), workload, options, bench);
+  return script.variant === undefined ? plan : { ...plan, settings: settingsOfVariant(plan.settings, script.variant) };
+}
+
+/** Empty for a built-in workload, and for a program that did not start. */
+function scriptOfStored({
+  record,
+  path,
+  events,
+}: StoredTestRun): RequestScript & { readonly variant?: Variant | undefined } {
+  if (record.workload !== "model" || events === "") return { requests: [], finalReads: [], timeoutMs: 1 };
+  return readJson(path, runFiles.requests, requestScriptSchema);
+}

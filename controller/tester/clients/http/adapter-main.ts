@@ -1,0 +1,37 @@
+/** The adapter's process. It is a node to the bench, and a client to the HTTP server that it starts. */
+
+import { writeFileSync } from "node:fs";
+import { createInterface } from "node:readline";
+import { stringifyExact } from "../../../../device/node/exact-json.ts";
+import type { Body, Message } from "../../../../device/node/message.ts";
+import { isHttpRequest } from "../../../check/workloads/http-calls.ts";
+import type { NodeAddress } from "../../programs/addresses.ts";
+import { messageDescriptor } from "../../programs/modules/compiled.ts";
+import { type Endpoint, sendRequest } from "./adapter-client.ts";
+import { startServer } from "./adapter-server.ts";
+import { refusedAnswer } from "./exchange.ts";
+
+const [addressesText = "[]", ...command] = process.argv.slice(2);
+const addresses: readonly NodeAddress[] = JSON.parse(addressesText);
+
+/** `null` until the server listens. */
+let endpoint: Endpoint | null = null;
+
+// The server does not inherit the descriptor.
+delete process.env["ADRIFT_OUTPUT"];
+
+createInterface({ input: process.stdin })
+  .on("line", (line) => void serve(JSON.parse(line)))
+  .on("close", () => process.exit());
+
+async function serve({ src, dest, body }: Message): Promise<void> {
+  const answer = { ...(await answerTo(dest, body)), in_reply_to: body.msg_id };
+  writeFileSync(messageDescriptor, `${stringifyExact({ src: dest, dest: src, body: answer })}\n`);
+}
+
+async function answerTo(node: string, body: Body): Promise<Body> {
+  if (isHttpRequest(body)) return endpoint === null ? refusedAnswer : await sendRequest(body, endpoint);
+  if (body.type !== "init") throw new Error(`The adapter got ${stringifyExact(body)}, which is not an HTTP request.`);
+  endpoint = await startServer(command, node, addresses);
+  return { type: "init_ok" };
+}

@@ -1,0 +1,52 @@
+/** The server's process, as a child of the adapter. Each ends with the other. */
+
+import { constants } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
+import { spawn } from "cross-spawn";
+import { type NodeAddress, serverVariables } from "../../programs/addresses.ts";
+import { listeningHost, loopbackHosts } from "../../programs/local-ports.ts";
+import type { Endpoint } from "./adapter-client.ts";
+
+const pollMs = 10;
+
+/** What a shell returns for a command that it cannot start. */
+const notStartedStatus = 127;
+
+/** Starts the server, and resolves once it listens. The bench limits the time for that. */
+export async function startServer(
+  [file = "", ...args]: readonly string[],
+  node: string,
+  addresses: readonly NodeAddress[],
+): Promise<Endpoint> {
+  const own = addresses.find(({ name }) => name === node);
+  if (own === undefined) throw new Error(`The adapter has no address for ${node}.`);
+  const { port } = own;
+  const hosts = [...new Set([...loopbackHosts, own.host])];
+  // After a crash, the previous server may still be dying, and must not pass for the new one.
+  while ((await listeningHost(port, hosts)) !== null) await sleep(pollMs);
+
+  const env = { ...process.env, ...serverVariables(node, addresses) };
+  // It stays in the adapter's process group, which the bench signals. Its input stays open, since some tools exit at its end.
+  const server = spawn(file, args, { env, stdio: ["pipe", "inherit", "inherit"], windowsHide: true });
+  server.once("error", ({ message }) => {
+    console.error(`The server could not be started: ${message}.`);
+    process.exit(notStartedStatus);
+  });
+  server.once("exit", endLike);
+  process.once("exit", () => server.kill("SIGKILL"));
+
+  for (;;) {
+    const host = await listeningHost(port, hosts);
+    if (host !== null) return { host, port, authority: `${own.host}:${port}` };
+    await sleep(pollMs);
+  }
+}
+
+/** Ends this process as the server has ended, which the bench then reports. */
+function endLike(status: number | null, signal: NodeJS.Signals | null): never {
+  if (signal === null) process.exit(status);
+  // SIGUSR1 would open Node's debugger.
+  if (signal !== "SIGUSR1") process.kill(process.pid, signal);
+  // Node survives some signals, such as SIGPIPE. A shell reports them with this status.
+  process.exit(128 + constants.signals[signal]);
+}

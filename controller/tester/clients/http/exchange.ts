@@ -1,0 +1,85 @@
+/** What a client sends to an HTTP server and makes of its response, in the simulator and over real sockets alike. */
+
+import { parseExact } from "../../../../device/node/exact-json.ts";
+import { type Body, errorCodes } from "../../../../device/node/message.ts";
+import type { HttpRequest } from "../../../check/workloads/http-calls.ts";
+
+/** A request that is ready to be sent. The names of its headers are in lower case. */
+export type EncodedRequest = {
+  readonly method: string;
+  /** The path, with all characters escaped that a request line must not have. */
+  readonly target: string;
+  readonly headers: { readonly [name: string]: string };
+  readonly content: Uint8Array;
+};
+
+/** The most bytes that a client accepts as the body of a response. */
+export const responseBytesMax = 4 << 20;
+
+const jsonType = /^[^;]*[/+]json\s*(?:;|$)/i;
+
+/** @param authority The server's host and port. */
+export function encodeRequest({ method, path, body, headers = {} }: HttpRequest, authority: string): EncodedRequest {
+  const given = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
+  const type = given["content-type"] ?? "application/json";
+  const text = typeof body === "string" && !jsonType.test(type) ? body : JSON.stringify(body);
+  const content = new TextEncoder().encode(text ?? "");
+  const hasLength = body !== undefined || /^(?:POST|PUT|PATCH)$/.test(method);
+  return {
+    method,
+    target: path.replaceAll(/[^!-~]+|#/g, encodeURIComponent),
+    headers: {
+      host: authority,
+      "accept-encoding": "identity",
+      ...(body !== undefined && { "content-type": type }),
+      ...given,
+      ...(hasLength && { "content-length": String(content.length) }),
+    },
+    content,
+  };
+}
+
+/** The answer to a client, without `in_reply_to`. */
+export function responseAnswer(
+  { method, path }: HttpRequest,
+  status: number,
+  headerOf: (name: "content-type" | "content-encoding") => string | undefined,
+  content: Uint8Array,
+): Body {
+  if (content.length > 0 && (headerOf("content-encoding") ?? "identity") !== "identity") return compressedAnswer;
+  const text = new TextDecoder().decode(content);
+  const body = jsonType.test(headerOf("content-type") ?? "") ? jsonOrText(text) : text;
+  return { type: "http", method, path, status, ...(text !== "" && { body }) };
+}
+
+/** The answer if the connection was refused, so that the request was never sent. */
+export const refusedAnswer: Body = {
+  type: "error",
+  code: errorCodes.temporarilyUnavailable,
+  text: "connection refused",
+};
+
+/** The answer if the connection ended before the response was complete. */
+export const resetAnswer: Body = { type: "error", code: errorCodes.crash, text: "connection reset" };
+
+/** The answer if the response is not HTTP/1, or exceeds `responseBytesMax`. */
+export const unreadableAnswer: Body = {
+  type: "error",
+  code: errorCodes.crash,
+  text: `the response is not plain HTTP/1, or has more than ${responseBytesMax >> 20} MiB`,
+};
+
+const compressedAnswer: Body = {
+  type: "error",
+  code: errorCodes.crash,
+  text: "the response is compressed, which the client does not accept",
+};
+
+/** The value of a JSON text; otherwise the text itself. */
+export function jsonOrText(text: string): unknown {
+  try {
+    return parseExact(text);
+  } catch {
+    return text;
+  }
+}

@@ -1,0 +1,150 @@
+/** Turns the requests of a test run's clients into HTTP over the simulated network, and the responses into their answers. */
+
+import type { Body, Message } from "../../../../device/node/message.ts";
+import type { StreamEvent } from "../../../../device/program/protocol/sockets.ts";
+import { type HttpRequest, isHttpRequest } from "../../../check/workloads/http-calls.ts";
+import { serverPort } from "../../programs/addresses.ts";
+import { type HttpHead, HttpReader } from "../../world/sockets/http-reader.ts";
+import { bytesOf, dataOf } from "../../world/sockets/payload.ts";
+import type { SocketNetwork } from "../../world/sockets/socket-network.ts";
+import type { TcpEndpoint } from "../../world/sockets/tcp-endpoint.ts";
+import {
+  encodeRequest,
+  refusedAnswer,
+  resetAnswer,
+  responseAnswer,
+  responseBytesMax,
+  unreadableAnswer,
+} from "./exchange.ts";
+
+/** A request, and its response so far. */
+type Exchange = { readonly request: HttpRequest; head: HttpHead | null; content: string; answer(body: Body): void };
+
+/** The connections to one node that carry no request: those that are kept alive, and those in their handshake. */
+type Pool = { readonly idle: Set<Connection>; readonly opening: Set<Connection> };
+
+/** Each update of the window wakes the server, so it is sent only after this much. */
+const windowUpdateBytes = 256 << 10;
+
+/** The connections to all nodes. A client that has timed out leaves its connection open, so that a late answer is recorded. */
+export class SimulatedClients {
+  readonly #network: SocketNetwork;
+  readonly #send: (answer: Message) => void;
+  /** By node. */
+  readonly #pools = new Map<string, Pool>();
+
+  constructor(network: SocketNetwork, send: (answer: Message) => void) {
+    this.#network = network;
+    this.#send = send;
+  }
+
+  /** Takes a request that has reached its node's machine. */
+  request({ src: client, dest: node, body: request }: Message): void {
+    if (!isHttpRequest(request)) throw new TypeError(`"${request.type}" is no HTTP request.`);
+    const pool = this.#poolOf(node);
+    const [connection = new Connection(this.#network, node, pool)] = pool.idle;
+    const answer = (body: Body) =>
+      this.#send({ src: node, dest: client, body: { ...body, in_reply_to: request.msg_id ?? 0 } });
+    connection.begin({ request, head: null, content: "", answer });
+  }
+
+  /**
+   * Drops the unused connections of a dead node. A request on an idle one would have an unknown outcome for no reason. A repeated
+   * SYN would take its request to the next process, although the verdict assumes that a request dies with a paused node.
+   */
+  forget(node: string): void {
+    const { idle, opening } = this.#poolOf(node);
+    for (const connection of [...idle, ...opening]) connection.fail(refusedAnswer);
+  }
+
+  #poolOf(node: string): Pool {
+    const pool = this.#pools.get(node) ?? { idle: new Set(), opening: new Set() };
+    this.#pools.set(node, pool);
+    return pool;
+  }
+}
+
+class Connection {
+  readonly #node: string;
+  readonly #pool: Pool;
+  readonly #endpoint: TcpEndpoint;
+  readonly #reader = new HttpReader("responses", () => this.#exchange?.request.method);
+  #isConnected = false;
+  /** What it has read since its last window update. */
+  #unreportedBytes = 0;
+  /** `null` while it is idle or closed. */
+  #exchange: Exchange | null = null;
+
+  constructor(network: SocketNetwork, node: string, pool: Pool) {
+    this.#node = node;
+    this.#pool = pool;
+    pool.opening.add(this);
+    this.#endpoint = network.connectBeside(node, serverPort, (event) => this.#receive(event));
+  }
+
+  begin(exchange: Exchange): void {
+    this.#pool.idle.delete(this);
+    this.#exchange = exchange;
+    if (this.#isConnected) this.#write(exchange.request);
+  }
+
+  /** Closes it, and answers its request if it has one. */
+  fail(answer: Body): void {
+    const exchange = this.#exchange;
+    this.#exchange = null;
+    this.#close();
+    exchange?.answer(answer);
+  }
+
+  #close(): void {
+    this.#pool.idle.delete(this);
+    this.#pool.opening.delete(this);
+    this.#endpoint.close();
+  }
+
+  #write(request: HttpRequest): void {
+    const { method, target, headers, content } = encodeRequest(request, `${this.#node}:${serverPort}`);
+    const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
+    this.#endpoint.write(`${method} ${target} HTTP/1.1\r\n${lines.join("")}\r\n${dataOf(content)}`);
+  }
+
+  #receive(event: StreamEvent): void {
+    if (event.kind === "window") return;
+    if (event.kind === "data") this.#read(event.data);
+    else if (event.kind === "connected") {
+      this.#isConnected = true;
+      this.#pool.opening.delete(this);
+      if (this.#exchange !== null) this.#write(this.#exchange.request);
+    } else if (event.kind === "end" && this.#reader.endsWithConnection) this.#complete(false);
+    else this.fail(this.#isConnected ? resetAnswer : refusedAnswer);
+  }
+
+  #read(data: string): void {
+    const foreign = this.#reader.read(data, ({ head, isLast, content }) => {
+      const exchange = this.#exchange;
+      if (exchange === null) return this.#close();
+      if (head.status === 101) return this.fail(unreadableAnswer);
+      // An interim response, such as 103.
+      if (head.status < 200) return;
+      exchange.head = head;
+      exchange.content += content;
+      if (exchange.content.length > responseBytesMax) this.fail(unreadableAnswer);
+      else if (isLast) this.#complete(!/close/i.test(head.headers.get("connection") ?? ""));
+    });
+    if (foreign !== "") this.fail(unreadableAnswer);
+    this.#unreportedBytes += data.length;
+    if (this.#unreportedBytes < windowUpdateBytes) return;
+    this.#endpoint.extendWindow(this.#unreportedBytes);
+    this.#unreportedBytes = 0;
+  }
+
+  #complete(isKeptAlive: boolean): void {
+    const exchange = this.#exchange;
+    this.#exchange = null;
+    if (isKeptAlive) this.#pool.idle.add(this);
+    else this.#close();
+    if (exchange === null || exchange.head === null) return;
+    const { request, head, content, answer } = exchange;
+    answer(responseAnswer(request, head.status, (name) => head.headers.get(name), bytesOf(content)));
+  }
+}

@@ -1,0 +1,223 @@
+/** The load of a test run: requests at random times while faults happen, and final requests to all nodes afterwards. */
+
+import type { Random } from "../../../device/random.ts";
+import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
+import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import type { Call } from "../../check/workloads/calls.ts";
+import type { TestSettings } from "../plan/settings.ts";
+import type { RequestScript, Requests, Slot } from "../plan/workloads/workload.ts";
+import type { Recovery } from "../run/result.ts";
+import { findHang, type Records } from "../verdict/hangs.ts";
+import type { Liars } from "../world/liars.ts";
+import type { Clients } from "./clients.ts";
+import { type BoardConditions, FinalRequests } from "./final-requests.ts";
+
+/** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
+const patienceMs = 5_000;
+const patienceLatencies = 10;
+/** At the end, the interval between checks whether all requests are answered. */
+const pollEveryUs = 10_000;
+/** After the final requests, the interval between checks whether a request still hangs. */
+const hangPollUs = 1_000_000;
+
+/** The parts of a test run that its load uses. */
+export type LoadParts = {
+  readonly world: Pick<NodeWorld, "queue" | "nowUs">;
+  readonly clients: Clients;
+  readonly requests: Requests;
+  readonly liars: Liars;
+  readonly random: Random;
+  /** What the test run has recorded so far. */
+  readonly records: () => Pick<Records, "events" | "faults">;
+  /** On a rack: whether a cut separates a node from these clients. */
+  readonly isOutOfReach?: (node: string) => boolean;
+  readonly boards?: BoardConditions;
+};
+
+/** A client always asks the same node. After an unknown outcome, it continues under a new name. */
+type ClientState = {
+  readonly index: number;
+  readonly node: string;
+  name: string;
+  isBusy: boolean;
+  /** The draws of its recorded slots that have come while it was busy. */
+  readonly due: number[];
+};
+
+type SentRequest = Omit<Slot, "at"> & { readonly atUs: number };
+
+/** Decides when which client sends a request, and records the calls. */
+export class Load {
+  readonly calls: Call[] = [];
+  /** Whether the final requests have ended, and with them the wait for a request that hangs. */
+  isOver = false;
+  /** True while the workload makes a request. It stays true if a guard interrupts that. */
+  isGenerating = false;
+  /** The requests that were still due at the time limit; 0 before it. */
+  unsent = 0;
+  /** How many requests have succeeded at each node, without the final ones. */
+  readonly successes = new Map<string, number>();
+  /** Missing until the final requests have ended, and without any. */
+  recovery: Recovery | undefined;
+  readonly #settings: TestSettings;
+  readonly #parts: LoadParts;
+  readonly #nodes: readonly string[];
+  readonly #clientStates: readonly ClientState[];
+  /** The requests that were sent, without the final ones. */
+  readonly #sent: SentRequest[] = [];
+  #beganUs = 0;
+  #clientCount = 0;
+  /** Requests that were due while all clients waited. */
+  #owed = 0;
+  #phase: "working" | "finishing" | "stopped" = "working";
+
+  constructor(settings: TestSettings, parts: LoadParts) {
+    this.#settings = settings;
+    this.#parts = parts;
+    this.#nodes = settings.bench.boards.map(({ name }) => name);
+    this.#clientStates = Array.from({ length: settings.clientCount }, (_, index) => ({
+      index,
+      node: this.#nodes[index % this.#nodes.length] ?? "",
+      name: this.newClient(),
+      isBusy: false,
+      due: [],
+    }));
+  }
+
+  /** Sends requests from now until `endUs`: at the recorded times if there are any, or else at random ones. */
+  schedule(endUs: number): void {
+    const slots = this.#settings.recorded?.requests;
+    this.#beganUs = this.#parts.world.nowUs;
+    if (slots === undefined) this.#scheduleRandom(endUs);
+    else for (const slot of slots) this.#scheduleSlot(slot, endUs);
+  }
+
+  /** Waits for the open requests, and then sends the final ones. */
+  finish(): void {
+    const { world, clients } = this.#parts;
+    const { queue, nowUs } = world;
+    if (this.#phase === "stopped") return;
+    this.#phase = "finishing";
+    this.unsent += this.#owed;
+    this.#owed = 0;
+    if (clients.openCount > 0) queue.at(nowUs + pollEveryUs, () => this.finish());
+    else this.#askFinally();
+  }
+
+  /** See `Requests.writeApart`. */
+  readonly writeApart = (isOn: boolean): void => this.#parts.requests.writeApart?.(isOn);
+
+  /** See `Requests.script`. */
+  get script(): RequestScript | undefined {
+    const script = this.#parts.requests.script?.();
+    const slotOf = ({ atUs, client, draw }: SentRequest): Slot => ({
+      at: formatDurationUs(atUs - this.#beganUs),
+      client,
+      draw,
+    });
+    return script && { ...script, slots: this.#sent.map(slotOf) };
+  }
+
+  /** Ends the load early, without final requests. */
+  stop(): void {
+    this.#phase = "stopped";
+    this.#owed = 0;
+  }
+
+  /** How long a client waits for an answer. */
+  get patienceUs(): number {
+    const { workload, latency } = this.#settings;
+    return 1_000 * Math.max(workload.patienceMs ?? patienceMs, patienceLatencies * latency.meanMs);
+  }
+
+  /** A name for a new client. Some programs parse these names, so they are like Maelstrom's. */
+  newClient(): string {
+    this.#clientCount += 1;
+    return `c${this.#clientCount}`;
+  }
+
+  #scheduleRandom(endUs: number): void {
+    const { requestsPerSecond } = this.#settings;
+    if (requestsPerSecond <= 0) return;
+    const { world, random } = this.#parts;
+    // A quarter of the requests come right after another one, since many errors need two at the same time.
+    const meanUs = 1_000_000 / requestsPerSecond;
+    const gapUs = random.chance(1, 4)
+      ? random.between(1, 200)
+      : random.between(1, Math.max(2, Math.round((8 / 3) * meanUs)));
+    const atUs = world.nowUs + gapUs;
+    if (atUs >= endUs) return;
+    world.queue.at(atUs, () => {
+      if (this.#phase !== "working") return;
+      this.#owed += 1;
+      this.#request();
+      this.#scheduleRandom(endUs);
+    });
+  }
+
+  #scheduleSlot({ at, client, draw }: Slot, endUs: number): void {
+    const atUs = this.#beganUs + parseDurationUs(at);
+    if (atUs >= endUs) return;
+    this.#parts.world.queue.at(atUs, () => {
+      this.#clientStates[client % this.#clientStates.length]?.due.push(draw);
+      this.#request();
+    });
+  }
+
+  /** Lets a free client send a request, if one is due. */
+  #request(): void {
+    if (this.#phase !== "working") return;
+    const { liars, random, isOutOfReach } = this.#parts;
+    // Answers of a liar would mean nothing.
+    const free = this.#clientStates.filter(({ isBusy, node }) => !isBusy && !liars.has(node) && !isOutOfReach?.(node));
+    const named = free.find(({ due }) => due.length > 0);
+    if (named !== undefined) this.#send(named, named.due.shift());
+    else if (this.#owed > 0 && free.length > 0) {
+      this.#owed -= 1;
+      this.#send(random.pick(free));
+    }
+  }
+
+  #send(client: ClientState, draw?: number): void {
+    const { world, clients, requests, liars } = this.#parts;
+    const { name, node, index } = client;
+    this.#sent.push({ atUs: world.nowUs, client: index, draw: draw ?? this.#sent.length });
+    client.isBusy = true;
+    this.isGenerating = true;
+    const question = { client: name, node, body: requests.next(index, draw), timeoutUs: this.patienceUs };
+    this.isGenerating = false;
+    liars.noteRequest(question.body);
+    clients.ask(question, false, (call) => {
+      this.calls.push(call);
+      requests.completed?.(index, call);
+      if (call.outcome === "ok") this.successes.set(node, (this.successes.get(node) ?? 0) + 1);
+      if (call.outcome === "info") client.name = this.newClient();
+      // The next request begins later than this answer, so that the order of the two is known.
+      world.queue.at(world.nowUs + 1, () => {
+        client.isBusy = false;
+        this.#request();
+      });
+    });
+  }
+
+  #askFinally(): void {
+    const parts = { ...this.#parts, calls: this.calls, patienceUs: this.patienceUs, newClient: () => this.newClient() };
+    new FinalRequests(this.#settings, parts, (calls, recovery) => {
+      if (this.#phase === "stopped") return;
+      for (const call of calls) this.calls.push(call);
+      this.recovery = recovery;
+      this.#awaitLateAnswers();
+    }).begin(this.successes.size > 0);
+  }
+
+  /** An answer after the client's timeout is still an answer, so only a long silence shows that a request hangs. */
+  #awaitLateAnswers(): void {
+    if (this.#phase === "stopped") return;
+    const { world, records } = this.#parts;
+    const { workload, isRealTime, network } = this.#settings;
+    const bench = { nodes: this.#nodes, isVirtualTime: !isRealTime, hasNetwork: network !== undefined };
+    const hang = findHang({ ...records(), ...bench }, workload);
+    if (hang === null || hang.untilUs <= world.nowUs) this.isOver = true;
+    else world.queue.at(world.nowUs + hangPollUs, () => this.#awaitLateAnswers());
+  }
+}

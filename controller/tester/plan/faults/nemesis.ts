@@ -1,0 +1,220 @@
+/**
+ * Schedules the faults of `--nemesis` in a test run. Many bugs need several faults in a certain order, so faults come in scenes.
+ * A scene names roles, such as the leader, and times in fault intervals. When it begins, the nemesis assigns nodes to the roles
+ * and queues the start and end of each fault. A change may wait for an election or for successful requests, and then delays the
+ * rest of its scene by the same time.
+ *
+ * Scenes never overlap: the next one begins only after all changes of the last one and a calm time, in which the nodes can
+ * recover. No change is scheduled after the end of the run.
+ *
+ * For example, take `--nemesis partition,crash`, an interval of 10 s, and three nodes of which n1 leads. If the scene
+ * `staleCandidates` begins at 25 s, it cuts off one follower, say n3, until 30 s. Just as n3 returns without the latest writes,
+ * n1 crashes, and stays down until 33 s. The next scene begins at 45 s.
+ */
+
+import { createRandom, type Random, shuffled } from "../../../../device/random.ts";
+import type { BenchAction } from "../../../base/bench-action.ts";
+import type { FaultInjector } from "../../../experiment/fault-injector.ts";
+import { whyImpossible } from "../../../experiment/fault-kinds.ts";
+import type { Fault } from "../../../experiment/model.ts";
+import type { Occurrence } from "../../../experiment/schedule.ts";
+import { type DrawnEntry, type IdleFault, type NodeFaultKind, survivableFaultKinds } from "../../run/result.ts";
+import type { TestSettings } from "../settings.ts";
+import { type Cast, type CastFault, castFault } from "./cast.ts";
+import { noteTried, type Tried } from "./exploration.ts";
+import { type EndPeriod, FaultRecord } from "./fault-record.ts";
+import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
+import { assumedTried, firstCalm, scenesInOrder, turnOf } from "./scene-order.ts";
+import type { FaultGroup, Moment, Shape } from "./scenes.ts";
+import { type Awaited, ServiceWatch } from "./service-watch.ts";
+
+type PlannedChange = {
+  atUs: number;
+  readonly awaits: Awaited | undefined;
+  make(view: TestRunView, atUs: number): FaultChange | null;
+};
+
+const awaitedAt: Partial<Record<Moment, Awaited>> = { ending: "service", election: "election", service: "answer" };
+const pollEveryUs = 50_000;
+
+/** The kinds of faults that a test run is asked to draw. */
+export function drawnKinds({ faults, hasAllFaults, offeredFaults = [] }: TestSettings): readonly NodeFaultKind[] {
+  return [...new Set([...faults, ...(hasAllFaults === true ? [...survivableFaultKinds, ...offeredFaults] : [])])];
+}
+
+/** The kinds of all faults that a test run may have, drawn or from an experiment. */
+export function plannedKinds(settings: TestSettings): readonly string[] {
+  const stops = settings.recorded?.stops ?? [];
+  return [
+    ...drawnKinds(settings),
+    ...settings.scheduled.map(({ fault }) => fault.kind),
+    ...stops.map(({ fault }) => fault),
+  ];
+}
+
+/** The plan of one run. */
+export class Nemesis implements FaultPlan {
+  readonly endUs: number;
+  readonly idle: readonly IdleFault[];
+  readonly drawn: readonly DrawnEntry[];
+  readonly #record: FaultRecord;
+  readonly #settings: TestSettings;
+  readonly #injector: FaultInjector;
+  readonly #cutsCables: boolean;
+  readonly #random: Random;
+  readonly #tried: Tried;
+  readonly #watch: ServiceWatch;
+  readonly #scenes: Iterator<FaultGroup, undefined>;
+  /** All nodes. The first one stands in for a leader that is not known, and then moves to the end. */
+  readonly #standIns: string[];
+  #victim: string | null = null;
+  /** The rest of the present scene, in the order of time. */
+  readonly #changes: PlannedChange[] = [];
+  /** The earliest start of the next scene. */
+  #sceneUs: number;
+  /** As measured before the present scene. */
+  #startUpUs = 0;
+  #ids = 0;
+
+  /** @param cutsCables See `Cast`. */
+  constructor(settings: TestSettings, injector: FaultInjector, cutsCables: boolean) {
+    const { bench, seed, durationUs, faultIntervalUs } = settings;
+    this.endUs = durationUs;
+    this.#record = new FaultRecord(durationUs);
+    this.drawn = this.#record.entries;
+    this.idle = drawnKinds(settings).flatMap((kind) => {
+      const why = whyImpossible(kind, settings, true);
+      return why === null ? [] : { kind, why };
+    });
+    const kinds = drawnKinds(settings).filter((kind) => this.idle.every((idle) => idle.kind !== kind));
+    this.#settings = settings;
+    this.#injector = injector;
+    this.#cutsCables = cutsCables;
+    this.#random = createRandom(seed).fork("nemesis");
+    this.#tried = settings.tried ?? assumedTried(settings, kinds);
+    this.#watch = new ServiceWatch(settings);
+    this.#scenes = scenesInOrder(settings, kinds, this.#tried, () => ({
+      recovery: this.#watch.recoveryUs / faultIntervalUs,
+      startUp: this.#startUpUs / faultIntervalUs,
+    }));
+    this.#standIns = [
+      ...shuffled(
+        bench.boards.map(({ name }) => name),
+        this.#random,
+      ),
+    ];
+    this.#sceneUs = kinds.length === 0 ? durationUs : Math.round(faultIntervalUs * firstCalm);
+  }
+
+  get nextUs(): number | null {
+    return this.#changes[0]?.atUs ?? (this.#sceneUs < this.endUs ? this.#sceneUs : null);
+  }
+
+  take(view: TestRunView): FaultChange | null {
+    const [change] = this.#changes;
+    const awaited = change === undefined ? "service" : change.awaits;
+    const isEarly = change === undefined && view.isSettling === true;
+    if (isEarly || (awaited !== undefined && this.#watch.mustWait(awaited, change?.atUs ?? this.#sceneUs, view))) {
+      for (const each of this.#changes) each.atUs = Math.min(each.atUs + pollEveryUs, this.endUs);
+      this.#sceneUs += pollEveryUs;
+    } else if (change === undefined) this.#beginScene(view);
+    else {
+      this.#changes.shift();
+      this.#watch.note(change.atUs, view);
+      return change.make(view, change.atUs);
+    }
+    return null;
+  }
+
+  #beginScene({ leader, startUpUs = 0 }: TestRunView): void {
+    // A crash loop takes about three start-ups, and must leave half of the run to other scenes.
+    this.#startUpUs = Math.min(startUpUs, this.endUs / 6);
+    const { hasAllFaults, network, faultIntervalUs } = this.#settings;
+    const timeOf = (share: number): number => Math.min(this.#sceneUs + Math.round(share * faultIntervalUs), this.endUs);
+    const scene = this.#scenes.next().value ?? [];
+    let cast = this.#castAround(leader, this.#sceneUs);
+    const loopEnd = scene.findLast(({ isRepeat }) => isRepeat)?.during?.[1];
+    for (const [place, shape] of scene.entries()) {
+      const { kind, during: [from, to] = [0, 1], moment, keepsCast } = shape;
+      if (timeOf(from) >= this.endUs) continue;
+      const losesData = network !== undefined && kind === "power-cut";
+      const writesFrom = hasAllFaults === true ? shape.writesFrom : losesData ? from : undefined;
+      if (writesFrom !== undefined && !shape.isRepeat)
+        this.#addWrites(timeOf(writesFrom), timeOf(loopEnd ?? (hasAllFaults === true ? to : from + 0.5)));
+      this.#add(shape, timeOf(from), timeOf(to), (view, atUs) => {
+        if ((moment === "election" || moment === "service") && !keepsCast) cast = this.#castAround(view.leader, atUs);
+        noteTried(this.#tried, scene, place);
+        return castFault(shape, cast);
+      });
+    }
+    this.#changes.sort((one, other) => one.atUs - other.atUs);
+    this.#sceneUs = timeOf(turnOf(scene, this.#settings));
+  }
+
+  #castAround(known: string | null, atUs: number): Cast {
+    this.#record.leader(known, atUs);
+    const { bench, sparesMajority = false } = this.#settings;
+    const random = this.#random;
+    const standIn = this.#standIns.shift() ?? "";
+    this.#standIns.push(standIn);
+    const leader = known ?? standIn;
+    const followers = this.#standIns.filter((node) => node !== leader);
+    const nodes = [leader, ...shuffled(followers, random)];
+    this.#victim ??= leader;
+    return { bench, nodes, victim: this.#victim, sparesMajority, cutsCables: this.#cutsCables, random };
+  }
+
+  #addWrites(beginUs: number, endUs: number): void {
+    let endPeriod: EndPeriod | undefined;
+    for (const isOn of [true, false]) {
+      const make = ({ writeApart }: TestRunView, atUs: number): null => {
+        writeApart?.(isOn);
+        if (isOn) endPeriod = this.#record.newKeys(atUs);
+        else endPeriod?.(atUs);
+        return null;
+      };
+      this.#changes.push({ atUs: isOn ? beginUs : endUs, awaits: isOn ? "service" : undefined, make });
+    }
+  }
+
+  /** @param castAtBegin Chooses the nodes, which may depend on an election within the scene. */
+  #add(
+    shape: Shape,
+    beginUs: number,
+    endUs: number,
+    castAtBegin: (view: TestRunView, atUs: number) => CastFault,
+  ): void {
+    const { kind, moment, awaitsFailover, writesFrom } = shape;
+    const id = ++this.#ids;
+    const occurrenceOf = (fault: Fault): Occurrence => ({ id: ++this.#ids, fault, times: 0, beginUs, endUs, line: 0 });
+    let occurrences: readonly Occurrence[] = [];
+    let undoings: readonly Occurrence[] = [];
+    let endPeriod: EndPeriod | undefined;
+    const begin = (view: TestRunView, atUs: number): FaultChange | null => {
+      // Waits may have pushed it to the end, where it would count as tried without any effect.
+      if (atUs >= this.endUs && this.#settings.storedFormat !== 6) return null;
+      const { faults, undoing, text, endText, hit = [] } = castAtBegin(view, atUs);
+      endPeriod = this.#record.fault({ kind, text }, faults, atUs);
+      occurrences = faults.map(occurrenceOf);
+      undoings = undoing === undefined ? [] : [{ ...occurrenceOf(undoing), endUs: null }];
+      this.#watch.hit.set(id, hit);
+      return { id, actions: this.#perform("begin", occurrences), begins: { kind, text, endText }, ends: false };
+    };
+    const end = (_view: TestRunView, atUs: number): FaultChange | null => {
+      if (!this.#watch.hit.delete(id)) return null;
+      endPeriod?.(atUs);
+      const actions = [...this.#perform("end", occurrences), ...this.#perform("begin", undoings)];
+      return { id, actions, begins: null, ends: true };
+    };
+    // A bit flips in a moment, and its server starts again at once.
+    this.#changes.push(
+      { atUs: beginUs, awaits: writesFrom === undefined ? moment && awaitedAt[moment] : undefined, make: begin },
+      { atUs: kind === "bit-rot" ? beginUs : endUs, awaits: awaitsFailover && "service", make: end },
+    );
+  }
+
+  #perform(kind: "begin" | "end", occurrences: readonly Occurrence[]): readonly BenchAction[] {
+    const view = { boards: this.#standIns, leader: null, voters: this.#standIns };
+    return occurrences.flatMap((occurrence) => this.#injector.perform({ atUs: 0, kind, occurrence }, view).actions);
+  }
+}

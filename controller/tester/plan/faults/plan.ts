@@ -1,0 +1,41 @@
+/** The faults of a test run as a sequence of changes, which the simulator and the boards carry out. */
+
+import type { BenchAction } from "../../../base/bench-action.ts";
+import type { DrawnEntry, IdleFault, NodeFault } from "../../run/result.ts";
+
+/** What a plan can know of the running nodes, and ask of their clients. */
+export type TestRunView = {
+  /** By the nodes' own reports. */
+  readonly leader: string | null;
+  /** How many requests have succeeded at each node. */
+  readonly successes: ReadonlyMap<string, number>;
+  /** How long a node usually takes from its start until it is ready. */
+  readonly startUpUs?: number;
+  /** Whether an adapter is still ending a fault of its own. */
+  readonly isSettling?: boolean;
+  /** See `Requests.writeApart`. */
+  readonly writeApart?: (isOn: boolean) => void;
+};
+
+/** A fault begins, ends, or both at once. With neither, a flapping cable turns. */
+export type FaultChange = {
+  /** The same for all changes of one fault. */
+  readonly id: number;
+  readonly actions: readonly BenchAction[];
+  readonly begins: (Pick<NodeFault, "kind" | "text" | "endText"> & Pick<IdleFault, "line">) | null;
+  readonly ends: boolean;
+};
+
+/** The faults of an experiment, or those of `--nemesis`. Times count from the clients' start. */
+export type FaultPlan = {
+  /** When to call `take`; `null` after the last change. */
+  readonly nextUs: number | null;
+  /** When the clients stop. No fault lasts longer. */
+  readonly endUs: number;
+  /** The faults that were left out so far. */
+  readonly idle: readonly IdleFault[];
+  /** What `--nemesis` has done so far. */
+  readonly drawn?: readonly DrawnEntry[];
+  /** The change that is due; `null` while a fault waits. */
+  take(view: TestRunView): FaultChange | null;
+};

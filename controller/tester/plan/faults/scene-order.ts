@@ -1,0 +1,134 @@
+/** The scenes of a run: for seed 1 a fixed opening, and then drawn ones. */
+
+import { createRandom } from "../../../../device/random.ts";
+import type { NodeFaultKind } from "../../run/result.ts";
+import { predates, type TestSettings } from "../settings.ts";
+import {
+  type Drawing,
+  drawCrashLoop,
+  drawFollowing,
+  drawScene,
+  noteTried,
+  type Tried,
+  withRepeats,
+} from "./exploration.ts";
+import { adapterShapes, type FaultGroup, openingScenes, scenesOf } from "./scenes.ts";
+
+type DrawingOf = (kinds: readonly NodeFaultKind[]) => Drawing;
+
+/** Seeds 1 to 10 continue each other, then 11 to 20, and so on. */
+const seedsInSeries = 10;
+/** Bounds the work for long runs, which try everything anyway. */
+const assumedIntervalsMax = 300;
+
+/** @param timesOf Returns the nodes' times as measured so far. */
+export function* scenesInOrder(
+  settings: TestSettings,
+  kinds: readonly NodeFaultKind[],
+  tried: Tried,
+  timesOf: () => Pick<Drawing, "recovery" | "startUp">,
+): Generator<FaultGroup, undefined> {
+  const { seed, storedFormat, hasAllFaults = false, sparesMajority = false, faults } = settings;
+  if (kinds.length === 0) return;
+  const isSingleNode = settings.bench.boards.length === 1;
+  const random = createRandom(seed).fork("scenes");
+  const drawingOf: DrawingOf = (from) => ({
+    kinds: from,
+    tried,
+    random,
+    hasAllFaults,
+    sparesMajority,
+    isSingleNode,
+    intervalUs: settings.faultIntervalUs,
+    ...timesOf(),
+  });
+  if (storedFormat === 6) yield* fixedScenes(settings, kinds);
+  else if (seed === 1) yield* opening(settings, kinds, drawingOf);
+  else
+    yield* onceEach(
+      kinds.filter((kind) => faults.includes(kind)),
+      drawingOf,
+    );
+  for (;;) {
+    const drawing = drawingOf(kinds);
+    yield (predates(8, settings) ? null : drawCrashLoop(drawing)) ?? drawScene(drawing);
+  }
+}
+
+/** With all faults, the fixed scenes repeat their power cut. A crash loop follows the first repetition, and a further fault each other. */
+function* opening(settings: TestSettings, kinds: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<FaultGroup> {
+  let isLoopDue = !predates(8, settings);
+  for (const scene of fixedScenes(settings, kinds)) {
+    const drawing = drawingOf(kinds.filter((kind) => kind !== "lie"));
+    const varies = drawing.hasAllFaults && !drawing.sparesMajority && drawing.tried.has("power-cut");
+    const repeated = scene.find(({ kind }) => varies && kind === "power-cut");
+    if (repeated === undefined) yield scene;
+    else if (isLoopDue) {
+      isLoopDue = false;
+      yield withRepeats(repeated, { kind: "crash", of: "all" }, drawing);
+    } else yield [...scene, drawFollowing(repeated, drawing)];
+  }
+}
+
+/** Even a short run should have every kind that the user has named. */
+function* onceEach(named: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<FaultGroup> {
+  const left = new Set(named);
+  while (left.size > 0) {
+    const scene = drawScene(drawingOf([...left]));
+    const repeatedAt = scene.findIndex(({ kind }) => !left.delete(kind));
+    yield repeatedAt === -1 || left.size === 0 ? scene : scene.slice(0, repeatedAt);
+  }
+}
+
+/** What the earlier seeds of its series try if no fault waits. So a seed alone determines its run, and still adds to theirs. */
+export function assumedTried(settings: TestSettings, kinds: readonly NodeFaultKind[]): Tried {
+  const tried: Tried = new Map();
+  for (let seed = settings.seed - ((settings.seed - 1) % seedsInSeries); seed < settings.seed; seed += 1) {
+    let left = Math.min(settings.durationUs / settings.faultIntervalUs - firstCalm, assumedIntervalsMax);
+    for (const scene of scenesInOrder({ ...settings, seed }, kinds, tried, () => ({ recovery: 0, startUp: 0 }))) {
+      for (const [place, { during }] of scene.entries()) if ((during?.[0] ?? 0) < left) noteTried(tried, scene, place);
+      left -= turnOf(scene, settings);
+      if (left <= 0) break;
+    }
+  }
+  return tried;
+}
+
+/** The calm time before the first scene, in intervals. */
+export const firstCalm = 0.5;
+
+/** A scene's length with the calm time after it, in intervals. */
+export function turnOf(scene: FaultGroup, { hasAllFaults }: TestSettings): number {
+  const length = Math.max(0, ...scene.map(({ during }) => during?.[1] ?? 1));
+  return hasAllFaults === true ? length + 0.25 : Math.max(1, length) + 1;
+}
+
+/** The kinds take turns, each with its most revealing scene first. In runs of format 6, that never ends. */
+function* fixedScenes(
+  { faults, hasAllFaults, seed, storedFormat }: TestSettings,
+  kinds: readonly NodeFaultKind[],
+): Generator<FaultGroup, undefined> {
+  const decks = rotated(kinds, seed - 1).map((kind) => {
+    const [first = [], ...rest] = scenesOf(kind, kinds);
+    return { kind, first, scenes: [first, ...rotated(rest, seed - 1)] };
+  });
+  if (hasAllFaults === true) {
+    const possible = openingScenes
+      .filter(([main]) => storedFormat === 6 || kinds.some((kind) => kind === main?.kind))
+      .map((scene) => scene.filter(({ kind }) => kinds.includes(kind)));
+    yield* decks.filter(({ kind }) => faults.includes(kind)).map(({ first }) => first);
+    const offered = kinds.flatMap((kind) => adapterShapes(kind).slice(0, 1));
+    for (const scene of possible.filter(({ length }) => length > 0)) {
+      yield scene;
+      yield* offered.splice(0, 1).map((shape): FaultGroup => [{ ...shape, during: [0, 0.3] }]);
+    }
+  }
+  const rounds = hasAllFaults === true ? 0 : Math.max(...decks.map(({ scenes }) => scenes.length));
+  for (let round = hasAllFaults === true ? 1 : 0; round < rounds || storedFormat === 6; round += 1) {
+    for (const { scenes } of decks) yield scenes[round % scenes.length] ?? [];
+  }
+}
+
+function rotated<Item>(items: readonly Item[], by: number): readonly Item[] {
+  return items.map((item, at) => items.at((at + by) % items.length) ?? item);
+}

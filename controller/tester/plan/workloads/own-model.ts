@@ -1,0 +1,215 @@
+/** The workload of `adrift test --model`: a user's generator makes the requests, and the user's model judges the answers. */
+
+import { messageOf } from "../../../../device/errors.ts";
+import { type Body, errorCodes } from "../../../../device/node/message.ts";
+import { createRandom, type Random } from "../../../../device/random.ts";
+import { count } from "../../../base/words.ts";
+import { excerpt } from "../../../check/history/history.ts";
+import { timeCalls } from "../../../check/own-model/calls.ts";
+import { isPlain } from "../../../check/own-model/data.ts";
+import { GuardedModel } from "../../../check/own-model/guarded-model.ts";
+import { type Call, type Model, ModelError } from "../../../check/own-model/model.ts";
+import type { HttpEnding } from "../../../check/workloads/http-calls.ts";
+import { judgeByModel, modelCallOf } from "../../../check/workloads/model-calls.ts";
+import { findNonJson } from "../../../check/workloads/model-misfit.ts";
+import { checkedOutcome, HttpOutcomes, httpMessageOf } from "./http-model.ts";
+import type { RequestScript, Requests, Workload } from "./workload.ts";
+
+/** The exports of a model file. The results of its functions are not yet validated. */
+export type ModelFile = {
+  readonly model: Model<unknown, Body>;
+  readonly generate: (random: Random, context: object) => unknown;
+  readonly finalReads: (calls: readonly Call[]) => unknown;
+  readonly mayWait?: ((request: Body) => unknown) | undefined;
+  readonly timeoutMs: number;
+  /** Set if the requests are for HTTP servers. */
+  readonly http?: { readonly outcomeOf?: ((ending: HttpEnding, request: Body) => unknown) | undefined };
+};
+
+/** Runs a user's code with the time limit for that task, and reports a `ModelError`. */
+export type RunUserCode = <Result>(task: UserTask, work: () => Result) => Result;
+
+type UserTask = "generate" | "finalReads" | "mayWait" | "outcomeOf" | "step" | "check";
+
+const protocol = {
+  answers: {},
+  answeringErrors: { "*": [errorCodes.keyDoesNotExist, errorCodes.keyAlreadyExists, errorCodes.preconditionFailed] },
+  isUserDefined: true,
+  forbidsOldReads: true,
+} as const;
+
+const rehearsedRequests = 100;
+
+/** The workload of a model file. */
+export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
+  // The end of a run asks about the same requests many times, and each call of user code starts a watchdog.
+  const waits = new Map<string, boolean>();
+  const http = httpOutcomesOf(file, run);
+  return {
+    ...protocol,
+    http,
+    patienceMs: file.timeoutMs,
+    mayWait: (request) => {
+      if (file.mayWait === undefined) return false;
+      const key = JSON.stringify(request);
+      const mayWait = waits.get(key) ?? run("mayWait", () => askMayWait(file, request));
+      waits.set(key, mayWait);
+      return mayWait;
+    },
+    start: (random) => startRequests(file, run, random, http),
+    judge: (calls, { checkMsMax }) => run("check", () => judgeByModel(file.model, calls, checkMsMax)),
+  };
+}
+
+/** Sends the requests of a stored run again, without its model file. A replay compares events, and needs no verdict. */
+export function scriptedWorkload(script: RequestScript): Workload {
+  const { requests, finalReads, timeoutMs, waiting = [], changedOutcomes } = script;
+  const waits = new Set(waiting.map((request) => JSON.stringify(request)));
+  return {
+    ...protocol,
+    http: changedOutcomes && new HttpOutcomes(() => undefined, changedOutcomes),
+    patienceMs: timeoutMs,
+    mayWait: (request) => waits.has(JSON.stringify(request)),
+    start: () => {
+      let index = -1;
+      return {
+        next: () => {
+          // A program that has changed may take more requests than were stored.
+          index = (index + 1) % requests.length;
+          return requests[index] ?? { type: "read" };
+        },
+        final: () => null,
+        readBack: () => finalReads,
+      };
+    },
+    judge: () => ({ name: "linearizable", verdict: "unknown", reason: "A replay has no model.", calls: [] }),
+  };
+}
+
+/** Whether the generator's first request is one for an HTTP server, which has a method and a path but no type. */
+export function speaksHttp({ generate }: Pick<ModelFile, "generate">, run: RunUserCode): boolean {
+  const make = () => generate(createRandom("rehearsal").fork("0"), { index: 0, client: 0, calls: [] });
+  const first = run("generate", () => callTwice(`generate, with ${count(0, "ended call")},`, make));
+  return isPlain(first) && first["type"] === undefined && ("method" in first || "path" in first);
+}
+
+/** Tries the generator and the model on each other, so that most mistakes show before any node starts. */
+export function rehearse(file: ModelFile, run: RunUserCode): void {
+  const draw = () => {
+    const { next } = startRequests(file, run, createRandom("rehearsal"));
+    return Array.from({ length: rehearsedRequests }, () => next(0));
+  };
+  const inputs = draw();
+  const again = draw();
+  run("step", () => {
+    for (const [index, input] of inputs.entries()) requireSame("generate", input, again[index]);
+    for (const input of inputs) askMayWait(file, input);
+    const model = new GuardedModel(file.model);
+    for (const call of timeCalls(inputs.map((input) => ({ input, start: 0 }))).timed) {
+      model.partOf(call);
+      model.answersTo(model.initial, call);
+    }
+  });
+}
+
+function httpOutcomesOf({ http }: ModelFile, run: RunUserCode): HttpOutcomes | undefined {
+  if (http === undefined) return undefined;
+  const { outcomeOf } = http;
+  return new HttpOutcomes((ending, request) => {
+    if (outcomeOf === undefined) return undefined;
+    const ask = () => checkedOutcome(outcomeOf(structuredClone(ending), structuredClone(request)), ending);
+    return run("outcomeOf", () => callTwice("outcomeOf", ask));
+  });
+}
+
+function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?: HttpOutcomes): Requests {
+  const check = file.http === undefined ? requestOf : httpRequestOf;
+  const { generate, finalReads, timeoutMs } = file;
+  const calls: Call[] = [];
+  const requests: Body[] = [];
+  let reads: readonly Body[] = [];
+  return {
+    next: (client, draw = requests.length) => {
+      const index = requests.length;
+      const make = () => check("generate", generate(random.fork(String(draw)), { index, client, calls }));
+      const request = run("generate", () => callTwice(`generate, with ${count(calls.length, "ended call")},`, make));
+      requests.push(request);
+      return request;
+    },
+    completed: (client, call) => calls.push({ ...modelCallOf(call), process: client }),
+    final: () => null,
+    readBack: () => {
+      reads = run("finalReads", () => callTwice("finalReads", () => readsOf(finalReads(calls), check)));
+      return reads;
+    },
+    script: () => {
+      const all = [...requests, ...reads];
+      const waiting = run("mayWait", () => all.filter((request) => askMayWait(file, request)));
+      return { requests, finalReads: reads, timeoutMs, waiting, ...(http && { changedOutcomes: http.changesOf(all) }) };
+    },
+  };
+}
+
+function askMayWait({ mayWait }: ModelFile, request: Body): boolean {
+  if (mayWait === undefined) return false;
+  const answer = callTwice("mayWait", () => mayWait(structuredClone(request)));
+  if (typeof answer === "boolean") return answer;
+  throw new ModelError(`mayWait returned ${shown(answer)} for ${shown(request)}. It must return true or false.`);
+}
+
+/** Requests that do not follow from the seed would make the program look nondeterministic. */
+function callTwice<Result>(name: string, work: () => Result): Result {
+  try {
+    const result = work();
+    requireSame(name, result, work());
+    return result;
+  } catch (cause) {
+    if (cause instanceof ModelError) throw cause;
+    throw new ModelError(`${name} threw an error: ${excerpt(messageOf(cause), 300)}`, { cause });
+  }
+}
+
+function requireSame(name: string, first: unknown, second: unknown): void {
+  if (JSON.stringify(first) === JSON.stringify(second)) return;
+  throw new ModelError(
+    `${name} returned ${shown(first)} and then ${shown(second)} for the same arguments, so a seed would not repeat its run. ` +
+      "Use only its arguments: random instead of Math.random, and index or calls instead of a variable or the time.",
+  );
+}
+
+function readsOf(value: unknown, check: typeof requestOf): readonly Body[] {
+  if (!Array.isArray(value)) throw new ModelError("finalReads must return an array of requests.");
+  const reads = value.map((each) => check("finalReads", each));
+  return [...new Map(reads.map((read) => [JSON.stringify(read), read])).values()];
+}
+
+function httpRequestOf(name: string, value: unknown): Body {
+  // `finalReads` may return the input of an earlier call, with the type that it got here.
+  const isRequest = isPlain(value) && (value["type"] === undefined || /^[A-Z-]+ \//.test(String(value["type"])));
+  const example = '{ method: "GET", path: "/keys/1" }';
+  const message = isRequest ? httpMessageOf(value) : `${shown(value)}. An HTTP request has no type, as in ${example}`;
+  if (typeof message === "string") throw new ModelError(`${name} returned ${message}.`);
+  return requestOf(name, message);
+}
+
+function requestOf(name: string, value: unknown): Body {
+  const refuse = (problem: string) => new ModelError(`${name} returned ${problem}.`);
+  if (!isPlain(value) || typeof value["type"] !== "string" || value["type"] === "") {
+    const example = '{ type: "get", key: 1 }, or one for HTTP, such as { method: "GET", path: "/keys/1" }';
+    throw refuse(`${findNonJson(value) ?? shown(value)}. A request is an object with a type, such as ${example}`);
+  }
+  const { type } = value;
+  if (type === "init" || type === "error") throw refuse(`the type "${type}", which the protocol reserves. Rename it`);
+  for (const [field, part] of Object.entries(value)) {
+    if (field === "msg_id" || field === "in_reply_to") {
+      throw refuse(`the field "${field}", which the protocol reserves. Rename it`);
+    }
+    const foreign = findNonJson(part);
+    if (foreign !== undefined) throw refuse(`a request "${type}" with ${foreign} in "${field}". Use only JSON values`);
+  }
+  return JSON.parse(JSON.stringify(value));
+}
+
+function shown(value: unknown): string {
+  return excerpt(JSON.stringify(value), 100);
+}

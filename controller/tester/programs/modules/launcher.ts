@@ -1,0 +1,39 @@
+/** Builds the files with which a plain `node` serves a file's function, on this machine or on a board. */
+
+import { fileURLToPath } from "node:url";
+import { bundle, ownModule } from "../../../base/child/bundle.ts";
+import type { ProgramCommand } from "../process/supervisor.ts";
+import { compiledOf, type Project } from "./compile-project.ts";
+import { projectFile } from "./compiled.ts";
+
+type LauncherFile = { readonly name: string; readonly text: string };
+
+/** Files for one folder. The first is the one to run, in the project's working directory. */
+export async function launcherOf(project: Project): Promise<readonly [LauncherFile, ...LauncherFile[]]> {
+  // As CommonJS, it starts without Node's loader for ES modules.
+  const text = await bundle({
+    entryPoints: [ownModule("./launcher-main", import.meta.url)],
+    format: "cjs",
+    banner: {},
+  });
+  return [
+    { name: "launcher.cjs", text },
+    { name: projectFile, text: JSON.stringify(compiledOf(project)) },
+  ];
+}
+
+/** The preload for virtual time as one file, which Node loads faster than its parts. */
+export function bundlePreload(): Promise<string> {
+  const path = fileURLToPath(new URL("../../../../device/program/virtual-time/preload.cjs", import.meta.url));
+  // Runs before format 8 had no launcher.
+  return bundle({ entryPoints: [path], external: ["./former.cjs"], format: "cjs", banner: {} });
+}
+
+/**
+ * A command's environment for virtual time, in which a function has no network. Node 20 parses the extra certificates at each
+ * start, which can take longer than all the rest. The launcher restores the variable.
+ */
+export function withoutCertificates({ environment, ownsOutput }: ProgramCommand): NodeJS.ProcessEnv {
+  const { NODE_EXTRA_CA_CERTS: certificates, ...others } = environment;
+  return ownsOutput && certificates !== undefined ? { ...others, ADRIFT_CA_CERTS: certificates } : environment;
+}

@@ -1,0 +1,61 @@
+import { expect, onTestFinished, test } from "vitest";
+import { NodeFailure } from "../../plan/settings.ts";
+import { ProgramProcess } from "./supervisor.ts";
+import type { Allowance } from "./time-limit.ts";
+
+const never = 1_000;
+
+/** Runs a script until it fails. The message of an overrun is its activity. */
+function failureOf(script: string, allowance: Partial<Allowance> = {}): Promise<NodeFailure> {
+  const command = { file: process.execPath, args: ["-e", script], folder: ".", environment: process.env };
+  const ignore = () => undefined;
+  return new Promise((onFailure) => {
+    const program = new ProgramProcess(
+      "n0",
+      command,
+      { follow: ignore },
+      { watch: ignore, forget: ignore },
+      { onLine: ignore, onFailure },
+    );
+    program.setLimit(
+      { computing: never, working: never, waiting: never, ...allowance },
+      ({ activity }) => new NodeFailure(activity),
+    );
+    onTestFinished(() => program.kill());
+  });
+}
+
+test.skipIf(process.platform !== "linux").each([
+  ["computing", "for (;;);"],
+  ["waiting", "setInterval(() => {}, 1000)"],
+  ["working", "child_process.spawnSync(process.execPath, ['-e', 'for (;;);'])"],
+])("a program is stopped when its time for %s is used up", async (activity, script) => {
+  expect(await failureOf(script, { [activity]: 1 })).toMatchObject({ message: activity });
+});
+
+test("the end of a program is reported although a process outside of its group holds the pipes", async () => {
+  const { message, lastErrors } = await failureOf(`
+    const child = child_process.spawn(process.execPath, ["-e", "setInterval(() => console.error(), 100)"], { detached: true, stdio: "inherit" });
+    process.exit(3);`);
+  expect([message, lastErrors]).toEqual([expect.stringContaining("ended by itself, with the exit status 3"), []]);
+});
+
+test("standard error without line breaks is read in parts", async () => {
+  const { lastErrors } = await failureOf('process.stderr.write("x".repeat(1_000_000)); setInterval(() => {}, 1000)', {
+    waiting: 1,
+  });
+  expect(lastErrors[0]).toBe("x".repeat(1_000));
+});
+
+test("an exception's first line is kept however long its stack trace is, but not that of an earlier one", async () => {
+  const deep = `Error.stackTraceLimit = 30; const deep = (n) => (n > 0 ? deep(n - 1) : new TypeError("the cause"));`;
+  expect((await failureOf(`${deep} throw deep(30)`)).lastErrors[0]).toBe("TypeError: the cause");
+  const later = await failureOf(`${deep} console.error(deep(30)); console.error("later\\n".repeat(20))`);
+  expect(new Set(later.lastErrors)).toEqual(new Set(["later"]));
+});
+
+test("the event of a crash has the error without its stack trace, so that it is the same on each machine", async () => {
+  const failure = await failureOf('throw new TypeError("the cause")');
+  expect(failure.lastErrors).toContain(`Node.js ${process.version}`);
+  expect(JSON.stringify(failure)).toBe('{"name":"NodeFailure","lastErrors":["TypeError: the cause"]}');
+});

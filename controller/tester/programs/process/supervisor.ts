@@ -1,0 +1,294 @@
+/** Runs a learner's program as a process, and reports its output, errors and exit. */
+
+import type { ChildProcess, StdioOptions } from "node:child_process";
+import { createInterface } from "node:readline";
+import { Readable, Transform } from "node:stream";
+import { spawn } from "cross-spawn";
+import { platform } from "../../../../device/board/platform.ts";
+import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
+import { residentBytes } from "../../../base/child/memory.ts";
+import { orElse } from "../../../base/file-system.ts";
+import type { LogFile } from "../../../bench/local/log-file.ts";
+import { NodeFailure, Runaway } from "../../plan/settings.ts";
+import { goHeadline, goReportLines, readGoReport } from "../go-report.ts";
+import { messageDescriptor } from "../modules/compiled.ts";
+import { messagesIn, missingLineBreak } from "./line-break.ts";
+import { familyOf, ProcessMeter } from "./meter.ts";
+import { splitOutput } from "./shared-output.ts";
+import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
+
+/** How to start a program. */
+export type ProgramCommand = {
+  readonly file: string;
+  readonly args: readonly string[];
+  readonly folder: string;
+  readonly environment: NodeJS.ProcessEnv;
+  /** How many processes of the bench stand between `file` and the program, counting `file`. Default: none. */
+  readonly wrappers?: number;
+  /** Where the program finds a copy of `preload`, if it cannot read Adrift's files. */
+  readonly preload?: string;
+  /** Whether it accepts `skew` in each turn: by how many ms the board's wall clock is ahead of `at`. */
+  readonly hasWallClock?: true;
+  /** Whether its standard output is a log, like its standard error. It then writes messages to `messageDescriptor`. */
+  readonly ownsOutput?: boolean;
+  /** Whether it is an HTTP server in virtual time. It gets no `init`, and shares its standard output with the preload. */
+  readonly isServer?: boolean;
+  /** Whether it is the built-in adapter, which answers `init` once its HTTP server listens. */
+  readonly isAdapter?: boolean;
+  /** The random name of the folder with its launcher, which appears in stack traces. */
+  readonly bundleFolder?: string;
+};
+
+/** What a process reports. */
+export type ProcessListener = {
+  onLine(line: string): void;
+  /** A line of its log. */
+  onErrorLine?(line: string): void;
+  /** The process exited, printed too much, or used too much memory or time. Called once, after the process was killed. */
+  onFailure(failure: NodeFailure): void;
+};
+
+const lineLengthMax = 16 << 20;
+const memoryMibMax = 1_024;
+const errorLineBytesMax = 64 << 10;
+const lastErrorsMax = 12;
+const lastErrorLengthMax = 1_000;
+const goReportLinesMax = 200;
+/** Those of a panic or a fatal error, and of the race detector. */
+const goFatalStatuses = [2, 66];
+/** The first line of an exception in Node.js or Java. Its stack trace follows. */
+const exceptionHeadline = /^(\w*Error\b|Exception in thread )/;
+/** How long a complete message may wait for its line break, which may come in a separate write. */
+const forLineBreak: Allowance = { computing: 3, working: 3, waiting: 3 };
+/** How long the pipes may stay open after the exit. A process that has left the group may hold them forever. */
+const closeMsMax = 1_000;
+
+/** Runs a program in its own process group, so that everything that it starts ends with it. */
+export class ProgramProcess {
+  /** While a fault keeps the program from working, its time limits stand still. */
+  isHeldUp = false;
+  readonly #name: string;
+  readonly #child: ChildProcess;
+  readonly #messages: Readable | null;
+  readonly #wrappers: number;
+  readonly #listener: ProcessListener;
+  readonly #cleanup: Pick<CleanupProcess, "watch" | "forget">;
+  readonly #checks: NodeJS.Timeout;
+  /** `null` unless a time limit has run at the last check. */
+  #meter: ProcessMeter | null = null;
+  /** The limit of `setLimit`. */
+  #work: { readonly limit: TimeLimit; explain(overrun: Overrun): NodeFailure } | null = null;
+  #rest = "";
+  /** Runs while `#rest` holds the beginning of a line. */
+  #lineBreakLimit: TimeLimit | null = null;
+  #lastErrors: string[] = [];
+  /** The last lines of a standard output that is a log. They stay apart, since two pipes have no fixed order. */
+  #lastOutput: string[] = [];
+  /** The headline of the stack trace with which `#lastErrors` begins, if it no longer fits in there. */
+  #headline: string[] = [];
+  /** The lines from the latest one with which Go begins the report of a fatal error. */
+  #goReport: string[] = [];
+  #isOver = false;
+  readonly #command: ProgramCommand;
+
+  /** Starts the program of the node `name`. */
+  constructor(
+    name: string,
+    command: ProgramCommand,
+    log: Pick<LogFile, "follow">,
+    cleanup: Pick<CleanupProcess, "watch" | "forget">,
+    listener: ProcessListener,
+  ) {
+    this.#name = name;
+    this.#listener = listener;
+    this.#command = command;
+    this.#cleanup = cleanup;
+    const { file, args, folder, environment, wrappers = 0, ownsOutput = false } = command;
+    this.#wrappers = wrappers;
+    const descriptor = ownsOutput ? messageDescriptor : 1;
+    const stdio: StdioOptions = ownsOutput ? ["pipe", "pipe", "pipe", "pipe"] : "pipe";
+    const env = ownsOutput ? { ...environment, ADRIFT_OUTPUT: String(descriptor) } : environment;
+    // Unlike Node's `spawn`, this one also starts `.cmd` files and scripts with `#!` on Windows.
+    const child = spawn(file, args, { cwd: folder, env, stdio, ...platform.ownGroup });
+    this.#child = child;
+    if (child.pid !== undefined) cleanup.watch(child.pid);
+    const shared = command.isServer === true && child.stdout !== null ? splitOutput(child.stdout) : null;
+    const messages = shared?.messages ?? child.stdio[descriptor];
+    this.#messages = messages instanceof Readable ? messages : null;
+    const logs = [child.stderr, ownsOutput ? child.stdout : (shared?.log ?? null)].filter((stream) => stream !== null);
+    for (const stream of logs) {
+      const input = stream.pipe(breakingLongLines());
+      log.follow(null, input);
+      createInterface({ input }).on("line", (line) => this.#noteLogLine(line, stream === child.stderr));
+    }
+    this.#messages?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
+    // The "exit" handler below reports that the process has exited.
+    child.stdin?.on("error", () => undefined);
+    child.once("error", (error) => this.#fail(new NodeFailure(`${name} could not be started: ${error.message}.`)));
+    child.once("exit", (code, signal) => {
+      const report = () => this.#fail(new NodeFailure(`${name} ended by itself${howItEnded(code, signal, command)}`));
+      // Its last output may still be in the pipes.
+      child.once("close", report);
+      setTimeout(report, closeMsMax).unref();
+    });
+    this.#checks = setInterval(() => {
+      this.#checkMemory();
+      this.#checkTime();
+    }, checkEveryMs).unref();
+  }
+
+  /** The program's processes. Empty except on Linux. */
+  get pids(): readonly number[] {
+    return this.#child.pid === undefined ? [] : familyOf(this.#child.pid);
+  }
+
+  /** Sends each line in a separate write, because some programs read only one line at a time. */
+  send(line: string): void {
+    this.#child.stdin?.write(`${line}\n`);
+  }
+
+  /** Signals the program's process group. Not on Windows. */
+  signal(signal: "SIGSTOP" | "SIGCONT"): void {
+    const { pid } = this.#child;
+    if (pid !== undefined && !this.#isOver) orElse(() => process.kill(-pid, signal), false);
+  }
+
+  /** Fails unless `clearLimit` is called in time. */
+  setLimit(allowance: Allowance, explain: (overrun: Overrun) => NodeFailure): void {
+    this.#work = { limit: new TimeLimit(allowance), explain };
+  }
+
+  clearLimit(): void {
+    this.#work = null;
+  }
+
+  /** Kills the process without reporting a failure. */
+  kill(): void {
+    // Once the process has ended, its id may be reused.
+    if (this.#isOver) return;
+    this.#isOver = true;
+    const { pid, stdin, stdout, stderr } = this.#child;
+    clearInterval(this.#checks);
+    platform.killGroup(this.#child);
+    if (pid !== undefined) this.#cleanup.forget(pid);
+    stdin?.destroy();
+    if (this.#command.isServer !== true) this.#messages?.destroy();
+    // The log still needs the last lines.
+    setTimeout(() => {
+      for (const stream of [stdout, stderr]) stream?.destroy();
+    }, closeMsMax).unref();
+  }
+
+  #read(text: string): void {
+    const lines = (this.#rest + text).split("\n");
+    this.#rest = lines.pop() ?? "";
+    if (lines.length > 0) this.#lineBreakLimit = null;
+    if (this.#rest !== "") this.#lineBreakLimit ??= new TimeLimit(forLineBreak);
+    for (const line of lines.flatMap(messagesIn)) if (!this.#isOver) this.#listener.onLine(line);
+    if (this.#rest.length > lineLengthMax) {
+      const text = `${this.#name} printed ${lineLengthMax >> 20} MiB without a line end. Each message must be one line.`;
+      this.#fail(new NodeFailure(text));
+    }
+  }
+
+  #checkTime(): void {
+    const { pid } = this.#child;
+    const meter = this.#meter;
+    const isLimited = pid !== undefined && !this.isHeldUp && (this.#work !== null || this.#lineBreakLimit !== null);
+    this.#meter = isLimited ? (meter ?? new ProcessMeter(pid, this.#wrappers)) : null;
+    if (!isLimited || meter === null) return;
+    const usage = meter.read();
+    const unended = this.#lineBreakLimit?.check(usage) ? missingLineBreak(this.#name, this.#rest) : null;
+    if (unended !== null) this.#fail(new NodeFailure(unended));
+    const overrun = this.#work?.limit.check(usage);
+    if (overrun && this.#work !== null) this.#fail(this.#work.explain(overrun));
+  }
+
+  #noteLogLine(line: string, isError: boolean): void {
+    if (line.trim() === "") return;
+    this.#listener.onErrorLine?.(line);
+    const stable = withStablePaths(line, this.#command).slice(0, lastErrorLengthMax);
+    if (!isError) {
+      this.#lastOutput = [...this.#lastOutput, stable].slice(-lastErrorsMax);
+      return;
+    }
+    if (goHeadline.test(stable)) this.#goReport = [stable];
+    else if (this.#goReport.length > 0 && this.#goReport.length < goReportLinesMax) this.#goReport.push(stable);
+    this.#lastErrors = [...this.#lastErrors, stable];
+    if (this.#lastErrors.length <= lastErrorsMax) return;
+    const dropped = this.#lastErrors.shift() ?? "";
+    // A stack trace is indented.
+    if (/^\S/.test(dropped)) this.#headline = exceptionHeadline.test(dropped) ? [dropped] : [];
+  }
+
+  /** Works only on Linux, where `/proc` shows the memory use of a process. */
+  #checkMemory(): void {
+    const mib = residentMib(this.#child.pid);
+    if (mib > memoryMibMax) {
+      const text = `${this.#name} uses ${mib} MiB of memory, more than the allowed ${memoryMibMax} MiB. Does a list grow without end?`;
+      this.#fail(new Runaway(text));
+    }
+  }
+
+  /** Go's reports are long, and have their cause at the beginning. */
+  #lastLines(): readonly string[] {
+    const hasGoDied = this.#goReport.length > 0 && goFatalStatuses.includes(this.#child.exitCode ?? 0);
+    const report = hasGoDied ? readGoReport(this.#goReport) : null;
+    if (report !== null) return goReportLines(report);
+    return this.#lastErrors.length > 0 ? [...this.#headline, ...this.#lastErrors] : this.#lastOutput;
+  }
+
+  #fail(failure: NodeFailure): void {
+    if (this.#isOver) return;
+    this.kill();
+    failure.lastErrors = this.#lastLines();
+    Object.assign(failure, { toJSON: () => withoutStackTrace(failure) });
+    this.#listener.onFailure(failure);
+  }
+}
+
+/** A failure as it appears in a run's events. Stack traces have paths and versions, which differ between machines. */
+function withoutStackTrace({ name, lastErrors }: NodeFailure): Pick<NodeFailure, "name" | "lastErrors"> {
+  return { name, lastErrors: lastErrors.filter((line) => exceptionHeadline.test(line)) };
+}
+
+/** Error messages are part of a run's fingerprint, but temporary folders differ in each run. */
+function withStablePaths(line: string, { environment, bundleFolder }: ProgramCommand): string {
+  const dataDirectory = environment["ADRIFT_DATA"];
+  const stable = dataDirectory ? line.replaceAll(dataDirectory, "$ADRIFT_DATA") : line;
+  return bundleFolder === undefined ? stable : stable.replaceAll(bundleFolder, "adrift-program");
+}
+
+/** Breaks lines of a log that do not end, which readers would otherwise collect until memory is full. */
+function breakingLongLines(): Transform {
+  let lineBytes = 0;
+  return new Transform({
+    transform(bytes: Buffer, _encoding, done) {
+      const end = bytes.lastIndexOf("\n");
+      lineBytes = end === -1 ? lineBytes + bytes.length : bytes.length - end - 1;
+      this.push(bytes);
+      if (lineBytes > errorLineBytesMax) {
+        this.push("\n");
+        lineBytes = 0;
+      }
+      done();
+    },
+  });
+}
+
+function howItEnded(
+  code: number | null,
+  signal: NodeJS.Signals | null,
+  { isServer, isAdapter }: ProgramCommand,
+): string {
+  if (signal !== null) return `, by the signal ${signal}.`;
+  if (code === 0 && (isServer === true || isAdapter === true))
+    return ". A server must keep listening on the port in the environment variable PORT.";
+  return code === 0
+    ? ". A node must run until its standard input ends."
+    : `, with the exit status ${code}. Its last output on standard error follows.`;
+}
+
+function residentMib(pid: number | undefined): number {
+  return pid === undefined ? 0 : Math.round((residentBytes(pid) ?? 0) / 2 ** 20);
+}

@@ -1,0 +1,214 @@
+/** Advances the time of a test run: from event to event in virtual time, or in real time without the stalls of the machine. */
+
+import { getHeapStatistics } from "node:v8";
+import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
+import { grouped, seconds } from "../../base/words.ts";
+import type { AwaitChange } from "../../check/raft/awaits.ts";
+import type { MachineStall } from "../../experiment/run-result.ts";
+import { EndlessTurn, type HostListener, type TestSettings } from "../plan/settings.ts";
+import { type Guard, Interrupted } from "../programs/modules/guard.ts";
+import type { NodeDirectories } from "../world/disk/node-directory.ts";
+import { type MachineWatch, watchMachine } from "./machine-watch.ts";
+import { TestRun } from "./run.ts";
+
+/** How the caller follows and stops a test run. */
+export type Watcher = {
+  /** Called several times a second, with the time since the clients started. */
+  onProgress(doneUs: number): void;
+  isInterrupted(): boolean;
+};
+
+/** Starts the program of a node, which reports to the listener. */
+export type StartHost = (start: HostStart, listener: HostListener) => Host;
+
+const watchEveryMs = 50;
+/** A timer takes at least 1 ms, ten times as long as a message to a client or a service. Shorter waits use none. */
+const shortWaitUs = 100;
+/** The virtual time between two checks of the test run by the driver. */
+const sliceUs = 20_000;
+const guardedSliceUs = 200_000;
+/** The share of this process's memory that a test run may fill. */
+const heapShareMax = 0.75;
+/** In virtual time, a test run may take this many times as long as it lasts, or `usMin` if that is more. */
+const slowness = { factorMax: 50, usMin: 30_000_000 } as const;
+
+/** Thrown if a test run would take too much memory or time. The program may still be right. */
+export class Abandoned extends Error {}
+
+/** Drives one test run. */
+export class TestDriver {
+  readonly testRun: TestRun;
+  interrupted = false;
+  /** In real time: the longest that an event was overdue since the clients began. */
+  lagUs = 0;
+  /** What the programs have reported about the limits of the run. */
+  readonly caveats = new Set<string>();
+  readonly awaits: AwaitChange[] = [];
+  /** See `HostListener.onThreads`. */
+  hasThreads = false;
+  readonly #guard: Guard | null;
+  readonly #isRealTime: boolean;
+  readonly #watcher: Watcher;
+  readonly #machine: MachineWatch;
+  readonly #stopWatching: () => void;
+  /** The machine's clock at the last check before the clients began. */
+  #startUs = 0;
+  #watchedMs = 0;
+  #failure: Error | null = null;
+  #timer: NodeJS.Timeout | undefined;
+  /** Resumes `run` when it is waiting. */
+  #continue: () => void = () => undefined;
+
+  /** @param guard For a program in this process, which must be interrupted if it does not end. */
+  constructor(
+    settings: TestSettings,
+    startHost: StartHost,
+    watcher: Watcher,
+    guard: Guard | null,
+    directories: NodeDirectories | null = null,
+  ) {
+    this.#guard = guard;
+    this.#isRealTime = settings.isRealTime;
+    this.#watcher = watcher;
+    const listener: HostListener = {
+      onHandshake: (message) => {
+        for (const step of ["send", "recv"] as const) settings.onMessage?.(step, message, this.testRun.world.nowUs);
+      },
+      onReady: (node) => this.#act(() => this.testRun.isReady(node)),
+      onMessage: (node, message) => this.#act(() => this.testRun.printed(node, message)),
+      onFailure: (error) => {
+        this.#failure ??= error;
+        this.#continue();
+      },
+      onCaveat: (caveat) => this.caveats.add(caveat),
+      onThreads: () => {
+        this.hasThreads = true;
+      },
+      onFileCall: (node, call) => this.testRun.disks.onFileCall(node, call),
+      onBypass: (bypass) => this.testRun.bypasses.push(bypass),
+      onAwait: (node, isAwaiting) => this.awaits.push({ node, atUs: this.testRun.world.nowUs, isAwaiting }),
+      onAnswer: () => this.#continue(),
+    };
+    this.testRun = new TestRun(settings, (start) => startHost(start, listener), directories);
+    ({ watch: this.#machine, stop: this.#stopWatching } = watchMachine());
+  }
+
+  get stalls(): readonly MachineStall[] {
+    return this.#isRealTime ? this.#machine.stalls : [];
+  }
+
+  /**
+   * Runs to the end, or until the watcher interrupts.
+   *
+   * @throws {NodeFailure} if a program fails; {Abandoned}
+   */
+  async run(): Promise<void> {
+    const { testRun } = this;
+    try {
+      while (!testRun.load.isOver && !this.interrupted) {
+        const isWaiting = !this.#runWorld();
+        if (this.#failure !== null) throw this.#failure;
+        testRun.examine();
+        if (testRun.load.isOver) return;
+        if (this.#isRealTime || isWaiting) await this.#wait(isWaiting);
+        await this.#watch();
+      }
+    } finally {
+      this.#stopWatching();
+      for (const node of testRun.nodes) testRun.world.crash(node);
+      if (this.interrupted) testRun.giveUp();
+    }
+  }
+
+  /** Runs the world for one time slice, with a timeout for in-process programs, which might never return. */
+  #runWorld(): boolean {
+    if (this.#guard === null) return this.#advance();
+    let hasAdvanced = true;
+    this.interrupted = !runGuarded(this.#guard, this.testRun, () => {
+      hasAdvanced = this.#advance();
+    });
+    return hasAdvanced;
+  }
+
+  #advance(): boolean {
+    const { world, beganAtUs } = this.testRun;
+    const untilUs = this.#untilUs();
+    if (this.#isRealTime && beganAtUs !== null) this.lagUs = Math.max(this.lagUs, untilUs - world.queue.nextUs);
+    return world.runUntil(untilUs);
+  }
+
+  #untilUs(): number {
+    const { nowUs, queue } = this.testRun.world;
+    if (this.#isRealTime) return this.#machine.clockUs();
+    return Math.max(queue.nextUs, nowUs + (this.#guard === null ? sliceUs : guardedSliceUs));
+  }
+
+  /** In real time, advances the world to the current time before it runs the action. */
+  #act(action: () => void): void {
+    try {
+      if (this.#isRealTime) this.#advance();
+      action();
+    } catch (error) {
+      this.#failure ??= error instanceof Error ? error : new Error(String(error));
+    }
+    this.#continue();
+  }
+
+  /** Waits for a program or, in real time, for the next event. The wait is short, so that the watcher can interrupt. */
+  async #wait(isForProgram: boolean): Promise<void> {
+    await new Promise<void>((resolve) => {
+      this.#continue = resolve;
+      const waitUs = isForProgram ? watchEveryMs * 1_000 : this.testRun.world.queue.nextUs - this.#untilUs();
+      if (waitUs <= shortWaitUs) setImmediate(resolve);
+      else this.#timer = setTimeout(resolve, Math.min(Math.ceil(waitUs / 1_000), watchEveryMs));
+    });
+    clearTimeout(this.#timer);
+  }
+
+  async #watch(): Promise<void> {
+    const nowMs = performance.now();
+    if (nowMs - this.#watchedMs < watchEveryMs) return;
+    this.#watchedMs = nowMs;
+    this.#checkCosts();
+    this.#watcher.onProgress(this.testRun.doneUs);
+    // Ctrl-C within the guard does not reach the watcher.
+    this.interrupted ||= this.#watcher.isInterrupted();
+    // Signals are handled between turns of the event loop.
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+
+  #checkCosts(): void {
+    const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics();
+    if (usedBytes > heapShareMax * limitBytes) {
+      throw new Abandoned(
+        `The run was stopped, because it has filled ${grouped(usedBytes / 2 ** 20)} MiB of memory. Do the nodes send large messages ` +
+          "without end? Otherwise use a lower --rate or --time-limit.",
+      );
+    }
+    const { world, beganAtUs } = this.testRun;
+    const clockUs = this.#machine.clockUs();
+    if (beganAtUs === null) this.#startUs = clockUs;
+    const takenUs = clockUs - this.#startUs;
+    if (takenUs > Math.max(slowness.usMin, slowness.factorMax * world.nowUs)) {
+      throw new Abandoned(
+        `The run was stopped, because the nodes took ${seconds(takenUs)} for ${seconds(world.nowUs)} of virtual time. Does a ` +
+          "frequent timer sleep or compute for long? Let a timer do the waiting, or use --real.",
+      );
+    }
+  }
+}
+
+/** Advances a test run whose program runs in this process. Returns `false` after Ctrl-C. @throws {Runaway} if that does not end */
+export function runGuarded(guard: Guard, testRun: TestRun, advance: () => void): boolean {
+  try {
+    guard(advance);
+    return true;
+  } catch (error) {
+    if (!(error instanceof Interrupted)) throw error;
+    if (error.excess === null) return false;
+    if (testRun.load.isGenerating && testRun.load.script !== undefined) {
+      throw new Abandoned(`The run was stopped in the model file's generate, after it had ${error.excess}.`);
+    }
+    throw new EndlessTurn(testRun.turn, `the program has ${error.excess}`);
+  }
+}

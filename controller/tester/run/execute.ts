@@ -1,0 +1,160 @@
+/** Executes a test run with processes or with a program in this process, and returns what it recorded. */
+
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import type { Program } from "../../../device/node/index.ts";
+import { hostOf } from "../../../sim/nodes/node-host.ts";
+import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
+import { LogFile } from "../../bench/local/log-file.ts";
+import { hasTrait } from "../../experiment/fault-kinds.ts";
+import { plannedKinds } from "../plan/faults/nemesis.ts";
+import { NodeFailure, predates, type TestSettings } from "../plan/settings.ts";
+import { addressVariables, type NodeAddress, namedAddresses, simulatedVariables } from "../programs/addresses.ts";
+import { type Guard, withGuard } from "../programs/modules/guard.ts";
+import { withoutCertificates } from "../programs/modules/launcher.ts";
+import { ProcessHost } from "../programs/process/host.ts";
+import { messageIds } from "../programs/process/message-ids.ts";
+import { OutsideFiles } from "../programs/process/outside-files.ts";
+import type { ProgramCommand } from "../programs/process/supervisor.ts";
+import type { Transcript } from "../programs/process/transcript.ts";
+import { DataDirectories } from "../world/disk/data-directories.ts";
+import { AmplifiedFlood } from "../world/flood.ts";
+import { Abandoned, type StartHost, TestDriver, type Watcher } from "./driver.ts";
+import type { TestResult } from "./result.ts";
+
+/** What runs on every node: a command, or a program that was loaded into this process. */
+export type NodeProgram =
+  | {
+      readonly kind: "command";
+      readonly command: ProgramCommand;
+      readonly keepsTurns: boolean;
+      /** Set if its real sockets are certain to carry traffic. */
+      readonly bypass?: "sockets" | "connections" | undefined;
+      /** Set in real time, where the nodes share this machine's ports. */
+      readonly addresses?: readonly NodeAddress[];
+    }
+  | { readonly kind: "module"; readonly program: Program };
+
+/** The dependencies of a test run. */
+export type TestTools = {
+  readonly cleanup: CleanupProcess;
+  /** Where each node's standard error goes: `n0.log` and so on. */
+  readonly logFolder: string;
+  readonly watcher: Watcher;
+  /** Called with each line of standard error. */
+  readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
+  readonly transcript?: Transcript | undefined;
+  readonly openJournal?: () => TestJournal | undefined;
+};
+
+/** Takes all calls and faults so far, and the new events. The calls are complete up to `untilUs`, which is infinite at the end. */
+export type TestJournal = (records: Pick<TestResult, "calls" | "events" | "faults">, untilUs: number) => void;
+
+/** Loaded into Node.js programs, so that they keep virtual time. */
+export const preload = fileURLToPath(new URL("../../../device/program/virtual-time/preload.cjs", import.meta.url));
+
+/** Executes a test run. @throws {OutsideWorld} if a program cannot keep virtual time */
+export function runTest(settings: TestSettings, program: NodeProgram, tools: TestTools): Promise<TestResult> {
+  const data = new DataDirectories(
+    tools.cleanup,
+    plannedKinds(settings).some((kind) => hasTrait(kind, "stops")),
+  );
+  const record = (guard: Guard | null) =>
+    recordTestRun(
+      new TestDriver(
+        { ...settings, lacksWallClock: program.kind === "command" && !program.command.hasWallClock },
+        startHostOf(program, settings, data, tools),
+        tools.watcher,
+        guard,
+        data,
+      ),
+    );
+  return program.kind === "module" ? withGuard(record) : record(null).finally(() => data.remove());
+}
+
+/** Executes a test run to its end. An error of the program is part of the result. */
+export async function recordTestRun(driver: TestDriver): Promise<TestResult> {
+  let failure: NodeFailure | null = null;
+  try {
+    await driver.run();
+  } catch (error) {
+    if (error instanceof AmplifiedFlood)
+      return { ...driver.testRun.result(error), failure: null, benchFailure: error.message };
+    if (error instanceof Abandoned) {
+      // The records may be too large to store.
+      driver.testRun.world.log.length = 0;
+      return { ...driver.testRun.result(null), calls: [], benchFailure: error.message };
+    }
+    if (!(error instanceof NodeFailure)) throw error;
+    failure = error;
+  }
+  const { testRun, interrupted, lagUs, stalls, awaits, caveats, hasThreads } = driver;
+  const observed = { interrupted, lagUs, stalls, awaits, remarks: [...caveats], ...(hasThreads && { hasThreads }) };
+  return { ...testRun.result(failure), ...observed };
+}
+
+function startHostOf(
+  program: NodeProgram,
+  settings: TestSettings,
+  data: DataDirectories,
+  { cleanup, logFolder, onErrorLine, transcript }: TestTools,
+): StartHost {
+  if (program.kind === "module") return startInProcess(program.program);
+  const { keepsTurns, bypass, addresses = namedAddresses(settings.bench.boards.map(({ name }) => name)) } = program;
+  const command = keepsTurns ? inVirtualTime(program.command, settings) : program.command;
+  // A stage decides the fate of each message, which it cannot do for packets.
+  const commandOf = (node: string): ProgramCommand =>
+    keepsTurns && settings.stageCase === undefined
+      ? withSimulatedNetwork(command, node, addresses)
+      : { ...command, environment: { ...command.environment, ...addressVariables(node, addresses) } };
+  const idsByNode = new Map<string, () => number>();
+  const savedByNode = new Map<string, string>();
+  const outsideFiles = plannedKinds(settings).length > 0 ? new OutsideFiles() : undefined;
+  return (start, listener) => {
+    // Only Linux shows the sockets of a process.
+    if (bypass !== undefined) queueMicrotask(() => listener.onBypass?.({ node: start.id, way: bypass }));
+    const nextMessageId = idsByNode.get(start.id) ?? messageIds(start.id, start.ids);
+    idsByNode.set(start.id, nextMessageId);
+    const log = new LogFile(join(logFolder, `${start.id}.log`));
+    const onSave = (state: string) => savedByNode.set(start.id, state);
+    const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript, outsideFiles };
+    return new ProcessHost(
+      { ...start, saved: savedByNode.get(start.id) ?? start.saved },
+      data.commandFor(start.id, commandOf(start.id)),
+      keepsTurns,
+      tools,
+      listener,
+    );
+  };
+}
+
+/** Starts nodes in this process. They need no `init`, and so are ready at once. */
+export function startInProcess(program: Program): StartHost {
+  const startProgram = hostOf(program);
+  return (start, listener) => {
+    const host = startProgram(start);
+    queueMicrotask(() => listener.onReady(start.id));
+    return host;
+  };
+}
+
+/** The command with an environment in which Node.js programs keep virtual time. */
+export function inVirtualTime(command: ProgramCommand, run: Pick<TestSettings, "storedFormat">): ProgramCommand {
+  const { NODE_OPTIONS: options = "" } = command.environment;
+  const require = `--require ${JSON.stringify(command.preload ?? preload)}`;
+  const former = predates(8, run) && { ADRIFT_FORMER_TIME: "1" };
+  return {
+    ...command,
+    environment: { ...withoutCertificates(command), ...former, NODE_OPTIONS: `${options} ${require}`.trim() },
+  };
+}
+
+/** The command with an environment in which the sockets of Node.js programs in virtual time are simulated. */
+export function withSimulatedNetwork(
+  command: ProgramCommand,
+  node: string,
+  addresses: readonly NodeAddress[],
+): ProgramCommand {
+  const variables = simulatedVariables(node, addresses, command.isServer === true);
+  return { ...command, environment: { ...command.environment, ...variables } };
+}

@@ -1,0 +1,43 @@
+/** Starts an HTTP server once before its test runs, to find out whether it can run in virtual time. */
+
+import { join } from "node:path";
+import { LogFile } from "../../bench/local/log-file.ts";
+import type { TestSettings } from "../plan/settings.ts";
+import { isListening, localAddresses } from "../programs/local-ports.ts";
+import { type ProgramCommand, ProgramProcess } from "../programs/process/supervisor.ts";
+import { forStart, lateServer } from "../programs/process/time-limit.ts";
+import { DataDirectories } from "../world/disk/data-directories.ts";
+import { inVirtualTime, type TestTools, withSimulatedNetwork } from "./execute.ts";
+
+const pollEveryMs = 50;
+
+/**
+ * Returns `true` at the first line of the preload, and `false` if a real port opens instead.
+ *
+ * @throws {NodeFailure} if neither happens
+ */
+export async function findWhetherServerKeepsTurns(
+  command: ProgramCommand,
+  settings: Pick<TestSettings, "bench" | "storedFormat">,
+  { cleanup, logFolder }: TestTools,
+): Promise<boolean> {
+  const addresses = await localAddresses(settings.bench.boards.map(({ name }) => name));
+  const [{ name: node, port } = { name: "", port: 0 }] = addresses;
+  const simulated = withSimulatedNetwork(inVirtualTime(command, settings), node, addresses);
+  const probed = new DataDirectories(cleanup).commandFor(node, simulated);
+  const log = new LogFile(join(logFolder, "start.log"));
+  let stop: () => void = () => undefined;
+  try {
+    return await new Promise<boolean>((resolve, onFailure) => {
+      const server = new ProgramProcess(node, probed, log, cleanup, { onLine: () => resolve(true), onFailure });
+      const polls = setInterval(async () => (await isListening(port)) && resolve(false), pollEveryMs);
+      server.setLimit(forStart, (overrun) => lateServer(node, overrun));
+      stop = () => {
+        clearInterval(polls);
+        server.kill();
+      };
+    });
+  } finally {
+    stop();
+  }
+}

@@ -1,0 +1,121 @@
+/** Joins the simulated network to a test run: the nodes' calls, their stops and starts, and the clients of HTTP servers. */
+
+import { stringifyExact } from "../../../device/node/exact-json.ts";
+import type { Body, Message } from "../../../device/node/message.ts";
+import type { Listening, SocketCall } from "../../../device/program/protocol/sockets.ts";
+import type { Random } from "../../../device/random.ts";
+import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
+import { listed } from "../../base/words.ts";
+import { SimulatedClients } from "../clients/http/simulated-clients.ts";
+import { NodeFailure, Runaway, type TestSettings } from "../plan/settings.ts";
+import { serverPort } from "../programs/addresses.ts";
+import { excerpt } from "../programs/process/line-break.ts";
+import { isSocketCall } from "../world/sockets/socket-calls.ts";
+import { SocketNetwork } from "../world/sockets/socket-network.ts";
+import type { Traffic } from "../world/traffic.ts";
+
+/** The parts of a test run that its sockets use. */
+export type SocketParts = {
+  readonly world: NodeWorld;
+  readonly traffic: Traffic;
+  readonly random: Random;
+  /** An HTTP server has begun to listen on its port. */
+  onReady(node: string): void;
+  /** A node has written to a socket. */
+  onSend(node: string): void;
+  /** A message between nodes has been recorded. */
+  onSent(message: Message): void;
+};
+
+/** Whether the nodes are HTTP servers in the simulated network. In real time, an adapter stands for each. */
+export function hasServers({ workload, isRealTime }: TestSettings): boolean {
+  return workload.http !== undefined && !isRealTime;
+}
+
+/** The sockets of one test run. */
+export class RunSockets {
+  readonly #hasServers: boolean;
+  readonly #parts: SocketParts;
+  readonly #network: SocketNetwork;
+  readonly #clients: SimulatedClients;
+  /** By node, the TCP ports on which it has listened. */
+  readonly #ports = new Map<string, Set<number>>();
+
+  constructor(settings: TestSettings, parts: SocketParts) {
+    const { bench, latency } = settings;
+    this.#hasServers = hasServers(settings);
+    this.#parts = parts;
+    this.#network = new SocketNetwork({
+      ...parts,
+      latency,
+      nodes: bench.boards.map(({ name }) => name),
+      onListen: (node, listening) => this.#noteListener(node, listening),
+      onUnreachable: (node, listening) => this.#refuseLoopback(node, listening),
+    });
+    this.#clients = new SimulatedClients(this.#network, (answer) => parts.world.carry(answer));
+  }
+
+  /** @param bodies The lines of one turn. A malformed one fails the node. */
+  carryOut(node: string, bodies: readonly Body[]): void {
+    const calls: SocketCall[] = [];
+    for (const body of bodies) {
+      if (isSocketCall(body)) calls.push(body);
+      else this.#refuseCall(node, body);
+    }
+    if (calls.some(({ call }) => call === "write" || call === "send")) this.#parts.onSend(node);
+    this.#network.carryOut(node, calls);
+  }
+
+  /** See `SimulatedClients.request`. */
+  request(message: Message): void {
+    this.#clients.request(message);
+  }
+
+  start(node: string): void {
+    this.#network.start(node);
+  }
+
+  stop(node: string, kind: "crash" | "power-cut"): void {
+    this.#network.stop(node, kind);
+    this.#clients.forget(node);
+  }
+
+  /** The failure of a server that does not listen on its port before the clients begin. */
+  silenceOf(node: string, waitedUs: number): Runaway {
+    const others = [...(this.#ports.get(node) ?? [])].map(String);
+    const instead = others.length === 0 ? "" : `, but on ${listed(others)}`;
+    return new Runaway(
+      `${node} did not listen on port ${serverPort} within ${waitedUs / 1_000_000} s${instead}. ` +
+        "Let the server take its port from the environment variable PORT.",
+    );
+  }
+
+  #noteListener(node: string, { protocol, port }: Listening): void {
+    if (protocol !== "tcp") return;
+    this.#ports.set(node, (this.#ports.get(node) ?? new Set<number>()).add(port));
+    if (this.#hasServers && port === serverPort && !this.#parts.traffic.isReady(node)) this.#parts.onReady(node);
+  }
+
+  /** Such a cluster works on a laptop, so its refused connections would look like any other bug. */
+  #refuseLoopback(node: string, { addresses, port }: Listening): void {
+    if (!this.#hasServers || port !== serverPort) return;
+    this.#fail(
+      node,
+      `${node} listens only on ${listed(addresses)}, so the other nodes cannot reach it. Each node has a machine of its own: ` +
+        'let the server listen on the host "0.0.0.0".',
+    );
+  }
+
+  #refuseCall(node: string, body: Body): void {
+    this.#fail(
+      node,
+      `${node} sent the bench a malformed call on a socket: ${excerpt(stringifyExact(body))}. ` +
+        'Messages of the type "socket" to "bench" are reserved. Use node:net or node:dgram instead.',
+    );
+  }
+
+  #fail(node: string, message: string): void {
+    const { world } = this.#parts;
+    world.log.push({ kind: "fails", atUs: world.nowUs, node, error: new NodeFailure(message) });
+  }
+}

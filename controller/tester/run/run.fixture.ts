@@ -1,0 +1,61 @@
+/** Test runs in this process, for Adrift's own tests. */
+
+import type { Program } from "../../../device/node/index.ts";
+import type { ConsistencyModel } from "../../check/isolation/levels.ts";
+import type { BroadcastPromise } from "../../check/workloads/orders.ts";
+import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
+import { meshBench } from "../plan/node-bench.ts";
+import type { TestSettings } from "../plan/settings.ts";
+import { workloads } from "../plan/workloads/index.ts";
+import { withGuard } from "../programs/modules/guard.ts";
+import { judgeTestRun } from "../verdict/judge.ts";
+import { type StartHost, TestDriver } from "./driver.ts";
+import { recordTestRun, startInProcess } from "./execute.ts";
+
+/** What differs from the usual settings. */
+export type Options = Partial<Omit<TestSettings, "workload">> & {
+  readonly model?: ConsistencyModel;
+  readonly promise?: BroadcastPromise;
+};
+
+/** For the demands of a test run that is judged without being run. */
+export const noFaults = { bench: meshBench(1), durationUs: 1, faults: [], faultIntervalUs: 0, scheduled: [] };
+
+/** Runs a program on three nodes in virtual time. */
+export function tryProgram(name: WorkloadName, program: Program, options: Options = {}) {
+  return tryHosts(name, startInProcess(program), options);
+}
+
+/** Runs and judges a test run. */
+export async function tryHosts(
+  name: WorkloadName,
+  start: StartHost,
+  { model, promise, ...options }: Options = {},
+  isInterrupted = () => false,
+) {
+  const settings: TestSettings = {
+    workload: workloads[name],
+    workloadSettings: {
+      promise: promise ?? null,
+      topology: "grid",
+      consistencyModels: [model ?? "strict-serializable"],
+      keyCount: 3,
+      writesPerKeyMax: 16,
+      transactionLengthMax: 4,
+    },
+    seed: 1,
+    bench: meshBench(3),
+    scheduled: [],
+    clientCount: 6,
+    durationUs: 10_000_000,
+    requestsPerSecond: 40,
+    latency: { meanMs: 0, distribution: "constant" },
+    faults: [],
+    faultIntervalUs: 2_500_000,
+    isRealTime: false,
+    ...options,
+  };
+  const watcher = { onProgress: () => undefined, isInterrupted };
+  const result = await withGuard((guard) => recordTestRun(new TestDriver(settings, start, watcher, guard)));
+  return { ...judgeTestRun(result, { ...settings, availability: null }), result };
+}

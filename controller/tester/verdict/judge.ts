@@ -1,0 +1,353 @@
+/** Judges a test run of a learner's nodes, and finds the messages that explain what went wrong. */
+
+import { stringifyExact } from "../../../device/node/exact-json.ts";
+import type { Body } from "../../../device/node/message.ts";
+import type { Flight, Loss } from "../../../sim/nodes/nodes.ts";
+import { capitalized, count, listed, seconds } from "../../base/words.ts";
+import type { VerdictName } from "../../check/check.ts";
+import { slackOf } from "../../check/raft/boots.ts";
+import { type CheckedReports, checkReports } from "../../check/raft/check-reports.ts";
+import { rules } from "../../check/raft/rules.ts";
+import type { RaftViolation } from "../../check/raft/violation.ts";
+import { broken, type Call, type Judged, kept, keyOf } from "../../check/workloads/calls.ts";
+import type { Losses } from "../../check/workloads/losses.ts";
+import { endOfWait, MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import type { ServerSettings } from "../../experiment/programs/server-settings.ts";
+import { isLaterStage, stageNames } from "../plan/stage-names.ts";
+import { linearizableStore } from "../plan/workloads/registers.ts";
+import { extraField, settleUs, type Workload, type WorkloadSettings } from "../plan/workloads/workload.ts";
+import type { ProgramFailure, TestResult } from "../run/result.ts";
+import { bodyText } from "./body-text.ts";
+import { type AskedFaults, judgeFaults } from "./faults.ts";
+import { judgeHangs } from "./hangs.ts";
+import { judgeRoutes } from "./http-routes.ts";
+import { judgeWithLosses } from "./losses.ts";
+import { raftStory, type StoryStep } from "./raft-story.ts";
+import { type Exchange, isOfSocket, trafficDuring } from "./socket-traffic.ts";
+
+/** The requirements that a test run must meet. */
+export type TestDemands = AskedFaults & {
+  readonly workload: Workload;
+  readonly workloadSettings: WorkloadSettings;
+  /** The fraction of requests that must succeed; `null` for any. */
+  readonly availability: number | null;
+  readonly network?: ServerSettings | undefined;
+};
+
+/** The judgement of a test run. */
+export type JudgedTestRun = {
+  readonly verdict: VerdictName;
+  readonly promises: readonly Judged[];
+  /** How many acknowledged writes no final read shows. Missing unless a node has answered all final reads. */
+  readonly lostWrites?: number | undefined;
+  /** The messages that explain the first broken promise, in the order of time. */
+  readonly story: readonly Flight[];
+  /** What happened to the missing element in transit, if an element is missing. */
+  readonly advice: string | null;
+  /** The first property that a learner's Raft has broken. Its rule is the `advice`. */
+  readonly violation: RaftViolation | null;
+  /** What led to the violation or, in a stage, to any broken promise. */
+  readonly steps: readonly StoryStep[];
+};
+
+/** A stage waits at least this long for progress. */
+const progressUs = 20_000_000;
+
+/** Judges all calls and reports of a test run. */
+export function judgeTestRun(result: TestResult, demands: TestDemands): JudgedTestRun {
+  const { nodes, events, failure, calls, interrupted, stage, benchFailure } = result;
+  if (benchFailure !== undefined) {
+    // A missing call or report can make a correct program look wrong.
+    const promises = [{ name: "bench", verdict: "unknown", reason: benchFailure, calls: [] } as const];
+    return { verdict: "unknown", promises, story: [], advice: null, violation: null, steps: [] };
+  }
+  const unended = result.unendedFaults?.join(" ") ?? "";
+  const isWhole = failure === null && !interrupted && unended === "" && stage?.stall == null;
+  const checked = checkReports({
+    nodes,
+    events,
+    calls: isWhole && demands.workload === linearizableStore ? calls : null,
+    slack: slackOf(result.isVirtualTime === true, result.lagUs),
+    awaits: result.awaits,
+    // Learners meet this rule in the stage `figure-8`.
+    allowsCounting: stage !== undefined && stageNames.indexOf(stage.stageCase.stage) < stageNames.indexOf("figure-8"),
+    hasRetries: stage !== undefined && isLaterStage(stage.stageCase.stage),
+  });
+  const stalls = new MachineStalls(result);
+  const found = checked?.violation ?? stage?.stall ?? null;
+  const isExcused = found !== null && found === stage?.stall && stalls.explainWait(found.atUs - progressUs, found.atUs);
+  const violation = isExcused ? null : found;
+  const raft = judgeRaft(checked, found, result).map((each) => (isExcused ? stalls.excuse(each) : each));
+  const isRead = calls.some(({ isFinal, node }) => isFinal && result.recovery?.answering.includes(node));
+  const losses = isRead ? demands.workload.losses?.(calls) : undefined;
+  const promises = [...raft, ...judgeCalls(result, demands, isWhole, stalls, losses)];
+  if (isWhole) promises.push(...judgeFaults(demands, result));
+  if (unended !== "") promises.push({ name: "faults", verdict: "unknown", reason: unended, calls: [] });
+  const worst = (["invalid", "unknown"] as const).find((name) => promises.some(({ verdict }) => verdict === name));
+  const verdict = worst ?? (interrupted ? "unknown" : "valid");
+  const wrong = promises.find((promise) => promise.verdict === "invalid");
+  const judged = {
+    verdict,
+    promises,
+    lostWrites: losses?.count,
+    story: [],
+    advice: null,
+    violation,
+    steps: [],
+  } as const;
+  if (wrong === undefined) return judged;
+  if (violation === null && stage === undefined) return { ...judged, ...explain(wrong, result) };
+  const rule = violation?.rule ?? (failure === null ? rules.read : null);
+  // The earlier stages have passed, so the snapshots are the likelier cause.
+  const blamesSnapshots = stage?.stageCase.stage === "snapshot" && rule !== null && !rule.includes("snapshot");
+  const advice = blamesSnapshots ? `${rules.snapshot} ${rule}` : rule;
+  return { ...judged, advice, steps: raftStory(result, violation, wrong.calls) };
+}
+
+/** No promise if the nodes report nothing, and none that is kept if the program failed. */
+function judgeRaft(checked: CheckedReports | null, violation: RaftViolation | null, result: TestResult): Judged[] {
+  if (violation !== null) {
+    const { property, atUs, problem } = violation;
+    return [broken("raft", `"${capitalized(property)}" is broken at ${seconds(atUs)}: ${problem}`, [])];
+  }
+  if (checked === null || result.failure !== null) return [];
+  const shown = `${count(checked.leaderCount, "leader")} and ${count(checked.committedCount, "committed entry", "committed entries")}`;
+  const limit = checked.isPartial
+    ? " They were checked only up to a snapshot of entries that the node had not reported."
+    : "";
+  return [kept("raft", `The reports show ${shown}, and break none of Raft's invariants.${limit}`)];
+}
+
+/** If the program failed, nothing is said about its answers, since all else follows from that. */
+function judgeCalls(
+  result: TestResult,
+  demands: TestDemands,
+  isWhole: boolean,
+  stalls: MachineStalls,
+  losses: Losses | undefined,
+): readonly Judged[] {
+  const { failure, calls, interrupted, stage, recovery } = result;
+  if (failure !== null) return [judgeFailure(failure, result, stalls)];
+  const { workload, workloadSettings, network } = demands;
+  const judge = (some: readonly Call[]): Judged => workload.judge(some, workloadSettings);
+  // A stage demands answers itself, when no fault prevents them.
+  if (stage !== undefined) return isWhole && calls.length > 0 ? [judge(calls)] : [];
+  // A fault that found no file to damage has still killed its server.
+  const isCalm = result.faults.length === 0 && (result.idleFaults ?? []).length === 0;
+  const isTotal = workload.isAlwaysAvailable === true && isCalm;
+  const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
+  const hasAnswers = calls.length === 0 || calls.some(({ outcome }) => outcome === "ok");
+  // Reads of every key are repeated until they succeed, so they show nothing about the share of answers.
+  const counted = recovery?.reads === "every key" ? calls.filter(({ isFinal }) => !isFinal) : calls;
+  // A server that was not read may have the missing writes.
+  const hasLost = network !== undefined && losses !== undefined && losses.count > 0 && recovery?.lacking.length === 0;
+  // Stops at file operations can follow each other so closely that correct nodes have no time for a rare type of request.
+  const mayLackTime = interrupted || result.hasFileStops === true;
+  const judgeData = () =>
+    hasLost ? judgeWithLosses(calls, judge, losses, network.allowsLostWrites === true) : [judge(calls)];
+  return [
+    ...(hasAnswers ? judgeData().map((each) => excuseIfOverdue(each, result, stalls)) : []),
+    ...(isWhole ? judgeHangs(result, workload, stalls) : []),
+    (workload.http && judgeRoutes(counted, result.faults)) ?? judgeAnswers(counted, workload, mayLackTime, stalls),
+    ...judgeRecovery(result, (demands.availability ?? 0) > 0, stalls),
+    ...(availability === null || interrupted ? [] : [judgeAvailability(counted, availability, stalls)]),
+  ];
+}
+
+/** Nodes that never answer again may have lost anything. */
+function judgeRecovery(
+  { recovery, hasNetwork }: TestResult,
+  isDemanded: boolean,
+  stalls: MachineStalls,
+): readonly Judged[] {
+  if (recovery === undefined || recovery.lacking.length === 0) return [];
+  const { lacking, fromUs, toUs } = recovery;
+  const reason =
+    `${listed(lacking)} did not answer the final requests, although they were repeated for ${Math.round((toUs - fromUs) / 1_000_000)} s ` +
+    "without any fault. So the run cannot show that the data is still there. Does a node hang, or fail to recover?" +
+    (hasNetwork === true ? " The error code 0 is no answer, nor is a refusal where all nodes served before." : "");
+  if (!isDemanded) return [{ name: "recovery", verdict: "unknown", reason, calls: [] }];
+  const judged = broken("recovery", reason, []);
+  return [stalls.shortenWait(fromUs, toUs) ? stalls.excuse(judged) : judged];
+}
+
+/** Messages that piled up during a stall look like a flood. */
+function judgeFailure({ message }: ProgramFailure, { isFlooded, events }: TestResult, stalls: MachineStalls): Judged {
+  const judged = broken("program", message, []);
+  const endUs = events.at(-1)?.atUs ?? 0;
+  return isFlooded === true && stalls.explainWait(endUs - 1, endUs) ? stalls.excuse(judged) : judged;
+}
+
+/** The final answers show nothing if stalls have disturbed them, or taken the quiet time before them. */
+function excuseIfOverdue(judged: Judged, { calls, recovery }: TestResult, stalls: MachineStalls): Judged {
+  if (judged.isOverdue !== true) return judged;
+  const finals = calls.filter(({ isFinal }) => isFinal);
+  const { fromUs } = spanOf(finals);
+  const isEarly = recovery?.hasSettled !== true && stalls.shortenWait(fromUs - settleUs, fromUs);
+  const isDisturbed = isEarly || finals.some((call) => stalls.hinder(call));
+  return isDisturbed ? stalls.excuse(judged) : judged;
+}
+
+function spanOf(calls: readonly Call[]): { readonly fromUs: number; readonly toUs: number } {
+  return {
+    fromUs: calls.reduce((first, { invokedAtUs }) => Math.min(first, invokedAtUs), Infinity),
+    toUs: calls.reduce((last, call) => Math.max(last, endOfWait(call)), 0),
+  };
+}
+
+function errorText(answer: Body | null, { http }: Workload): string {
+  if (http === undefined || answer === null) return stringifyExact(answer);
+  return answer.type === "error" ? `"${answer["text"]}"` : bodyText(answer, 200);
+}
+
+/** Checks that each type of request succeeded at least once. If one did not, a test run that may have been too short is undecided. */
+function judgeAnswers(calls: readonly Call[], workload: Workload, mayLackTime: boolean, stalls: MachineStalls): Judged {
+  const requested = new Set(calls.map(({ request }) => request.type ?? ""));
+  for (const type of requested) {
+    const ofType = calls.filter(({ request }) => request.type === type);
+    if (ofType.some(({ outcome }) => outcome === "ok")) continue;
+    const [first] = ofType;
+    const error = ofType.find(({ answer }) => answer !== null)?.answer;
+    const slow = workload.isUserDefined === true ? " If it needs longer, export timeoutMs from the model file." : "";
+    const reason =
+      error === undefined
+        ? `None of ${ofType.length} requests "${type}" was answered. Does the program handle them, and reply?${slow}`
+        : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${errorText(error, workload)}.`;
+    // A user's generator may be at fault, or make this type too rarely.
+    if (mayLackTime || workload.isUserDefined === true)
+      return { name: "answers", verdict: "unknown", reason, calls: [] };
+    const judged = broken("answers", reason, first === undefined ? [] : [first]);
+    const { fromUs, toUs } = spanOf(ofType);
+    return stalls.explainWait(fromUs, toUs) ? stalls.excuse(judged) : judged;
+  }
+  const ok = calls.filter(({ outcome }) => outcome === "ok").length;
+  const how = workload.http === undefined ? "were answered" : "succeeded";
+  return kept(
+    "answers",
+    `${ok} of ${calls.length} requests ${how}, and each kind at least once.${extraFieldRemark(calls, workload)}`,
+  );
+}
+
+/** An extra field breaks no promise, but Maelstrom counts such an answer as none. */
+function extraFieldRemark(calls: readonly Call[], { answers, isUserDefined }: Workload): string {
+  if (isUserDefined === true) return "";
+  for (const {
+    request: { type = "" },
+    answer,
+  } of calls) {
+    const field = answer === null || answer.type === "error" ? undefined : extraField(answer, answers[type] ?? {});
+    if (field !== undefined)
+      return ` Remove the field ${keyOf(field)} from "${type}_ok": Maelstrom rejects answers with extra fields.`;
+  }
+  return "";
+}
+
+function judgeAvailability(calls: readonly Call[], demanded: number, stalls: MachineStalls): Judged {
+  const failed = calls.filter(({ outcome }) => outcome !== "ok");
+  const part = calls.length === 0 ? 1 : 1 - failed.length / calls.length;
+  const percent = (value: number) => `${(Math.floor(value * 1_000) / 10).toFixed(1)} %`;
+  const reason = `${percent(part)} of ${calls.length} requests succeeded, and ${percent(demanded)} must.`;
+  if (part >= demanded) return kept("availability", reason);
+  const unhindered = failed.filter((call) => !stalls.hinder(call));
+  const judged = broken("availability", reason, unhindered.slice(0, 1));
+  return 1 - unhindered.length / calls.length >= demanded ? stalls.excuse(judged) : judged;
+}
+
+const storyLinesMax = 24;
+
+/** Finds the messages of the calls that contradict each other, and those that carried the missing element. */
+function explain(
+  { calls, about }: Judged,
+  { events, nodes, hasNetwork }: TestResult,
+): Pick<JudgedTestRun, "story" | "advice"> {
+  const flights = events.filter((event) => event.kind === "message");
+  const shown = new Set<Flight>();
+  const exchanges: Exchange[] = [];
+  for (const { client, invokedAtUs, request } of calls) {
+    const isRequest = ({ by, atUs, message: { body } }: Flight) =>
+      by === client && atUs === invokedAtUs && body.type === request.type;
+    const sent = flights.find(isRequest);
+    const id = sent?.message.body.msg_id;
+    const answer = flights.find(({ message: { dest, body } }) => dest === client && body.in_reply_to === id);
+    for (const flight of [sent, answer]) if (flight !== undefined) shown.add(flight);
+    if (sent !== undefined)
+      exchanges.push({ node: sent.message.dest, fromUs: invokedAtUs, toUs: answer?.atUs ?? invokedAtUs });
+  }
+  const ofSockets = flights.filter(isOfSocket);
+  for (const flight of trafficDuring(exchanges, ofSockets)) shown.add(flight);
+  // The bytes on a socket may encode an element in any way.
+  if (about === undefined || hasNetwork === true || ofSockets.length > 0)
+    return { story: inOrder(shown), advice: null };
+  const carriers = flights.filter((flight) => carries(flight, nodes, about));
+  const last = calls.at(-1);
+  const receiver = last?.isFinal === true ? last.node : null;
+  const hadItself = calls.some(({ node, isFinal }) => node === receiver && !isFinal);
+  const toReceiver = carriers.filter(({ message }) => message.dest === receiver);
+  for (const flight of [...toReceiver.slice(0, storyLinesMax / 4), ...carriers]) {
+    if (shown.size < storyLinesMax) shown.add(flight);
+  }
+  // The bench ends all programs after the final requests.
+  const before = events.filter(({ atUs }) => atUs <= (last?.invokedAtUs ?? 0));
+  return {
+    story: inOrder(shown),
+    advice: receiver === null ? null : adviceFor(receiver, keyOf(about), hadItself, toReceiver, before),
+  };
+}
+
+function inOrder(flights: ReadonlySet<Flight>): readonly Flight[] {
+  return [...flights].sort((one, other) => one.atUs - other.atUs);
+}
+
+/** Why a message did not arrive, as part of a sentence. */
+export const lossReasons = {
+  cut: "the cable was cut",
+  noise: "the network lost it",
+  "dead receiver": "the receiver did not run",
+  "dying sender": "the sender died",
+  "silent sender": "its sender kept it back",
+  "unknown receiver": "there is no such receiver",
+  refused: "nothing listened on that port",
+  "closed connection": "the receiver no longer had this connection",
+} as const satisfies Record<Loss, string>;
+
+function adviceFor(
+  node: string,
+  element: string,
+  hadItself: boolean,
+  carriers: readonly Flight[],
+  events: TestResult["events"],
+): string {
+  const [first] = carriers;
+  if (hadItself && events.some((event) => event.kind === "dies" && event.node === node)) {
+    return `${node} had ${element} itself, and forgot it when it crashed. Save what must survive, before you acknowledge it.`;
+  }
+  if (first === undefined) return `No node ever sent ${element} to ${node}. Which node should have?`;
+  const arrived = carriers.find(({ arrivedUs }) => arrivedUs !== null);
+  const hasDied = events.some(
+    (event) => event.kind === "dies" && event.node === node && event.atUs > (arrived?.arrivedUs ?? 0),
+  );
+  if (arrived !== undefined && hasDied) {
+    return `${element} did arrive at ${node}, which then crashed and forgot it. Save what must survive, or ask the other nodes after a start.`;
+  }
+  if (arrived !== undefined)
+    return `${element} did arrive at ${node}, from ${arrived.by}. So look at what ${node} does with it.`;
+  const times = carriers.length === 1 ? "It was not sent again" : `All ${carriers.length} attempts failed`;
+  return (
+    `${first.by} sent ${element} to ${node}, but ${lossReasons[first.lost ?? "noise"]}. ${times}. ` +
+    `Send it again until ${node} has confirmed it.`
+  );
+}
+
+/** Whether a message between nodes contains this value. */
+function carries({ by, message: { dest, body } }: Flight, nodes: readonly string[], value: unknown): boolean {
+  if (!nodes.includes(by) || !nodes.includes(dest)) return false;
+  const key = keyOf(value);
+  return Object.entries(body).some(([field, part]) => !numbering.has(field) && contains(part, key));
+}
+
+const numbering = new Set(["msg_id", "in_reply_to", "type"]);
+
+function contains(part: unknown, key: string): boolean {
+  if (keyOf(part) === key) return true;
+  return typeof part === "object" && part !== null && Object.values(part).some((each) => contains(each, key));
+}

@@ -1,0 +1,45 @@
+/** The smallest changes to a node's files. One system call may make several, as a recursive removal does. */
+
+import { count, grouped } from "../../../base/words.ts";
+
+/** The names from the data directory down to a file. */
+export type Path = readonly string[];
+
+/** One change, or a flush. */
+export type Operation = { readonly path: Path } & (
+  | { readonly kind: "create" | "mkdir" | "remove" | "flush" }
+  | { readonly kind: "symlink"; readonly target: string }
+  | { readonly kind: "rename" | "link"; readonly source: Path }
+  | { readonly kind: "truncate"; readonly length: number }
+  | { readonly kind: "write"; readonly position: number; readonly bytes: Uint8Array }
+);
+
+/** What a power cut has done to an operation that was not flushed. A `torn` write has left parts of its bytes, or zeros. */
+export type Fate = "kept" | "torn" | "lost";
+
+/** The operation in a few words, as in "rename a.tmp to a". */
+export function operationText(operation: Operation): string {
+  const name = pathText(operation.path);
+  switch (operation.kind) {
+    case "create":
+    case "mkdir":
+    case "symlink":
+    case "remove":
+    case "flush":
+      return `${operation.kind} ${name}`;
+    case "rename":
+    case "link":
+      return `${operation.kind} ${pathText(operation.source)} to ${name}`;
+    case "truncate":
+      return `truncate ${name} to ${count(operation.length, "byte")}`;
+    case "write":
+      return `write ${count(operation.bytes.length, "byte")} to ${name} at ${grouped(operation.position)}`;
+    default:
+      return operation satisfies never;
+  }
+}
+
+/** A path as the program's author knows it. */
+export function pathText(path: Path): string {
+  return path.length === 0 ? "the data directory" : path.join("/");
+}

@@ -1,0 +1,80 @@
+/** Carries out the faults of a test run in the simulator's world. */
+
+import type { Random } from "../../../../device/random.ts";
+import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
+import { createFaultInjector } from "../../../experiment/fault-injector.ts";
+import { faultActions } from "../../../experiment/planner/fault-actions.ts";
+import { ExperimentPlan } from "../../plan/faults/experiment-plan.ts";
+import { drawnKinds, Nemesis } from "../../plan/faults/nemesis.ts";
+import type { FaultChange, FaultPlan, TestRunView } from "../../plan/faults/plan.ts";
+import { RecordedPlan } from "../../plan/faults/recorded-plan.ts";
+import { predates, type TestSettings } from "../../plan/settings.ts";
+import type { NodeFault } from "../../run/result.ts";
+import type { Executor } from "./executor.ts";
+
+/** The faults of one run. */
+export class SimulatedFaults {
+  readonly #world: NodeWorld;
+  readonly #executor: Executor;
+  readonly plan: FaultPlan;
+  /** By their ids. An active fault has the end of the run as its own. */
+  readonly #faults = new Map<number, NodeFault>();
+  /** Whether a change follows all other events of its microsecond. Then it does not matter when it was planned. */
+  readonly #comesLast: boolean;
+  #zeroUs = 0;
+
+  constructor(settings: TestSettings, world: NodeWorld, random: Random, executor: Executor) {
+    const { bench } = settings;
+    const injector = createFaultInjector(bench, random, faultActions);
+    this.#comesLast = !predates(7, settings);
+    this.#world = world;
+    this.#executor = executor;
+    this.plan =
+      !predates(6, settings) && drawnKinds(settings).length > 0
+        ? new Nemesis(settings, injector, true)
+        : settings.recorded
+          ? new RecordedPlan(settings, injector)
+          : new ExperimentPlan(settings, { bench, planner: faultActions, injector });
+  }
+
+  /** All faults that have begun. */
+  get past(): readonly NodeFault[] {
+    return [...this.#faults.values()];
+  }
+
+  /** Begins the plan now. Returns when it ends. */
+  begin(view: () => TestRunView): number {
+    const plan = this.plan;
+    const { queue, nowUs } = this.#world;
+    this.#zeroUs = nowUs;
+    // No fault of an experiment depends on a simulated node's state, so its waits and its end are known in advance.
+    for (let atUs = plan.nextUs; atUs !== null && plan instanceof ExperimentPlan; atUs = plan.nextUs) {
+      const change = plan.take(view());
+      if (change !== null) queue.at(nowUs + atUs, () => this.#carryOut(change));
+    }
+    this.#follow(view);
+    return nowUs + plan.endUs;
+  }
+
+  #follow(view: () => TestRunView): void {
+    const { nextUs } = this.plan;
+    if (nextUs === null) return;
+    const { queue } = this.#world;
+    queue.at(this.#zeroUs + nextUs, () => {
+      const change = this.#comesLast && queue.nextUs === queue.nowUs ? null : this.plan.take(view());
+      if (change !== null) this.#carryOut(change);
+      this.#follow(view);
+    });
+  }
+
+  #carryOut({ id, actions, begins, ends }: FaultChange): void {
+    const { nowUs } = this.#world;
+    for (const action of actions) this.#executor.carryOut(action, nowUs - this.#zeroUs);
+    if (begins !== null) {
+      const { kind, text, endText } = begins;
+      this.#faults.set(id, { kind, text, endText, fromUs: nowUs, toUs: this.#zeroUs + this.plan.endUs });
+    }
+    const fault = this.#faults.get(id);
+    if (ends && fault !== undefined) this.#faults.set(id, { ...fault, toUs: nowUs });
+  }
+}

@@ -1,0 +1,28 @@
+/** Bytes on the simulated network are strings with one character for each byte. */
+
+import { jsonOrText } from "../../clients/http/exchange.ts";
+
+/** A run's events keep this much of a text. The checksum of its packet covers the rest. */
+const shownBytesMax = 2_000;
+
+/** The bytes of such a string. */
+export function bytesOf(data: string): Uint8Array {
+  const bytes = new Uint8Array(data.length);
+  for (let at = 0; at < data.length; at += 1) bytes[at] = data.charCodeAt(at);
+  return bytes;
+}
+
+/** The string of these bytes. */
+export function dataOf(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
+}
+
+/** The fields that show a payload in a message: as JSON or text under this name, and otherwise only its size. */
+export function payloadFields(data: string, name: string): Readonly<Record<string, unknown>> {
+  if (data === "") return {};
+  const isWhole = data.length <= shownBytesMax;
+  // As a stream, the decoder holds back a character that is cut off.
+  const text = new TextDecoder().decode(bytesOf(data.slice(0, shownBytesMax)), { stream: !isWhole });
+  if (/[^\P{Control}\t\r\n]|\uFFFD/u.test(text)) return { bytes: data.length };
+  return isWhole ? { [name]: jsonOrText(text) } : { [name]: `${text}…`, bytes: data.length };
+}

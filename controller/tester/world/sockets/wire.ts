@@ -1,0 +1,72 @@
+/** Carries packets between the machines of nodes, through the same cuts and noise as messages. */
+
+import type { Random } from "../../../../device/random.ts";
+import type { Loss, NodeWorld } from "../../../../sim/nodes/nodes.ts";
+import type { Latency } from "../../plan/settings.ts";
+import { travelUs } from "../latency.ts";
+import type { Traffic } from "../traffic.ts";
+import type { PacketTrace } from "./packet-trace.ts";
+
+/** What a wire needs of its test run. */
+export type WireParts = {
+  readonly world: Pick<NodeWorld, "queue" | "nowUs" | "reaches">;
+  readonly traffic: Pick<Traffic, "fateOf">;
+  readonly latency: Latency;
+  readonly random: Random;
+};
+
+/** Why a machine has rejected a packet; `null` if it has passed it on. `held`: the receiver completes the trace later. */
+export type Reception = Loss | "held" | null;
+
+/** A packet from one node's machine to another's, or to its own. */
+export type Packet = {
+  readonly from: string;
+  readonly to: string;
+  /** Missing for packets that the run's events do not show, such as acknowledgements. */
+  readonly trace?: PacketTrace | undefined;
+  /** Unless noise delays them, the packets of a connection do not overtake each other. */
+  readonly notBeforeUs?: number;
+  /** Called for each copy that arrives. */
+  arrive(): Reception;
+};
+
+const loopbackUs = 50;
+
+/** The network of one test run, below TCP and UDP. */
+export class Wire {
+  /** The machines that have lost their power, until their next start. After a crash, the kernel still answers. */
+  readonly unpowered = new Set<string>();
+  readonly #parts: WireParts;
+
+  constructor(parts: WireParts) {
+    this.#parts = parts;
+  }
+
+  get queue(): NodeWorld["queue"] {
+    return this.#parts.world.queue;
+  }
+
+  /** Returns when the packet arrives if no fault affects it. */
+  send(packet: Packet): number {
+    const { world, traffic, latency, random } = this.#parts;
+    const { from, to, trace, notBeforeUs = 0 } = packet;
+    const arrivalUs = Math.max(
+      notBeforeUs,
+      world.nowUs + (from === to ? loopbackUs : travelUs(latency, false, random)),
+    );
+    const fate = from === to ? [0] : world.reaches(from, to) ? traffic.fateOf(from, to) : "cut";
+    if (typeof fate === "string") {
+      trace?.loseAtOnce(fate);
+      return arrivalUs;
+    }
+    trace?.depart();
+    for (const delayUs of fate) world.queue.at(arrivalUs + delayUs, () => this.#arrive(packet));
+    return arrivalUs;
+  }
+
+  #arrive({ from, to, trace, arrive }: Packet): void {
+    const loss = !this.#parts.world.reaches(from, to) ? "cut" : this.unpowered.has(to) ? "dead receiver" : arrive();
+    if (loss === null) trace?.arrive();
+    else if (loss !== "held") trace?.lose(loss);
+  }
+}
