@@ -51,7 +51,7 @@ type Settings = z.infer<typeof settingsSchema>;
 export async function hostNameWarnings(
   bench: Bench,
   board: string,
-  { session, hostName }: ConnectedMachine,
+  { login, session, hostName }: ConnectedMachine,
 ): Promise<readonly string[]> {
   const { own, others } = namesIn(bench, board);
   if (own.length + others.length === 0) return [];
@@ -68,13 +68,13 @@ export async function hostNameWarnings(
     const isByCloudInit = nameAfterBoot({ ...state, files: { ...state.files, hostName: [name] } }) !== name;
     const cure = [...(isByCloudInit ? [switchOff] : []), ...(isStored ? [] : [storeName])];
     warnings.push(
-      `Warning: at its next boot, ${isByCloudInit ? "cloud-init" : "/etc/hostname"} changes the host name of ${board} to ` +
+      `Warning: ${login}: At its next boot, ${isByCloudInit ? "cloud-init" : "/etc/hostname"} changes its host name to ` +
         `${next}, and ${address} stops resolving. To keep the name, run there: ${cure.join(" && ")}`,
     );
   }
   if (lost.length > 0) {
     warnings.push(
-      `Warning: at its next boot, cloud-init removes ${listed(lost)} from /etc/hosts on ${board}. ` +
+      `Warning: ${login}: At its next boot, cloud-init removes ${listed(lost)} from its /etc/hosts. ` +
         `To keep that file, run there: ${switchOff}`,
     );
   }
