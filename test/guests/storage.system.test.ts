@@ -9,7 +9,7 @@ import { commandsOf, expectWholeCluster, slowly, useHome } from "./steps.fixture
 const boards = ["one", "two", "three"];
 const [adopt = ""] = commandsOf("Pis that already run");
 const guide = readFileSync(new URL("../../docs/guide/operating.md", import.meta.url), "utf8");
-const ssdSteps = /# Keep the data on an SSD\n[^#]*/.exec(guide)?.[0].match(/(?<=^\$ ).*/gm) ?? [];
+const ssdSteps = /# Keep the data on an SSD\n[^#]*?```sh\n([^`]*)\n```/.exec(guide)?.[1]?.split("\n") ?? [];
 const overlay = "--volatile=overlay";
 
 describe.skipIf(lacks(...homeParts))("the storage of three adopted Pis", () => {
@@ -115,7 +115,8 @@ describe.skipIf(lacks(...homeParts))("the storage of three adopted Pis", () => {
       rmdir /var/lib/adrift; ln -s /mnt/ssd/adrift /var/lib/adrift; systemctl restart adrift`);
     const notMounted = "/var/lib/adrift lacks its disk: /mnt/ssd is in /etc/fstab but not mounted";
     await expectRefusal("a link to a missing folder", notMounted);
-    await three.sh("mkdir /mnt/ssd/adrift; systemctl restart adrift");
+    // The board looks again by itself.
+    await three.sh("mkdir /mnt/ssd/adrift");
     await expectRefusal(notMounted);
     expect(await three.sh("ls -A /mnt/ssd/adrift")).toBe("");
     await restart("three", ssdOf("three"));
@@ -145,6 +146,17 @@ describe.skipIf(lacks(...homeParts))("the storage of three adopted Pis", () => {
     await expectSameMember();
     for (const name of boards) expect(existsSync(join(drives, name, "adrift/set-aside"))).toBe(true);
     await home.type("adrift doctor");
+  });
+
+  test("when two SSDs are blank, then the cluster recovers from the one behind a link", async () => {
+    const erase = "systemctl stop adrift; find /var/lib/adrift/ -mindepth 1 -delete";
+    const blank = ["two", "three"].map((name) => home.guest(name));
+    await Promise.all(blank.map((guest) => guest.sh(erase)));
+    await Promise.all(blank.map((guest) => guest.sh("systemctl start adrift")));
+    await expectFailure("adrift status", "No board leads");
+    await home.type("adrift recover --bench bench.yaml");
+    await expectWholeCluster(home);
+    expect(await home.type("adrift get greeting")).toContain("hello");
   });
 });
 
